@@ -5,10 +5,19 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::net::{Ipv4Addr, Ipv6Addr};
 
-use super::system::{Answers, Seen, lines, subject, timeout};
-use crate::error::{Error, Result};
+use super::system::{Answers, Seen, kernel_table, lines, require, subject, timeout};
+use crate::error::{Error, Kind, Result};
 use crate::host::{Host, HttpRequest};
 use crate::value::{Map, Value};
+
+/// Separates a question that could not be asked (the outer error: the check is unknown) from one
+/// that failed in the network (the inner error: the rule decides).
+fn answered<T>(result: Result<T>) -> Result<Result<T>> {
+    match result {
+        Err(error) if !matches!(error.kind(), Kind::System(_)) => Err(error),
+        answer => Ok(answer),
+    }
+}
 
 pub(super) fn address(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let address = subject(name, "address", given);
@@ -26,7 +35,7 @@ pub(super) fn address(name: &str, given: &Map, host: &dyn Host) -> Result<Answer
             return Err(Error::invalid(text));
         }
     };
-    let seen = is_reachable.map(|()| true).unwrap_or(false);
+    let seen = answered(is_reachable)?.is_ok();
     Ok(Answers::of(Vec::from([("reachable", seen.into())])))
 }
 
@@ -37,7 +46,7 @@ pub(super) fn dns(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
         Some((kind, name)) if kind.bytes().all(|byte| byte.is_ascii_uppercase()) => name,
         _ => name,
     };
-    let addresses = host.resolve(name, timeout(given, 500)).unwrap_or_default();
+    let addresses = answered(host.resolve(name, timeout(given, 500)))?.unwrap_or_default();
     let is_resolvable = !addresses.is_empty();
     let addresses = addresses.into_iter().map(Value::from).collect();
     Ok(Answers::of(Vec::from([
@@ -71,7 +80,7 @@ pub(super) fn http(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> 
         authorities: text("ca-file"),
         identity: text("cert-file").zip(text("key-file")),
     };
-    let answer = match host.request(&request) {
+    let answer = match answered(host.request(&request))? {
         Ok(answer) => answer,
         Err(error) => {
             return Ok(Answers::failed(
@@ -92,6 +101,7 @@ pub(super) fn http(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> 
 
 pub(super) fn interface(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let name = subject(name, "name", given);
+    require("/sys/class/net", host)?;
     let directory = format!("/sys/class/net/{name}");
     if name.contains('/') || host.stat_target(&directory)?.is_none() {
         return Ok(Answers::of(Vec::from([("exists", false.into())])));
@@ -122,7 +132,7 @@ pub(super) fn port(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> 
         "udp" | "udp6" => "07",
         _ => return Err(invalid()),
     };
-    let table = lines(&format!("/proc/net/{protocol}"), host);
+    let table = kernel_table(&format!("/proc/net/{protocol}"), host)?;
     let listening = table.iter().skip(1).filter_map(|line| {
         let mut fields = line.split_whitespace().skip(1);
         let (address, socket) = fields.next()?.split_once(':')?;

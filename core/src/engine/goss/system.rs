@@ -215,6 +215,7 @@ fn kernel_parameter(name: &str, given: &Map, host: &dyn Host) -> Result<Answers>
             "{name} is not the name of a kernel parameter"
         )));
     }
+    require("/proc/sys", host)?;
     let path = format!("/proc/sys/{}", name.replace('.', "/"));
     let value = match host.read(&path, 64 * 1024) {
         Ok(bytes) => String::from_utf8_lossy(&bytes).trim().to_string().into(),
@@ -232,6 +233,21 @@ fn matching(_: &str, given: &Map, _: &dyn Host) -> Result<Answers> {
     Ok(Answers::of(Vec::from([("matches", content)])))
 }
 
+/// The lines of a table of the kernel; none if this kernel does not have that table.
+///
+/// # Errors
+/// If /proc is not mounted. An empty table would let a rule such as `listening: false` hold.
+pub(super) fn kernel_table(path: &str, host: &dyn Host) -> Result<Vec<String>> {
+    require("/proc/self", host)?;
+    Ok(lines(path, host))
+}
+
+/// Refuses a rule if a directory of the kernel is missing.
+pub(super) fn require(directory: &str, host: &dyn Host) -> Result<()> {
+    let missing = || Error::invalid(format!("cannot be checked without {directory}"));
+    host.stat_target(directory)?.map(drop).ok_or_else(missing)
+}
+
 /// The lines of a small file; none if it cannot be read.
 pub(super) fn lines(path: &str, host: &dyn Host) -> Vec<String> {
     let bytes = host.read(path, LARGEST).unwrap_or_default();
@@ -245,7 +261,7 @@ fn texts<'a>(parts: impl Iterator<Item = &'a str>) -> Seen {
 
 fn mount(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let place = subject(name, "mountpoint", given);
-    let table = lines("/proc/self/mountinfo", host);
+    let table = kernel_table("/proc/self/mountinfo", host)?;
     // The last mount at a place hides the others. Blanks in names are escaped.
     let escaped = place.replace('\\', "\\134").replace(' ', "\\040");
     let at = |line: &&String| line.split(' ').nth(4) == Some(&*escaped);
@@ -310,6 +326,7 @@ fn service(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
 
 fn process(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let name = subject(name, "comm", given);
+    require("/proc/self", host)?;
     let is_running = processes::is_running(name, host)?;
     Ok(Answers::of(Vec::from([("running", is_running.into())])))
 }

@@ -137,3 +137,20 @@ fn a_rule_that_cannot_be_checked_is_an_error_that_names_it() {
         assert!(error.contains(text), "{rules}: {error}");
     }
 }
+
+#[test]
+fn what_a_machine_cannot_see_is_not_taken_as_absent() {
+    let bare = Memory::new().with_directory("/proc");
+    for rules in [
+        r#"{"port": {"tcp:23": {"listening": false}}}"#,
+        r#"{"process": {"telnetd": {"running": false}}}"#,
+        r#"{"mount": {"/mnt": {"exists": false}}}"#,
+        r#"{"interface": {"wlan0": {"exists": false}}}"#,
+        r#"{"kernel-param": {"vm.swappiness": {"value": "1"}}}"#,
+        r#"{"addr": {"tcp://x:23": {"reachable": false}}}"#,
+        r#"{"dns": {"x": {"resolvable": false}}}"#,
+    ] {
+        let result = check(&json::parse(rules).unwrap(), "/", &bare);
+        assert!(result.is_err(), "{rules}: {result:?}");
+    }
+}
