@@ -6,13 +6,14 @@
 use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_core::host::{
-    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, FileKind, Files,
-    Host, HttpAnswer, HttpRequest, Modeless, Network, Output, Probes, Processes, Stat, Stop,
-    Timestamp, Unpack, Written,
+    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, DnsQuestion,
+    FileKind, Files, Host, HttpAnswer, HttpRequest, Modeless, Network, Output, Probes, Processes,
+    Stat, Stop, Timestamp, Unpack, Written,
 };
 use ccm_core::value::Value;
 use ccm_platform::Linux;
@@ -423,14 +424,21 @@ impl Clock for Traced<'_> {
 }
 
 impl Probes for Traced<'_> {
-    fn connect(&self, place: &str, timeout: Duration) -> Result<()> {
-        let connect = |host: &Linux| host.connect(place, timeout);
+    fn connect(&self, place: &str, local: Option<IpAddr>, timeout: Duration) -> Result<()> {
+        let connect = |host: &Linux| host.connect(place, local, timeout);
         self.saw("connection tried", place, connect, |()| "done".into())
     }
 
     fn resolve(&self, name: &str, timeout: Duration) -> Result<Vec<String>> {
         let resolve = |host: &Linux| host.resolve(name, timeout);
         self.saw("name resolved", name, resolve, |found| found.join(" "))
+    }
+
+    fn records(&self, question: &DnsQuestion<'_>) -> Result<Vec<String>> {
+        let ask = |host: &Linux| host.records(question);
+        self.saw("name server asked", question.name, ask, |found| {
+            found.join(", ")
+        })
     }
 
     fn addresses(&self, interface: &str) -> Result<Vec<String>> {
@@ -477,7 +485,8 @@ mod tests {
             lines.filter_map(|line| line.split('(').next())
         };
         let ours: Vec<&str> = names(include_str!("trace.rs")).chain(composed).collect();
-        let mut all = names(include_str!("../../core/src/host/mod.rs"));
+        let mut all = names(include_str!("../../core/src/host/mod.rs"))
+            .chain(names(include_str!("../../core/src/host/probes.rs")));
         assert_eq!(all.find(|name| !ours.contains(name)), None);
     }
 

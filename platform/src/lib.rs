@@ -27,6 +27,8 @@ mod accounts;
 pub mod bundle;
 pub mod cache;
 mod clock;
+#[cfg(feature = "http")]
+mod dns;
 #[cfg(feature = "tls")]
 mod download;
 pub mod environment;

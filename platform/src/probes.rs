@@ -2,16 +2,17 @@
 //! wait for it ends at a deadline or when this process is asked to stop.
 
 use std::io::{Error as IoError, pipe};
-use std::net::{TcpStream, ToSocketAddrs};
-use std::os::fd::AsFd;
+use std::net::{IpAddr, SocketAddr, TcpStream, ToSocketAddrs};
+use std::os::fd::{AsFd, AsRawFd};
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_core::error::Cause;
 use ccm_core::host::Probes;
 #[cfg(feature = "http")]
-use ccm_core::host::{HttpAnswer, HttpRequest};
+use ccm_core::host::{DnsQuestion, HttpAnswer, HttpRequest};
 use nix::poll::{PollFd, PollFlags};
+use nix::sys::socket::{self, AddressFamily, SockFlag, SockType, SockaddrStorage};
 
 use crate::Linux;
 use crate::errno::{io_fault, refusal};
@@ -19,12 +20,16 @@ use crate::facts;
 use crate::signals::Woken;
 
 impl Probes for Linux {
-    fn connect(&self, place: &str, timeout: Duration) -> Result<()> {
+    fn connect(&self, place: &str, local: Option<IpAddr>, timeout: Duration) -> Result<()> {
         let wanted = place.to_owned();
         self.in_time("connect to", place, timeout, move || {
             let mut last = IoError::other("the name has no address");
             for address in wanted.to_socket_addrs()? {
-                match TcpStream::connect_timeout(&address, timeout) {
+                let connection = match local {
+                    Some(local) => connect_from(local, address, timeout),
+                    None => TcpStream::connect_timeout(&address, timeout),
+                };
+                match connection {
                     Ok(_) => return Ok(()),
                     Err(error) => last = error,
                 }
@@ -44,6 +49,12 @@ impl Probes for Linux {
         })
     }
 
+    #[cfg(feature = "http")]
+    fn records(&self, question: &DnsQuestion<'_>) -> Result<Vec<String>> {
+        let ask = crate::dns::prepare(question)?;
+        self.in_time("ask", question.server, question.timeout, ask)
+    }
+
     fn addresses(&self, interface: &str) -> Result<Vec<String>> {
         Ok(facts::addresses_of(interface))
     }
@@ -53,6 +64,22 @@ impl Probes for Linux {
         let send = crate::http::prepare(request)?;
         self.in_time("request", request.address, request.timeout, send)
     }
+}
+
+/// Connects from a certain address, which the standard library cannot do.
+fn connect_from(local: IpAddr, to: SocketAddr, timeout: Duration) -> std::io::Result<TcpStream> {
+    let family = match local {
+        IpAddr::V4(_) => AddressFamily::Inet,
+        IpAddr::V6(_) => AddressFamily::Inet6,
+    };
+    let descriptor = socket::socket(family, SockType::Stream, SockFlag::SOCK_CLOEXEC, None)?;
+    let stream = TcpStream::from(descriptor);
+    // On Linux, this also limits the time to connect.
+    stream.set_write_timeout(Some(timeout))?;
+    let [from, to] = [SocketAddr::new(local, 0), to].map(SockaddrStorage::from);
+    socket::bind(stream.as_raw_fd(), &from)?;
+    socket::connect(stream.as_raw_fd(), &to)?;
+    Ok(stream)
 }
 
 impl Linux {
@@ -112,9 +139,15 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let place = listener.local_addr().unwrap().to_string();
         let machine = Linux::new();
-        machine.connect(&place, Duration::from_secs(9)).unwrap();
+        machine
+            .connect(&place, None, Duration::from_secs(9))
+            .unwrap();
         drop(listener);
-        assert!(machine.connect(&place, Duration::from_secs(9)).is_err());
+        assert!(
+            machine
+                .connect(&place, None, Duration::from_secs(9))
+                .is_err()
+        );
     }
 
     #[test]
@@ -130,5 +163,16 @@ mod tests {
                 .to_string()
                 .contains("no answer within 20ms")
         );
+    }
+
+    #[test]
+    fn a_connection_comes_from_the_local_address() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let place = listener.local_addr().unwrap().to_string();
+        let local = IpAddr::from([127, 0, 0, 7]);
+        Linux::new()
+            .connect(&place, Some(local), Duration::from_secs(9))
+            .unwrap();
+        assert_eq!(listener.accept().unwrap().1.ip(), local);
     }
 }

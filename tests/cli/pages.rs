@@ -44,6 +44,11 @@ fn the_agent_does_what_its_page_says() {
     follow("docs/agent.md");
 }
 
+#[test]
+fn health_checks_do_what_their_page_says() {
+    follow("docs/checks.md");
+}
+
 /// Runs a page and compares it. Its readers wait for a second here and there, which may not be enough for a machine that
 /// is busy with other tests: so a page has three attempts.
 fn follow(page: &str) {

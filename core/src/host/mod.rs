@@ -21,7 +21,7 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
-pub use probes::{HttpAnswer, HttpRequest, Probes};
+pub use probes::{DnsQuestion, HttpAnswer, HttpRequest, Probes};
 
 /// All traits together.
 pub trait Host: Files + Processes + Accounts + Clock + Network + Probes {}

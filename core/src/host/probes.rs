@@ -2,17 +2,18 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::net::IpAddr;
 use core::time::Duration;
 
 use crate::error::{Error, Result};
 
 /// Questions to other machines, for health checks.
 pub trait Probes {
-    /// Opens a TCP connection to `host:port`, and closes it.
+    /// Opens a TCP connection to `host:port`, and closes it. `local` is the address to connect from.
     ///
     /// # Errors
     /// If the host is unknown or does not accept the connection in time.
-    fn connect(&self, _place: &str, _timeout: Duration) -> Result<()> {
+    fn connect(&self, _place: &str, _local: Option<IpAddr>, _timeout: Duration) -> Result<()> {
         Err(missing())
     }
 
@@ -21,6 +22,14 @@ pub trait Probes {
     /// # Errors
     /// If the name has none, or no server answers in time.
     fn resolve(&self, _name: &str, _timeout: Duration) -> Result<Vec<String>> {
+        Err(missing())
+    }
+
+    /// Asks one name server for records. Returns them sorted, in the notation of a zone file.
+    ///
+    /// # Errors
+    /// If the server does not answer in time, or the answer is not valid.
+    fn records(&self, _question: &DnsQuestion<'_>) -> Result<Vec<String>> {
         Err(missing())
     }
 
@@ -46,6 +55,19 @@ fn missing() -> Error {
     Error::invalid("this edition of ccm has no network")
 }
 
+/// A question to a name server.
+#[derive(Debug, Clone, Copy)]
+pub struct DnsQuestion<'a> {
+    /// The server, with or without a port.
+    pub server: &'a str,
+    /// The type of the records, such as `MX`. `None` asks for `A` and `AAAA`.
+    pub kind: Option<&'a str>,
+    /// The name; for `PTR`, an IP address.
+    pub name: &'a str,
+    /// Maximum time for the answer.
+    pub timeout: Duration,
+}
+
 /// A request to a web server.
 #[derive(Debug, Clone)]
 pub struct HttpRequest<'a> {
@@ -63,6 +85,8 @@ pub struct HttpRequest<'a> {
     pub follow: bool,
     /// Maximum time for the whole answer.
     pub timeout: Duration,
+    /// The proxy, in place of that of the environment.
+    pub proxy: Option<&'a str>,
     /// Accept any certificate of the server.
     pub insecure: bool,
     /// A file of trusted authorities, in place of those of the system.

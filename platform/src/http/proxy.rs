@@ -51,15 +51,20 @@ fn of(uri: &Uri, variable: impl Fn(&str) -> Option<String>) -> Result<Option<Pro
     if host.is_local() || read("NO_PROXY").is_some_and(|list| host.is_in(&list)) {
         return Ok(None);
     }
+    parse(name, &address).map(Some)
+}
+
+/// The proxy at an address. `name` is the setting that the address comes from.
+pub(super) fn parse(name: &str, address: &str) -> Result<Proxy> {
     // The value is not shown, because it may contain a password.
     let wrong = || {
         Error::invalid(format!(
             "{name} must be the address of a proxy, as http://proxy.example.net:3128"
         ))
     };
-    let proxy = Proxy::new(&address).map_err(|_| wrong())?;
+    let proxy = Proxy::new(address).map_err(|_| wrong())?;
     match proxy.protocol() {
-        ProxyProtocol::Http | ProxyProtocol::Https => Ok(Some(proxy)),
+        ProxyProtocol::Http | ProxyProtocol::Https => Ok(proxy),
         _ => Err(wrong()),
     }
 }

@@ -7,7 +7,7 @@ use base64ct::{Base64, Encoding};
 use ccm_core::host::{HttpAnswer, HttpRequest};
 use ccm_core::{Error, Result};
 use ureq::http::{Method, Request, Response, StatusCode};
-use ureq::{Agent, Body};
+use ureq::{Agent, Body, Proxy};
 
 use super::{Url, location, names, proxy, reason};
 use crate::tls;
@@ -23,6 +23,7 @@ struct Query {
     url: Url,
     method: Method,
     body: String,
+    proxy: Option<Proxy>,
 }
 
 /// Prepares a request. The returned function sends it and waits for the answer.
@@ -55,10 +56,12 @@ pub(crate) fn prepare(
     }
     let method = Method::from_bytes(request.method.as_bytes());
     let method = method.map_err(|error| Error::invalid(format!("{}: {error}", request.method)))?;
+    let proxy = request.proxy.map(|address| proxy::parse("proxy", address));
     let query = Query {
         url,
         method,
         body: request.body.to_owned(),
+        proxy: proxy.transpose()?,
     };
     let redirects = if request.follow { REDIRECTS } else { 0 };
     let timeout = request.timeout;
@@ -103,7 +106,10 @@ impl Query {
     }
 
     fn send(&self, agent: &Agent, time: Duration) -> IoResult<Response<Body>> {
-        let proxy = proxy::from_environment(&self.url.address).map_err(IoError::other)?;
+        let proxy = match &self.proxy {
+            Some(proxy) => Some(proxy.clone()),
+            None => proxy::from_environment(&self.url.address).map_err(IoError::other)?,
+        };
         let mut head = Request::builder()
             .method(&self.method)
             .uri(&self.url.address);
@@ -180,20 +186,35 @@ mod tests {
             }
             Ok(requests)
         });
-        let request = HttpRequest {
+        assert_eq!(prepare(&post(&address)).unwrap()().unwrap().status, 200);
+        server.join().unwrap().unwrap()
+    }
+
+    fn post(address: &str) -> HttpRequest<'_> {
+        HttpRequest {
             method: "POST",
-            address: &address,
+            address,
             headers: vec![("X-Token".to_owned(), "secret".to_owned())],
             login: None,
             body: "ping",
             follow: true,
             timeout: Duration::from_secs(20),
+            proxy: None,
             insecure: false,
             authorities: None,
             identity: None,
-        };
-        assert_eq!(prepare(&request).unwrap()().unwrap().status, 200);
-        server.join().unwrap().unwrap()
+        }
+    }
+
+    #[test]
+    fn a_request_goes_to_its_own_proxy() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let proxy = format!("http://{}", listener.local_addr().unwrap());
+        let mut request = post("http://127.0.0.1:1/");
+        request.proxy = Some(&proxy);
+        std::thread::spawn(prepare(&request).unwrap());
+        let mut lines = BufReader::new(listener.accept().unwrap().0).lines();
+        assert!(lines.next().unwrap().unwrap().contains("127.0.0.1:1"));
     }
 
     #[test]

@@ -5,9 +5,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::net::{Ipv4Addr, Ipv6Addr};
 
-use super::system::{Answers, Seen, kernel_table, lines, require, subject, timeout};
+use super::system::{Answers, Seen, kernel_table, lines, require, setting, subject, timeout};
 use crate::error::{Error, Kind, Result};
-use crate::host::{Host, HttpRequest};
+use crate::host::{DnsQuestion, Host, HttpRequest};
 use crate::value::{Map, Value};
 
 /// Separates a question that could not be asked (the outer error: the check is unknown) from one
@@ -22,8 +22,10 @@ fn answered<T>(result: Result<T>) -> Result<Result<T>> {
 pub(super) fn address(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let address = subject(name, "address", given);
     let (protocol, place) = address.split_once("://").unwrap_or(("tcp", address));
+    let local = setting("local-address", given).map(str::parse).transpose();
+    let local = local.map_err(|_| Error::invalid("local-address must be an IP address"))?;
     let is_reachable = match protocol {
-        "tcp" | "tcp4" | "tcp6" => host.connect(place, timeout(given, 500)),
+        "tcp" | "tcp4" | "tcp6" => host.connect(place, local, timeout(given, 500)),
         // UDP has no connections: it is enough that the host has an address.
         "udp" | "udp4" | "udp6" => {
             let host_name = place.rsplit_once(':').map_or(place, |(name, _)| name);
@@ -41,12 +43,24 @@ pub(super) fn address(name: &str, given: &Map, host: &dyn Host) -> Result<Answer
 
 pub(super) fn dns(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let name = subject(name, "resolve", given);
-    // As in goss, a type such as `MX:` counts only with a server of its own.
-    let name = match name.split_once(':') {
-        Some((kind, name)) if kind.bytes().all(|byte| byte.is_ascii_uppercase()) => name,
-        _ => name,
+    let is_type =
+        |kind: &str| !kind.is_empty() && kind.bytes().all(|byte| byte.is_ascii_uppercase());
+    let (kind, name) = match name.split_once(':') {
+        Some((kind, name)) if is_type(kind) => (Some(kind), name),
+        _ => (None, name),
     };
-    let addresses = answered(host.resolve(name, timeout(given, 500)))?.unwrap_or_default();
+    let timeout = timeout(given, 500);
+    let found = match setting("server", given) {
+        Some(server) => host.records(&DnsQuestion {
+            server,
+            kind,
+            name,
+            timeout,
+        }),
+        // As in goss, a type such as `MX:` counts only with a server.
+        None => host.resolve(name, timeout),
+    };
+    let addresses = answered(found)?.unwrap_or_default();
     let is_resolvable = !addresses.is_empty();
     let addresses = addresses.into_iter().map(Value::from).collect();
     Ok(Answers::of(Vec::from([
@@ -57,7 +71,7 @@ pub(super) fn dns(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
 }
 
 pub(super) fn http(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
-    let text = |key: &str| given.get(key).and_then(Value::as_text);
+    let text = |key: &str| setting(key, given);
     let headers = given.get("request-headers").and_then(Value::as_list);
     let header = |line: &Value| {
         let (name, value) = line.as_text()?.split_once(':')?;
@@ -76,6 +90,7 @@ pub(super) fn http(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> 
         body: text("request-body").unwrap_or_default(),
         follow: !matches!(given.get("no-follow-redirects"), Some(Value::Bool(true))),
         timeout: timeout(given, 5_000),
+        proxy: text("proxy"),
         insecure: matches!(given.get("allow-insecure"), Some(Value::Bool(true))),
         authorities: text("ca-file"),
         identity: text("cert-file").zip(text("key-file")),

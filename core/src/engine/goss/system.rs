@@ -7,6 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use md5::Md5;
 use sha2::{Digest, Sha512};
 
 use super::network;
@@ -84,12 +85,12 @@ const fn kind(
 
 #[rustfmt::skip]
 pub(super) static KINDS: &[Kind] = &[
-    kind("addr", &["reachable"], &["address", "timeout"], network::address),
+    kind("addr", &["reachable"], &["address", "local-address", "timeout"], network::address),
     kind("command", &["exit-status", "stdout", "stderr"], &["exec", "timeout"], command),
-    kind("dns", &["resolvable", "resolveable", "addrs"], &["resolve", "timeout"], network::dns),
-    kind("file", &["exists", "mode", "size", "owner", "uid", "group", "gid", "linked-to", "filetype", "contents", "contains", "sha256", "sha512"], &["path"], file),
+    kind("dns", &["resolvable", "resolveable", "addrs"], &["resolve", "server", "timeout"], network::dns),
+    kind("file", &["exists", "mode", "size", "owner", "uid", "group", "gid", "linked-to", "filetype", "contents", "contains", "md5", "sha256", "sha512"], &["path"], file),
     kind("group", &["exists", "gid"], &["groupname"], group),
-    kind("http", &["status", "headers", "body"], &["url", "method", "request-headers", "request-body", "username", "password", "timeout", "no-follow-redirects", "allow-insecure", "ca-file", "cert-file", "key-file"], network::http),
+    kind("http", &["status", "headers", "body"], &["url", "method", "request-headers", "request-body", "username", "password", "timeout", "no-follow-redirects", "allow-insecure", "ca-file", "cert-file", "key-file", "proxy"], network::http),
     kind("interface", &["exists", "addrs", "mtu"], &["name"], network::interface),
     kind("kernel-param", &["value"], &["name", "key"], kernel_parameter),
     kind("matching", &["matches"], &["content", "as-reader"], matching),
@@ -103,8 +104,12 @@ pub(super) static KINDS: &[Kind] = &[
 
 /// The name of what to look at: another property can replace the key.
 pub(super) fn subject<'a>(name: &'a str, key: &str, given: &'a Map) -> &'a str {
-    let named = given.get(key).and_then(Value::as_text);
-    named.filter(|named| !named.is_empty()).unwrap_or(name)
+    setting(key, given).unwrap_or(name)
+}
+
+/// A property that is text. An empty one counts as missing.
+pub(super) fn setting<'a>(key: &str, given: &'a Map) -> Option<&'a str> {
+    given.get(key)?.as_text().filter(|text| !text.is_empty())
 }
 
 /// The property `timeout` in milliseconds.
@@ -118,6 +123,19 @@ pub(super) fn timeout(given: &Map, default: u64) -> Duration {
 
 /// Largest file whose text is read.
 pub(super) const LARGEST: u64 = 16 << 20;
+
+/// The answer for a rule that is expensive to check. It is only computed if the rule is given.
+fn if_asked(
+    rule: &'static str,
+    given: &Map,
+    look: &dyn Fn() -> Result<Seen>,
+) -> (&'static str, Seen) {
+    let seen = match given.get(rule) {
+        Some(_) => look().unwrap_or_else(|error| Seen::Failure(error.to_string())),
+        None => Seen::Value(Value::Null),
+    };
+    (rule, seen)
+}
 
 fn file(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let name = subject(name, "path", given);
@@ -142,27 +160,8 @@ fn file(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
         FileKind::Special(Special::CharacterDevice) => "character-device",
         FileKind::Special(Special::BlockDevice) => "block-device",
     };
-    let text = |rule: &str| match given.get(rule) {
-        None => Seen::Value(Value::Null),
-        Some(_) => match host.read(name, LARGEST) {
-            Ok(bytes) => Seen::Text(String::from_utf8_lossy(&bytes).into_owned()),
-            Err(error) => Seen::Failure(error.to_string()),
-        },
-    };
-    let digest = match given.get("sha256") {
-        None => Seen::Value(Value::Null),
-        Some(_) => match host.digest(name) {
-            Ok(digest) => digest.into(),
-            Err(error) => Seen::Failure(error.to_string()),
-        },
-    };
-    let sha512 = match given.get("sha512") {
-        None => Seen::Value(Value::Null),
-        Some(_) => match host.read(name, LARGEST) {
-            Ok(bytes) => hex(&Sha512::digest(&bytes)).into(),
-            Err(error) => Seen::Failure(error.to_string()),
-        },
-    };
+    let read = || host.read(name, LARGEST);
+    let text = || Ok(Seen::Text(String::from_utf8_lossy(&read()?).into_owned()));
     let linked_to = host.read_link(name).unwrap_or_default();
     Ok(Answers::of(Vec::from([
         ("exists", true.into()),
@@ -184,10 +183,15 @@ fn file(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
         ("gid", u64::from(gid).into()),
         ("linked-to", linked_to.into()),
         ("filetype", filetype.into()),
-        ("contents", text("contents")),
-        ("contains", text("contains")),
-        ("sha256", digest),
-        ("sha512", sha512),
+        if_asked("contents", given, &text),
+        if_asked("contains", given, &text),
+        if_asked("md5", given, &|| Ok(hex(&Md5::digest(read()?)).into())),
+        if_asked("sha256", given, &|| Ok(host.digest(name)?.into())),
+        if_asked(
+            "sha512",
+            given,
+            &|| Ok(hex(&Sha512::digest(read()?)).into()),
+        ),
     ])))
 }
 
@@ -272,20 +276,13 @@ fn mount(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let options = mount.split(' ').nth(5).unwrap_or("").split(',');
     let mut system = system.split(' ');
     let (filesystem, source) = (system.next().unwrap_or(""), system.next().unwrap_or(""));
-    let usage = match given.get("usage") {
-        None => Seen::Value(Value::Null),
-        Some(_) => match host.usage(place) {
-            Ok(percent) => u64::from(percent).into(),
-            Err(error) => Seen::Failure(error.to_string()),
-        },
-    };
     Ok(Answers::of(Vec::from([
         ("exists", true.into()),
         ("opts", texts(options)),
         ("vfs-opts", texts(system.next().unwrap_or("").split(','))),
         ("source", source.into()),
         ("filesystem", filesystem.into()),
-        ("usage", usage),
+        if_asked("usage", given, &|| Ok(u64::from(host.usage(place)?).into())),
     ])))
 }
 

@@ -41,6 +41,10 @@ fn checked(rules: &str) -> Result<(Health, String)> {
 fn rules_of_each_kind_hold_or_do_not() {
     for (holds, fails) in [
         (
+            r#"{"file": {"/etc/motd": {"md5": "0dfc2cba8be090664da531f50e3e9439"}}}"#,
+            r#"{"file": {"/etc/motd": {"md5": "0"}}}"#,
+        ),
+        (
             r#"{"file": {"/etc/motd": {"exists": true, "mode": "0644", "size": {"gt": 5}, "owner": "root", "contents": ["hello", "/world \\d+/", "!bye"]}}}"#,
             r#"{"file": {"/etc/motd": {"exists": true, "contents": ["!hello"]}}}"#,
         ),
