@@ -360,6 +360,10 @@ impl Processes for Traced<'_> {
         })
     }
 
+    fn is_in_chroot(&self) -> bool {
+        self.host.is_in_chroot()
+    }
+
     fn runs(&self) -> u64 {
         self.host.runs()
     }

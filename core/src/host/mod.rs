@@ -419,6 +419,10 @@ pub trait Processes {
     /// while this number stays the same.
     fn runs(&self) -> u64;
 
+    /// Whether this process is known to have another root directory than init. The running kernel
+    /// then belongs to another system.
+    fn is_in_chroot(&self) -> bool;
+
     /// The signal that asked this process to stop, if one has arrived.
     fn stop_requested(&self) -> Option<Stop>;
 }

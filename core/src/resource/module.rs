@@ -15,6 +15,8 @@ use crate::value::Text;
 properties! {
     /// Loads a module of the kernel, now and at boot.
     ///
+    /// In a chroot, or without /proc and /sys, only the file for the next boot is written.
+    ///
     /// ```yaml
     ///     - module:
     ///         - tun: {}
@@ -72,9 +74,12 @@ impl Resource for Module {
         let lines = entries::read(&path, host)?;
         let text = wanted.then_some(name);
         let is_right = entries::is_right(&lines, &|line| is_same(line, name), text);
+        let is_visible =
+            host.stat_target("/proc/self")?.is_some() || host.stat_target("/sys/module")?.is_some();
+        let has_kernel = is_visible && !host.is_in_chroot();
         Ok(State {
             is_loaded,
-            live: is_loaded != wanted,
+            live: is_loaded != wanted && (has_kernel || !self.persist),
             file: (self.persist && !is_right).then_some(path),
         })
     }

@@ -14,7 +14,7 @@ use crate::host::{Attributes, Content, Host};
 properties! {
     /// Sets a parameter of the kernel, now and at boot.
     ///
-    /// Without /proc, as when a system is prepared in a folder, only the file for the next boot is written.
+    /// In a chroot, or without /proc, only the file for the next boot is written.
     ///
     /// ```yaml
     ///     - sysctl:
@@ -81,8 +81,8 @@ impl Resource for Sysctl {
         let is_managed = self.persist || self.ensure == Ensure::Absent;
         let is_it = |line: &str| sets(line, name);
         let is_right = entries::is_right(&lines, &is_it, line.as_deref());
-        let is_live = self.ensure == Ensure::Present
-            && (live.is_some() || !self.persist || host.stat_target(PARAMETERS)?.is_some());
+        let has_kernel = host.stat_target(PARAMETERS)?.is_some() && !host.is_in_chroot();
+        let is_live = self.ensure == Ensure::Present && (has_kernel || !self.persist);
         let wrong = Wrong {
             live: is_live && live.as_deref() != Some(&*wanted),
             file: is_managed && !is_right,

@@ -40,6 +40,11 @@ impl Processes for Linux {
         self.execute(command)
     }
 
+    fn is_in_chroot(&self) -> bool {
+        let identity = |path| nix::sys::stat::stat(path).map(|stat| (stat.st_dev, stat.st_ino));
+        matches!(["/", "/proc/1/root"].map(identity), [Ok(own), Ok(init)] if own != init)
+    }
+
     fn runs(&self) -> u64 {
         self.runs
     }

@@ -160,6 +160,11 @@ impl Processes for Memory {
         self.answer(command).map(|(_, output)| output)
     }
 
+    /// True if the machine has a file `/proc/1/root`.
+    fn is_in_chroot(&self) -> bool {
+        self.text("/proc/1/root").is_some()
+    }
+
     fn runs(&self) -> u64 {
         self.runs
     }
