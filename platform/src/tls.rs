@@ -209,31 +209,60 @@ pub(crate) fn remember_time(host: &mut crate::Linux) -> Result<()> {
     state::write(TIME, format!("{}\n", now()).as_bytes(), host)
 }
 
-/// An error of TLS in words, with what to do. A wrong clock is the usual cause of two of them.
+/// An error of TLS in words, with what to do.
 pub(crate) fn explain(error: &rustls::Error) -> String {
-    use CertificateError::{ExpiredContext, NotValidYetContext, UnknownIssuer};
+    use rustls::AlertDescription as Alert;
+    use rustls::Error::{AlertReceived, InvalidCertificate, InvalidMessage, PeerIncompatible};
+    match error {
+        InvalidCertificate(reason) => format!("the certificate of the server {}", flaw(reason)),
+        InvalidMessage(_) => "the server does not answer with TLS; check the port".to_owned(),
+        AlertReceived(Alert::CertificateRequired) => "the server requires a client certificate".to_owned(),
+        AlertReceived(Alert::CertificateExpired) => "the client certificate has expired".to_owned(),
+        AlertReceived(Alert::BadCertificate | Alert::CertificateUnknown | Alert::UnknownCA) => {
+            "the server does not accept the client certificate".to_owned()
+        }
+        AlertReceived(Alert::HandshakeFailure | Alert::ProtocolVersion) | PeerIncompatible(_) => {
+            "the TLS handshake failed: the server needs a client certificate, or only has old ciphers".to_owned()
+        }
+        _ => format!("TLS: {error}"),
+    }
+}
+
+/// What is wrong with a certificate.
+fn flaw(reason: &CertificateError) -> String {
     let date = |time: &UnixTime| {
         let seconds = i64::try_from(time.as_secs()).unwrap_or(i64::MAX);
         Timestamp { seconds, nanos: 0 }.rfc3339()
     };
-    let rustls::Error::InvalidCertificate(reason) = error else {
-        return error.to_string();
+    // A wrong clock is the usual cause.
+    let dated = |flaw: &str, limit, now| {
+        format!(
+            "{flaw} {}, and it is {} here. If that is wrong, set the clock of this machine, as \
+             `date -s '2030-01-31 12:00'` does",
+            date(limit),
+            date(now)
+        )
     };
-    let (time, fault) = match reason {
-        ExpiredContext { time, not_after } => (time, format!("expired at {}", date(not_after))),
-        NotValidYetContext { time, not_before } => {
-            (time, format!("is not valid before {}", date(not_before)))
+    match reason {
+        CertificateError::ExpiredContext { time, not_after } => {
+            dated("expired at", not_after, time)
         }
-        UnknownIssuer => {
-            return format!("{error}; SSL_CERT_FILE names the file of a private authority");
+        CertificateError::NotValidYetContext { time, not_before } => {
+            dated("is not valid before", not_before, time)
         }
-        _ => return error.to_string(),
-    };
-    format!(
-        "the certificate of the server {fault}, and it is {} here. If that is wrong, set the clock \
-         of this machine, as `date -s '2030-01-31 12:00'` does",
-        date(time)
-    )
+        CertificateError::UnknownIssuer | CertificateError::BadSignature => {
+            "is not from a trusted authority; SSL_CERT_FILE names the file of a private one"
+                .to_owned()
+        }
+        CertificateError::NotValidForNameContext { expected, .. } => {
+            format!("is not valid for the name {}", expected.to_str())
+        }
+        // `openssl req -x509` makes such certificates. rustls has no variant for this error.
+        CertificateError::Other(other) if other.to_string() == "CaUsedAsEndEntity" => {
+            "is that of an authority; give the server one with basicConstraints=CA:FALSE".to_owned()
+        }
+        other => format!("is not valid: {other}"),
+    }
 }
 
 #[cfg(test)]
@@ -254,5 +283,11 @@ mod tests {
         };
         let error = files.config().unwrap_err().to_string();
         assert!(error.contains("/dev/null holds no certificate"), "{error}");
+    }
+
+    #[test]
+    fn a_refused_certificate_is_explained_without_internal_names() {
+        let text = explain(&CertificateError::UnknownIssuer.into());
+        assert!(text.contains("not from a trusted authority") && !text.contains("UnknownIssuer"));
     }
 }
