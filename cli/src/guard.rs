@@ -122,8 +122,7 @@ impl Guard {
         let (_, name, version) = loaded.swap_remove(at);
         // Another run may have applied a later version since this one was loaded.
         self.check_version(&name, version)?;
-        let text = format!("{version}\n");
-        let Err(error) = state::write(&file(&name), text.as_bytes(), host) else {
+        let Err(error) = state::write_record(&file(&name), &version, host) else {
             return Ok(());
         };
         if !self.allow_rollback && could_be_kept(&error) {
@@ -185,12 +184,9 @@ fn file(bundle: &str) -> String {
 }
 
 fn last_version(bundle: &str) -> Result<Option<u64>> {
-    let Some(text) = state::read(&file(bundle), 64)? else {
-        return Ok(None);
-    };
-    text.trim_end().parse().map(Some).map_err(|_| {
-        Error::invalid(format!(
-            "the recorded version of bundle {bundle} is damaged: --allow-rollback replaces it"
+    state::read_record(&file(bundle)).map_err(|error| {
+        error.doing(format!(
+            "reading the last version of bundle {bundle}; --allow-rollback replaces it"
         ))
     })
 }

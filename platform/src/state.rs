@@ -6,6 +6,8 @@
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::{Linux, trusted};
 
@@ -46,6 +48,32 @@ pub fn write(name: &str, content: &[u8], host: &mut Linux) -> Result<()> {
     host.make_directories(&path::parent(&path), &private(0o700))?;
     host.write(&path, Content::Bytes(content), &private(0o600))
         .map(drop)
+}
+
+/// Maximum size of a record in bytes. It also limits how deep the JSON reader can recurse.
+const RECORD: usize = 64;
+
+/// Reads a small record of numbers, which is stored as JSON; `None` if it does not exist.
+///
+/// # Errors
+/// As [`read`], and if the record is damaged.
+pub fn read_record<T: DeserializeOwned>(name: &str) -> Result<Option<T>> {
+    let parse = |json: Vec<u8>| match serde_json_core::from_slice(&json) {
+        Ok((record, _length)) => Ok(record),
+        Err(_) => Err(Error::invalid(format!("the record {name} is damaged"))),
+    };
+    bytes(name, RECORD as u64)?.map(parse).transpose()
+}
+
+/// Stores a small record as a line of JSON.
+///
+/// # Errors
+/// As [`write()`], and if the record is too large.
+pub fn write_record(name: &str, record: &impl Serialize, host: &mut Linux) -> Result<()> {
+    let mut json = [0; RECORD - 1];
+    let length = serde_json_core::to_slice(record, &mut json)
+        .map_err(|_| Error::limit(format!("the record {name} is too large")))?;
+    write(name, &[&json[..length], b"\n"].concat(), host)
 }
 
 /// Removes a file.

@@ -192,9 +192,7 @@ const fn decimal(digits: &[u8]) -> u64 {
 const TIME: &str = "time";
 
 fn remembered() -> u64 {
-    let text = state::read(TIME, 32).ok().flatten();
-    text.and_then(|text| text.trim_end().parse().ok())
-        .unwrap_or(0)
+    state::read_record(TIME).ok().flatten().unwrap_or(0)
 }
 
 /// Remembers the time, at most once a day. Call it after a server has proved its identity.
@@ -206,7 +204,7 @@ pub(crate) fn remember_time(host: &mut crate::Linux) -> Result<()> {
     if now() < remembered() + DAY {
         return Ok(());
     }
-    state::write(TIME, format!("{}\n", now()).as_bytes(), host)
+    state::write_record(TIME, &now(), host)
 }
 
 /// An error of TLS in words, with what to do.
@@ -255,7 +253,7 @@ fn flaw(reason: &CertificateError) -> String {
                 .to_owned()
         }
         CertificateError::NotValidForNameContext { expected, .. } => {
-            format!("is not valid for the name {}", expected.to_str())
+            format!("is not valid for name {}", expected.to_str())
         }
         // `openssl req -x509` makes such certificates. rustls has no variant for this error.
         CertificateError::Other(other) if other.to_string() == "CaUsedAsEndEntity" => {
