@@ -7,7 +7,7 @@ use alloc::string::String;
 use super::file::{make_parents, missing_parents, require_path};
 use super::properties::Block;
 use super::property::{Ensure, Path, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, member};
+use super::{Common, Context, Details, Done, Offer, Resource, member, real_path};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host};
 use crate::text::path;
@@ -130,7 +130,10 @@ impl Resource for Link {
         Ok(Done::default())
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
+    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+        if *action == Action::Replace {
+            self.require_other_target(&cx.common.name, host)?;
+        }
         match missing_parents(&cx.common.name, host)?.first() {
             Some(parent) if !self.parents => {
                 let text = format!("directory {parent} does not exist: `parents: true` creates it");
@@ -169,5 +172,20 @@ impl Resource for Link {
             member("target", target),
         ];
         Details::Metadata(fields.into_iter().flatten().collect())
+    }
+}
+
+impl Link {
+    /// Refuses to replace the file that the link would lead to: `/bin/x` may be `/usr/bin/x`.
+    fn require_other_target(&self, path: &str, host: &dyn Host) -> Result<()> {
+        let target = match self.target.as_deref().unwrap_or_default() {
+            absolute if path::is_absolute(absolute) => absolute.into(),
+            relative => format!("{}/{relative}", path::parent(path)),
+        };
+        if real_path::is_within(&target, path, host)? {
+            let text = format!("{target} is the file {path} itself, which the link would destroy");
+            return Err(Error::invalid(text).about("target"));
+        }
+        Ok(())
     }
 }
