@@ -327,6 +327,10 @@ impl Files for Traced<'_> {
         self.did("directory removed", path, remove)
     }
 
+    fn is_mount_point(&self, path: &str) -> Result<bool> {
+        self.host.is_mount_point(path)
+    }
+
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.host.modeless(path)
     }

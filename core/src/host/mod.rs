@@ -79,6 +79,12 @@ pub trait Files {
         Ok(self.digest(path)? == self.digest(other)?)
     }
 
+    /// Whether something is mounted at a path.
+    ///
+    /// # Errors
+    /// When the path cannot be examined.
+    fn is_mount_point(&self, path: &str) -> Result<bool>;
+
     /// The names in a directory, sorted, without `.` and `..`.
     ///
     /// # Errors

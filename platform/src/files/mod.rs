@@ -144,6 +144,11 @@ impl Files for Linux {
         }
     }
 
+    fn is_mount_point(&self, path: &str) -> Result<bool> {
+        self.reach(path)?;
+        remove::is_mount_point(path)
+    }
+
     fn list(&self, path: &str) -> Result<Vec<String>> {
         self.reach(path)?;
         let fail = |error: std::io::Error| io_fault("list", path, &error);

@@ -6,7 +6,7 @@
 //!
 //! Files that a killed run of ccm has left behind are removed by [`leftovers`].
 
-use std::ffi::CStr;
+use std::ffi::{CStr, CString};
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 
 use ccm_core::error::{Cause, Kind};
@@ -51,6 +51,15 @@ pub(crate) fn directory(path: &str, recursive: bool, sync: bool) -> Result<()> {
         }
     }
     unlink(&target, UnlinkatFlags::RemoveDir, sync)
+}
+
+/// Whether a path is on another mount than its directory.
+pub(super) fn is_mount_point(path: &str) -> Result<bool> {
+    let fail = |errno| fault("stat", path, errno);
+    let target = Target::of(path)?;
+    let name = CString::new(target.name).map_err(|_| fail(Errno::EINVAL))?;
+    let (_, mount) = status(&target.directory, &name).map_err(fail)?;
+    Ok(mount != Scope::around(&target.directory, path)?.mount)
 }
 
 /// The target, unless its directory is missing.

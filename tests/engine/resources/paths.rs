@@ -28,3 +28,31 @@ fn a_link_does_not_replace_its_own_target() {
     );
     assert!(text.contains("would destroy"), "{text}");
 }
+
+#[test]
+fn purge_keeps_a_path_however_it_is_written() {
+    for source in ["/src", "/src/d"] {
+        for keep in ["db", "d", "d/", "./d", "/d", "/t/d", "d/db", "d/*"] {
+            let mut host = Memory::new()
+                .with_directory(source)
+                .with_file("/t/d/db", "data")
+                .with_file("/t/old/x", "");
+            let tree = "name: /t, ensure: directory, source: /src, recurse: true, purge: true";
+            converge(&format!("file: {{{tree}, keep: ['{keep}']}}"), &mut host);
+            assert_eq!(host.text("/t/d/db"), Some("data"), "{keep}");
+            assert_eq!(host.attributes("/t/old"), None, "{keep}");
+        }
+    }
+}
+
+#[test]
+fn a_directory_and_its_source_must_not_contain_each_other() {
+    let mut host = Memory::new().with_file("/t/src/a", "");
+    for text in [
+        "file: {name: /t, ensure: directory, source: /t/src, recurse: true, purge: true}",
+        "scaffold: {name: /t, ensure: present, source: /t/src, purge: true}",
+        "file: {name: /t/src/copy, ensure: directory, source: /t/src, recurse: true}",
+    ] {
+        assert!(failure(text, &mut host).contains("/t/src"));
+    }
+}

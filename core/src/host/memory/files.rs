@@ -458,6 +458,10 @@ impl Files for Memory {
         Ok(self.free)
     }
 
+    fn is_mount_point(&self, path: &str) -> Result<bool> {
+        Ok(path == "/")
+    }
+
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.is_modeless(path).then(|| Modeless {
             was_reported: self.modeless_reported.replace(true),

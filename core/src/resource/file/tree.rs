@@ -11,6 +11,7 @@ use super::{File, Source};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Stat};
 use crate::resource::diff::{Difference, FileChange, Side};
+use crate::resource::{purge, real_path};
 use crate::text::path;
 
 /// Maximum levels of directories.
@@ -139,7 +140,15 @@ fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Resul
             return Err(Error::invalid(text).with_missing(source));
         }
     }
+    if wanted.purge {
+        purge::require_outside(source, top, host)?;
+    }
+    if real_path::is_within(&path::parent(top), source, host)? {
+        let text = format!("{source} cannot be copied into itself");
+        return Err(Error::invalid(text).about("source"));
+    }
     let mut walk = Walk {
+        keep: wanted.keep.iter().map(|it| relative(it, top)).collect(),
         wanted,
         owner,
         host,
@@ -149,7 +158,15 @@ fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Resul
     Ok(walk.steps)
 }
 
+/// One spelling for a pattern of `keep`: `data/`, `./data`, `/data` and the full path are `data`.
+fn relative(pattern: &str, top: &str) -> String {
+    let pattern = path::clean(pattern);
+    let below = pattern.strip_prefix(&format!("{top}/")).unwrap_or(&pattern);
+    below.trim_start_matches('/').into()
+}
+
 struct Walk<'a> {
+    keep: Vec<String>,
     wanted: &'a File,
     owner: &'a Attributes,
     host: &'a dyn Host,
@@ -183,7 +200,7 @@ impl Walk<'_> {
         }
         for name in self.host.list(&here)? {
             let below = format!("{below}{name}");
-            if !names.contains(&name) && !self.is_kept(&below) {
+            if names.binary_search(&name).is_err() && !self.is_kept(&below) {
                 self.surplus(top, &below, depth)?;
             }
         }
@@ -192,7 +209,7 @@ impl Walk<'_> {
 
     fn entry(&mut self, from: &str, top: &str, below: &str, depth: usize) -> Result<()> {
         let path = path::join(&[top, below]);
-        let Some(source) = self.host.stat(from)? else {
+        let Some(source) = purge::stat_listed(from, self.host)? else {
             return Ok(());
         };
         let found = self.host.stat(&path)?;
@@ -263,16 +280,12 @@ impl Walk<'_> {
     /// Removes something that the source does not have, except for what is kept in it.
     fn surplus(&mut self, top: &str, below: &str, depth: usize) -> Result<()> {
         let path = path::join(&[top, below]);
-        let is_directory = self
-            .host
-            .stat(&path)?
-            .is_some_and(|found| found.kind == FileKind::Directory);
-        let inside = format!("{below}/");
-        let holds_kept =
-            |keep: &crate::value::Text| keep.starts_with(&inside) || keep.contains('*');
-        if is_directory && self.wanted.keep.iter().any(holds_kept) {
+        let found = purge::stat_listed(&path, self.host)?;
+        let is_directory = found.is_some_and(|found| found.kind == FileKind::Directory);
+        if is_directory && !self.keep.is_empty() {
+            purge::require_unmounted(&path, self.host)?;
             let before = self.steps.len();
-            self.directory(None, top, &inside, depth - 1)?;
+            self.directory(None, top, &format!("{below}/"), depth - 1)?;
             if !self.is_emptied(&path, before)? {
                 return Ok(());
             }
@@ -290,18 +303,19 @@ impl Walk<'_> {
     /// Whether the steps since `before` remove everything in a directory.
     fn is_emptied(&self, path: &str, before: usize) -> Result<bool> {
         let steps = self.steps.get(before..).unwrap_or_default();
-        let is_removed = |name: &String| {
-            let path = path::join(&[path, name]);
-            steps.iter().any(|(removed, ..)| *removed == path)
-        };
-        Ok(self.host.list(path)?.iter().all(is_removed))
+        let removed = steps.iter().filter(|(it, ..)| path::parent(it) == path);
+        Ok(removed.count() == self.host.list(path)?.len())
     }
 
-    /// Whether `keep` has the name or the path.
+    /// Whether `keep` has the name or the path of an entry, or of a directory above it.
     fn is_kept(&self, below: &str) -> bool {
-        let keep = &self.wanted.keep;
-        keep.iter()
-            .any(|pattern| fits(pattern, below) || fits(pattern, path::name(below)))
+        let above = below
+            .match_indices('/')
+            .filter_map(|(end, _)| below.get(..end));
+        above.chain([below]).any(|path| {
+            let mut patterns = self.keep.iter();
+            patterns.any(|pattern| fits(pattern, path) || fits(pattern, path::name(path)))
+        })
     }
 }
 

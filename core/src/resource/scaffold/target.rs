@@ -9,6 +9,7 @@ use super::record::Record;
 use super::{Ensure, Scaffold, not_a_directory};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
+use crate::resource::purge;
 use crate::text::path;
 
 /// What is in the target directory. Names are relative to it.
@@ -83,6 +84,7 @@ pub(super) fn find(
         list.push(name.clone());
     }
     if scaffold.purge {
+        purge::require_outside(scaffold.source.directory(), target, host)?;
         foreign(target, "", scaffold, &mut found.foreign, host)?;
     }
     Ok(found)
@@ -159,10 +161,11 @@ fn foreign(
             "" => entry,
             name => format!("{name}/{entry}"),
         };
-        let kind = host
-            .stat(&path::join(&[target, &inner]))?
-            .map(|found| found.kind);
-        if kind == Some(FileKind::Directory) {
+        let path = path::join(&[target, &inner]);
+        if purge::stat_listed(&path, host)?.is_some_and(|it| it.kind == FileKind::Directory) {
+            if !scaffold.source.directories().contains(&inner) {
+                purge::require_unmounted(&path, host)?;
+            }
             foreign(target, &inner, scaffold, found, host)?;
         } else if !scaffold.source.files().contains_key(&inner) {
             found.push(inner);

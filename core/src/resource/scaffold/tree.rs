@@ -29,6 +29,10 @@ impl Templates {
         self.directory.is_empty()
     }
 
+    pub(super) fn directory(&self) -> &str {
+        &self.directory
+    }
+
     pub(super) fn files(&self) -> &BTreeMap<String, Vec<u8>> {
         &self.files
     }
