@@ -56,3 +56,24 @@ fn a_directory_and_its_source_must_not_contain_each_other() {
         assert!(failure(text, &mut host).contains("/t/src"));
     }
 }
+
+#[test]
+fn the_copy_of_a_private_directory_is_private() {
+    let mut host = Memory::new()
+        .with_file("/src/a", "")
+        .with_attributes("/src", 0, 0, 0o700);
+    converge(
+        "file: {name: /t, ensure: directory, source: /src, recurse: true}",
+        &mut host,
+    );
+    assert_eq!(host.attributes("/t"), Some((0, 0, 0o700)));
+}
+
+#[test]
+fn a_mode_alone_leaves_the_owner_as_it_is() {
+    let mut host = Memory::new()
+        .with_file("/a", "")
+        .with_attributes("/a", 7, 8, 0o644);
+    converge("file: {name: /a, ensure: present, mode: '0600'}", &mut host);
+    assert_eq!(host.attributes("/a"), Some((7, 8, 0o600)));
+}

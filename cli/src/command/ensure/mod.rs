@@ -6,7 +6,7 @@
 mod api;
 mod flags;
 
-use ccm_core::host::{Accounts, Files};
+use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::resource::Type;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
@@ -135,7 +135,7 @@ impl Ensure {
     ) -> Result<()> {
         to.insert("name", absolute(&self.name)?);
         default(to, "ensure", "present");
-        let (owner, group) = owner(flags.value("owner"), host);
+        let (owner, group) = owner(flags.value("owner"), host.current(), host);
         to.insert("owner", owner);
         default(to, "group", &group);
         if let Some(password) = environment::HTTP_PASSWORD.value() {
@@ -154,7 +154,7 @@ impl Ensure {
         Ok(())
     }
 
-    /// A path as seen from the working directory, and the caller as the owner.
+    /// A path as seen from the working directory, and the attributes that were left out.
     fn file(
         &self,
         to: &mut Map,
@@ -175,20 +175,48 @@ impl Ensure {
             let text = format!("--source: {source} does not exist");
             return Err(Error::invalid(text));
         }
-        to.insert("name", absolute(&self.name)?);
+        let path = absolute(&self.name)?;
+        to.insert("name", &*path);
         default(to, "ensure", "present");
-        let state = self.more.first().map_or("", String::as_str);
-        if state != "absent" {
-            let (owner, group) = owner(flags.value("owner"), host);
-            to.insert("owner", owner);
-            default(to, "group", &group);
-            default(
-                to,
-                "mode",
-                if state == "directory" { "0755" } else { "0644" },
-            );
+        match self.more.first().map(String::as_str) {
+            Some("absent") => {}
+            Some("directory") => attributes(to, &path, 0o755, flags, host),
+            _ => attributes(to, &path, 0o644, flags, host),
         }
         Ok(())
+    }
+}
+
+/// Completes owner, group and mode with those that the file has. A new file gets those of the caller.
+fn attributes(
+    to: &mut Map,
+    path: &str,
+    new_mode: u32,
+    flags: &GivenFlags<'_>,
+    host: &(impl Files + Accounts),
+) {
+    // The resource reports a path that cannot be examined.
+    let found = host.stat(path).ok().flatten();
+    let is_tree = to.get("recurse") == Some(&Value::Bool(true));
+    let has_owner = to.get("owner").or(to.get("group")).is_some();
+    if !has_owner && (found.is_some() || is_tree) {
+        return;
+    }
+    let found = found.and_then(|_| host.stat_target(path).ok()?);
+    let ids = found.as_ref().map_or(host.current(), |it| (it.uid, it.gid));
+    let (owner, group) = owner(flags.value("owner"), ids, host);
+    to.insert("owner", owner);
+    default(to, "group", &group);
+    if !is_tree {
+        // As with chown, a new owner does not get the setuid and setgid bits of a program.
+        let kept = |it: Stat| {
+            if it.kind == FileKind::Directory {
+                it.mode
+            } else {
+                it.mode & 0o777
+            }
+        };
+        default(to, "mode", &format!("{:04o}", found.map_or(new_mode, kept)));
     }
 }
 
@@ -203,9 +231,8 @@ fn exclusive(one: &str, other: &str) -> Error {
     Error::invalid(format!("{one} and {other} cannot be used together"))
 }
 
-/// Owner and group as given, else those of the caller.
-fn owner(given: Option<&str>, host: &impl Accounts) -> (String, String) {
-    let (uid, gid) = host.current();
+/// Owner and group as given, else those with these ids.
+fn owner(given: Option<&str>, (uid, gid): (u32, u32), host: &impl Accounts) -> (String, String) {
     let (owner, group) = given.map_or(("", ""), |both| both.split_once(':').unwrap_or((both, "")));
     let user = || host.user_name(uid).unwrap_or_else(|| uid.to_string());
     let own_group = || host.group_name(gid).unwrap_or_else(|| gid.to_string());

@@ -124,6 +124,13 @@ pub(super) fn copy(
     Ok(())
 }
 
+/// The mode that a new directory takes from its source. A private directory stays private.
+pub(super) fn copied_mode(wanted: &File, host: &dyn Host) -> Option<u32> {
+    let is_copied = wanted.is_tree() && wanted.mode.is_none();
+    let Source(source) = wanted.source.as_ref().filter(|_| is_copied)?;
+    Some(host.stat_target(source).ok()??.mode & 0o777)
+}
+
 type Steps = Vec<(String, Step, Attributes)>;
 
 fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Result<Steps> {
