@@ -486,8 +486,8 @@ mod tests {
     /// A method that is not passed on would behave differently with `--info`, and the compiler would accept it.
     #[test]
     fn every_method_with_a_default_is_passed_on() {
-        // These two only call others.
-        let composed = ["write", "make_directories"];
+        // These only call others.
+        let composed = ["write", "write_state", "make_directories"];
         let names = |code: &'static str| {
             let lines = code.lines().filter_map(|line| line.strip_prefix("    fn "));
             lines.filter_map(|line| line.split('(').next())

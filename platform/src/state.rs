@@ -3,7 +3,7 @@
 //! Names are relative to the state directory: `/var/lib/ccm`, or `$XDG_STATE_HOME/ccm` for a user
 //! who is not root. It is created when something is stored in it for the first time.
 
-use ccm_core::host::{Attributes, Content, Files};
+use ccm_core::host::Files;
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use serde::Serialize;
@@ -41,13 +41,7 @@ pub fn write(name: &str, content: &[u8], host: &mut Linux) -> Result<()> {
     if bytes(name, content.len() as u64).is_ok_and(|known| known.as_deref() == Some(content)) {
         return Ok(());
     }
-    let private = |mode| Attributes {
-        mode: Some(mode),
-        ..Attributes::default()
-    };
-    host.make_directories(&path::parent(&path), &private(0o700))?;
-    host.write(&path, Content::Bytes(content), &private(0o600))
-        .map(drop)
+    host.write_state(&path, content)
 }
 
 /// Maximum size of a record in bytes. It also limits how deep the JSON reader can recurse.

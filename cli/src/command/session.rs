@@ -71,10 +71,7 @@ impl New {
         if host.stat(&directory)?.is_some() {
             return Err(Error::invalid(format!("{directory} exists already")));
         }
-        let private = Attributes {
-            mode: Some(0o700),
-            ..Attributes::default()
-        };
+        let private = Attributes::of_mode(0o700);
         host.make_directory(&directory, &private)?;
         let directory = quoted(&directory);
         console

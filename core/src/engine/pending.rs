@@ -26,7 +26,7 @@ use sha2::{Digest, Sha256};
 
 use super::{Plan, Run};
 use crate::error::Result;
-use crate::host::{Attributes, Content, Files};
+use crate::host::Files;
 use crate::resource::{Common, Ready, Reference, Type};
 use crate::span::Source;
 use crate::text::hex;
@@ -371,9 +371,7 @@ impl Pending {
         if changes.is_empty() {
             files.remove(&path)?;
         } else {
-            files.make_directories(directory, &private(0o700))?;
-            let text = to_text(manifest, &changes)?;
-            files.write(&path, Content::Bytes(text.as_bytes()), &private(0o600))?;
+            files.write_state(&path, to_text(manifest, &changes)?.as_bytes())?;
         }
         self.written.insert(manifest.clone(), changes);
         Ok(())
@@ -415,11 +413,4 @@ fn read(path: &str, files: &dyn Files) -> Result<Option<(Text, Changes)>> {
         Some((manifest.into(), changes.collect()))
     };
     Ok(found())
-}
-
-fn private(mode: u32) -> Attributes {
-    Attributes {
-        mode: Some(mode),
-        ..Attributes::default()
-    }
 }

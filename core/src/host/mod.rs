@@ -144,6 +144,20 @@ pub trait Files {
     /// not exist yet.
     fn state_directory(&self) -> Option<String>;
 
+    /// Writes a private file below the state directory, and makes the directories that it needs.
+    ///
+    /// # Errors
+    /// The operation that failed.
+    fn write_state(&mut self, path: &str, content: &[u8]) -> Result<()> {
+        if let Some(state) = self.state_directory() {
+            // `/var` and `/var/lib` are for all programs.
+            self.make_directories(&path::parent(&state), &Attributes::of_mode(0o755))?;
+        }
+        self.make_directories(&path::parent(path), &Attributes::of_mode(0o700))?;
+        self.write(path, Content::Bytes(content), &Attributes::of_mode(0o600))
+            .map(drop)
+    }
+
     /// Sets owner, group and mode of what is at a path. `false` if its file system does not store
     /// them.
     ///
@@ -369,6 +383,17 @@ pub struct Attributes {
     pub gid: Option<u32>,
     /// Permission bits, at most 07777.
     pub mode: Option<u32>,
+}
+
+impl Attributes {
+    /// Only a mode.
+    #[must_use]
+    pub fn of_mode(mode: u32) -> Self {
+        Self {
+            mode: Some(mode),
+            ..Self::default()
+        }
+    }
 }
 
 /// Users and groups.

@@ -121,10 +121,7 @@ impl Resource for Link {
             return Ok(Done::default());
         }
         self.foresee(cx, action, host)?;
-        let attributes = Attributes {
-            mode: Some(0o755),
-            ..Attributes::default()
-        };
+        let attributes = Attributes::of_mode(0o755);
         make_parents(path, &attributes, host)?;
         host.make_link(path, self.target.as_deref().unwrap_or_default())?;
         Ok(Done::default())

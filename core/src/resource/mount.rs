@@ -129,10 +129,7 @@ impl Resource for Mount {
         }
         match to.live {
             Some(Live::Mount) => {
-                let attributes = Attributes {
-                    mode: Some(0o755),
-                    ..Attributes::default()
-                };
+                let attributes = Attributes::of_mode(0o755);
                 make_parents(&format!("{path}/."), &attributes, host)?;
                 run(&["mount", path], host)?;
             }

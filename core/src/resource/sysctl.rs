@@ -108,10 +108,7 @@ impl Resource for Sysctl {
             host.write(&live_path(name), content, &Attributes::default())?;
         }
         if wrong.file {
-            let above = Attributes {
-                mode: Some(0o755),
-                ..Attributes::default()
-            };
+            let above = Attributes::of_mode(0o755);
             super::file::make_parents(&self.file, &above, host)?;
             let line = self.line(name);
             entries::set(&self.file, &|line| sets(line, name), line.as_deref(), host)?;

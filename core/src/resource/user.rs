@@ -463,10 +463,7 @@ fn make_home(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<()> 
         mode: Some(mode),
         ..*owner
     };
-    let roots = Attributes {
-        mode: Some(0o755),
-        ..Attributes::default()
-    };
+    let roots = Attributes::of_mode(0o755);
     super::file::make_parents(home, &roots, host)?;
     host.make_filled_directory(home, &with_mode(0o700), &|host, new_home| {
         let names = match host.stat_target(SKELETON)? {

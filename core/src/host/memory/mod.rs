@@ -468,10 +468,7 @@ mod tests {
             Memory::new()
                 .with_file("/etc/motd", "old")
                 .with_attributes("/etc/motd", 1, 2, 0o640);
-        let mode = Attributes {
-            mode: Some(0o600),
-            ..Attributes::default()
-        };
+        let mode = Attributes::of_mode(0o600);
         machine
             .write("/etc/motd", Content::Bytes(b"new"), &mode)
             .unwrap();

@@ -255,10 +255,7 @@ impl Scaffold {
             }
         }
         record.write(target, host)?;
-        let directory = Attributes {
-            mode: Some(0o755),
-            ..Attributes::default()
-        };
+        let directory = Attributes::of_mode(0o755);
         for path in &found.missing_directories {
             host.make_directory(path, &directory)?;
         }

@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 
 use super::{Scaffold, post};
 use crate::error::Result;
-use crate::host::{Attributes, Content, Files, Host};
+use crate::host::{Files, Host};
 use crate::span::Source;
 use crate::text::{hex, path};
 use crate::value::json::{self, JsonStyle};
@@ -142,13 +142,7 @@ impl Record {
             .map(|(name, digests)| (name.as_str().into(), value(digests)))
             .collect();
         let text = json::to_string(&Value::Map(files), JsonStyle::COMPACT)?;
-        make_directories(&path::parent(&place), host)?;
-        let attributes = Attributes {
-            mode: Some(0o600),
-            ..Attributes::default()
-        };
-        host.write(&place, Content::Bytes(text.as_bytes()), &attributes)
-            .map(drop)
+        host.write_state(&place, text.as_bytes())
     }
 
     /// # Errors
@@ -159,17 +153,4 @@ impl Record {
             None => Ok(()),
         }
     }
-}
-
-/// Makes a directory that only this user can enter, and those above it.
-fn make_directories(directory: &str, host: &mut dyn Host) -> Result<()> {
-    if host.stat_target(directory)?.is_some() {
-        return Ok(());
-    }
-    make_directories(&path::parent(directory), host)?;
-    let attributes = Attributes {
-        mode: Some(0o700),
-        ..Attributes::default()
-    };
-    host.make_directory(directory, &attributes)
 }
