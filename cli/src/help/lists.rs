@@ -69,6 +69,10 @@ const FILES: &[(&str, &str)] = &[
         "data for the templates of `ccm ensure`, in the working directory",
     ),
     (
+        "/var/lib/ccm/backups/",
+        "old content of files with `backup: true`, named by its SHA-256",
+    ),
+    (
         "/var/lib/ccm/bundles/",
         "the version of each bundle that was applied last; older ones are refused",
     ),

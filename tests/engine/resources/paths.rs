@@ -77,3 +77,19 @@ fn a_mode_alone_leaves_the_owner_as_it_is() {
     converge("file: {name: /a, ensure: present, mode: '0600'}", &mut host);
     assert_eq!(host.attributes("/a"), Some((7, 8, 0o600)));
 }
+
+#[test]
+fn a_backup_is_private_and_displaces_older_ones() {
+    let older = "/var/lib/ccm/backups/older";
+    let mut host = Memory::new()
+        .with_file("/a", "old")
+        .with_file(older, vec![0; 16 << 20]);
+    let ran = converge(
+        "file: {name: /a, ensure: present, content: new, backup: true}",
+        &mut host,
+    );
+    let copy = ran.done.warnings[0].rsplit(' ').next().unwrap();
+    assert_eq!(host.text(copy), Some("old"));
+    assert_eq!(host.attributes(copy), Some((0, 0, 0o600)));
+    assert_eq!(host.attributes(older), None);
+}
