@@ -331,6 +331,10 @@ impl Files for Traced<'_> {
         self.host.is_mount_point(path)
     }
 
+    fn is_same_inode(&self, path: &str, other: &str) -> bool {
+        self.host.is_same_inode(path, other)
+    }
+
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.host.modeless(path)
     }

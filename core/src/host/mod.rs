@@ -79,6 +79,9 @@ pub trait Files {
         Ok(self.digest(path)? == self.digest(other)?)
     }
 
+    /// Whether two paths lead to the same inode. False if one of them cannot be examined.
+    fn is_same_inode(&self, path: &str, other: &str) -> bool;
+
     /// Whether something is mounted at a path.
     ///
     /// # Errors

@@ -8,12 +8,12 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::file::{make_parents, require_path};
+use super::file::require_path;
 use super::properties::Block;
 use super::property::{Path, keywords, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, entries, exec, member};
+use super::{Common, Context, Details, Done, Offer, Resource, entries, exec, member, real_path};
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Command, Host};
+use crate::host::{Attributes, Command, FileKind, Host, Special};
 use crate::value::Text;
 
 properties! {
@@ -23,6 +23,10 @@ properties! {
     ///     - mount:
     ///         - /srv: {device: LABEL=data, fstype: ext4, options: "noatime,nofail"}
     /// ```
+    ///
+    /// `/etc/fstab` is only changed after the mount has worked. ccm does not unmount another file
+    /// system that it finds at the path. Do not mount in a directory that other users can write to:
+    /// they could redirect the mount with a symlink, also at boot.
     pub struct Mount {
         /// the wanted state
         ensure: Ensure = Ensure::Mounted,
@@ -52,6 +56,14 @@ keywords! {
 }
 
 const FSTAB: &str = "/etc/fstab";
+const MOUNTS: &str = "/proc/self/mounts";
+/// Options that the kernel lists for every file system, with their opposites.
+const FLAGS: [(&str, &str); 4] = [
+    ("ro", "rw"),
+    ("noexec", "exec"),
+    ("nosuid", "suid"),
+    ("nodev", "dev"),
+];
 
 /// What is to be done.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -85,6 +97,13 @@ impl Resource for Mount {
         if read.ensure != Ensure::Absent && read.device.is_none() {
             return Err(block.fault("device", "device is required"));
         }
+        let is_odd = |device: &str| device.starts_with(['-', '#']) || device.contains(['\n', '\r']);
+        if read.device.as_deref().is_some_and(is_odd) {
+            return Err(block.fault(
+                "device",
+                "device must be one line, without - or # at its start",
+            ));
+        }
         for (key, text) in [("options", &read.options), ("fstype", &read.fstype)] {
             if text.contains(|letter: char| letter.is_whitespace() || letter == '#') {
                 return Err(block.fault(key, format!("{key} cannot have blanks")));
@@ -95,17 +114,28 @@ impl Resource for Mount {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
-        let is_it = |line: &str| is_at(line, path);
-        let is_mounted = entries::read("/proc/self/mounts", host)?
-            .iter()
-            .any(|line| is_it(line));
+        let real = mount_point(path, host)?;
+        let mounts = entries::read(MOUNTS, host)?;
+        // The last mount at a path hides the others.
+        let mounted = mounts.iter().rfind(|line| is_at(line, &real));
+        let is_mounted = mounted.is_some();
         let lines = entries::read(FSTAB, host)?;
-        let is_right = entries::is_right(&lines, &is_it, self.line(path).as_deref());
-        let live = match (self.ensure, is_mounted) {
-            (Ensure::Mounted, false) => Some(Live::Mount),
-            (Ensure::Mounted, true) if !is_right => Some(Live::Remount),
-            (Ensure::Unmounted | Ensure::Absent, true) => Some(Live::Unmount),
-            _ => None,
+        let listed = lines.iter().filter(|line| is_at(line, path));
+        let is_right = listed
+            .map(|line| Entry::of(line))
+            .eq(self.line(path).as_deref().map(Entry::of));
+        let live = match (self.ensure, mounted.map(|line| Entry::of(line))) {
+            // Without /proc, a system is being prepared for its next boot.
+            (Ensure::Mounted, None) => (!mounts.is_empty()).then_some(Live::Mount),
+            (Ensure::Mounted, Some(live)) if self.is_other(&live, &real, host) => {
+                let text = format!("another file system is mounted at {path}: unmount it first");
+                return Err(Error::invalid(text).about("device"));
+            }
+            (Ensure::Mounted, Some(live)) => {
+                (!is_right || self.flags_differ(&live)).then_some(Live::Remount)
+            }
+            (Ensure::Unmounted | Ensure::Absent, live) => live.map(|_| Live::Unmount),
+            (Ensure::Present, _) => None,
         };
         Ok(State {
             is_mounted,
@@ -120,21 +150,13 @@ impl Resource for Mount {
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
         let path = &*cx.common.name;
-        if to.live == Some(Live::Unmount) {
-            run(&["umount", path], host)?;
+        // The file comes last: a line that cannot be mounted would stop the next boot.
+        if let Some(live) = to.live {
+            self.change(live, &mount_point(path, host)?, host)?;
         }
         if to.file {
             let line = self.line(path);
             entries::set(FSTAB, &|line| is_at(line, path), line.as_deref(), host)?;
-        }
-        match to.live {
-            Some(Live::Mount) => {
-                let attributes = Attributes::of_mode(0o755);
-                make_parents(&format!("{path}/."), &attributes, host)?;
-                run(&["mount", path], host)?;
-            }
-            Some(Live::Remount) => run(&["mount", "-o", "remount", path], host)?,
-            Some(Live::Unmount) | None => {}
         }
         Ok(Done::default())
     }
@@ -174,6 +196,66 @@ impl Resource for Mount {
 }
 
 impl Mount {
+    fn change(&self, live: Live, path: &str, host: &mut dyn Host) -> Result<()> {
+        let (device, options) = (self.device.as_deref().unwrap_or_default(), &*self.options);
+        match live {
+            Live::Mount => {
+                host.make_directories(path, &Attributes::of_mode(0o755))?;
+                run(
+                    &["mount", "-t", &self.fstype, "-o", options, device, path],
+                    host,
+                )
+            }
+            Live::Remount => {
+                let options = format!("remount,{options}");
+                run(
+                    &["mount", "-t", &self.fstype, "-o", &options, device, path],
+                    host,
+                )
+            }
+            Live::Unmount => run(&["umount", path], host),
+        }
+    }
+
+    /// Whether the mounted file system is certainly not the wanted one.
+    fn is_other(&self, live: &Entry<'_>, path: &str, host: &dyn Host) -> bool {
+        let device = self.device.as_deref().unwrap_or_default();
+        if self
+            .options
+            .split(',')
+            .any(|it| matches!(it, "bind" | "rbind"))
+        {
+            return !host.is_same_inode(device, path);
+        }
+        let is_remote = |device: &str| device.contains(":/") || device.starts_with("//");
+        if is_remote(device) && is_remote(live.device) {
+            return escape(device).trim_end_matches('/') != live.device.trim_end_matches('/');
+        }
+        let device = match device.split_once('=') {
+            Some((tag, name)) => format!("/dev/disk/by-{}/{name}", tag.to_ascii_lowercase()),
+            None => device.into(),
+        };
+        let is_disk = |path: &str| {
+            let found = host.stat_target(path).ok().flatten();
+            found.is_some_and(|it| it.kind == FileKind::Special(Special::BlockDevice))
+        };
+        // btrfs can have several disks, and lists any one of them.
+        live.fstype != "btrfs"
+            && is_disk(&device)
+            && is_disk(live.device)
+            && !host.is_same_inode(&device, live.device)
+    }
+
+    /// Whether the mount contradicts a flag in the options. Other options cannot be compared, because
+    /// each file system lists them in its own way.
+    fn flags_differ(&self, live: &Entry<'_>) -> bool {
+        FLAGS.iter().any(|(on, off)| {
+            let wanted = self.options.split(',').rfind(|it| it == on || it == off);
+            let is_on = live.options.split(',').any(|it| it == *on);
+            wanted.is_some_and(|wanted| (wanted == *on) != is_on)
+        })
+    }
+
     /// The line in the file; `None` if there must be none.
     fn line(&self, path: &str) -> Option<String> {
         let device = self.device.as_deref().unwrap_or_default();
@@ -189,10 +271,45 @@ impl Mount {
     }
 }
 
+/// The fields of a line of `/etc/fstab` or `/proc/self/mounts`.
+#[derive(PartialEq)]
+struct Entry<'a> {
+    device: &'a str,
+    path: &'a str,
+    fstype: &'a str,
+    options: &'a str,
+    pass: &'a str,
+}
+
+impl<'a> Entry<'a> {
+    fn of(line: &'a str) -> Self {
+        let field = |at, default| line.split_ascii_whitespace().nth(at).unwrap_or(default);
+        Self {
+            device: field(0, "#"),
+            path: field(1, "none").trim_end_matches('/'),
+            fstype: field(2, "auto"),
+            options: field(3, "defaults"),
+            pass: field(5, "0"),
+        }
+    }
+}
+
 /// Whether a line is for a mount point.
 fn is_at(line: &str, path: &str) -> bool {
-    let line = line.trim_start();
-    !line.starts_with('#') && line.split_ascii_whitespace().nth(1) == Some(&escape(path))
+    let entry = Entry::of(line);
+    !entry.device.starts_with('#') && entry.path == escape(path).trim_end_matches('/')
+}
+
+/// A path as the kernel lists it.
+fn mount_point(path: &str, host: &dyn Host) -> Result<String> {
+    // A listed path has no symlinks. Examining it would fail if its server is gone.
+    if entries::read(MOUNTS, host)?
+        .iter()
+        .any(|line| is_at(line, path))
+    {
+        return Ok(path.into());
+    }
+    real_path::trusted(path, host)
 }
 
 /// Blanks are written in octal.

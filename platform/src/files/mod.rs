@@ -149,6 +149,14 @@ impl Files for Linux {
         remove::is_mount_point(path)
     }
 
+    fn is_same_inode(&self, path: &str, other: &str) -> bool {
+        let inode = |path: &str| {
+            self.reach(path).ok()?;
+            stat(path).ok().map(|found| (found.st_dev, found.st_ino))
+        };
+        inode(path).is_some_and(|found| Some(found) == inode(other))
+    }
+
     fn list(&self, path: &str) -> Result<Vec<String>> {
         self.reach(path)?;
         let fail = |error: std::io::Error| io_fault("list", path, &error);

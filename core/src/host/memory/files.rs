@@ -462,6 +462,10 @@ impl Files for Memory {
         Ok(path == "/")
     }
 
+    fn is_same_inode(&self, path: &str, other: &str) -> bool {
+        path == other
+    }
+
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.is_modeless(path).then(|| Modeless {
             was_reported: self.modeless_reported.replace(true),
