@@ -30,72 +30,116 @@ pub(super) enum File {
     Gshadow,
 }
 
-/// All files, in the order in which they are written. A user appears last, when its group and
-/// password exist. It is removed last too, so that a run that was interrupted can be repeated.
-const FILES: [(File, &str); 4] = [
-    (File::Gshadow, "/etc/gshadow"),
-    (File::Group, "/etc/group"),
-    (File::Shadow, "/etc/shadow"),
-    (File::Passwd, "/etc/passwd"),
-];
+impl File {
+    /// All files, in the order in which a user is written. A user appears last, when its group and
+    /// password exist. It is removed last too, so that a run that was interrupted can be repeated.
+    pub(super) const ALL: [Self; 4] = [Self::Gshadow, Self::Group, Self::Shadow, Self::Passwd];
+
+    fn path(self) -> &'static str {
+        match self {
+            Self::Passwd => "/etc/passwd",
+            Self::Shadow => "/etc/shadow",
+            Self::Group => "/etc/group",
+            Self::Gshadow => "/etc/gshadow",
+        }
+    }
+
+    fn is_public(self) -> bool {
+        matches!(self, Self::Passwd | Self::Group)
+    }
+}
 
 /// The largest file that is read.
 const LARGEST: u64 = 16 << 20;
 
-/// The lines of the account files. `None` for a file that does not exist.
+/// A line without its end. Old systems have full names that are not UTF-8.
+type Line = Vec<u8>;
+
+/// The lines of the account files. `None` for a file that this machine does not use.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Tables([Option<Vec<String>>; 4]);
+pub(super) struct Tables([Option<Vec<Line>>; 4]);
 
 impl Tables {
     pub(super) fn read(host: &dyn Host) -> Result<Self> {
-        let read = |path: &str| -> Result<_> {
-            if host.stat(path)?.is_none() {
-                return Ok(None);
+        // A system without any accounts also gets a shadow file, so that hashes are private.
+        let is_new = host.stat(File::Passwd.path())?.is_none();
+        let read = |file: File| -> Result<_> {
+            if host.stat(file.path())?.is_none() {
+                let is_needed = file.is_public() || is_new && file == File::Shadow;
+                return Ok(is_needed.then(Vec::new));
             }
-            let text = String::from_utf8(host.read_unfollowed(path, LARGEST)?);
-            let text = text.map_err(|_| Error::invalid(format!("{path} is not UTF-8")))?;
-            Ok(Some(text.lines().map(ToString::to_string).collect()))
+            let text = host.read_unfollowed(file.path(), LARGEST)?;
+            let lines = text.split_inclusive(|byte| *byte == b'\n');
+            Ok(Some(
+                lines.map(|line| line.trim_ascii_end().to_vec()).collect(),
+            ))
         };
-        let [gshadow, group, shadow, passwd] = FILES.map(|(_, path)| read(path));
+        let [gshadow, group, shadow, passwd] = File::ALL.map(read);
         Ok(Self([gshadow?, group?, shadow?, passwd?]))
     }
 
-    /// Writes the files that differ from the old ones.
-    pub(super) fn write(&self, old: &Self, host: &mut dyn Host) -> Result<()> {
-        let files = FILES.into_iter().zip(self.0.iter().zip(&old.0));
-        for ((_, path), (new, _)) in files.filter(|(_, (new, old))| new != old) {
-            let text: String = new.iter().flatten().flat_map(|line| [line, "\n"]).collect();
-            host.write(
-                path,
-                Content::Bytes(text.as_bytes()),
-                &Attributes::default(),
-            )?;
+    /// Writes those of the files that differ from the old ones, in this order.
+    pub(super) fn write(&self, files: &[File], old: &Self, host: &mut dyn Host) -> Result<()> {
+        for &file in files
+            .iter()
+            .filter(|file| self.lines(**file) != old.lines(**file))
+        {
+            let attributes = match host.stat(file.path())? {
+                Some(_) => Attributes::default(),
+                None => Attributes::of_mode(if file.is_public() { 0o644 } else { 0o600 }),
+            };
+            host.write(file.path(), Content::Bytes(&self.text(file)), &attributes)?;
         }
         Ok(())
     }
 
-    fn lines(&self, file: File) -> Option<&Vec<String>> {
-        let at = FILES.iter().position(|(other, _)| *other == file)?;
+    fn text(&self, file: File) -> Vec<u8> {
+        let lines = self.lines(file).into_iter().flatten();
+        lines
+            .flat_map(|line| line.iter().chain(b"\n"))
+            .copied()
+            .collect()
+    }
+
+    fn lines(&self, file: File) -> Option<&Vec<Line>> {
+        let at = File::ALL.iter().position(|other| *other == file)?;
         self.0.get(at)?.as_ref()
     }
 
-    fn lines_mut(&mut self, file: File) -> Option<&mut Vec<String>> {
-        let at = FILES.iter().position(|(other, _)| *other == file)?;
+    fn lines_mut(&mut self, file: File) -> Option<&mut Vec<Line>> {
+        let at = File::ALL.iter().position(|other| *other == file)?;
         self.0.get_mut(at)?.as_mut()
     }
 
-    /// Whether a file exists.
+    /// Whether this machine uses a file.
     pub(super) fn has(&self, file: File) -> bool {
         self.lines(file).is_some()
     }
 
+    /// The fields of all entries.
+    pub(super) fn entries(&self, file: File) -> impl Iterator<Item = Vec<String>> {
+        self.lines(file)
+            .into_iter()
+            .flatten()
+            .map(|line| fields(line))
+    }
+
+    /// The fields of the entries that have a text in a certain field.
+    pub(super) fn select(
+        &self,
+        file: File,
+        at: usize,
+        text: &str,
+    ) -> impl Iterator<Item = Vec<String>> {
+        let lines = self.lines(file).into_iter().flatten();
+        lines
+            .filter(move |line| has_field(line, at, text))
+            .map(|line| fields(line))
+    }
+
     /// The fields of an entry.
     pub(super) fn entry(&self, file: File, name: &str) -> Option<Vec<String>> {
-        let is_it = |line: &&String| line.split(':').next() == Some(name);
-        self.lines(file)?
-            .iter()
-            .find(is_it)
-            .map(|line| fields(line))
+        self.select(file, 0, name).next()
     }
 
     /// Sets the fields of an entry. A new one comes last, but before the `+` of network accounts.
@@ -104,15 +148,11 @@ impl Tables {
             return;
         };
         let name = entry.first().map_or("", |name| name);
-        let line = entry.join(":");
-        let found = lines
-            .iter_mut()
-            .find(|line| line.split(':').next() == Some(name));
-        match found {
-            Some(known) => *known = line,
+        match lines.iter_mut().find(|line| has_field(line, 0, name)) {
+            Some(line) => *line = updated(line, entry),
             None => {
-                let end = lines.iter().position(|line| line.starts_with('+'));
-                lines.insert(end.unwrap_or(lines.len()), line);
+                let end = lines.iter().position(|line| line.starts_with(b"+"));
+                lines.insert(end.unwrap_or(lines.len()), entry.join(":").into());
             }
         }
     }
@@ -120,35 +160,46 @@ impl Tables {
     /// Removes an entry.
     pub(super) fn remove(&mut self, file: File, name: &str) {
         if let Some(lines) = self.lines_mut(file) {
-            lines.retain(|line| line.split(':').next() != Some(name));
+            lines.retain(|line| !has_field(line, 0, name));
         }
     }
 
     /// The entry with this number as its third field.
     pub(super) fn by_id(&self, file: File, id: u32) -> Option<Vec<String>> {
-        let id = id.to_string();
-        let is_it = |line: &&String| line.split(':').nth(2) == Some(&*id);
-        self.lines(file)?
-            .iter()
-            .find(is_it)
-            .map(|line| fields(line))
+        self.select(file, 2, &id.to_string()).next()
+    }
+
+    /// Checks that a number can be given to a user or group that does not have it yet.
+    pub(super) fn require_free(&self, file: File, id: i32) -> Result<u32> {
+        let (key, kind) = if file == File::Group {
+            ("gid", "group")
+        } else {
+            ("uid", "user")
+        };
+        let fault = |text| Error::invalid(text).about(key);
+        let id = u32::try_from(id).map_err(|_| fault(format!("{key} cannot be negative")))?;
+        match self.by_id(file, id).as_deref() {
+            Some([other, ..]) => Err(fault(format!(
+                "{key} {id} belongs to {kind} {other} already"
+            ))),
+            _ => Ok(id),
+        }
     }
 
     /// A user whose primary group has this number.
     pub(super) fn user_of_group(&self, gid: u32) -> Option<String> {
-        let gid = gid.to_string();
-        let is_in = |line: &&String| line.split(':').nth(3) == Some(&*gid);
-        let line = self.lines(File::Passwd)?.iter().find(is_in)?;
-        line.split(':').next().map(ToString::to_string)
+        self.select(File::Passwd, 3, &gid.to_string())
+            .flatten()
+            .next()
     }
 
     /// A number that no user and no group has. Numbers are not used again as long as higher ones
     /// exist, because a removed user may have left files.
     pub(super) fn free_id(&self, is_system: bool) -> Result<u32> {
         let all = [File::Passwd, File::Group].into_iter();
-        let lines = all.filter_map(|file| self.lines(file)).flatten();
-        let used: Vec<u32> = lines
-            .filter_map(|line| line.split(':').nth(2)?.parse().ok())
+        let entries = all.flat_map(|file| self.entries(file));
+        let used: Vec<u32> = entries
+            .filter_map(|entry| entry.get(2)?.parse().ok())
             .collect();
         let is_free = |id: &u32| !used.contains(id);
         let found = if is_system {
@@ -186,18 +237,52 @@ impl Tables {
 
     /// The groups that list a user as a member.
     pub(super) fn groups_of(&self, user: &str) -> Vec<String> {
-        let lines = self.lines(File::Group).into_iter().flatten();
-        let has_user = |line: &&String| {
-            let list = line.split(':').nth(3).unwrap_or_default();
-            list.split(',').any(|member| member == user)
-        };
-        let name = |line: &String| line.split(':').next().unwrap_or_default().to_string();
-        lines.filter(has_user).map(name).collect()
+        let has_user = |list: &String| list.split(',').any(|member| member == user);
+        let groups = self
+            .entries(File::Group)
+            .filter(|entry| entry.get(3).is_some_and(has_user));
+        groups
+            .filter_map(|entry| entry.into_iter().next())
+            .collect()
+    }
+
+    /// Removes a user from the administrators of all groups.
+    pub(super) fn dismiss(&mut self, user: &str) {
+        for mut entry in self.entries(File::Gshadow).collect::<Vec<_>>() {
+            let has_user = |list: &&mut String| list.split(',').any(|name| name == user);
+            if let Some(list) = entry.get_mut(2).filter(has_user) {
+                let others: Vec<&str> = list.split(',').filter(|name| *name != user).collect();
+                *list = others.join(",");
+                self.set(File::Gshadow, &entry);
+            }
+        }
     }
 }
 
-fn fields(line: &str) -> Vec<String> {
-    line.split(':').map(ToString::to_string).collect()
+fn split(line: &[u8]) -> impl Iterator<Item = &[u8]> {
+    line.split(|byte| *byte == b':')
+}
+
+fn has_field(line: &[u8], at: usize, text: &str) -> bool {
+    split(line).nth(at) == Some(text.as_bytes())
+}
+
+fn fields(line: &[u8]) -> Vec<String> {
+    split(line)
+        .map(|field| String::from_utf8_lossy(field).into())
+        .collect()
+}
+
+/// A line with new fields. A field that has not changed keeps its bytes.
+fn updated(line: &[u8], entry: &[String]) -> Line {
+    let mut old = split(line);
+    let fields = entry.iter().map(|new| {
+        let same = old
+            .next()
+            .filter(|old| String::from_utf8_lossy(old) == **new);
+        same.unwrap_or(new.as_bytes())
+    });
+    fields.collect::<Vec<_>>().join(&b':')
 }
 
 /// The names in a list with commas.
@@ -250,8 +335,8 @@ mod tests {
         let mut tables = tables();
         tables.set(File::Passwd, &["bob".to_string(), "x".to_string()]);
         let lines = tables.lines(File::Passwd).unwrap();
-        assert_eq!(lines[2], "bob:x");
-        assert_eq!(lines[3], "+::::::");
+        assert_eq!(lines[2], b"bob:x");
+        assert_eq!(lines[3], b"+::::::");
     }
 
     #[test]

@@ -23,7 +23,7 @@ properties! {
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
-        /// the number; by default the next free one
+        /// the number; by default the next free one. If it changes, files keep the old number
         gid: Option<i32>,
         /// users that are members; others stay as they are
         members: Vec<Text>,
@@ -48,7 +48,19 @@ impl Resource for Group {
     type State = State;
     type Action = Action;
 
-    fn check(_: &mut Self, common: &Common, _: &Block<'_>) -> Result<()> {
+    fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        // Members need not be in /etc/passwd: they can come later, or from a directory service.
+        let is_separator = |letter: char| letter.is_control() || ":, ".contains(letter);
+        if let Some(name) = read
+            .members
+            .iter()
+            .find(|name| name.is_empty() || name.contains(is_separator))
+        {
+            return Err(block.fault(
+                "members",
+                format!("{:?} is not the name of a user", &**name),
+            ));
+        }
         check_name(&common.name).map_err(|text| common.name_fault(text))
     }
 
@@ -76,7 +88,8 @@ impl Resource for Group {
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {
         let _lock = host.lock_accounts()?;
         let State { found, wanted, .. } = self.observe(cx, host)?;
-        wanted.write(&found, host)?;
+        // The group comes last, so that the next run finds its old number after an interruption.
+        wanted.write(&[File::Passwd, File::Gshadow, File::Group], &found, host)?;
         Ok(Done::default())
     }
 
@@ -126,7 +139,10 @@ impl Group {
             Some(entry) => entry,
             None => new_group(name, self.gid, self.system, tables)?,
         };
-        if let (Some(gid), Some(field)) = (self.gid, entry.get_mut(2)) {
+        if let (Some(gid), Some(field)) = (self.gid, entry.get_mut(2))
+            && *field != gid.to_string()
+        {
+            move_users(field, tables.require_free(File::Group, gid)?, tables);
             *field = gid.to_string();
         }
         tables.set(File::Group, &entry);
@@ -134,6 +150,14 @@ impl Group {
             tables.join(name, user, true);
         }
         Ok(())
+    }
+}
+
+/// Gives users the new number of their primary group.
+fn move_users(old: &str, new: u32, tables: &mut Tables) {
+    for mut user in tables.select(File::Passwd, 3, old).collect::<Vec<_>>() {
+        user.splice(3..4, [new.to_string()]);
+        tables.set(File::Passwd, &user);
     }
 }
 
@@ -147,16 +171,10 @@ pub(super) fn new_group(
     is_system: bool,
     tables: &mut Tables,
 ) -> Result<Vec<String>> {
-    let gid = match gid.map(u32::try_from) {
-        Some(Ok(gid)) => gid,
-        Some(Err(_)) => return Err(Error::invalid("gid cannot be negative")),
+    let gid = match gid {
+        Some(gid) => tables.require_free(File::Group, gid)?,
         None => tables.free_id(is_system)?,
     };
-    if let Some(other) = tables.by_id(File::Group, gid) {
-        let other = other.first().map_or("", |name| name);
-        let text = format!("gid {gid} belongs to group {other} already");
-        return Err(Error::invalid(text));
-    }
     let secret = ["!", "", ""].map(ToString::to_string);
     let secret: Vec<String> = [name.to_string()].into_iter().chain(secret).collect();
     tables.set(File::Gshadow, &secret);

@@ -10,7 +10,7 @@ use nix::unistd::getegid;
 use rustix::process::{Gid, Uid};
 use rustix::thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid};
 
-use crate::errno::fault;
+use crate::errno::{fault, io_fault};
 
 /// A user with its groups.
 pub(super) struct Identity {
@@ -22,8 +22,13 @@ pub(super) struct Identity {
 impl Identity {
     /// Looks up the groups of a user. One that no file lists has a group of the same number.
     pub(super) fn of(uid: u32) -> Result<Self> {
-        let read = |path: &str| std::fs::read_to_string(path).unwrap_or_default();
-        let (passwd, group) = (read("/etc/passwd"), read("/etc/group"));
+        let read = |path: &str| match std::fs::read(path) {
+            // Full names need not be UTF-8.
+            Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
+            Err(error) => Err(io_fault("read", path, &error)),
+        };
+        let (passwd, group) = (read("/etc/passwd")?, read("/etc/group")?);
         let fields = |line: &str| line.split(':').map(str::to_owned).collect::<Vec<_>>();
         let is_user =
             |entry: &Vec<String>| entry.get(2).and_then(|id| id.parse().ok()) == Some(uid);

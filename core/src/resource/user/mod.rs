@@ -13,8 +13,12 @@ use super::properties::Block;
 use super::property::{Ensure, Path, properties};
 use super::{Common, Context, Details, Done, Offer, Resource, member};
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Host};
+use crate::host::Host;
 use crate::value::Text;
+
+mod home;
+
+use home::{home_of, make_home, own_home, owner_of, write_keys};
 
 properties! {
     /// Manages a user account.
@@ -30,7 +34,7 @@ properties! {
     pub struct User {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
-        /// the number; by default the next free one
+        /// the number; by default the next free one. If it changes, files keep the old number
         uid: Option<i32>,
         /// the primary group; by default a group of the same name
         group: Option<Text>,
@@ -104,7 +108,6 @@ impl Resource for User {
         {
             return Err(block.fault("home", "home must be an absolute path"));
         }
-        let is_hash = |text: &str| text.starts_with(['$', '!', '*', '_']) || text.len() == 13;
         if read.password.as_deref().is_some_and(|text| !is_hash(text)) {
             let text = "password must be a hash as in /etc/shadow, which `openssl passwd -6` makes";
             return Err(block.fault("password", text));
@@ -132,6 +135,11 @@ impl Resource for User {
             found,
         };
         if self.ensure == Ensure::Absent {
+            if name == "root" {
+                return Err(Error::invalid(
+                    "root is not removed: locked: true locks its password",
+                ));
+            }
             remove(name, &mut wanted);
             if self.remove_home && entry.is_some() {
                 state.leftover = own_home(name, &state.found, host)?;
@@ -139,7 +147,12 @@ impl Resource for User {
         } else {
             self.change(name, &mut wanted, host)?;
             let home = home_of(name, &wanted);
-            state.is_homeless = self.create_home && host.stat_target(&home)?.is_none();
+            // Accounts of services have homes such as /nonexistent.
+            let needs_home = self.home.is_some()
+                || home.starts_with("/home/")
+                || !self.authorized_keys.is_empty();
+            state.is_homeless =
+                self.create_home && needs_home && host.stat_target(&home)?.is_none();
             state.keys = self.missing_keys(&home, host)?;
         }
         state.wanted = wanted;
@@ -162,7 +175,7 @@ impl Resource for User {
         if let Some(home) = &state.leftover {
             host.remove_directory(home, true)?;
         }
-        state.wanted.write(&state.found, host)?;
+        state.wanted.write(&File::ALL, &state.found, host)?;
         drop(lock);
         if self.ensure == Ensure::Absent {
             return Ok(Done::default());
@@ -175,7 +188,14 @@ impl Resource for User {
         if let Some(keys) = &state.keys {
             write_keys(&home, keys, &owner, host)?;
         }
-        Ok(Done::default())
+        let mut done = Done::default();
+        let old = owner_of(name, &state.found).uid;
+        if let Some(old) = old.filter(|old| Some(*old) != owner.uid) {
+            done.warnings.push(format!(
+                "the files of {name} still belong to uid {old}: change them with chown"
+            ));
+        }
+        Ok(done)
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {
@@ -191,7 +211,8 @@ impl Resource for User {
         missing == name
             || missing.strip_prefix("user ") == Some(name)
             || missing.strip_prefix("group ") == Some(name)
-            || missing.ends_with(&format!("/{name}"))
+            // The home directory can be anywhere.
+|| missing.starts_with('/')
     }
 
     fn state_name(seen: &State) -> Text {
@@ -221,6 +242,10 @@ impl User {
         let old = tables.entry(File::Passwd, name);
         let gid = self.primary_group(name, old.as_deref(), tables)?;
         let is_new = old.is_none();
+        let old_uid = old.as_ref().and_then(|entry| entry.get(2)?.parse().ok());
+        if let Some(uid) = self.uid.filter(|uid| Some(*uid) != old_uid) {
+            tables.require_free(File::Passwd, uid)?;
+        }
         let mut entry = match old {
             Some(entry) => entry,
             None => {
@@ -250,6 +275,8 @@ impl User {
             Some(secret) => secret,
             None => new_secret(name, host),
         };
+        let hash = |secret: &[String]| Some(secret.get(1)?.trim_start_matches('!').to_string());
+        let old_hash = hash(&secret);
         let field = if has_shadow {
             secret.get_mut(1)
         } else {
@@ -261,31 +288,25 @@ impl User {
             }
             self.set_password(field);
         }
+        if hash(&secret) != old_hash
+            && let Some(changed) = secret.get_mut(2)
+        {
+            *changed = today(host);
+        }
         tables.set(File::Passwd, &entry);
         tables.set(File::Shadow, &secret);
         self.join_groups(name, tables)
     }
 
     fn new_uid(&self, gid: &str, tables: &Tables) -> Result<String> {
-        let Some(uid) = self.uid else {
-            // A user and its own group have the same number, if that is free.
-            let own = gid
-                .parse()
-                .ok()
-                .filter(|gid| self.group.is_none() && tables.by_id(File::Passwd, *gid).is_none());
-            return own
-                .map_or_else(|| tables.free_id(self.system), Ok)
-                .map(|id: u32| id.to_string());
-        };
-        let id = u32::try_from(uid).map_err(|_| Error::invalid("uid cannot be negative"))?;
-        match tables.by_id(File::Passwd, id) {
-            None => Ok(id.to_string()),
-            Some(other) => {
-                let other = other.first().map_or("", |name| name);
-                let text = format!("uid {id} belongs to user {other} already");
-                Err(Error::invalid(text))
-            }
-        }
+        // A user and its own group have the same number, if that is free.
+        let is_free =
+            |gid: &u32| self.group.is_none() && tables.by_id(File::Passwd, *gid).is_none();
+        let given = self.uid.and_then(|uid| u32::try_from(uid).ok());
+        let uid = given.or(gid.parse().ok().filter(is_free));
+        Ok(uid
+            .map_or_else(|| tables.free_id(self.system), Ok)?
+            .to_string())
     }
 
     /// The number of the primary group. A new user gets a group of its own name.
@@ -311,12 +332,9 @@ impl User {
             (None, Some(entry)) => Ok(entry.get(3).cloned().unwrap_or_default()),
             (None, None) => {
                 if let Some(entry) = tables.entry(File::Group, name) {
-                    return Ok(number(&entry));
+                    return self.own_group(name, number(&entry));
                 }
-                let is_free = |uid: &i32| {
-                    let gid = u32::try_from(*uid).unwrap_or_default();
-                    tables.by_id(File::Group, gid).is_none()
-                };
+                let is_free = |uid: &i32| tables.require_free(File::Group, *uid).is_ok();
                 let gid = self.uid.filter(is_free);
                 let entry = new_group(name, gid, self.system, tables)?;
                 tables.set(File::Group, &entry);
@@ -325,12 +343,28 @@ impl User {
         }
     }
 
+    /// Accepts an existing group with the name of a new user, unless it may give rights, as `sudo`.
+    fn own_group(&self, name: &str, gid: String) -> Result<String> {
+        let lowest = if self.system { 100 } else { 1000 };
+        if gid
+            .parse()
+            .is_ok_and(|gid: i32| gid >= lowest || Some(gid) == self.uid)
+        {
+            return Ok(gid);
+        }
+        Err(Error::invalid(format!(
+            "{name} is a group of the system: choose the primary group with `group`"
+        )))
+    }
+
     /// Sets the field with the hash. A locked password has a `!` before it.
     fn set_password(&self, field: &mut String) {
+        // A lock that an administrator has set stays, unless the manifest says otherwise.
+        let was_locked = field.starts_with("!$");
         if let Some(password) = &self.password {
             *field = password.to_string();
         }
-        match self.locked {
+        match self.locked.or(was_locked.then_some(true)) {
             Some(true) if !field.starts_with('!') => field.insert(0, '!'),
             // An empty field would let anybody in.
             Some(false) if !field.trim_start_matches('!').is_empty() => {
@@ -358,37 +392,7 @@ impl User {
         }
         Ok(())
     }
-
-    /// The content that the file of public keys must get; `None` if it has all keys.
-    fn missing_keys(&self, home: &str, host: &dyn Host) -> Result<Option<String>> {
-        if self.authorized_keys.is_empty() && !self.only_keys {
-            return Ok(None);
-        }
-        let path = format!("{home}/{KEYS}");
-        let old = match host.stat(&path)? {
-            Some(_) => host.read_unfollowed(&path, 1 << 20)?,
-            None => Vec::new(),
-        };
-        let old = String::from_utf8_lossy(&old);
-        let mut lines: Vec<&str> = old.lines().collect();
-        if self.only_keys {
-            lines.retain(|line| self.authorized_keys.iter().any(|key| &**key == *line));
-        }
-        for key in &self.authorized_keys {
-            if !lines.contains(&&**key) {
-                lines.push(key);
-            }
-        }
-        let new: String = lines.into_iter().flat_map(|line| [line, "\n"]).collect();
-        Ok((new != old).then_some(new))
-    }
 }
-
-/// The file of public keys, below the home directory.
-const KEYS: &str = ".ssh/authorized_keys";
-
-/// The directory with the first files of each home directory.
-const SKELETON: &str = "/etc/skel";
 
 fn remove(name: &str, tables: &mut Tables) {
     for group in tables.groups_of(name) {
@@ -397,6 +401,7 @@ fn remove(name: &str, tables: &mut Tables) {
     let gid = tables
         .entry(File::Passwd, name)
         .and_then(|entry| entry.get(3).cloned());
+    tables.dismiss(name);
     tables.remove(File::Passwd, name);
     tables.remove(File::Shadow, name);
     // The group of the same name goes too, unless somebody else uses it.
@@ -412,87 +417,22 @@ fn remove(name: &str, tables: &mut Tables) {
 
 /// The line of a new user in `/etc/shadow`, without a password that works.
 fn new_secret(name: &str, host: &dyn Host) -> Vec<String> {
-    // A clock that starts in 1970 would force the user to change the password at once.
-    let days = host.now().seconds / 86_400;
-    let changed = if days > 10_000 {
-        days.to_string()
-    } else {
-        String::new()
-    };
-    let fields = [name, "!", &changed, "0", "99999", "7", "", "", ""];
+    let fields = [name, "!", &today(host), "0", "99999", "7", "", "", ""];
     fields.map(ToString::to_string).to_vec()
 }
 
-fn home_of(name: &str, tables: &Tables) -> String {
-    let entry = tables.entry(File::Passwd, name).unwrap_or_default();
-    let home = entry.get(5).filter(|home| home.starts_with('/'));
-    home.cloned().unwrap_or_else(|| "/".to_string())
-}
-
-fn owner_of(name: &str, tables: &Tables) -> Attributes {
-    let entry = tables.entry(File::Passwd, name).unwrap_or_default();
-    let number = |at: usize| entry.get(at)?.parse().ok();
-    Attributes {
-        uid: number(2),
-        gid: number(3),
-        mode: None,
+/// The day on which a password was changed, as `/etc/shadow` has it.
+fn today(host: &dyn Host) -> String {
+    // A clock that starts in 1970 would force the user to change the password at once.
+    match host.now().seconds / 86_400 {
+        ..=10_000 => String::new(),
+        days => days.to_string(),
     }
 }
 
-/// The home directory that is removed with a user; `None` if it does not exist.
-///
-/// # Errors
-/// When the directory belongs to somebody else: the home of `daemon` may be `/usr/sbin`.
-fn own_home(name: &str, tables: &Tables, host: &dyn Host) -> Result<Option<String>> {
-    let home = home_of(name, tables);
-    match host.stat(&home)? {
-        None => Ok(None),
-        Some(found) if Some(found.uid) == owner_of(name, tables).uid && found.uid != 0 => {
-            Ok(Some(home))
-        }
-        Some(_) => {
-            let text = format!("{home} does not belong to {name}, so it is not removed");
-            Err(Error::invalid(text))
-        }
-    }
-}
-
-/// Makes the home directory with the files that each user starts with.
-fn make_home(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<()> {
-    let with_mode = |mode| Attributes {
-        mode: Some(mode),
-        ..*owner
-    };
-    let roots = Attributes::of_mode(0o755);
-    super::file::make_parents(home, &roots, host)?;
-    host.make_filled_directory(home, &with_mode(0o700), &|host, new_home| {
-        let names = match host.stat_target(SKELETON)? {
-            Some(_) => host.list(SKELETON)?,
-            None => Vec::new(),
-        };
-        for name in names {
-            let source = format!("{SKELETON}/{name}");
-            let found = host.stat(&source)?;
-            if let Some(found) = found.filter(|found| found.kind == FileKind::Regular) {
-                let path = format!("{new_home}/{name}");
-                host.write(&path, Content::CopyOf(&source), &with_mode(found.mode))?;
-            }
-        }
-        Ok(())
-    })
-}
-
-/// Writes the public keys. SSH ignores a file that other users can change.
-fn write_keys(home: &str, keys: &str, owner: &Attributes, host: &mut dyn Host) -> Result<()> {
-    let with_mode = |mode| Attributes {
-        mode: Some(mode),
-        ..*owner
-    };
-    let folder = format!("{home}/.ssh");
-    if host.stat(&folder)?.is_none() {
-        host.make_directory(&folder, &with_mode(0o700))?;
-    }
-    let path = format!("{home}/{KEYS}");
-    host.write(&path, Content::Bytes(keys.as_bytes()), &with_mode(0o600))?;
-    Ok(())
+/// Whether a text is a hash such as `$6$salt$…`, or a mark for no password. Hashes of DES are refused,
+/// because they cannot be told from a password of 13 letters.
+fn is_hash(text: &str) -> bool {
+    let hash = text.trim_start_matches(['!', '*']);
+    hash.is_empty() && !text.is_empty() || hash.starts_with('$') && hash.matches('$').count() >= 3
 }
