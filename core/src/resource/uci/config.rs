@@ -6,11 +6,12 @@
 //!         list dns '192.168.7.1'
 //! ```
 //!
-//! A file is changed line by line, so that comments and the order of everything else stay.
+//! A file is changed statement by statement, so that comments and the order of everything else stay.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
+use core::str::Chars;
 
 use crate::error::{Error, Result};
 
@@ -40,129 +41,136 @@ impl Change<'_> {
     pub(super) fn apply(&self, text: &[u8]) -> Result<Option<Vec<u8>>> {
         let text = core::str::from_utf8(text);
         let text = text.map_err(|_| Error::invalid("the file is not UTF-8"))?;
-        let mut lines: Vec<String> = text.lines().map(ToString::to_string).collect();
-        let found = self.find(&lines);
-        match (&self.wanted, found, self.option) {
+        let mut file = parse(text)?;
+        let section = self.find(&file);
+        let head = section.first().and_then(|at| file.get(*at));
+        match (&self.wanted, head, self.option) {
             (Wanted::Nothing, None, _) => {}
-            (Wanted::Nothing, Some((start, end)), None) => {
-                lines.drain(start..end);
-            }
-            (Wanted::Section(kind), Some((start, _)), _) => {
-                let found = lines
-                    .get(start)
-                    .and_then(|line| words(line).into_iter().nth(1));
-                if found.as_deref() != Some(*kind) {
-                    let found = found.unwrap_or_default();
-                    let text = format!("section {} has the type {found}, not {kind}", self.section);
-                    return Err(Error::invalid(text));
-                }
+            (Wanted::Nothing, Some(_), None) => remove(&mut file, &section),
+            (Wanted::Section(kind), Some(head), _) if head.word(1) == *kind => {}
+            (Wanted::Section(kind), Some(head), _) => {
+                let found = head.word(1);
+                let text = format!("section {} has the type {found}, not {kind}", self.section);
+                return Err(Error::invalid(text));
             }
             (Wanted::Section(kind), None, _) => {
-                if lines.last().is_some_and(|last| !last.is_empty()) {
-                    lines.push(String::new());
-                }
-                lines.push(format!("config {kind} {}", quote(self.section)));
+                let old = text.trim_end_matches('\n');
+                let gap = if old.is_empty() { "" } else { "\n\n" };
+                let new = format!("{old}{gap}config {kind} {}\n", quote(self.section));
+                return Ok(Some(new.into_bytes()));
             }
             (_, None, _) => {
                 let missing = format!("section {}", self.section);
                 let text = format!("{missing} does not exist: a `uci` with `kind` makes it");
                 return Err(Error::invalid(text).with_missing(&missing));
             }
-            (_, Some(range), option) => self.set(&mut lines, range, option.unwrap_or_default()),
+            (_, Some(_), option) => self.set(&mut file, &section, option.unwrap_or_default()),
         }
-        let mut new: String = lines.iter().flat_map(|line| [line, "\n"]).collect();
-        if !text.ends_with('\n') && new.trim_end_matches('\n') == text {
-            new = text.to_string();
-        }
+        let new: String = file.iter().map(|statement| &*statement.text).collect();
         Ok((new != text).then(|| new.into_bytes()))
     }
 
-    /// The lines of the section, up to the next one.
-    fn find(&self, lines: &[String]) -> Option<(usize, usize)> {
-        let all = lines.iter().enumerate().filter_map(|(at, line)| {
-            let words = words(line);
-            (words.first().map(|word| &**word) == Some("config")).then_some((at, words))
-        });
-        let sections: Vec<(usize, Vec<String>)> = all.collect();
-        let has = |words: &[String], at: usize, text: &str| {
-            words.get(at).is_some_and(|word| word == text)
-        };
-        let start = match self.section.strip_prefix('@') {
-            None => sections
-                .iter()
-                .find(|(_, words)| has(words, 2, self.section))
-                .map(|(at, _)| *at)?,
-            Some(place) => {
-                let (kind, number) = place.strip_suffix(']')?.split_once('[')?;
-                let same: Vec<usize> = sections
-                    .iter()
-                    .filter(|(_, words)| has(words, 1, kind))
-                    .map(|(at, _)| *at)
-                    .collect();
-                let number: i32 = number.parse().ok()?;
-                // -1 is the last one.
-                let at = match usize::try_from(number) {
-                    Ok(at) => at,
-                    Err(_) => same.len().checked_sub(number.unsigned_abs() as usize)?,
-                };
-                *same.get(at)?
+    /// The positions of all statements of the section. A section with a name can have several parts.
+    fn find(&self, file: &[Statement]) -> Vec<usize> {
+        let numbered = self.numbered(file);
+        let name = numbered.map_or(self.section, |(_, head)| head.word(2));
+        let mut is_inside = false;
+        let found = file.iter().enumerate().filter(|(at, statement)| {
+            if statement.word(0) == "config" {
+                let has_name = !name.is_empty() && statement.word(2) == name;
+                is_inside = has_name || numbered.is_some_and(|(start, _)| start == *at);
             }
-        };
-        let next = sections.iter().map(|(at, _)| *at).find(|at| *at > start);
-        Some((start, next.unwrap_or(lines.len())))
+            is_inside
+        });
+        found.map(|(at, _)| at).collect()
     }
 
-    /// Replaces the lines of an option by the wanted ones, which take the place of the first.
-    fn set(&self, lines: &mut Vec<String>, (start, end): (usize, usize), option: &str) {
+    /// The start of a section that is given as `@type[number]`. -1 is the last one.
+    fn numbered<'f>(&self, file: &'f [Statement]) -> Option<(usize, &'f Statement)> {
+        let place = self.section.strip_prefix('@')?.strip_suffix(']')?;
+        let (kind, number) = place.split_once('[')?;
+        let all = file.iter().enumerate();
+        let mut heads = all.filter(|(_, it)| it.word(0) == "config" && it.word(1) == kind);
+        match number.strip_prefix('-') {
+            Some(back) => heads.nth_back(back.parse::<usize>().ok()?.checked_sub(1)?),
+            None => heads.nth(number.parse().ok()?),
+        }
+    }
+
+    /// Replaces the statements of an option by the wanted ones, which take the place of the first.
+    fn set(&self, file: &mut [Statement], section: &[usize], option: &str) {
         let new: Vec<(&str, &str)> = match &self.wanted {
             Wanted::Option(value) => [("option", &**value)].into(),
             Wanted::List(values) => values.iter().map(|value| ("list", &**value)).collect(),
             Wanted::Nothing | Wanted::Section(_) => Vec::new(),
         };
-        let is_it = |line: &String| {
-            let words = words(line);
-            matches!(&*words, [kind, name, ..] if matches!(&**kind, "option" | "list") && name == option)
-        };
-        let section = lines.get(start..end).unwrap_or_default();
-        let found: Vec<usize> = (start..end)
-            .zip(section)
-            .filter(|(_, line)| is_it(line))
-            .map(|(at, _)| at)
-            .collect();
-        let value = |at: &usize| {
-            let mut words = lines.get(*at).map(|line| words(line)).unwrap_or_default();
-            words.truncate(3);
-            (words.first().cloned(), words.get(2).cloned())
-        };
-        let old: Vec<_> = found.iter().map(value).collect();
-        let as_words =
-            |(kind, value): &(&str, &str)| (Some(kind.to_string()), Some(value.to_string()));
-        if old == new.iter().map(as_words).collect::<Vec<_>>() {
+        let mut section = section.iter().filter_map(|at| Some((*at, file.get(*at)?)));
+        let (places, old): (Vec<usize>, Vec<_>) = section
+            .clone()
+            .filter(|(_, it)| matches!(it.word(0), "option" | "list") && it.word(1) == option)
+            .map(|(at, it)| (at, (it.word(0), it.word(2))))
+            .unzip();
+        if old == new {
             return;
         }
-        // After the last line that is not empty.
-        let used = section.iter().rposition(|line| !line.trim().is_empty());
-        let place = found
-            .first()
-            .copied()
-            .unwrap_or(start + used.unwrap_or(0) + 1);
-        let new: Vec<String> = new
-            .into_iter()
-            .map(|(kind, value)| format!("\t{kind} {option} {}", quote(value)))
-            .collect();
-        for at in found.into_iter().rev() {
-            lines.remove(at);
+        let last = section
+            .rfind(|(_, it)| !it.words.is_empty())
+            .map(|(at, _)| at);
+        remove(file, &places);
+        let place = places.first().copied().or(last);
+        if let Some(Statement { text, .. }) = place.and_then(|at| file.get_mut(at)) {
+            if !text.is_empty() && !text.ends_with('\n') {
+                text.push('\n');
+            }
+            for (keyword, value) in new {
+                text.push_str(&format!("\t{keyword} {option} {}\n", quote(value)));
+            }
         }
-        lines.splice(place..place, new);
     }
 }
 
-/// Splits a line as OpenWrt does: words can have quotes, and `#` starts a comment.
-fn words(line: &str) -> Vec<String> {
+/// A statement, a comment or an empty line.
+#[derive(Default)]
+struct Statement {
+    /// The text in the file, with the line end or `;` after it.
+    text: String,
+    /// The words without their quotes.
+    words: Vec<String>,
+}
+
+impl Statement {
+    /// A word; empty if the statement has fewer.
+    fn word(&self, at: usize) -> &str {
+        self.words.get(at).map_or("", |word| word)
+    }
+}
+
+fn remove(file: &mut [Statement], places: &[usize]) {
+    for at in places {
+        file.get_mut(*at).map(core::mem::take);
+    }
+}
+
+fn parse(mut text: &str) -> Result<Vec<Statement>> {
+    let mut file = Vec::new();
+    while !text.is_empty() {
+        let mut letters = text.chars();
+        let words = words(&mut letters)?;
+        let (own, rest) = text.split_at(text.len() - letters.as_str().len());
+        file.push(Statement {
+            text: own.into(),
+            words,
+        });
+        text = rest;
+    }
+    Ok(file)
+}
+
+/// Reads one statement as OpenWrt does. Quotes can span lines, and `#` starts a comment.
+fn words(letters: &mut Chars<'_>) -> Result<Vec<String>> {
     let mut words = Vec::new();
     let mut word: Option<String> = None;
     let mut quote = None;
-    let mut letters = line.chars();
     while let Some(letter) = letters.next() {
         match (quote, letter) {
             (Some(end), _) if letter == end => quote = None,
@@ -170,14 +178,26 @@ fn words(line: &str) -> Vec<String> {
                 quote = Some(letter);
                 word.get_or_insert_default();
             }
-            (None | Some('"'), '\\') => word.get_or_insert_default().extend(letters.next()),
-            (None, '#') if word.is_none() => break,
-            (None, _) if letter.is_whitespace() => words.extend(word.take()),
+            // A backslash before the line end continues the line.
+            (None | Some('"'), '\\') => {
+                if let Some(escaped) = letters.next().filter(|next| *next != '\n') {
+                    word.get_or_insert_default().push(escaped);
+                }
+            }
+            (None, '#') => {
+                letters.find(|next| *next == '\n');
+                break;
+            }
+            (None, '\n' | ';') => break,
+            (None, _) if letter.is_ascii_whitespace() => words.extend(word.take()),
             _ => word.get_or_insert_default().push(letter),
         }
     }
+    if quote.is_some() {
+        return Err(Error::invalid("a quote in the file is not closed"));
+    }
     words.extend(word);
-    words
+    Ok(words)
 }
 
 /// In single quotes nothing has a meaning, except for the quote itself.
@@ -244,5 +264,30 @@ mod tests {
         assert!(new.ends_with("\nconfig interface 'guest'\n"), "{new}");
         let new = changed("lan", None, Wanted::Nothing);
         assert!(new.starts_with("# mine\nconfig route\n"), "{new}");
+    }
+
+    #[test]
+    fn a_statement_is_not_always_a_line() {
+        let change = Change {
+            section: "s",
+            option: Some("a"),
+            wanted: Wanted::Option("1".into()),
+        };
+        for (old, new) in [
+            ("option a 'x\nconfig y'\n", Some("\toption a '1'\n")),
+            (
+                "option a '0'; option b '2'\n",
+                Some("\toption a '1'\n option b '2'\n"),
+            ),
+            (
+                "option a 1\nconfig t s\noption a 2\n",
+                Some("\toption a '1'\nconfig t s\n"),
+            ),
+            ("option b 2", Some("option b 2\n\toption a '1'\n")),
+            ("option a '1' # it's\r\n", None),
+        ] {
+            let file = |rest| format!("config t s\n{rest}").into_bytes();
+            assert_eq!(change.apply(&file(old)).unwrap(), new.map(file), "{old}");
+        }
     }
 }

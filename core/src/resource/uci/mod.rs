@@ -29,12 +29,16 @@ properties! {
     ///         - network.guest: {kind: interface}
     ///         - dhcp.lan.dhcp_option: {values: ["6,192.168.7.1"]}
     /// ```
+    ///
+    /// ccm changes the files in `/etc/config`. It does not see a `uci set` that was not committed.
     pub struct Uci<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// the value of an option
+        #[secret]
         value: Option<RawText<T>>,
         /// the values of a list
+        #[secret]
         values: Vec<T>,
         /// the type of a section, as interface
         kind: Option<Text>,
@@ -71,6 +75,14 @@ impl Resource for Uci {
         }
         if read.ensure == Ensure::Absent {
             return Ok(());
+        }
+        // OpenWrt refuses the whole file if it has such a name.
+        let mut names = [path.section].into_iter().chain(path.option);
+        if names.any(|name| !name.starts_with('@') && name.contains('-')) {
+            return Err(common.name_fault("the name of a section or option cannot have a -: use _"));
+        }
+        if read.kind.as_deref().is_some_and(|kind| !is_name(kind)) {
+            return Err(block.fault("kind", "kind can have letters, digits, _ and -"));
         }
         let has_value = read.value.is_some() || !read.values.is_empty();
         if read.value.is_some() && !read.values.is_empty() {
@@ -122,8 +134,8 @@ impl Resource for Uci {
         }
     }
 
-    fn may_create(_: &str, _: &str) -> bool {
-        false
+    fn may_create(name: &str, missing: &str) -> bool {
+        missing.strip_prefix("section ") == name.split_once('.').map(|(_, section)| section)
     }
 
     fn details(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Details {
@@ -140,10 +152,6 @@ struct Path<'a> {
 
 impl<'a> Path<'a> {
     fn parse(name: &'a str) -> Option<Self> {
-        let is_name = |text: &str| {
-            let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_-".contains(&letter);
-            !text.is_empty() && text.bytes().all(is_plain)
-        };
         let (file, rest) = name.split_once('.')?;
         let (section, option) = match rest.split_once('.') {
             Some((section, option)) => (section, Some(option)),
@@ -162,6 +170,12 @@ impl<'a> Path<'a> {
             option,
         })
     }
+}
+
+/// Whether a text can name a file or a type of section.
+fn is_name(text: &str) -> bool {
+    let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_-".contains(&letter);
+    !text.is_empty() && text.bytes().all(is_plain)
 }
 
 impl Uci {
