@@ -7,12 +7,14 @@ use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::RangeInclusive;
 
+use super::accounts::check_name;
 use super::properties::Block;
 use super::property::{Ensure, properties};
 use super::{Common, Context, Details, Done, Offer, Resource, member};
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, Host};
+use crate::host::{Attributes, Content, Host, Stat};
 use crate::value::Text;
 
 properties! {
@@ -29,7 +31,7 @@ properties! {
         ensure: Ensure = Ensure::Present,
         /// minute, hour, day, month and day of the week, or a word as @daily
         schedule: Option<Text>,
-        /// the command line, for /bin/sh
+        /// the command line, for /bin/sh; % needs no backslash
         command: Option<T>,
         /// the user who runs it
         user: Text = "root".into(),
@@ -71,6 +73,8 @@ pub struct State {
     wanted: Option<String>,
     /// Set for BusyBox, which must be told which table has changed.
     tables: Option<&'static str>,
+    /// Other users can change the file, so cron ignores it.
+    is_unsafe: bool,
     exists: bool,
     ensure: Ensure,
 }
@@ -89,6 +93,7 @@ impl Resource for Cron {
             let text = "the name of a job can have letters, digits, _ and -; cron ignores files with others";
             return Err(common.name_fault(text));
         }
+        check_name(&read.user).map_err(|text| block.fault("user", text))?;
         if read.ensure == Ensure::Absent {
             return Ok(());
         }
@@ -96,16 +101,11 @@ impl Resource for Cron {
             return Err(block.fault("command", "command is required"));
         }
         let schedule = read.schedule.as_deref().unwrap_or_default();
-        let is_field = |field: &str| {
-            let is_known = |letter: u8| letter.is_ascii_alphanumeric() || b"*,-/".contains(&letter);
-            field.bytes().all(is_known)
-        };
-        let fields: Vec<&str> = schedule.split_ascii_whitespace().collect();
-        if WORDS.contains(&schedule) || fields.len() == 5 && fields.into_iter().all(is_field) {
+        if is_schedule(schedule) {
             return Ok(());
         }
         let text = format!(
-            "schedule must have five fields, as \"30 2 * * *\", or be one of {}",
+            "schedule must have five fields for minute, hour, day, month and weekday, as \"30 2 * * *\", or be one of {}",
             WORDS.join(", ")
         );
         Err(block.fault("schedule", text))
@@ -122,17 +122,23 @@ impl Resource for Cron {
             Place::File(path) => (path, None),
             Place::Tables(folder) => (format!("{folder}/{}", self.user), Some(folder)),
         };
-        let found = match host.stat(&path)? {
+        let status = host.stat(&path)?;
+        let is_unsafe = |file: &Stat| file.mode & 0o022 != 0 || tables.is_none() && file.uid != 0;
+        let found = match &status {
             Some(_) => {
                 let text = host.read_unfollowed(&path, 1 << 20)?;
-                Some(String::from_utf8_lossy(&text).into_owned())
+                let wrong =
+                    |_| Error::invalid(format!("{path} is not UTF-8: convert it with iconv"));
+                Some(String::from_utf8(text).map_err(wrong)?)
             }
             None => None,
         };
         let wanted = if tables.is_some() {
             self.table(name, found.as_deref())?
         } else {
-            self.line(Some(&self.user))?
+            // Unlike BusyBox, this cron ends the command at a % without a backslash.
+            let line = self.line(Some(&self.user))?;
+            line.map(|line| line.replace("\\%", "%").replace('%', "\\%"))
         };
         let mark = mark(name);
         let has_mark = |text: &String| text.lines().any(|line| line == mark);
@@ -140,6 +146,7 @@ impl Resource for Cron {
             exists: found
                 .as_ref()
                 .is_some_and(|text| tables.is_none() || has_mark(text)),
+            is_unsafe: self.ensure == Ensure::Present && status.as_ref().is_some_and(is_unsafe),
             ensure: self.ensure,
             path,
             found,
@@ -149,7 +156,7 @@ impl Resource for Cron {
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<State> {
-        (seen.found != seen.wanted).then(|| seen.clone())
+        (seen.found != seen.wanted || seen.is_unsafe).then(|| seen.clone())
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
@@ -204,9 +211,43 @@ impl Resource for Cron {
     }
 }
 
+/// Whether cron accepts a schedule. It ignores a whole file because of one that it cannot read.
+fn is_schedule(schedule: &str) -> bool {
+    let ranges = [
+        (0..=59, ""),
+        (0..=23, ""),
+        (1..=31, ""),
+        (1..=12, "jan feb mar apr may jun jul aug sep oct nov dec"),
+        (0..=7, "sun mon tue wed thu fri sat"),
+    ];
+    let fields = schedule
+        .split([' ', '\t'])
+        .filter(|field| !field.is_empty());
+    let mut pairs = fields.clone().zip(ranges);
+    WORDS.contains(&schedule)
+        || fields.count() == 5
+            && pairs.all(|(field, (numbers, names))| is_field(field, &numbers, names))
+}
+
+/// Whether a field is a list of `*`, values and ranges, each with an optional step.
+fn is_field(field: &str, numbers: &RangeInclusive<u8>, names: &str) -> bool {
+    let is_value = |value: &str| {
+        value.parse().is_ok_and(|number| numbers.contains(&number))
+            || names
+                .split_whitespace()
+                .any(|name| name.eq_ignore_ascii_case(value))
+    };
+    field.split(',').all(|item| {
+        let (range, step) = item.split_once('/').unwrap_or((item, "1"));
+        step.parse::<u8>().is_ok_and(|step| step > 0)
+            && (range == "*" || range.splitn(2, '-').all(is_value))
+    })
+}
+
 /// Finds out which cron this machine has.
 fn place(name: &str, host: &dyn Host) -> Result<Place> {
-    if host.stat_target(FOLDER)?.is_some() {
+    // Packages also create /etc/cron.d on machines with BusyBox, which does not read it.
+    if host.stat_target(FOLDER)?.is_some() && host.stat_target(TABLES[0])?.is_none() {
         return Ok(Place::File(format!("{FOLDER}/{name}")));
     }
     for folder in TABLES {
