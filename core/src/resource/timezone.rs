@@ -68,9 +68,11 @@ impl Resource for Timezone {
         let name = &*cx.common.name;
         let zone = format!("{ZONES}/{name}");
         let is_right = match host.stat(LOCALTIME)?.map(|found| found.kind) {
-            Some(FileKind::Symlink) => host
-                .read_link(LOCALTIME)?
-                .ends_with(&format!("zoneinfo/{name}")),
+            Some(FileKind::Symlink) => {
+                host.read_link(LOCALTIME)?
+                    .ends_with(&format!("zoneinfo/{name}"))
+                    && host.stat_target(LOCALTIME)?.is_some()
+            }
             // Alpine copies the file, so that the package with all zones can be removed.
             Some(FileKind::Regular) => {
                 host.stat_target(&zone)?.is_some() && host.same(LOCALTIME, &zone)?

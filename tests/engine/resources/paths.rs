@@ -93,3 +93,10 @@ fn a_backup_is_private_and_displaces_older_ones() {
     assert_eq!(host.attributes(copy), Some((0, 0, 0o600)));
     assert_eq!(host.attributes(older), None);
 }
+
+#[test]
+fn an_archive_whose_directory_is_gone_is_unpacked_again() {
+    let mut host = Memory::new().with_file("/a.tgz", "");
+    let text = "archive: {name: /a.tgz, ensure: present, url: 'http://x/a.tgz', owner: root, group: root, extract_parent: /t}";
+    assert!(noop(text, &mut host).unwrap().contains("extracted"));
+}

@@ -98,7 +98,12 @@ impl Resource for Archive {
         let id = |name: &Option<Text>, find: &dyn Fn(&str) -> Result<Option<u32>>| {
             name.as_deref().map_or(Ok(None), find)
         };
+        let parent = self
+            .extract_parent
+            .as_deref()
+            .map(|path| host.stat_target(path));
         Ok(State {
+            has_no_directory: matches!(parent.transpose()?, Some(None)),
             found,
             digest,
             is_created: creates.transpose()?.map(|created| created.is_some()),
@@ -166,6 +171,13 @@ impl Resource for Archive {
             let text = format!("directory {parent} does not exist");
             return Err(Error::invalid(text).with_missing(&parent));
         }
+        let source = self.url.as_str();
+        if steps.contains(&Step::Download)
+            && path::is_absolute(source)
+            && host.stat_target(source)?.is_none()
+        {
+            return Err(Error::invalid(format!("{source} does not exist")).with_missing(source));
+        }
         Ok(())
     }
 
@@ -216,6 +228,8 @@ pub struct State {
     digest: Option<String>,
     /// Whether the path in `creates` exists; `None` without that property.
     is_created: Option<bool>,
+    /// Whether `extract_parent` is given and does not exist.
+    has_no_directory: bool,
     /// The ids of the wanted owner and group; `None` if the machine does not know them.
     ids: (Option<u32>, Option<u32>),
 }
@@ -259,7 +273,7 @@ impl Archive {
         let is_verified = archive.is_some() && wanted.is_some() && wanted == seen.digest.as_deref();
         let is_wrong = archive.is_some() && wanted.is_some() && !is_verified;
         let is_missing = archive.is_none() && !self.cleanup;
-        let is_unpacked = seen.is_created != Some(false);
+        let is_unpacked = seen.is_created.unwrap_or(!seen.has_no_directory);
         let mut steps = Vec::new();
         if is_wrong || is_missing || !is_unpacked {
             let has_to_download = !is_verified || self.extract_parent.is_none();

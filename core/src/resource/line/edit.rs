@@ -52,7 +52,9 @@ impl Edit<'_> {
         let is_there = lines.iter().any(|line| content(line) == wanted);
         let is_match = |line: &&[u8]| self.pattern.is_some_and(|pattern| matches(pattern, line));
         // If the new line does not match itself, the next run could replace one more line.
-        let is_done = is_there && !self.all && !is_match(&wanted);
+        let mut before_match = lines.iter().take_while(|line| !is_match(line));
+        let is_first = before_match.any(|line| content(line) == wanted);
+        let is_done = is_first && !self.all && !is_match(&wanted);
         let found = lines.iter().filter(|line| is_match(line)).count();
         if is_done || found == 0 && is_there {
             return lines.concat();
@@ -163,6 +165,7 @@ mod tests {
             ..edit("on")
         };
         assert_eq!(changed(&on, "#a\n#b\n"), "on\n#b\n");
+        assert_eq!(changed(&on, "#a\non\n"), "on\non\n");
     }
 
     #[test]
