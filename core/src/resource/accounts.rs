@@ -7,6 +7,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::Difference;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 
@@ -91,6 +92,16 @@ impl Tables {
             host.write(file.path(), Content::Bytes(&self.text(file)), &attributes)?;
         }
         Ok(())
+    }
+
+    /// What [`Tables::write`] would change. Files with hashes of passwords are only named.
+    pub(super) fn difference(&self, old: &Self, host: &dyn Host) -> Difference {
+        let mut files = File::ALL.to_vec();
+        files.retain(|file| self.lines(*file) != old.lines(*file));
+        Difference::in_directory(&[], &files, |&file| {
+            let has_hashes = !file.is_public() || file == File::Passwd && !self.has(File::Shadow);
+            Difference::of_content(file.path(), Some(self.text(file)), has_hashes, host)
+        })
     }
 
     fn text(&self, file: File) -> Vec<u8> {

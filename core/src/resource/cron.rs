@@ -12,7 +12,7 @@ use core::ops::RangeInclusive;
 use super::accounts::check_name;
 use super::properties::Block;
 use super::property::{Ensure, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, member};
+use super::{Common, Context, Details, Difference, Done, Offer, Resource, member};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host, Stat};
 use crate::value::Text;
@@ -185,6 +185,16 @@ impl Resource for Cron {
             return Err(Error::invalid(format!("unknown {missing}")).with_missing(&missing));
         }
         Ok(())
+    }
+
+    fn difference(&self, _: &Context<'_, Self>, to: &State, host: &dyn Host) -> Option<Difference> {
+        let new = to.wanted.clone().map(String::into_bytes);
+        Some(Difference::of_content(
+            &to.path,
+            new,
+            to.tables.is_some(),
+            host,
+        ))
     }
 
     fn dry_run_message(to: &State) -> Cow<'static, str> {

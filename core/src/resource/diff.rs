@@ -18,7 +18,7 @@ const LARGEST: u64 = 1 << 20;
 const LISTED: usize = 20;
 
 /// A file before or after a change.
-#[derive(Debug)]
+#[derive(Debug, PartialEq)]
 pub enum Side {
     /// It does not exist.
     Missing,
@@ -104,6 +104,19 @@ impl Difference {
     ) -> Self {
         let remove = |path: &String| Self::of_path("remove", path);
         Self(list("remove", removed, remove) + &list("write", written, show))
+    }
+
+    /// A file that gets this content, or is removed. Nothing is shown if it has the content.
+    pub(super) fn of_content(
+        path: &str,
+        new: Option<Vec<u8>>,
+        is_private: bool,
+        host: &dyn Host,
+    ) -> Self {
+        match (Side::of(path, host), new.map_or(Side::Missing, Side::Bytes)) {
+            (old, new) if old == new => Self(String::new()),
+            (old, new) => FileChange::new(path, old, new, is_private, host).into(),
+        }
     }
 
     /// What is done to a path that is not a file, or whose content stays.

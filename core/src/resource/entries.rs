@@ -3,6 +3,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::Difference;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 
@@ -35,29 +36,40 @@ pub(super) fn set(
     text: Option<&str>,
     host: &mut dyn Host,
 ) -> Result<()> {
-    let edit = |old: Option<&[u8]>| {
-        let old = old.unwrap_or_default();
-        let mut text = text;
-        let mut new = Vec::with_capacity(old.len() + 80);
-        for line in old.split_inclusive(|byte| *byte == b'\n') {
-            let is_it = is_it(String::from_utf8_lossy(line).trim_end_matches(['\r', '\n']));
-            match (is_it, text.take_if(|_| is_it)) {
-                (false, _) => new.extend_from_slice(line),
-                (true, Some(text)) => add(text, &mut new),
-                (true, None) => {}
-            }
-        }
-        if let Some(text) = text {
-            add(text, &mut new);
-        }
-        Ok(new)
-    };
+    let edit = |old: Option<&[u8]>| Ok(edited(old.unwrap_or_default(), is_it, text));
     let attributes = Attributes {
         mode: host.stat(path)?.is_none().then_some(0o644),
         ..Attributes::default()
     };
     host.write(path, Content::Edited(&edit), &attributes)?;
     Ok(())
+}
+
+/// What [`set`] would change.
+pub(super) fn difference(
+    path: &str,
+    is_it: IsIt<'_>,
+    text: Option<&str>,
+    host: &dyn Host,
+) -> Difference {
+    let old = host.read(path, LARGEST).unwrap_or_default();
+    Difference::of_content(path, Some(edited(&old, is_it, text)), false, host)
+}
+
+fn edited(old: &[u8], is_it: IsIt<'_>, mut text: Option<&str>) -> Vec<u8> {
+    let mut new = Vec::with_capacity(old.len() + 80);
+    for line in old.split_inclusive(|byte| *byte == b'\n') {
+        let is_it = is_it(String::from_utf8_lossy(line).trim_end_matches(['\r', '\n']));
+        match (is_it, text.take_if(|_| is_it)) {
+            (false, _) => new.extend_from_slice(line),
+            (true, Some(text)) => add(text, &mut new),
+            (true, None) => {}
+        }
+    }
+    if let Some(text) = text {
+        add(text, &mut new);
+    }
+    new
 }
 
 fn add(text: &str, file: &mut Vec<u8>) {

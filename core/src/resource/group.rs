@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::accounts::{Action, File, Tables, check_name};
 use super::properties::Block;
 use super::property::{Ensure, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, member};
+use super::{Common, Context, Details, Difference, Done, Offer, Resource, member};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -91,6 +91,16 @@ impl Resource for Group {
         // The group comes last, so that the next run finds its old number after an interruption.
         wanted.write(&[File::Passwd, File::Gshadow, File::Group], &found, host)?;
         Ok(Done::default())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Action,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let state = self.observe(cx, host).ok()?;
+        Some(state.wanted.difference(&state.found, host))
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -11,7 +11,9 @@ use alloc::vec::Vec;
 use super::file::require_path;
 use super::properties::Block;
 use super::property::{Path, keywords, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, entries, exec, member, real_path};
+use super::{
+    Common, Context, Details, Difference, Done, Offer, Resource, entries, exec, member, real_path,
+};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Command, FileKind, Host, Special};
 use crate::value::Text;
@@ -159,6 +161,18 @@ impl Resource for Mount {
             entries::set(FSTAB, &|line| is_at(line, path), line.as_deref(), host)?;
         }
         Ok(Done::default())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        to: &State,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let path = &*cx.common.name;
+        let line = self.line(path);
+        to.file
+            .then(|| entries::difference(FSTAB, &|line| is_at(line, path), line.as_deref(), host))
     }
 
     fn dry_run_message(to: &State) -> Cow<'static, str> {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::properties::Block;
 use super::property::{Ensure, Path, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, entries, member};
+use super::{Common, Context, Details, Difference, Done, Offer, Resource, entries, member};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 
@@ -123,6 +123,19 @@ impl Resource for Sysctl {
             return Err(Error::invalid(text).with_missing(name));
         }
         Ok(())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        wrong: &Wrong,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let name = &*cx.common.name;
+        let line = self.line(name);
+        wrong.file.then(|| {
+            entries::difference(&self.file, &|line| sets(line, name), line.as_deref(), host)
+        })
     }
 
     fn dry_run_message(wrong: &Wrong) -> Cow<'static, str> {

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::properties::Block;
 use super::property::{Ensure, RawText, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, member};
+use super::{Common, Context, Details, Difference, Done, Offer, Resource, member};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::value::Text;
@@ -125,6 +125,19 @@ impl Resource for Uci {
         };
         host.write(&file, Content::Edited(&edit), &Attributes::default())?;
         Ok(Done::default())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Ensure,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let path = self.path(cx).ok()?;
+        let file = format!("{FOLDER}/{}", path.file);
+        let old = host.read_unfollowed(&file, LARGEST).ok()?;
+        let new = self.change(&path).ok()?.apply(&old).ok()??;
+        Some(Difference::of_content(&file, Some(new), false, host))
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {

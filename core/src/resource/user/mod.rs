@@ -11,7 +11,7 @@ use super::accounts::{Action, File, Tables, check_field, check_name};
 use super::group::new_group;
 use super::properties::Block;
 use super::property::{Ensure, Path, properties};
-use super::{Common, Context, Details, Done, Offer, Resource, member};
+use super::{Common, Context, Details, Difference, Done, Offer, Resource, member};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -196,6 +196,16 @@ impl Resource for User {
             ));
         }
         Ok(done)
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Action,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let state = self.observe(cx, host).ok()?;
+        Some(state.wanted.difference(&state.found, host))
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {
