@@ -5,8 +5,8 @@
 //! [`Agent::wake`] says so. Time is that of a clock that never goes back.
 //!
 //! - One run or health check at a time, the one that has waited longest first.
-//! - Manifests and data from other machines are fetched beside that, one at a time. The last good
-//!   ones stay in use until new ones are complete.
+//! - Manifests and data from other machines are fetched beside that, a few at a time. The last
+//!   good ones stay in use until new ones are complete.
 //! - Everything that can fail again and again has a [`Backoff`].
 //!
 //! [`config`] reads the configuration file.
@@ -18,6 +18,7 @@ mod source;
 mod tests;
 
 use alloc::vec::Vec;
+use core::iter::from_fn;
 use core::time::Duration;
 
 pub use backoff::Backoff;
@@ -152,7 +153,7 @@ pub struct Agent {
     /// The manifest that is applied or checked.
     busy: Option<usize>,
     /// What is being fetched.
-    fetching: Option<Target>,
+    fetching: Vec<Target>,
     /// When the next scheduled run is due.
     round: Duration,
     /// When the facts were gathered.
@@ -181,6 +182,8 @@ struct Manifest {
     repairs: Backoff,
 }
 
+/// Maximum number of fetches at a time: more than one, so that a silent server does not delay others.
+const FETCHES: usize = 3;
 /// How long a run waits for news from a server before it uses the last good version.
 pub const PATIENCE: Duration = Duration::from_secs(20);
 /// Facts and external data that are older are refreshed before a run.
@@ -218,7 +221,7 @@ impl Agent {
             manifests: manifests.iter().map(manifest).collect(),
             data: data.map(|is_there| Source::new(is_there, now)),
             busy: None,
-            fetching: None,
+            fetching: Vec::new(),
             round: now,
             facts: None,
             now,
@@ -239,10 +242,10 @@ impl Agent {
             return actions;
         }
         self.schedule();
-        actions.extend(self.next_fetch());
+        actions.extend(from_fn(|| self.next_fetch()));
         actions.extend(self.next_run());
         // A run that needs newer data has made it due.
-        actions.extend(self.next_fetch());
+        actions.extend(from_fn(|| self.next_fetch()));
         actions
     }
 
@@ -254,9 +257,9 @@ impl Agent {
         }
         let sources = self.manifests.iter().filter_map(|it| it.source.as_ref());
         let fetches = sources.chain(&self.data).filter_map(|it| it.due);
-        let runs = self.manifests.iter().filter_map(|it| self.may_run(it));
+        let runs = self.runs().map(|(start, _)| start);
         let checks = self.manifests.iter().filter_map(|it| it.check);
-        let fetches = fetches.filter(|_| self.fetching.is_none());
+        let fetches = fetches.filter(|_| self.fetching.len() < FETCHES);
         let runs = runs.chain(checks).filter(|_| self.busy.is_none());
         fetches.chain(runs).chain([self.round]).min()
     }
@@ -296,9 +299,7 @@ impl Agent {
 
     fn fetched(&mut self, target: Target, fetched: Fetched) {
         let now = self.now;
-        if self.fetching == Some(target) {
-            self.fetching = None;
-        }
+        self.fetching.retain(|other| *other != target);
         let draw = self.draw();
         match target {
             Target::Data => {
@@ -377,7 +378,7 @@ impl Agent {
 
     /// The next thing to fetch: the one that has waited longest.
     fn next_fetch(&mut self) -> Option<Action> {
-        if self.fetching.is_some() {
+        if self.fetching.len() == FETCHES {
             return None;
         }
         let manifests = self.manifests.iter().enumerate();
@@ -395,7 +396,7 @@ impl Agent {
         if let Some(source) = self.source_mut(target) {
             source.started(now);
         }
-        self.fetching = Some(target);
+        self.fetching.push(target);
         Some(Action::Fetch(target))
     }
 
@@ -412,9 +413,7 @@ impl Agent {
             return None;
         }
         let now = self.now;
-        let runs = self.manifests.iter().enumerate();
-        let runs = runs.filter_map(|(number, manifest)| Some((self.may_run(manifest)?, number)));
-        let run = runs.filter(|(due, _)| *due <= now).min();
+        let run = self.runs().filter(|(due, _)| *due <= now).min();
         if let Some((_, number)) = run.filter(|_| !self.refresh_data()) {
             let gather = self.facts.is_none_or(|facts| now >= facts + FRESH);
             if gather {
@@ -434,6 +433,21 @@ impl Agent {
         self.busy = Some(number);
         self.manifests.get_mut(number)?.check = None;
         Some(Action::Check(number))
+    }
+
+    /// When each run that is due can start, with the number of its manifest.
+    fn runs(&self) -> impl Iterator<Item = (Duration, usize)> {
+        // A round keeps the order of the configuration, also while a manifest is being fetched.
+        let mut turn = Duration::ZERO;
+        let manifests = self.manifests.iter().enumerate();
+        manifests.filter_map(move |(number, manifest)| match manifest.due? {
+            (Reason::Start | Reason::Schedule, _) => {
+                let awaited = manifest.source.as_ref().and_then(|source| source.awaited);
+                turn = turn.max(awaited.unwrap_or_default());
+                Some((self.may_run(manifest)?.max(turn), number))
+            }
+            (Reason::Change | Reason::Repair, _) => Some((self.may_run(manifest)?, number)),
+        })
     }
 
     /// When a run that is due can start: when its manifest and the external data are there, and no

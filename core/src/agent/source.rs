@@ -13,7 +13,7 @@ pub(super) struct Source {
     /// Whether a complete version of it is on this machine.
     is_there: bool,
     /// Runs wait for newer versions until then.
-    awaited: Option<Duration>,
+    pub(super) awaited: Option<Duration>,
     /// When the version in use was the latest, as far as is known.
     confirmed: Option<Duration>,
     /// When the last attempt was started.

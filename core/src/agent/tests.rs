@@ -47,7 +47,7 @@ struct World {
     fetched: Vec<u32>,
     applied: Vec<u32>,
     running: Option<usize>,
-    fetching: Option<Target>,
+    fetching: Vec<Target>,
     log: Vec<(Duration, Action)>,
     /// When each target may be fetched again, unless it is announced.
     not_before: Vec<(Target, Duration)>,
@@ -83,7 +83,7 @@ impl World {
             fetched: vec![u32::from(cached); count],
             applied: vec![0; count],
             running: None,
-            fetching: None,
+            fetching: Vec::new(),
             log: Vec::new(),
             not_before: Vec::new(),
             origins,
@@ -144,7 +144,7 @@ impl World {
         match event {
             Event::Applied { .. } | Event::Checked { .. } => self.running = None,
             Event::Fetched(target, outcome) => {
-                self.fetching = None;
+                self.fetching.retain(|other| *other != target);
                 if outcome == Fetched::Failed {
                     self.not_before.push((target, self.now + FAILURES.0));
                 }
@@ -167,7 +167,7 @@ impl World {
     fn check(&self, action: Action) {
         match action {
             Action::Fetch(target) => {
-                assert_eq!(self.fetching, None, "one thing at a time is fetched");
+                assert!(!self.fetching.contains(&target) && self.fetching.len() < FETCHES);
                 let wait = self
                     .not_before
                     .iter()
@@ -207,7 +207,7 @@ impl World {
     fn carry_out(&mut self, action: Action) {
         let answer = match action {
             Action::Fetch(target) => {
-                self.fetching = Some(target);
+                self.fetching.push(target);
                 let is_out = self.now < self.outage;
                 let outcome = match target {
                     _ if is_out || self.random.chance(5) => Fetched::Failed,
@@ -298,13 +298,17 @@ fn nothing_grows_over_ten_thousand_cycles() {
 
 /// An agent with one manifest, and its first actions.
 fn single(origin: Origin, is_there: bool, checks: Option<Duration>) -> (Agent, Vec<Action>) {
+    started(&[(origin, is_there)], checks)
+}
+
+fn started(manifests: &[(Origin, bool)], checks: Option<Duration>) -> (Agent, Vec<Action>) {
     let timing = Timing {
         interval: 300 * SECOND,
         splay: Duration::ZERO,
         checks,
         seed: 1,
     };
-    let mut agent = Agent::new(timing, &[(origin, is_there)], None, Duration::ZERO);
+    let mut agent = Agent::new(timing, manifests, None, Duration::ZERO);
     let first = agent.handle(Event::Time, Duration::ZERO);
     (agent, first)
 }
@@ -426,4 +430,22 @@ fn a_clock_that_jumps_causes_no_burst_of_runs() {
         [],
         "time never goes back"
     );
+}
+
+#[test]
+fn a_local_manifest_waits_for_an_earlier_one_but_not_for_ever() {
+    let manifests = [(Origin::Polled, false), (Origin::Local, true)];
+    let (mut agent, first) = started(&manifests, None);
+    assert_eq!(first, [Action::Fetch(Target::Manifest(0))]);
+    let fetched = Event::Fetched(Target::Manifest(0), Fetched::New);
+    assert_eq!(agent.handle(fetched, SECOND), [apply(Reason::Start, true)]);
+    let (mut agent, _) = started(&manifests, None);
+    let late = agent.handle(Event::Time, PATIENCE);
+    assert!(matches!(late[..], [Action::Apply { manifest: 1, .. }]));
+}
+
+#[test]
+fn a_silent_server_does_not_delay_another_one() {
+    let (_, first) = started(&[(Origin::Polled, true); 2], None);
+    assert_eq!(first, [0, 1].map(Target::Manifest).map(Action::Fetch));
 }
