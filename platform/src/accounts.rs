@@ -65,7 +65,8 @@ impl ccm_core::host::Accounts for Linux {
     }
 
     fn home(&self, uid: u32) -> Option<String> {
-        let passwd = std::fs::read_to_string("/etc/passwd").ok()?;
+        let passwd = std::fs::read("/etc/passwd").ok()?;
+        let passwd = String::from_utf8_lossy(&passwd);
         let of = |line: &str| {
             let mut fields = line.split(':').skip(2);
             let is_its = fields.next()?.parse() == Ok(uid);

@@ -2,13 +2,15 @@
 
 use std::path::Path;
 
+use ccm_core::host::Accounts;
+use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_nats::{Client, Context, Options, Tls, TlsMode};
+use nix::unistd::geteuid;
 
 use super::Settings;
-use crate::environment;
-use crate::tls;
 use crate::trusted::base;
+use crate::{Linux, environment, tls};
 
 /// The context that is used when the user names none.
 const DEFAULT: &str = "CCM";
@@ -74,7 +76,10 @@ fn path_of(name: &str) -> Result<String> {
             "invalid context name {name}: use a name without / and .., or an absolute path"
         )));
     }
-    let base = base(environment::XDG_CONFIG_HOME, ".config").ok_or_else(|| {
+    // Init systems start services without HOME, or with `/`.
+    let given = base(environment::XDG_CONFIG_HOME, ".config");
+    let of_account = || Some(Linux::new().home(geteuid().as_raw())? + "/.config");
+    let base = given.clone().filter(|base| path::clean(base) != "/.config").or_else(of_account).or(given).ok_or_else(|| {
         Error::invalid(format!(
             "context {name}: neither XDG_CONFIG_HOME nor HOME is set; name the file by its absolute path"
         ))

@@ -42,13 +42,7 @@ pub fn watch_objects(
     };
     let mut client = context::client_with(&settings, |options| options.ping_interval = PING)?;
     let refused = |error: NatsError| explain(&error, "").doing("watching objects");
-    loop {
-        match client.connect(Deadline::after(CONNECT)) {
-            Ok(_) => break,
-            Err(error) if error.is_temporary() => {}
-            Err(error) => return Err(refused(error)),
-        }
-    }
+    connect(&mut client).map_err(refused)?;
     let mut subscriptions = Vec::with_capacity(sources.len());
     for source in sources {
         if let Some(Item::Object(bucket, name)) = Item::parse(source)? {
@@ -66,8 +60,18 @@ pub fn watch_objects(
         match report(&mut client, &subscriptions, each) {
             Ok(()) => return Ok(()),
             Err(NatsError::Refused(text)) => return Err(refused(NatsError::Refused(text))),
+            Err(_) => connect(&mut client).map_err(refused)?,
+        }
+    }
+}
+
+/// Waits for the server. A refused login is an error, so that the caller reads the context again.
+fn connect(client: &mut Client) -> std::result::Result<(), NatsError> {
+    loop {
+        match client.connect(Deadline::after(CONNECT)) {
             // The client waits before it connects again.
-            Err(_) => while client.connect(Deadline::after(CONNECT)).is_err() {},
+            Err(error) if error.is_temporary() => {}
+            result => return result.map(drop),
         }
     }
 }

@@ -61,6 +61,10 @@ impl Publish {
                 host.store_object(&self.bucket, &name, &content)?;
                 "published"
             };
+            // This name stays the same when a fleet starts to sign.
+            if host.object(&self.bucket, node)?.as_ref() != Some(&content) {
+                host.store_object(&self.bucket, node, &content)?;
+            }
             let text = format!("obj://{}/{name} {word}", self.bucket);
             console.user(Level::Info, &text, &[]);
         }
