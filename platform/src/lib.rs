@@ -20,7 +20,7 @@
 use std::cell::RefCell;
 use std::io::Read;
 use std::rc::Rc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 mod account_lock;
 mod accounts;
@@ -83,6 +83,10 @@ pub struct Linux {
     started: Instant,
     /// How many commands were started that may have changed the machine.
     runs: u64,
+    /// The time limit of guards and health checks that have none of their own.
+    question_limit: Option<Duration>,
+    /// How long a command may continue after this process was asked to stop.
+    last_step: Duration,
     /// Where lines of streamed commands go.
     lines: Option<LineSink>,
     /// Bytes read from files and pipes pass through here, so that a converged run allocates nothing for them.
@@ -113,6 +117,8 @@ impl Linux {
             dice: RefCell::default(),
             started: Instant::now(),
             runs: 0,
+            question_limit: None,
+            last_step: Duration::ZERO,
             lines: None,
             scratch: RefCell::new(vec![0; Self::CHUNK].into_boxed_slice()),
             servers: Rc::default(),
@@ -132,6 +138,15 @@ impl Linux {
             nats: self.nats.clone(),
             ..Self::new()
         }
+    }
+
+    /// For runs that nobody watches. Guards and health checks without a time limit get `question_limit`, and a
+    /// command gets `last_step` to finish after a request to stop.
+    #[must_use]
+    pub fn unattended(mut self, question_limit: Duration, last_step: Duration) -> Self {
+        self.question_limit = Some(question_limit);
+        self.last_step = last_step;
+        self
     }
 
     /// Takes values and objects from the NATS server of this context. `None` means the one in `NATS_CONTEXT`, or `CCM`.

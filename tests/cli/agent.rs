@@ -285,3 +285,13 @@ fn the_permissions_of_the_page_about_a_fleet_are_enough_for_the_agent() {
     assert!(!log.contains("level=ERROR"), "{log}");
     agent.ends_after("-TERM");
 }
+
+#[test]
+fn a_short_command_finishes_when_the_agent_ends() {
+    let folder = user_folder();
+    manifest(&folder, "short", "echo >@began; sleep 1; echo >@ended");
+    let agent = Agent::start(&folder, "@short", "");
+    wait(|| exists(&folder, "began"), "began", || agent.log());
+    agent.ends_after("-TERM");
+    assert!(exists(&folder, "ended"));
+}

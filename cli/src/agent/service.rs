@@ -90,7 +90,7 @@ struct Ending {
 }
 
 /// How long workers may take to end. A service manager kills this process after some more seconds.
-const LAST_STEP: Duration = Duration::from_secs(4);
+const LAST_STEP: Duration = Duration::from_millis(4300);
 /// How long workers may take to end after KILL. One that waits for a dead file system does not end.
 const KILLED: Duration = Duration::from_millis(300);
 /// The waits before objects are watched again.

@@ -1,6 +1,6 @@
 //! The worker: carries out one task of the agent, then ends.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
@@ -25,6 +25,12 @@ use crate::load::{self, Loader};
 use crate::logger::{Console, Level};
 use crate::options::{Data, Options};
 use crate::register::Destination;
+
+/// A guard or health check that hangs must not stop all later runs.
+const QUESTION_LIMIT: Duration = Duration::from_secs(120);
+/// How long a command may continue when the agent ends. It gets TERM then, and KILL two seconds later, which
+/// is still within the five seconds of the agent.
+const LAST_STEP: Duration = Duration::from_secs(2);
 
 /// Reads a task from standard input and writes the result to standard output.
 pub(crate) fn work(console: &Console) -> Result<u8> {
@@ -152,7 +158,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         }),
         ..Options::default()
     };
-    let mut setup = Setup::new(options, console)?;
+    let mut setup = Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP);
     let loader = Loader::new(Guard::new(None, false)?);
     let began = Instant::now();
     let loaded = load(

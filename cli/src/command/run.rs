@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::sync::Arc;
+use std::time::Duration;
 
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
 use ccm_core::host::{Host, Processes};
@@ -72,6 +73,12 @@ impl<'a> Setup<'a> {
             }
             (result, _) => result,
         }
+    }
+
+    /// See [`Linux::unattended`].
+    pub(crate) fn unattended(mut self, question_limit: Duration, last_step: Duration) -> Self {
+        self.host = self.host.unattended(question_limit, last_step);
+        self
     }
 
     pub(crate) fn host(&self) -> &Linux {

@@ -5,6 +5,7 @@
 //! process, without threads. To end a command, all of its processes get TERM, and KILL after two seconds.
 
 use std::process::ExitStatus;
+use std::time::Duration;
 
 use ccm_core::error::{Cause, Kind, System};
 use ccm_core::host::{Command, Output, Processes, Stop};
@@ -32,12 +33,12 @@ impl Processes for Linux {
     }
 
     fn ask(&self, command: &Command) -> Result<Output> {
-        self.execute(command)
+        self.execute(command, command.timeout.or(self.question_limit))
     }
 
     fn run(&mut self, command: &Command) -> Result<Output> {
         self.runs += 1;
-        self.execute(command)
+        self.execute(command, command.timeout)
     }
 
     fn is_in_chroot(&self) -> bool {
@@ -55,7 +56,7 @@ impl Processes for Linux {
 }
 
 impl Linux {
-    fn execute(&self, command: &Command) -> Result<Output> {
+    fn execute(&self, command: &Command, limit: Option<Duration>) -> Result<Output> {
         let shown = command.program.as_str();
         if self.signals.stop().is_some() {
             return Err(refusal(
@@ -77,7 +78,8 @@ impl Linux {
         let started = start::start(&program, command)?;
         // Any command may have added a user.
         self.accounts.doubt();
-        let watch = Watch::new(started, command, &self.signals, self.lines.as_deref());
+        let watch = Watch::new(started, command, &self.signals, self.lines.as_deref())
+            .within(limit, self.last_step);
         let (end, output) = watch.follow(&mut self.scratch.borrow_mut())?;
         match end {
             End::Exit(status) => finished(shown, status, output),

@@ -305,3 +305,15 @@ fn a_secret_is_removed_before_the_output_of_a_command_is_cut_off() {
         "{said}"
     );
 }
+
+#[test]
+fn an_unattended_question_has_a_time_limit() {
+    let machine = Linux::new().unattended(Duration::from_millis(20), Duration::ZERO);
+    let sleep = Command {
+        program: "sleep".into(),
+        arguments: vec!["30".into()],
+        ..Command::default()
+    };
+    let error = machine.ask(&sleep).unwrap_err().to_string();
+    assert!(error.contains("timed out"), "{error}");
+}

@@ -56,6 +56,7 @@ pub(super) struct Watch<'a> {
     tolerated: u32,
     limit: Option<Duration>,
     deadline: Option<Instant>,
+    last_step: Duration,
     name: &'a str,
 }
 
@@ -83,12 +84,19 @@ impl<'a> Watch<'a> {
             stderr: Stream::new(started.stderr, keep, sink, &command.secrets),
             signals,
             tolerated: command.whole.into(),
-            limit: command.timeout,
-            deadline: command
-                .timeout
-                .and_then(|limit| Instant::now().checked_add(limit)),
+            limit: None,
+            deadline: None,
+            last_step: Duration::ZERO,
             name: &command.program,
         }
+    }
+
+    /// Sets the time limit, and how long the command may continue after a request to stop.
+    pub(super) fn within(mut self, limit: Option<Duration>, last_step: Duration) -> Self {
+        self.limit = limit;
+        self.deadline = limit.and_then(|limit| Instant::now().checked_add(limit));
+        self.last_step = last_step;
+        self
     }
 
     /// Waits for the end of the command, its deadline, or a signal; then for the rest of its output.
@@ -117,6 +125,9 @@ impl<'a> Watch<'a> {
                 return Ok(End::Exit(status));
             }
             if self.signals.count() > self.tolerated {
+                if let Some(status) = self.finish_step(buffer)? {
+                    return Ok(End::Exit(status));
+                }
                 let signal = match self.signals.stop() {
                     Some(Stop::Interrupt) => Signal::SIGINT,
                     _ => Signal::SIGTERM,
@@ -147,6 +158,18 @@ impl<'a> Watch<'a> {
             return Ok(end);
         }
         Ok(End::Stuck)
+    }
+
+    /// Gives the command the time of `last_step` to end by itself.
+    fn finish_step(&mut self, buffer: &mut [u8]) -> Result<Option<ExitStatus>> {
+        let deadline = Instant::now() + self.last_step;
+        while Instant::now() < deadline {
+            self.listen(Some(deadline), u32::MAX, buffer)?;
+            if let Some(status) = self.status()? {
+                return Ok(Some(status));
+            }
+        }
+        Ok(None)
     }
 
     /// Waits for some time until all processes of the command have ended. Meanwhile sends a signal to those that have not.
