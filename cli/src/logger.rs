@@ -13,7 +13,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use ccm_core::agent::config::LogFormat;
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::{Timestamp, duration};
 use ccm_core::value::json;
 use ccm_platform::{Linux, environment};
@@ -263,7 +263,7 @@ impl Line<'_> {
     /// Adds text.
     #[must_use]
     pub(crate) fn text(mut self, text: &str) -> Self {
-        escape(&mut self.line, &hide_user_info(text), "\\n");
+        escape(&mut self.line, &hide_credentials(text), "\\n");
         self
     }
 
@@ -281,7 +281,7 @@ impl Line<'_> {
         to.push('=');
         escape(
             to,
-            &hide_user_info(value),
+            &hide_credentials(value),
             if is_block { INDENT } else { "\\n" },
         );
         self

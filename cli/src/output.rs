@@ -7,7 +7,7 @@ use std::cell::{Cell, RefCell};
 use std::io::{ErrorKind, IsTerminal};
 use std::time::Instant;
 
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::hide_credentials;
 use ccm_platform::stream::Stream;
 use ccm_platform::{Linux, environment};
 
@@ -77,7 +77,7 @@ impl Output {
             return;
         }
         let mut line = format!("{CLEAR}{NO_WRAP}");
-        escape(&mut line, &hide_user_info(text), " ");
+        escape(&mut line, &hide_credentials(text), " ");
         self.has_status.set(true);
         self.stderr.add(&(line + WRAP), self.patience.get());
         self.stderr.flush();
@@ -114,7 +114,8 @@ impl Output {
     pub(crate) fn error(&self, text: &str) {
         self.clear_status();
         self.flush();
-        self.stderr.add(&hide_user_info(text), self.patience.get());
+        self.stderr
+            .add(&hide_credentials(text), self.patience.get());
         self.stderr.flush();
     }
 

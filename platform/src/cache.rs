@@ -9,7 +9,7 @@ use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::{hide_credentials, hide_user_info};
 use ccm_core::text::{hex, path};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
@@ -138,7 +138,7 @@ impl Cache {
         }
         drop(lock);
         about(&now).ok_or_else(|| {
-            let source = hide_user_info(source);
+            let source = hide_credentials(source);
             Error::invalid(format!("no version of {source} is on this machine yet"))
         })
     }
@@ -179,14 +179,18 @@ impl Cache {
     /// The folders of the version in use and of the next one. Their name shows what is in
     /// them, and no two sources share them.
     fn places(&self, source: &str) -> [PathBuf; 2] {
-        let shown = hide_user_info(source);
+        let shown = hide_credentials(source);
         let (_, rest) = shown.split_once("://").unwrap_or(("", &shown));
         let letter = |letter: char| match letter {
             'a'..='z' | 'A'..='Z' | '0'..='9' | '-' | '.' => letter,
             _ => '_',
         };
         let name: String = rest.chars().take(60).map(letter).collect();
-        let name = format!("{}-{}", name.trim_start_matches('.'), short_name(&shown));
+        let name = format!(
+            "{}-{}",
+            name.trim_start_matches('.'),
+            short_name(&hide_user_info(source))
+        );
         [self.0.join(&name), self.0.join(format!("{name}.next"))]
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::{Map, Value};
 
 /// What a metric measures.
@@ -240,7 +240,7 @@ fn series(name: &str, labels: &[(&str, &str)]) -> String {
     for (index, (label, value)) in labels.iter().enumerate() {
         series += if index == 0 { "{" } else { "," };
         series += &format!("{label}=\"");
-        for letter in hide_user_info(value).chars() {
+        for letter in hide_credentials(value).chars() {
             match letter {
                 '\\' => series += "\\\\",
                 '"' => series += "\\\"",

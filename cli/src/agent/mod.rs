@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::render::{Env, World};
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{self, RunLock};
@@ -68,7 +68,9 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
     let text = format!("{} is valid. Its manifests:\n", settings.name);
     console.out.text(&text);
     for source in &sources {
-        console.out.text(&format!("  {}\n", hide_user_info(source)));
+        console
+            .out
+            .text(&format!("  {}\n", hide_credentials(source)));
     }
     Ok(exit::SUCCESS)
 }
@@ -146,5 +148,5 @@ fn run_file(config: &Config, extension: &str) -> Option<String> {
 
 /// An error on one line, with its position.
 fn problem_line(error: &Error) -> String {
-    hide_user_info(&error.to_string()).into_owned()
+    hide_credentials(&error.to_string()).into_owned()
 }

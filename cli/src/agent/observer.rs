@@ -2,7 +2,7 @@
 
 use ccm_core::engine::{Event, Health, Note, Observer, Outcome};
 use ccm_core::resource::{Planned, Ready};
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::hide_credentials;
 
 use super::metrics::Metrics;
 use crate::logger::{Console, Level, shown};
@@ -58,7 +58,7 @@ impl Recorder<'_> {
         };
         let manifest = within.unwrap_or(self.manifest);
         let mut pairs = vec![
-            ("manifest", hide_user_info(manifest).into_owned()),
+            ("manifest", hide_credentials(manifest).into_owned()),
             ("ensure", event.requested.to_string()),
             ("provider", event.provider.to_owned()),
             ("runtime", shown(event.duration)),

@@ -6,7 +6,7 @@ use ccm_core::agent::{
     Action, Agent, Backoff, Config, Event, Fetched, Origin, Reason, Target, Timing,
 };
 use ccm_core::text::Timestamp;
-use ccm_core::text::secret::hide_user_info;
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::duration;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
@@ -427,7 +427,7 @@ impl<'a> Service<'a> {
         };
         let name = match target {
             Target::Data => {
-                hide_user_info(self.config.external_data_url.as_deref().unwrap_or_default())
+                hide_credentials(self.config.external_data_url.as_deref().unwrap_or_default())
             }
             Target::Manifest(number) => self.manifests[number].name.as_str().into(),
         };
@@ -668,7 +668,7 @@ impl<'a> Service<'a> {
 impl Manifest {
     fn new(source: String) -> Self {
         Self {
-            name: hide_user_info(&source).into_owned(),
+            name: hide_credentials(&source).into_owned(),
             source,
             view: View::default(),
         }

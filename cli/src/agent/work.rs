@@ -270,7 +270,7 @@ fn watch(order: &Order, config: &Config, console: &Console) -> Result<()> {
 
 #[cfg(not(feature = "nats"))]
 fn watch(order: &Order, _: &Config, _: &Console) -> Result<()> {
-    let source = ccm_core::text::secret::hide_user_info(&order.source);
+    let source = ccm_core::text::secret::hide_credentials(&order.source);
     Err(Error::invalid(format!(
         "{source}: this edition of ccm has no NATS"
     )))

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use sha2::{Digest, Sha256};
 
 use crate::host::{FileKind, Host};
-use crate::text::secret::hide_user_info;
+use crate::text::secret::hide_credentials;
 use crate::text::{diff, hex};
 
 /// The largest file that is compared line by line.
@@ -88,7 +88,7 @@ impl Side {
                 )
             }
             Self::Large { size, digest } => format!("{size} bytes, sha256 {digest}"),
-            Self::Remote(address) => format!("the file at {}", hide_user_info(address)),
+            Self::Remote(address) => format!("the file at {}", hide_credentials(address)),
             Self::Other => "not a readable file".to_string(),
         }
     }
@@ -178,7 +178,7 @@ impl FileChange {
         match (old.text(), new.text()) {
             (Some(old), Some(new)) if old == new => head,
             (Some(old), Some(new)) => {
-                let (old, new) = (hide_user_info(old), hide_user_info(new));
+                let (old, new) = (hide_credentials(old), hide_credentials(new));
                 let changes = match diff::unified(&old, &new) {
                     changes if changes.is_empty() => Cow::Borrowed("(only secrets differ)\n"),
                     changes => changes.into(),

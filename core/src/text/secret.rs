@@ -2,7 +2,7 @@
 //!
 //! This is the one place that does it. The output of a command passes a [`Filter`] before any of it
 //! is cut off, split into lines or quoted. Messages pass [`Secrets::hide`]. Addresses in names and
-//! titles pass [`hide_user_info`].
+//! titles pass [`hide_credentials`].
 
 use alloc::borrow::Cow;
 use alloc::string::{String, ToString};
@@ -58,13 +58,13 @@ impl Secrets {
     #[must_use]
     pub fn hide<'a>(&self, text: &'a str) -> Cow<'a, str> {
         if !self.0.iter().any(|secret| text.contains(secret.as_str())) {
-            return hide_user_info(text);
+            return hide_credentials(text);
         }
         let mut shown = Vec::with_capacity(text.len());
         self.copy(text.as_bytes(), End::Here, &mut shown);
         // Only whole characters were replaced, so this is UTF-8 still.
         let shown = String::from_utf8_lossy(&shown);
-        hide_user_info(&shown).into_owned().into()
+        hide_credentials(&shown).into_owned().into()
     }
 
     /// Copies bytes without the secrets in them. Returns how many bytes were used: the others may
@@ -165,6 +165,60 @@ impl<'a> Filter<'a> {
 fn is_path(literal: &str) -> bool {
     let scopes = ["data.", "facts.", "environ."];
     scopes.iter().any(|scope| literal.starts_with(scope))
+}
+
+/// Hides the credentials of each address in a text: user and password, and tokens in its query.
+#[must_use]
+pub fn hide_credentials(text: &str) -> Cow<'_, str> {
+    let text = hide_user_info(text);
+    if !text.contains('?') {
+        return text;
+    }
+    let mut shown = String::new();
+    for word in text.split_inclusive(ends_address) {
+        match word
+            .split_once('?')
+            .filter(|(start, _)| start.contains("://"))
+        {
+            Some((start, query)) => {
+                shown.extend([start, "?"]);
+                shown.extend(query.split_inclusive('&').flat_map(hide_token));
+            }
+            None => shown.push_str(word),
+        }
+    }
+    shown.into()
+}
+
+/// The parts of `name=value&`, without the value if the name is that of a secret.
+fn hide_token(parameter: &str) -> [&str; 4] {
+    let is_secret = |name: &str| {
+        let name = name.to_ascii_lowercase();
+        let endings = [
+            "token",
+            "secret",
+            "password",
+            "sig",
+            "signature",
+            "apikey",
+            "api_key",
+        ];
+        endings.iter().any(|ending| name.ends_with(ending))
+    };
+    match parameter
+        .split_once('=')
+        .filter(|(name, _)| is_secret(name))
+    {
+        Some((name, value)) => {
+            let end = value.trim_start_matches(|letter| letter != '&' && !ends_address(letter));
+            [name, "=", REDACTED, end]
+        }
+        None => [parameter, "", "", ""],
+    }
+}
+
+fn ends_address(letter: char) -> bool {
+    letter.is_whitespace() || "\"'<>`\\".contains(letter)
 }
 
 /// Hides user and password of each address in a text: `https://user:password@host/` becomes
@@ -273,7 +327,7 @@ mod tests {
             ("https://h/?mail=a@b", "https://h/?mail=a@b"),
             ("a: b@c, ://", "a: b@c, ://"),
         ] {
-            assert_eq!(hide_user_info(text), shown);
+            assert_eq!(hide_credentials(text), shown);
         }
     }
 
@@ -283,5 +337,13 @@ mod tests {
             secrets(&["canary"]).hide("a: b://c"),
             Cow::Borrowed(_)
         ));
+    }
+
+    #[test]
+    fn a_token_in_a_query_is_hidden() {
+        assert_eq!(
+            hide_credentials("get 'http://h/a?private_token=T&ref=main&sig=S' why?token=1"),
+            "get 'http://h/a?private_token=REDACTED&ref=main&sig=REDACTED' why?token=1"
+        );
     }
 }
