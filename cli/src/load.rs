@@ -110,8 +110,16 @@ impl Loader {
         identity: &str,
     ) -> Result<Loaded> {
         self.kept.replace(Some(kept.folder.clone()));
-        if let Some((name, version)) = &kept.seal {
-            self.guard.admit(identity, name, *version)?;
+        if let Some(seal) = &kept.seal {
+            let keys = self.guard.trust(false).keys(host)?;
+            if !keys.iter().any(|key| key.id.to_string() == seal.key) {
+                let text = format!(
+                    "{identity} is signed with key {}, which is no longer trusted",
+                    seal.key
+                );
+                return Err(Error::invalid(text));
+            }
+            self.guard.admit(identity, &seal.name, seal.version)?;
             self.sealed.borrow_mut().push(kept.folder.clone());
         }
         let loaded = self.load(host, console, "", &kept.manifest)?;
@@ -237,11 +245,18 @@ pub(crate) fn overlay(
     let Some(loaded) = overlay_source(data, host, console)? else {
         return Ok(None);
     };
+    resolve(&Source::new(loaded.name, loaded.text), facts, environ, host).map(Some)
+}
+
+/// Resolves a document of data with its hierarchy.
+pub(crate) fn resolve(
+    source: &Source,
+    facts: &Value,
+    environ: &Map,
+    host: &Linux,
+) -> Result<hiera::Resolved> {
     let world = World::sandbox(facts.clone()).with_environ(environ.clone());
-    let document = hiera::Document::read(&Source::new(loaded.name, loaded.text))?;
-    document
-        .resolve(&Env::timed(&world, host), &hiera::Options::default())
-        .map(Some)
+    hiera::Document::read(source)?.resolve(&Env::timed(&world, host), &hiera::Options::default())
 }
 
 fn overlay_source(data: &Data, host: &Linux, console: &Console) -> Result<Option<source::Loaded>> {

@@ -37,8 +37,19 @@ pub struct Kept {
     pub version: Option<String>,
     /// SHA-256 of the archive or the text.
     pub digest: String,
-    /// Name and version of the signed bundle that it came in.
-    pub seal: Option<(String, u64)>,
+    /// The signed bundle that it came in.
+    pub seal: Option<KeptSeal>,
+}
+
+/// What was verified when a bundle was fetched.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct KeptSeal {
+    /// The name of the bundle.
+    pub name: String,
+    /// Its version.
+    pub version: u64,
+    /// The id of the key that signed it.
+    pub key: String,
 }
 
 /// The file in the folder of a version that describes it.
@@ -50,6 +61,13 @@ impl Cache {
     /// # Errors
     /// If it cannot be created.
     pub fn open(directory: &str) -> Result<Self> {
+        // `/var` and `/var/lib` are for all programs. A failure is reported below.
+        if directory.starts_with("/var/lib/") {
+            let _reported = DirBuilder::new()
+                .recursive(true)
+                .mode(0o755)
+                .create("/var/lib");
+        }
         DirBuilder::new()
             .recursive(true)
             .mode(0o700)
@@ -101,7 +119,11 @@ impl Cache {
             manifest: manifest.to_string_lossy().into_owned(),
             version,
             digest,
-            seal: loaded.seal.map(|seal| (seal.name, seal.version)),
+            seal: loaded.seal.map(|seal| KeptSeal {
+                name: seal.name,
+                version: seal.version,
+                key: seal.key.to_string(),
+            }),
         };
         write(&tree.folder().join(ABOUT), &kept.to_json()?).map_err(|error| fail(&error))?;
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
@@ -119,15 +141,16 @@ impl Cache {
     }
 
     /// Gives the newest version its place, and returns it. Call it before a manifest is applied.
+    /// If `works` is false for it, the version in use stays, and the next call asks again.
     ///
     /// # Errors
     /// If no version can be used.
-    pub fn take(&self, source: &str) -> Result<Kept> {
+    pub fn take(&self, source: &str, works: impl FnOnce(&Kept) -> bool) -> Result<Kept> {
         let fail = |error: &std::io::Error| io_fault("use", self.0.to_string_lossy(), error);
         let [now, next] = self.places(source);
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
         let lock = lock(&directory);
-        if about(&next).is_some() {
+        if about(&next).is_some_and(|new| about(&now).is_none() || works(&new)) {
             // If this is interrupted, the next version is still found.
             if now.exists() {
                 discard(&now).map_err(|error| fail(&error))?;
@@ -147,28 +170,35 @@ impl Cache {
     ///
     /// # Errors
     /// If another user can have written it, or it cannot be read.
-    pub fn data(&self) -> Result<Option<String>> {
-        trusted::text(&self.0.to_string_lossy(), DATA, crate::source::LARGEST)
+    pub fn data(&self, source: &str) -> Result<Option<String>> {
+        trusted::text(
+            &self.0.to_string_lossy(),
+            &data_name(source),
+            crate::source::LARGEST,
+        )
     }
 
     /// The path of the external data.
     #[must_use]
-    pub fn data_path(&self) -> String {
-        self.0.join(DATA).to_string_lossy().into_owned()
+    pub fn data_path(&self, source: &str) -> String {
+        self.0
+            .join(data_name(source))
+            .to_string_lossy()
+            .into_owned()
     }
 
     /// Keeps external data. Returns false, and writes nothing, if it is the same as before.
     ///
     /// # Errors
     /// If it cannot be stored. The data so far stays as it is then.
-    pub fn keep_data(&self, text: &str) -> Result<bool> {
+    pub fn keep_data(&self, source: &str, text: &str) -> Result<bool> {
         if self
-            .data()
+            .data(source)
             .is_ok_and(|known| known.as_deref() == Some(text))
         {
             return Ok(false);
         }
-        let (path, new) = (self.0.join(DATA), self.0.join(".data.new"));
+        let (path, new) = (self.0.join(data_name(source)), self.0.join(".data.new"));
         write(&new, text)
             .and_then(|()| File::open(&new)?.sync_all())
             .and_then(|()| fs::rename(&new, &path))
@@ -195,8 +225,10 @@ impl Cache {
     }
 }
 
-/// The file with external data.
-const DATA: &str = "data.yaml";
+/// The file with the external data from a source.
+fn data_name(source: &str) -> String {
+    format!("data-{}.yaml", short_name(&hide_user_info(source)))
+}
 
 /// A short name for a text of any length, in hexadecimal.
 #[must_use]
@@ -254,7 +286,14 @@ fn about(folder: &Path) -> Option<Kept> {
         folder: folder.to_string(),
         version: text("version"),
         digest: text("digest")?,
-        seal: text("bundle").zip(version),
+        seal: match text("bundle") {
+            Some(name) => Some(KeptSeal {
+                name,
+                version: version?,
+                key: text("key")?,
+            }),
+            None => None,
+        },
     })
 }
 
@@ -266,7 +305,8 @@ impl Kept {
         if let Some(version) = &self.version {
             map.insert("version", &**version);
         }
-        if let Some((name, version)) = &self.seal {
+        if let Some(KeptSeal { name, version, key }) = &self.seal {
+            map.insert("key", &**key);
             map.insert("bundle", &**name);
             map.insert("bundle_version", *version);
         }
@@ -302,7 +342,7 @@ mod tests {
             cache.keep(SOURCE, loaded(text), version).unwrap()
         };
         assert!(keep("a: 1\n", "1"));
-        let first = cache.take(SOURCE).unwrap();
+        let first = cache.take(SOURCE, |_| true).unwrap();
         assert_eq!(
             (text(&first).as_str(), first.version.as_deref()),
             ("a: 1\n", Some("1"))
@@ -311,7 +351,7 @@ mod tests {
         assert!(!keep("a: 2\n", "3"), "only the version is new");
         assert_eq!(text(&cache.current(SOURCE).unwrap()), "a: 1\n");
         assert_eq!(cache.newest(SOURCE).unwrap().version.as_deref(), Some("3"));
-        assert_eq!(text(&cache.take(SOURCE).unwrap()), "a: 2\n");
+        assert_eq!(text(&cache.take(SOURCE, |_| true).unwrap()), "a: 2\n");
         let names: Vec<_> = fs::read_dir(folder.path("cache"))
             .unwrap()
             .flatten()
@@ -324,17 +364,18 @@ mod tests {
     fn data_is_written_only_when_it_changes() {
         let folder = Folder::new();
         let cache = Cache::open(&folder.path("cache")).unwrap();
-        assert_eq!(cache.data().unwrap(), None);
-        assert!(cache.keep_data("a: 1\n").unwrap());
-        assert!(!cache.keep_data("a: 1\n").unwrap());
-        assert_eq!(cache.data().unwrap().as_deref(), Some("a: 1\n"));
+        assert_eq!(cache.data(SOURCE).unwrap(), None);
+        assert!(cache.keep_data(SOURCE, "a: 1\n").unwrap());
+        assert!(!cache.keep_data(SOURCE, "a: 1\n").unwrap());
+        assert_eq!(cache.data(SOURCE).unwrap().as_deref(), Some("a: 1\n"));
+        assert_eq!(cache.data("https://other/").unwrap(), None);
     }
 
     #[test]
     fn a_source_without_a_version_is_an_error() {
         let folder = Folder::new();
         let cache = Cache::open(&folder.path("cache")).unwrap();
-        let error = cache.take(SOURCE).unwrap_err().to_string();
+        let error = cache.take(SOURCE, |_| true).unwrap_err().to_string();
         assert!(
             error.contains("yet") && !error.contains("secret"),
             "{error}"

@@ -10,6 +10,7 @@ use super::call::{ended, user, user_folder};
 use super::mesh::blocks;
 use super::nats::server::{PATIENCE, Server, soon};
 use super::support::Folder;
+use super::web::server::{bytes, serve};
 
 /// An agent that writes its log to a file. It is killed with this value.
 struct Agent<'a> {
@@ -294,4 +295,51 @@ fn a_short_command_finishes_when_the_agent_ends() {
     wait(|| exists(&folder, "began"), "began", || agent.log());
     agent.ends_after("-TERM");
     assert!(exists(&folder, "ended"));
+}
+
+/// The address of a server that always sends the present content of a file.
+fn served(folder: &Folder, name: &str) -> String {
+    let path = folder.path(name);
+    let answer = move |head: &str, out: &mut dyn Write| bytes(std::fs::read(&path)?)(head, out);
+    format!("'http://127.0.0.1:{}/{name}'", serve(None, answer).0)
+}
+
+#[test]
+fn a_mistake_does_not_replace_the_last_good_manifest_or_data() {
+    let folder = user_folder();
+    manifest(&folder, "site", "echo >@{{ Data.name }}");
+    folder.file("data", "data: {name: done}");
+    let data = format!("external_data_url: {}", served(&folder, "data"));
+    let agent = Agent::start(&folder, &served(&folder, "site"), &data);
+    agent.wait_for_log("Applied the manifest");
+    std::fs::remove_file(folder.path("done")).unwrap();
+    folder.file("site", "ccm: {resources: [exec: {name: x, comand: x}]}");
+    folder.file("data", r#"{"error": "try later"}"#);
+    agent.signal("-HUP");
+    agent.wait_for_log("did you mean command");
+    agent.wait_for_log("neither data nor overrides");
+    wait(|| exists(&folder, "done"), "done", || agent.log());
+}
+
+#[test]
+fn a_stored_bundle_is_refused_when_its_key_is_removed() {
+    let folder = user_folder();
+    let key = folder.path("config/choria/ccm/keys/k.pub");
+    for directory in ["site", "config/choria/ccm/keys"] {
+        std::fs::create_dir_all(folder.path(directory)).unwrap();
+    }
+    manifest(&folder, "site/manifest.yaml", "true");
+    for line in [
+        "bundle keygen -s k -p k.pub",
+        "bundle create site -o s.ccm --key k",
+    ] {
+        let words: Vec<&str> = line.split(' ').collect();
+        assert!(user(&folder, &words).output().unwrap().status.success());
+    }
+    std::fs::rename(folder.path("k.pub"), &key).unwrap();
+    let agent = Agent::start(&folder, &served(&folder, "s.ccm"), "");
+    agent.wait_for_log("Applied the manifest");
+    std::fs::remove_file(key).unwrap();
+    agent.signal("-HUP");
+    agent.wait_for_log("no longer trusted");
 }

@@ -129,7 +129,7 @@ impl<'a> Service<'a> {
             agent: Agent::new(
                 timing,
                 &origins,
-                data.map(|_| cache.data().is_ok_and(|data| data.is_some())),
+                data.map(|url| cache.data(url).is_ok_and(|data| data.is_some())),
                 Duration::ZERO,
             ),
             watcher: Watcher {

@@ -4,13 +4,13 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
-use ccm_core::engine::{Loaded, Summary};
+use ccm_core::engine::Summary;
 use ccm_core::manifest::{Document, Unknown};
 use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
-use ccm_core::{Error, Result, hiera};
-use ccm_platform::cache::Cache;
+use ccm_core::{Error, Result, hiera, yaml};
+use ccm_platform::cache::{Cache, Kept};
 use ccm_platform::source::{self, Remote};
 use ccm_platform::{Linux, supervisor};
 
@@ -52,7 +52,7 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
             Report::default()
         }
         Job::Fetch => fetched(fetch(&order, &config)),
-        Job::FetchData => fetched(fetch_data(&order, &config)),
+        Job::FetchData => fetched(fetch_data(&order, &config, &console)),
         Job::Apply | Job::Check => apply(&order, &config, &console).unwrap_or_else(failed),
     };
     console.out.text(&report.encode()?);
@@ -122,15 +122,33 @@ fn fetch(order: &Order, config: &Config) -> Result<News> {
     }
 }
 
-fn fetch_data(order: &Order, config: &Config) -> Result<News> {
+fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<News> {
     supervisor::end_with_parent();
     let host = Linux::new().with_nats_context(context(config));
     let loaded = source::load_data(&host, &order.source)?;
-    hiera::Document::read(&Source::new(loaded.name, &*loaded.text))?;
-    match Cache::open(&config.cache_dir)?.keep_data(&loaded.text)? {
-        true => Ok(News::New),
-        false => Ok(News::Unchanged),
+    let source = Source::new(loaded.name, loaded.text);
+    let cache = Cache::open(&config.cache_dir)?;
+    match cache.data(&order.source) {
+        Ok(Some(known)) if known == source.text() => return Ok(News::Unchanged),
+        Ok(Some(_)) => require_working(&source, &host, console)?,
+        _ => drop(hiera::Document::read(&source)?),
     }
+    cache.keep_data(&order.source, source.text())?;
+    Ok(News::New)
+}
+
+/// Refuses new data that cannot be resolved, or that is something else, such as the error of a server.
+fn require_working(source: &Source, host: &Linux, console: &Console) -> Result<()> {
+    let document = yaml::read(source, &yaml::Limits::default())?;
+    let has = |section| document.root().get(section).is_some();
+    if !has("data") && !has("overrides") {
+        return Err(Error::invalid(format!(
+            "{} has neither data nor overrides",
+            source.name()
+        )));
+    }
+    let environ = load::environ(false, console)?;
+    load::resolve(source, &load::gathered(console).into(), &environ, host).map(drop)
 }
 
 /// The NATS context that the user named.
@@ -161,13 +179,15 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     let mut setup = Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP);
     let loader = Loader::new(Guard::new(None, false)?);
     let began = Instant::now();
-    let loaded = load(
-        &order.source,
-        health_only,
-        config,
-        (&setup, console),
-        &loader,
-    )?;
+    let (loaded, refused) = if is_remote(&order.source) {
+        let (kept, refused) = last_good(order, config, &setup, console)?;
+        (
+            loader.load_kept(setup.host(), console, &kept, &order.source)?,
+            refused,
+        )
+    } else {
+        (loader.load(setup.host(), console, "", &order.source)?, None)
+    };
     let mut recorder = Recorder {
         console,
         manifest: &order.source,
@@ -179,6 +199,9 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     let name = "manifest_apply_duration_seconds";
     recorder.metrics.time(name, &labels, began.elapsed());
     let mut results = counts(&summary);
+    if let Some(refused) = refused {
+        results.insert("refused", refused);
+    }
     results.insert("checks", has_checks);
     results.insert("critical", recorder.critical);
     if config.monitor_port > 0 {
@@ -212,27 +235,40 @@ fn facts(
 fn data(config: &Config) -> Data {
     match config.external_data_url.as_deref() {
         None => Data::None,
-        Some(url) if is_remote(url) => Data::Required(Cache::at(&config.cache_dir).data_path()),
+        Some(url) if is_remote(url) => Data::Required(Cache::at(&config.cache_dir).data_path(url)),
         Some(path) => Data::Required(path.to_owned()),
     }
 }
 
-fn load(
-    source: &str,
-    health_only: bool,
+/// The version of a manifest to use, and the error of a newer one that was refused.
+fn last_good(
+    order: &Order,
     config: &Config,
-    (setup, console): (&Setup<'_>, &Console),
-    loader: &Loader,
-) -> Result<Loaded> {
-    if !is_remote(source) {
-        return loader.load(setup.host(), console, "", source);
-    }
-    let cache = Cache::at(&config.cache_dir);
-    let kept = match cache.current(source).filter(|_| health_only) {
-        Some(kept) => kept,
-        None => cache.take(source)?,
+    setup: &Setup<'_>,
+    console: &Console,
+) -> Result<(Kept, Option<String>)> {
+    let plan = |new: &Kept| {
+        let loader = Loader::new(Guard::new(None, false)?);
+        setup.render(&loader.load_kept(setup.host(), console, new, &order.source)?)
     };
-    loader.load_kept(setup.host(), console, &kept, source)
+    let mut refused = None;
+    let kept = Cache::at(&config.cache_dir).take(&order.source, |new| {
+        // Health checks belong to the version that was applied.
+        if order.job == Job::Check {
+            return false;
+        }
+        refused = plan(new).err().as_ref().map(problem_line);
+        refused.is_none()
+    })?;
+    if let Some(error) = &refused {
+        let pairs = [("manifest", order.source.clone()), ("error", error.clone())];
+        console.diagnose(
+            Level::Error,
+            "The new version has a mistake: the last one stays in use",
+            &pairs,
+        );
+    }
+    Ok((kept, refused))
 }
 
 fn counts(summary: &Summary) -> Map {
