@@ -153,7 +153,10 @@ impl Console {
     /// Writes an entry to standard output.
     pub(crate) fn user(&self, level: Level, text: &str, pairs: Pairs<'_>) {
         if self.only_log.is_some() {
-            return self.diagnose(level, text, pairs);
+            if level >= self.verbosity.user {
+                self.log(level, text, pairs);
+            }
+            return;
         }
         pairs
             .iter()
@@ -217,9 +220,12 @@ impl Console {
 
     /// Writes an entry to standard error, with the resource at work unless the pairs name one.
     pub(crate) fn diagnose(&self, level: Level, text: &str, pairs: Pairs<'_>) {
-        if !self.shows(level) {
-            return;
+        if self.shows(level) {
+            self.log(level, text, pairs);
         }
+    }
+
+    fn log(&self, level: Level, text: &str, pairs: Pairs<'_>) {
         let is_named = pairs.iter().any(|(name, _)| *name == "resource");
         let resource = self.activity.resource().filter(|_| !is_named);
         match self.only_log {

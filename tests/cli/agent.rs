@@ -343,3 +343,42 @@ fn a_stored_bundle_is_refused_when_its_key_is_removed() {
     agent.signal("-HUP");
     agent.wait_for_log("no longer trusted");
 }
+
+#[test]
+fn the_status_says_what_fails_and_why() {
+    let folder = user_folder();
+    manifest(&folder, "broken", "echo no disk >&2; false");
+    let check = format!("health_checks: [command: test ! -e {}]", folder.path("ill"));
+    folder.file(
+        "checked",
+        format!("ccm: {{resources: [exec: {{name: expr 6 + 36, logoutput: true, {check}}}]}}"),
+    );
+    let agent = Agent::start(&folder, "@checked, @broken", "health_check_interval: 1s");
+    let shows = |text: &str| wait(|| agent.status().contains(text), text, || agent.status());
+    shows("exec#broken: ");
+    shows("no disk");
+    folder.file("ill", "");
+    shows("\"unhealthy\"");
+    agent.wait_for_log("msg=42");
+}
+
+#[test]
+fn the_last_of_two_configurations_during_a_run_is_used() {
+    let folder = user_folder();
+    manifest(
+        &folder,
+        "slow",
+        "echo >@began; until [ -e @go ]; do sleep 0.1; done",
+    );
+    let agent = Agent::start(&folder, "@slow", "");
+    wait(|| exists(&folder, "began"), "began", || agent.log());
+    for (before, name) in ["one", "two"].into_iter().enumerate() {
+        manifest(&folder, name, &format!("echo >@{name}.done"));
+        configure(&folder, &format!("@{name}"), "");
+        agent.signal("-HUP");
+        let is_read = || agent.log().matches("new configuration").count() > before;
+        wait(is_read, name, || agent.log());
+    }
+    folder.file("go", "");
+    wait(|| exists(&folder, "two.done"), "two", || agent.log());
+}

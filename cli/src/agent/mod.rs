@@ -25,7 +25,7 @@ use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{self, RunLock};
 use ccm_platform::supervisor::Supervisor;
-use ccm_platform::{Linux, cache};
+use ccm_platform::{Linux, cache, source};
 
 pub(crate) use order::Settings;
 pub(crate) use work::work;
@@ -65,6 +65,9 @@ pub(crate) fn run(settings: Settings, console: &Console) -> Result<u8> {
 /// Checks a configuration and says what it is about.
 pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
     let (_, sources) = prepare(settings, console)?;
+    sources
+        .iter()
+        .try_for_each(|it| source::check_address(it))?;
     let text = format!("{} is valid. Its manifests:\n", settings.name);
     console.out.text(&text);
     for source in &sources {

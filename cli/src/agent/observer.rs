@@ -3,6 +3,7 @@
 use ccm_core::engine::{Event, Health, Note, Observer, Outcome};
 use ccm_core::resource::{Planned, Ready};
 use ccm_core::text::secret::hide_credentials;
+use ccm_core::value::Value;
 
 use super::metrics::Metrics;
 use crate::logger::{Console, Level, shown};
@@ -16,7 +17,13 @@ pub(super) struct Recorder<'a> {
     pub(super) metrics: Metrics,
     /// Whether a health check was critical.
     pub(super) critical: bool,
+    /// The first resources that failed, each with its reason.
+    pub(super) failures: Vec<Value>,
 }
+
+/// Maximum number of failures in the status, and of characters in each. The log has the rest.
+const MAX_FAILURES: usize = 10;
+const MAX_REASON: usize = 500;
 
 impl Observer for Recorder<'_> {
     fn begin(&mut self, resource: &Planned) {
@@ -32,6 +39,9 @@ impl Observer for Recorder<'_> {
         if !event.health_only || !event.health.is_empty() || event.outcome.failed {
             self.log(event, within);
             self.measure(event);
+        }
+        if event.outcome.failed && self.failures.len() < MAX_FAILURES {
+            self.failures.push(failure(event).into());
         }
         let is_critical = |status| status == Health::Critical;
         self.critical |= event
@@ -108,6 +118,18 @@ impl Recorder<'_> {
         self.metrics.count("resource_state_total", &labels);
         self.metrics.count(state(event), &labels);
     }
+}
+
+/// A failed resource with its errors and the output of its checks, on one line.
+fn failure(event: &Event) -> String {
+    let mut text = format!("{}: {}", event.title(), event.errors.join(", "));
+    for checked in event.health.iter().filter(|it| it.status != Health::Ok) {
+        if !text.contains(&checked.output) {
+            text += &format!("; {}", checked.output);
+        }
+    }
+    let line = hide_credentials(&text).replace(char::is_control, " ");
+    line.chars().take(MAX_REASON).collect()
 }
 
 /// The counter for the outcome of a resource.

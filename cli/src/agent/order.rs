@@ -143,6 +143,12 @@ impl Report {
         self.results.get("error")?.as_text()
     }
 
+    /// The resources that failed, each with its reason.
+    pub(super) fn failures(&self) -> Vec<Value> {
+        let failures = self.results.get("failures").and_then(Value::as_list);
+        failures.unwrap_or_default().to_vec()
+    }
+
     pub(super) fn flag(&self, name: &str) -> Option<bool> {
         match self.results.get(name) {
             Some(Value::Bool(flag)) => Some(*flag),

@@ -39,6 +39,8 @@ pub(super) struct Service<'a> {
     watcher: Watcher,
     /// The facts of the machine as JSON.
     facts: Option<String>,
+    /// Why the last attempt to fetch the external data failed.
+    data_error: Option<String>,
     metrics: Metrics,
     ending: Option<Ending>,
 }
@@ -146,6 +148,7 @@ impl<'a> Service<'a> {
             started: now(),
             workers: Vec::new(),
             facts: None,
+            data_error: None,
             metrics: Metrics::with_zeros(),
             ending: None,
         }
@@ -443,7 +446,7 @@ impl<'a> Service<'a> {
             }
             Fetched::Unchanged => None,
             Fetched::Gone => {
-                let text = "The server does not have it: the last version stays in use";
+                let text = "The server does not have it: a stored version stays in use";
                 self.log(Level::Warn, text, &[("source", name)]);
                 Some("the server does not have it".to_owned())
             }
@@ -459,8 +462,9 @@ impl<'a> Service<'a> {
                 Some(error)
             }
         };
-        if let Target::Manifest(number) = target {
-            self.manifests[number].view.fetch_error = error;
+        match target {
+            Target::Manifest(number) => self.manifests[number].view.fetch_error = error,
+            Target::Data => self.data_error = error,
         }
         self.handle(Event::Fetched(target, outcome));
     }
@@ -473,6 +477,9 @@ impl<'a> Service<'a> {
             .time("agent_apply_duration_seconds", &labels, time);
         view.running = None;
         view.error = report.error().map(str::to_owned);
+        view.refused = report.results.get("refused").map(Value::to_string);
+        view.failures = report.failures();
+        view.failed_checks.clear();
         let kept = is_remote(source).then(|| Cache::at(&self.config.cache_dir).current(source));
         view.revision = kept
             .flatten()
@@ -514,6 +521,7 @@ impl<'a> Service<'a> {
                 (level, "Applied the manifest")
             }
         };
+        pairs.extend(self.config.noop.then(|| ("noop", "true".to_owned())));
         pairs.push(("duration", shown(time)));
         self.console.diagnose(level, text, &pairs);
         let checks = report.flag("checks");
@@ -531,6 +539,8 @@ impl<'a> Service<'a> {
         view.running = None;
         let critical = report.flag("critical").unwrap_or(false);
         view.critical = Some((critical, now()));
+        view.failed_checks = report.failures();
+        view.failed_checks.extend(report.error().map(Value::from));
         let pairs = [("manifest", name.clone())];
         if let Some(error) = report.error() {
             let [name] = pairs;
@@ -546,9 +556,19 @@ impl<'a> Service<'a> {
         self.handle(Event::Checked { manifest, critical });
     }
 
+    fn is_stopping(&self) -> bool {
+        matches!(
+            self.ending,
+            Some(Ending {
+                end: End::Stopped,
+                ..
+            })
+        )
+    }
+
     /// Ends after the current steps of all workers.
     fn stop(&mut self) {
-        let again = matches!(&self.ending, Some(ending) if matches!(ending.end, End::Stopped));
+        let again = self.is_stopping();
         self.end(
             End::Stopped,
             Some(if again { Duration::ZERO } else { LAST_STEP }),
@@ -559,7 +579,7 @@ impl<'a> Service<'a> {
 
     /// Reads the configuration again. A wrong one is reported, and the old one stays in use.
     fn reload(&mut self) {
-        if self.ending.is_some() {
+        if self.is_stopping() {
             return;
         }
         let Settings {
@@ -648,6 +668,10 @@ impl<'a> Service<'a> {
         map.insert("started", view::time(self.started));
         map.insert("version", env!("CARGO_PKG_VERSION"));
         map.insert("config", &*self.settings.name);
+        map.insert("noop", self.config.noop);
+        if let Some(error) = &self.data_error {
+            map.insert("data_error", &**error);
+        }
         let elapsed = self.began.elapsed();
         let now = now();
         let manifests = self.manifests.iter().enumerate().map(|(number, manifest)| {

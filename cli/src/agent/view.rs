@@ -46,6 +46,12 @@ pub(super) struct View {
     pub(super) fetch_error: Option<String>,
     /// Whether a health check was critical when they ran last, and when that was.
     pub(super) critical: Option<(bool, Timestamp)>,
+    /// Why a newer version is not used.
+    pub(super) refused: Option<String>,
+    /// What failed in the last run.
+    pub(super) failures: Vec<Value>,
+    /// What failed in the last round of health checks, if that came after the last run.
+    pub(super) failed_checks: Vec<Value>,
     /// The version of its server.
     pub(super) revision: Option<String>,
 }
@@ -59,6 +65,7 @@ impl View {
             ("running", self.running.map(str::to_owned)),
             ("error", self.error.clone()),
             ("fetch_error", self.fetch_error.clone()),
+            ("refused", self.refused.clone()),
             ("revision", self.revision.clone()),
             ("next_run", next.map(time)),
             ("checked", self.critical.map(|(_, at)| time(at))),
@@ -74,17 +81,19 @@ impl View {
         if let Some(last) = &self.last {
             map.insert("last_run", last.clone());
         }
+        map.insert("failures", Value::list(self.failures.clone()));
+        map.insert("failed_checks", Value::list(self.failed_checks.clone()));
         map.into()
     }
 
     /// One word for how it is.
     fn state(&self) -> &'static str {
-        let failed = self.last.as_ref().and_then(|last| last.get("failed"));
-        let has_failed = failed.is_some_and(|failed| *failed != Value::from(0_u64));
-        if self.error.is_some() || has_failed {
+        if self.error.is_some() || self.refused.is_some() || !self.failures.is_empty() {
             "failed"
         } else if self.critical.is_some_and(|(critical, _)| critical) {
             "critical"
+        } else if !self.failed_checks.is_empty() {
+            "unhealthy"
         } else if self.last.is_some() {
             "good"
         } else {
@@ -107,6 +116,12 @@ fn describe(state: &Value) -> String {
         shown(map, "started"),
         shown(map, "version")
     );
+    if map.get("noop") == Some(&Value::Bool(true)) {
+        text += "Dry runs only: nothing is changed\n";
+    }
+    if let Some(error) = map.get("data_error") {
+        text += &format!("External data not fetched: {error}\n");
+    }
     let manifests = map.get("manifests").and_then(Value::as_list);
     for manifest in manifests.unwrap_or_default() {
         let map = manifest.as_map().unwrap_or(&empty);
@@ -144,6 +159,12 @@ fn describe(state: &Value) -> String {
         line("Checked", shown(map, "checked"));
         line("Next run", shown(map, "next_run"));
         line("Error", shown(map, "error"));
+        for (label, key) in [("Failed", "failures"), ("Unhealthy", "failed_checks")] {
+            for failure in map.get(key).and_then(Value::as_list).unwrap_or_default() {
+                line(label, failure.to_string());
+            }
+        }
+        line("Refused", shown(map, "refused"));
         line("Not fetched", shown(map, "fetch_error"));
     }
     text

@@ -37,15 +37,11 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
     let order = source::load_data(&Linux::new(), "-")?;
     let order = Order::decode(&order.text)?;
     let (config, _) = order.settings.config()?;
-    // What each run reads and looks at is only of interest to who searches a fault.
-    let level = match log(console, &config, order.settings.level)
-        .verbosity
-        .diagnostic
-    {
-        Level::Info => Level::Warn,
-        level => level,
-    };
-    let console = log(console, &config, Some(level));
+    let mut console = log(console, &config, order.settings.level);
+    // What each run reads is only logged at the level debug.
+    if console.verbosity.diagnostic == Level::Info {
+        console.verbosity.diagnostic = Level::Warn;
+    }
     let report = match order.job {
         Job::Watch => {
             watch(&order, &config, &console)?;
@@ -170,10 +166,14 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         sync: true,
         context: context(config),
         registration: Some(config.registration_stream.to_string()),
-        destination: config.registration.map(|how| match how {
-            Registration::Nats => Destination::Nats,
-            Registration::Jetstream => Destination::JetStream,
-        }),
+        // A service that was never set up must not be announced by its health checks.
+        destination: config
+            .registration
+            .filter(|_| !config.noop)
+            .map(|how| match how {
+                Registration::Nats => Destination::Nats,
+                Registration::Jetstream => Destination::JetStream,
+            }),
         ..Options::default()
     };
     let mut setup = Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP);
@@ -193,6 +193,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         manifest: &order.source,
         metrics,
         critical: false,
+        failures: Vec::new(),
     };
     let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
     let labels = [("source", &*order.source)];
@@ -202,6 +203,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     if let Some(refused) = refused {
         results.insert("refused", refused);
     }
+    results.insert("failures", Value::list(recorder.failures));
     results.insert("checks", has_checks);
     results.insert("critical", recorder.critical);
     if config.monitor_port > 0 {

@@ -48,6 +48,14 @@ impl Address {
     }
 }
 
+/// Checks the form of a source without reading it.
+///
+/// # Errors
+/// If it is not complete, or of a kind that is not supported.
+pub fn check_address(source: &str) -> Result<()> {
+    Address::parse(source).map(drop)
+}
+
 const SUPPORTED: &str = match (cfg!(feature = "http"), cfg!(feature = "nats")) {
     (true, true) => "a path, `-`, `file:`, `http:`, `https:`, `obj:` and `kv:`",
     (true, false) => "a path, `-`, `file:`, `http:` and `https:`",

@@ -27,6 +27,7 @@ mod input;
 mod remote;
 
 use address::Address;
+pub use address::check_address;
 #[cfg(feature = "http")]
 pub(crate) use address::percent_decoded;
 use input::{Input, Summed};
