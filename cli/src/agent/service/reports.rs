@@ -1,0 +1,219 @@
+//! Turns the reports of workers into log lines, metrics, the status, and events for the state machine.
+
+use std::time::Instant;
+
+use ccm_core::agent::{Event, Fetched, Reason, Target};
+use ccm_core::text::secret::hide_credentials;
+use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
+use ccm_platform::cache::Cache;
+use ccm_platform::supervisor::{Ended, WorkerId};
+use ccm_platform::{now, random_number};
+
+use super::{Manifest, Service, Work, Worker};
+use crate::agent::order::Report;
+use crate::agent::{is_remote, problem_line, view};
+use crate::logger::{Level, shown};
+
+impl Service<'_> {
+    pub(super) fn ended(&mut self, id: WorkerId, ended: &Ended) {
+        let Some(index) = self.workers.iter().position(|worker| worker.id == id) else {
+            return;
+        };
+        let worker = self.workers.swap_remove(index);
+        let report = match ended.success {
+            true => Report::decode(&ended.output),
+            false => Err(Error::invalid(format!(
+                "the worker has ended early: {}",
+                ended.status
+            ))),
+        };
+        self.finished(worker.work, worker.began, report);
+    }
+
+    /// Takes note of what a worker reports.
+    pub(super) fn finished(&mut self, work: Work, began: Instant, report: Result<Report>) {
+        let mut report = report.unwrap_or_else(|error| {
+            let mut report = Report::default();
+            report.results.insert("error", problem_line(&error));
+            report
+        });
+        self.facts = report.facts.take().or(self.facts.take());
+        if let Some(Value::Map(samples)) = report.results.remove("samples") {
+            self.metrics.merge(&samples);
+        }
+        match work {
+            Work::Watch => self.watcher_ended(&report),
+            Work::Fetch(target) => self.fetched(target, began, &report),
+            Work::Apply(manifest, reason) => self.applied(manifest, reason, began, report),
+            Work::Check(manifest) => self.checked(manifest, began, &report),
+        }
+    }
+
+    fn watcher_ended(&mut self, report: &Report) {
+        self.watcher.failures.failed(random_number());
+        self.watcher.due = Instant::now().checked_add(self.watcher.failures.wait());
+        if self.ending.is_none() {
+            let error = report
+                .error()
+                .unwrap_or("the server has ended the subscription");
+            let pairs = [("error", error.to_owned())];
+            self.log(
+                Level::Error,
+                "Objects are not watched: they are looked at with each run",
+                &pairs,
+            );
+        }
+    }
+
+    /// A line of the worker that watches objects.
+    pub(super) fn object_changed(&mut self, id: WorkerId, line: &str) {
+        let is_watcher = |worker: &Worker| worker.id == id && worker.work == Work::Watch;
+        if !self.workers.iter().any(is_watcher) {
+            return;
+        }
+        self.watcher.failures.succeeded();
+        // An empty line reports a new connection.
+        let changed = line.parse().ok();
+        if let Some(number) = changed.and_then(|at: usize| self.watcher.objects.get(at)) {
+            self.handle(Event::Announced(*number));
+        }
+    }
+
+    fn fetched(&mut self, target: Target, began: Instant, report: &Report) {
+        let word = report.results.get("fetched").and_then(Value::as_text);
+        let outcome = match word {
+            Some("new") => Fetched::New,
+            Some("unchanged") => Fetched::Unchanged,
+            Some("gone") => Fetched::Gone,
+            _ => Fetched::Failed,
+        };
+        let name = match target {
+            Target::Data => {
+                hide_credentials(self.config.external_data_url.as_deref().unwrap_or_default())
+            }
+            Target::Manifest(number) => self.manifests[number].name.as_str().into(),
+        };
+        let name = name.into_owned();
+        if target == Target::Data {
+            let metric = "agent_data_resolve_duration_seconds";
+            self.metrics.time(metric, &[], began.elapsed());
+        }
+        let error = match outcome {
+            Fetched::New => {
+                self.log(Level::Info, "Fetched a new version", &[("source", name)]);
+                None
+            }
+            Fetched::Unchanged => None,
+            Fetched::Gone => {
+                let text = "The server does not have it: a stored version stays in use";
+                self.log(Level::Warn, text, &[("source", name)]);
+                Some("the server does not have it".to_owned())
+            }
+            Fetched::Failed => {
+                let (metric, label) = match target {
+                    Target::Data => ("agent_data_resolve_error_total", "url"),
+                    Target::Manifest(_) => ("agent_manifest_fetch_error_total", "manifest"),
+                };
+                self.metrics.count(metric, &[(label, &name)]);
+                let error = report.error().unwrap_or("no result").to_owned();
+                let pairs = [("source", name), ("error", error.clone())];
+                self.log(Level::Error, "Could not fetch", &pairs);
+                Some(error)
+            }
+        };
+        match target {
+            Target::Manifest(number) => self.manifests[number].view.fetch_error = error,
+            Target::Data => self.data_error = error,
+        }
+        self.handle(Event::Fetched(target, outcome));
+    }
+
+    fn applied(&mut self, manifest: usize, reason: Reason, began: Instant, report: Report) {
+        let Manifest { source, name, view } = &mut self.manifests[manifest];
+        let time = began.elapsed();
+        let labels = [("manifest", &**name)];
+        self.metrics
+            .time("agent_apply_duration_seconds", &labels, time);
+        view.running = None;
+        view.error = report.error().map(str::to_owned);
+        view.refused = report.results.get("refused").map(Value::to_string);
+        view.failures = report.failures();
+        view.failed_checks.clear();
+        let kept = is_remote(source).then(|| Cache::at(&self.config.cache_dir).current(source));
+        view.revision = kept
+            .flatten()
+            .map(|kept| kept.version.unwrap_or(kept.digest));
+        let mut pairs = vec![
+            ("manifest", name.clone()),
+            ("reason", reason.name().to_owned()),
+        ];
+        let (level, text) = match &view.error {
+            Some(error) => {
+                pairs.push(("error", error.clone()));
+                (Level::Error, "Could not apply the manifest")
+            }
+            None => {
+                let mut last = Map::new();
+                for key in [
+                    "resources",
+                    "changed",
+                    "failed",
+                    "skipped",
+                    "stable",
+                    "refreshed",
+                ] {
+                    let count = report.results.get(key).cloned().unwrap_or(Value::Null);
+                    let count_text = json::to_string(&count, JsonStyle::COMPACT);
+                    pairs.push((key, count_text.unwrap_or_default()));
+                    last.insert(key, count);
+                }
+                last.insert("time", view::time(now()));
+                last.insert("reason", reason.name());
+                last.insert("duration", shown(time));
+                let is_zero = |key| last.get(key) == Some(&Value::from(0_u64));
+                let level = match (is_zero("failed"), is_zero("changed")) {
+                    (false, _) => Level::Error,
+                    (true, false) => Level::Warn,
+                    (true, true) => Level::Info,
+                };
+                view.last = Some(last);
+                (level, "Applied the manifest")
+            }
+        };
+        pairs.extend(self.config.noop.then(|| ("noop", "true".to_owned())));
+        pairs.push(("duration", shown(time)));
+        self.console.diagnose(level, text, &pairs);
+        let checks = report.flag("checks");
+        self.handle(Event::Applied { manifest, checks });
+    }
+
+    fn checked(&mut self, manifest: usize, began: Instant, report: &Report) {
+        let Manifest { name, view, .. } = &mut self.manifests[manifest];
+        let labels = [("manifests", &**name)];
+        self.metrics.time(
+            "agent_healthcheck_duration_seconds",
+            &labels,
+            began.elapsed(),
+        );
+        view.running = None;
+        let critical = report.flag("critical").unwrap_or(false);
+        view.critical = Some((critical, now()));
+        view.failed_checks = report.failures();
+        view.failed_checks.extend(report.error().map(Value::from));
+        let pairs = [("manifest", name.clone())];
+        if let Some(error) = report.error() {
+            let [name] = pairs;
+            let pairs = [name, ("error", error.to_owned())];
+            self.log(Level::Error, "Could not run the health checks", &pairs);
+        } else if critical {
+            self.log(
+                Level::Error,
+                "A health check is critical: the manifest is applied",
+                &pairs,
+            );
+        }
+        self.handle(Event::Checked { manifest, critical });
+    }
+}
