@@ -1,72 +1,185 @@
-//! Notices changes of files. Their directories are watched, since a file may be replaced or not
-//! exist yet.
+//! Notices when a path gets other content.
+//!
+//! The file may be written or replaced, and so may each directory and symlink that leads to it. So
+//! the whole route is watched. Only the last directory reports changes of its entries: the activity
+//! in `/etc` or `/tmp` above it does not wake this process.
 
-use std::collections::BTreeSet;
-use std::ffi::OsStr;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
 use std::os::fd::{AsFd, BorrowedFd};
+use std::path::{Path, PathBuf};
 
 use ccm_core::Result;
-use ccm_core::text::path;
-use nix::sys::inotify::{AddWatchFlags, InitFlags, Inotify, WatchDescriptor};
+use nix::sys::inotify::{
+    AddWatchFlags as Flags, InitFlags, Inotify, InotifyEvent, WatchDescriptor,
+};
 
 use crate::errno::fault;
 
 pub(super) struct Watch {
     inotify: Inotify,
-    /// Each file, with the watch of its directory.
-    files: Vec<(String, Option<WatchDescriptor>)>,
+    files: Vec<String>,
+    /// The route to each file.
+    routes: Vec<Route>,
+    watched: BTreeMap<PathBuf, WatchDescriptor>,
+}
+
+/// How a path is resolved at present.
+#[derive(Default, PartialEq)]
+struct Route {
+    /// The directories and symlinks on the way.
+    steps: Vec<PathBuf>,
+    /// The file, or the first name that is missing.
+    end: PathBuf,
 }
 
 impl Watch {
+    /// Watches files. Empty paths are ignored.
     pub(super) fn new(files: Vec<String>) -> Result<Self> {
         let inotify = Inotify::init(InitFlags::IN_CLOEXEC | InitFlags::IN_NONBLOCK)
             .map_err(|errno| fault("watch", "files", errno))?;
-        let files = files.into_iter().map(|file| (file, None)).collect();
-        let mut watch = Self { inotify, files };
+        let mut watch = Self {
+            inotify,
+            files,
+            routes: Vec::new(),
+            watched: BTreeMap::new(),
+        };
         watch.renew();
         Ok(watch)
-    }
-
-    /// Watches directories that have appeared since. One that is watched already is left as it is.
-    fn renew(&mut self) {
-        let events = AddWatchFlags::IN_CLOSE_WRITE
-            | AddWatchFlags::IN_MOVED_TO
-            | AddWatchFlags::IN_MOVED_FROM
-            | AddWatchFlags::IN_DELETE
-            | AddWatchFlags::IN_ONLYDIR;
-        for (file, descriptor) in &mut self.files {
-            *descriptor = self.inotify.add_watch(&*path::parent(file), events).ok();
-        }
     }
 
     /// The numbers of the files that have changed.
     pub(super) fn changed(&mut self) -> BTreeSet<usize> {
         let mut changed = BTreeSet::new();
-        let mut is_lost = false;
         while let Ok(events) = self.inotify.read_events() {
-            for event in events {
-                is_lost |= event
-                    .mask
-                    .intersects(AddWatchFlags::IN_IGNORED | AddWatchFlags::IN_Q_OVERFLOW);
-                let files = self.files.iter().enumerate();
-                let is_named =
-                    |file: &str| event.name.as_deref() == Some(OsStr::new(&path::name(file)));
-                let named = files.filter(|(_, (file, descriptor))| {
-                    *descriptor == Some(event.wd) && is_named(file)
-                });
-                changed.extend(named.map(|(number, _)| number));
+            for (number, route) in self.routes.iter().enumerate() {
+                if events.iter().any(|event| self.concerns(event, route)) {
+                    changed.insert(number);
+                }
             }
         }
-        if is_lost {
+        if !changed.is_empty() {
             self.renew();
-            changed.extend(0..self.files.len());
         }
         changed
+    }
+
+    fn concerns(&self, event: &InotifyEvent, route: &Route) -> bool {
+        let is_source = |path: &Path| self.watched.get(path) == Some(&event.wd);
+        let Some(name) = &event.name else {
+            return event.mask.contains(Flags::IN_Q_OVERFLOW)
+                || route.steps.iter().any(|step| is_source(step));
+        };
+        // A new file counts when it is closed.
+        let is_unfinished = || {
+            event.mask.contains(Flags::IN_CREATE)
+                && route.end.symlink_metadata().is_ok_and(|it| it.is_file())
+        };
+        route.end.file_name() == Some(name)
+            && route.end.parent().is_some_and(is_source)
+            && !is_unfinished()
+    }
+
+    /// Watches the present routes. They can change meanwhile, as during `mkdir -p`.
+    fn renew(&mut self) {
+        self.routes.clear();
+        for _ in 0..MAX_STEPS {
+            let routes: Vec<Route> = self.files.iter().map(|file| Route::to(file)).collect();
+            if routes == self.routes {
+                return;
+            }
+            self.routes = routes;
+            self.subscribe();
+        }
+    }
+
+    fn subscribe(&mut self) {
+        let steps = self.routes.iter().flat_map(|route| &route.steps);
+        let ends = self.routes.iter().filter_map(|route| route.end.parent());
+        let mut wanted: BTreeMap<&Path, Flags> = steps.map(|step| (&**step, ITSELF)).collect();
+        wanted.extend(ends.map(|directory| (directory, ITSELF | ENTRIES)));
+        let add = |(path, events): (&Path, Flags)| {
+            Some((path.to_owned(), self.inotify.add_watch(path, events).ok()?))
+        };
+        let new = wanted.into_iter().filter_map(add).collect();
+        for old in std::mem::replace(&mut self.watched, new).into_values() {
+            if !self.watched.values().any(|used| *used == old) {
+                let _gone_already = self.inotify.rm_watch(old);
+            }
+        }
+    }
+}
+
+impl Route {
+    /// Follows a path name by name. A directory stands for its `manifest.yaml`.
+    fn to(file: &str) -> Self {
+        let names = |path: &Path| path.iter().rev().map(OsString::from).collect::<Vec<_>>();
+        let mut route = Self::default();
+        let Ok(file) = std::path::absolute(file) else {
+            return route;
+        };
+        let mut left = names(&file.join("manifest.yaml"));
+        while let Some(name) = left.pop().filter(|_| route.steps.len() < MAX_STEPS) {
+            if name == ".." {
+                route.end.pop();
+                continue;
+            }
+            route.end.push(name);
+            if let Ok(target) = route.end.read_link() {
+                route.steps.push(route.end.clone());
+                route.end.pop();
+                left.extend(names(&target));
+            } else if route.end.is_dir() {
+                route.steps.push(route.end.clone());
+            } else {
+                break;
+            }
+        }
+        route
     }
 }
 
 impl AsFd for Watch {
     fn as_fd(&self) -> BorrowedFd<'_> {
         self.inotify.as_fd()
+    }
+}
+
+const ITSELF: Flags = Flags::IN_MOVE_SELF
+    .union(Flags::IN_DELETE_SELF)
+    .union(Flags::IN_DONT_FOLLOW);
+const ENTRIES: Flags = Flags::IN_CLOSE_WRITE
+    .union(Flags::IN_MOVE)
+    .union(Flags::IN_CREATE)
+    .union(Flags::IN_DELETE);
+/// Ends a loop of symlinks.
+const MAX_STEPS: usize = 100;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::support::Folder;
+
+    #[test]
+    fn each_usual_way_to_deploy_a_file_is_noticed() {
+        let folder = Folder::new();
+        let mut watch = Watch::new(vec![String::new(), folder.path("now/m")]).unwrap();
+        for (script, is_change) in [
+            ("mkdir 1 2; echo >1/m; echo >2/m", false),
+            ("ln -s 1 now", true),
+            ("echo >1/m", true),
+            ("ln -sfn 2 now", true),
+            ("echo >1/m; echo >2/other", false),
+            ("mv 2 old", true),
+            ("mkdir 2", true),
+            ("ln -s ../1/m 2/m", true),
+            ("echo >new; mv new 1/m", true),
+        ] {
+            let mut shell = std::process::Command::new("sh");
+            shell.args(["-ec", script]).current_dir(folder.path(""));
+            assert!(shell.status().unwrap().success());
+            let expected: BTreeSet<usize> = is_change.then_some(1).into_iter().collect();
+            assert_eq!(watch.changed(), expected, "{script}");
+        }
     }
 }
