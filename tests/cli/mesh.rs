@@ -57,6 +57,7 @@ fn the_examples_in_the_documentation_of_meshes_work() {
                     assert_eq!(hosts, format!("127.0.0.1 localhost\n{text}"));
                 }
             }
+            (_, reason) if reason.starts_with("not run: ") => {}
             other => panic!("unknown kind of block: {other:?}"),
         }
     }

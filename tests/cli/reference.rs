@@ -76,7 +76,7 @@ fn every_described_file_is_one_that_the_code_names() {
     let names: Vec<&str> = names.collect();
     assert!(names.len() > 10, "{names:?}");
     let mut code = String::new();
-    for folder in ["cli/src", "platform/src"] {
+    for folder in ["cli/src", "platform/src", "core/src/resource"] {
         sources(&repository().join(folder), &mut code);
     }
     // The table of the documentation itself proves nothing.

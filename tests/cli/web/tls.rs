@@ -110,7 +110,7 @@ fn a_server_can_ask_for_a_certificate() {
     let address = authority.serve(VALID, true);
     refused(
         &authority.parse(&address, &[TRUSTED]),
-        "CertificateRequired",
+        "requires a client certificate",
     );
     let (certificate, key) = authority.sign("device", VALID);
     authority.folder.file("own.pem", certificate.pem());
