@@ -488,7 +488,10 @@ impl<'a> Env<'a> {
                     "{outer} is an expression here; for {syntax} write {}, or template: false in a file",
                     literal(outer)
                 )),
-                None => fault,
+                None => match scan::instead_of_statement(inner, text) {
+                    Some(hint) => fault.with_hint(hint),
+                    None => fault,
+                },
             }
         })
     }

@@ -107,6 +107,22 @@ pub(super) fn foreign_syntax(outer: &str) -> Option<&'static str> {
     is_parameter.then_some("a shell variable")
 }
 
+/// What to write instead, if an expression that has failed looks like a statement of Jinja or Go.
+pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'static str> {
+    let first = expression.split_whitespace().next()?;
+    if matches!(first, "for" | "range") || text.contains("{% for ") {
+        Some(
+            "for a loop write {{ join(map(Data.list, 'item ' + #), '\\n') }}, or use a .jet template",
+        )
+    } else if first == "if" && !expression.contains('{') || text.contains("{% if ") {
+        Some("for a condition write {{ Data.on ? 'yes' : 'no' }}, or use a .jet template")
+    } else if expression.contains("| default(") {
+        Some("for a default write {{ Data.port ?? 80 }}")
+    } else {
+        None
+    }
+}
+
 /// A warning about a text that is valid, but probably not what was meant.
 #[must_use]
 pub fn probable_mistake(node: &Node) -> Option<String> {
