@@ -47,6 +47,9 @@ properties! {
     /// Each file of the source is a template. Directories named `_partials` hold templates that others
     /// use: `[[ render("_partials/head", .) ]]`. A template can also write more files:
     /// `[[ write("b.conf", "text") ]]`.
+    ///
+    /// New files have the mode 0644; `post` can change it with `chmod`. A file that is no longer rendered
+    /// stays, unless `purge` is set.
     pub struct Scaffold {
         /// the wanted state
         ensure: Ensure,
