@@ -3,6 +3,7 @@
 # ROOT must not be a mount point, or an init that remounts / would change the file system of this machine.
 set -e
 cd "$1"
+mkdir -p proc sys run dev
 mount -t proc proc proc
 # The settings of the kernel are those of this machine too.
 mount --bind -o ro proc/sys proc/sys

@@ -3,7 +3,7 @@
 //! Each machine is a directory with a small system whose init is the first process of its
 //! namespaces. In it, ccm starts, restarts and stops a daemon, and the agent runs as our packages
 //! and `docs/agent.md` install it. The files of a machine are in `tests/inits`. Only procd has
-//! stand-ins: it needs the rest of OpenWrt.
+//! stand-ins: it needs the rest of OpenWrt, which `--openwrt` can supply.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -32,12 +32,10 @@ struct Init {
 }
 
 const DEB: &str = "dpkg --install /ccm/*.deb";
-const BUSYBOX: &[&str] = &[
-    "--variant=extract",
-    "--include=busybox-static",
-    "--customize-hook=mkdir -p $1/sbin $1/usr/bin $1/usr/sbin $1/proc $1/sys $1/run $1/var/log",
-    "--customize-hook=chroot $1 /bin/busybox --install -s",
-];
+const BUSYBOX: &[&str] = &["--variant=extract", "--include=busybox-static"];
+/// Completes such a system. mmdebstrap runs no hooks for packages that are only extracted.
+const APPLETS: &str =
+    "/bin/busybox mkdir -p /sbin /usr/bin /usr/sbin /var/log && /bin/busybox --install -s";
 /// For an init that does not pass on signals.
 const HANGUP: &str = "kill -HUP $(pidof ccm)";
 
@@ -100,7 +98,7 @@ const INITS: &[Init] = &[
     Init {
         name: "procd",
         system: BUSYBOX,
-        ready: "test -e /run/booted",
+        ready: "ubus call service list && ! pidof rcS",
         install: "tar -xzf /ccm/*.ipk -O ./data.tar.gz | tar -xz -C /",
         start: "/etc/init.d/ccm-agent enable; /etc/init.d/ccm-agent start",
         reload: "/etc/init.d/ccm-agent reload",
@@ -110,10 +108,11 @@ const INITS: &[Init] = &[
 ];
 
 pub fn run(arguments: &[String]) -> Outcome {
-    let (mut only, mut ccm) = (Vec::new(), None);
+    let (mut only, mut ccm, mut openwrt) = (Vec::new(), None, None);
     for pair in arguments.chunks(2) {
         match pair {
             [flag, path] if flag == "--ccm" => ccm = Some(PathBuf::from(path)),
+            [flag, path] if flag == "--openwrt" => openwrt = Some(Path::new(path)),
             [flag, name] if flag == "--only" && INITS.iter().any(|init| init.name == name) => {
                 only.push(name.as_str());
             }
@@ -121,7 +120,7 @@ pub fn run(arguments: &[String]) -> Outcome {
                 let known: Vec<&str> = INITS.iter().map(|init| init.name).collect();
                 let known = known.join(", ");
                 return Err(format!(
-                    "usage: inits [--only INIT]… [--ccm BIN]; init systems are {known}"
+                    "usage: inits [--only INIT]… [--ccm BIN] [--openwrt TAR]; init systems are {known}"
                 ));
             }
         }
@@ -138,16 +137,18 @@ pub fn run(arguments: &[String]) -> Outcome {
             continue;
         }
         let began = Instant::now();
-        match test(init, &folder) {
+        let real = openwrt.filter(|_| init.name == "procd");
+        let note = if real.is_some() { "" } else { init.note };
+        match test(init, real, &folder) {
             Ok(()) => println!(
                 "{}{}: a service and the agent passed, {} s",
                 init.name,
-                init.note,
+                note,
                 began.elapsed().as_secs()
             ),
             Err(reason) => {
                 failed += 1;
-                println!("{}{}: {reason}", init.name, init.note);
+                println!("{}{}: {reason}", init.name, note);
             }
         }
     }
@@ -158,15 +159,33 @@ pub fn run(arguments: &[String]) -> Outcome {
     }
 }
 
-fn test(init: &Init, folder: &Path) -> Outcome {
+/// Tests an init system. `real` is a tarball with files that replace the stand-ins.
+fn test(init: &Init, real: Option<&Path>, folder: &Path) -> Outcome {
     let root = folder.join(init.name);
     let tarball = root.with_extension("tar");
     machine::system(&tarball, init.system)?;
     machine::unpack(&tarball, &root)?;
+    if init.system == BUSYBOX {
+        shell::output(Command::new("chroot").arg(&root).args([
+            "/bin/busybox",
+            "sh",
+            "-c",
+            APPLETS,
+        ]))?;
+    }
     let tests = shell::root().join("tests/inits");
     copy(&tests.join(init.name).join("."), &root)?;
     copy(&tests.join("beacon"), &root.join("usr/sbin"))?;
     copy(&folder.join("ccm"), &root)?;
+    if let Some(real) = real {
+        shell::output(
+            Command::new("tar")
+                .arg("-xf")
+                .arg(real)
+                .arg("-C")
+                .arg(&root),
+        )?;
+    }
     let trial = Trial::boot(init, root)?;
     trial.machine.run(init.install)?;
     trial.service_starts()?;
@@ -216,6 +235,8 @@ impl<'a> Trial<'a> {
     /// file.
     fn service_starts(&self) -> Outcome {
         self.apply("one", "running", true, 2)?;
+        // An init reports a service as running before its script has started the daemon.
+        self.expect("beacon", true)?;
         let first = self.process("beacon")?;
         let started = self.machine.processes(&["ccm", "apply", "/site.yaml"])?;
         if let Some(word) = CHANGES
@@ -229,7 +250,9 @@ impl<'a> Trial<'a> {
             return Err("a converged run restarts the service".to_owned());
         }
         self.apply("two", "running", true, 2)?;
-        if self.process("beacon")? == first {
+        if !wait_until(START_LIMIT, || {
+            self.process("beacon").is_ok_and(|now| now != first)
+        }) {
             return Err("a change of its file does not restart the service".to_owned());
         }
         let missing = self.ccm("ensure service missing running", 4)?;

@@ -59,7 +59,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   vm [--only CASE]…        boots virtual machines that contain nothing but ccm
   initramfs [--only TOOL]…
                            builds an initramfs with initramfs-tools and dracut, and boots it
-  inits [--only INIT]… [--ccm BIN]
+  inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
                            services and the agent under real init systems
   packages                 installs, upgrades and removes our packages with the real package managers
   fuzz [--inputs N] [--seed S] [TARGET…]
