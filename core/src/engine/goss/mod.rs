@@ -181,10 +181,13 @@ impl Report {
             let found = seen.get(rule);
             let holds = matcher::holds(expected, found)?;
             if !holds {
-                self.failures.push(format!(
-                    "{id}: {rule} is {}, expected {expected}",
-                    found.shown()
-                ));
+                let shown = match found {
+                    // The file may be private.
+                    Seen::Text(_) if kind.name == "file" => "different".into(),
+                    other => other.shown(),
+                };
+                self.failures
+                    .push(format!("{id}: {rule} is {shown}, expected {expected}"));
             }
             let is_missing = matches!(found, Seen::Value(Value::Bool(false)));
             if GATES.contains(rule) && (!holds || is_missing) {

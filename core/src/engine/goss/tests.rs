@@ -158,3 +158,12 @@ fn what_a_machine_cannot_see_is_not_taken_as_absent() {
         assert!(result.is_err(), "{rules}: {result:?}");
     }
 }
+
+#[test]
+fn a_failure_does_not_show_the_content_of_a_file() {
+    let (_, text) = checked(r#"{"file": {"/etc/motd": {"contents": ["bye"]}}}"#).unwrap();
+    assert!(
+        text.contains("Failed: 1") && !text.contains("hello"),
+        "{text}"
+    );
+}
