@@ -123,7 +123,7 @@ fn command(
     let runtime = ("runtime", precise(began.elapsed()));
     console.diagnose(level, "command ended", &[end, runtime]);
     if let Ok(output) = &result
-        && command.whole
+        && command.uninterruptible
         && output.code != 0
     {
         show_output(console, command, output);

@@ -23,7 +23,7 @@ pub(crate) fn io_fault(
     }
 }
 
-/// A refusal in words of our own.
+/// An error with our own message instead of an errno's.
 #[cold]
 pub(crate) fn refusal(
     operation: &'static str,

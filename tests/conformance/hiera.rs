@@ -67,16 +67,16 @@ pub fn compare(resolved: &Resolved, expect: &Json) -> Result<(), String> {
     }
     let rules: Vec<Json> = resolved.rules.iter().map(rule).collect();
     let failures = failures(&resolved.failures());
-    match () {
-        () if Json::from(rules.clone()) != expect["rules"] => {
-            Err(format!("rules {rules:?}, must be {}", expect["rules"]))
-        }
-        () if failures != expect["failures"] => Err(format!(
+    if Json::from(rules.clone()) != expect["rules"] {
+        return Err(format!("rules {rules:?}, must be {}", expect["rules"]));
+    }
+    if failures != expect["failures"] {
+        return Err(format!(
             "failures {failures}, must be {}",
             expect["failures"]
-        )),
-        () => Ok(()),
+        ));
     }
+    Ok(())
 }
 
 fn rule(rule: &Rule) -> Json {

@@ -492,7 +492,7 @@ pub struct Command {
     pub timeout: Option<Duration>,
     /// Whether the first request to stop waits for the command to end, and only a second one kills
     /// it.
-    pub whole: bool,
+    pub uninterruptible: bool,
     /// Whether each line of output is passed on while the command runs (`logoutput`).
     pub stream: bool,
     /// How many bytes of the end of each stream are returned. Zero means [`Command::KEPT`].

@@ -58,7 +58,7 @@ const WORDS: [&str; 8] = [
 
 /// Where a job is written.
 #[derive(Clone, Debug)]
-enum Place {
+enum Crontab {
     /// A file of its own.
     File(String),
     /// The directory with the tables of users.
@@ -115,12 +115,12 @@ impl Resource for Cron {
         let name = &*cx.common.name;
         let place = match place(name, host) {
             // A machine without cron has no jobs.
-            Err(_) if self.ensure == Ensure::Absent => Place::File(format!("{FOLDER}/{name}")),
+            Err(_) if self.ensure == Ensure::Absent => Crontab::File(format!("{FOLDER}/{name}")),
             place => place?,
         };
         let (path, tables) = match place {
-            Place::File(path) => (path, None),
-            Place::Tables(folder) => (format!("{folder}/{}", self.user), Some(folder)),
+            Crontab::File(path) => (path, None),
+            Crontab::Tables(folder) => (format!("{folder}/{}", self.user), Some(folder)),
         };
         let status = host.stat(&path)?;
         let is_unsafe = |file: &Stat| file.mode & 0o022 != 0 || tables.is_none() && file.uid != 0;
@@ -255,14 +255,14 @@ fn is_field(field: &str, numbers: &RangeInclusive<u8>, names: &str) -> bool {
 }
 
 /// Finds out which cron this machine has.
-fn place(name: &str, host: &dyn Host) -> Result<Place> {
+fn place(name: &str, host: &dyn Host) -> Result<Crontab> {
     // Packages also create /etc/cron.d on machines with BusyBox, which does not read it.
     if host.stat_target(FOLDER)?.is_some() && host.stat_target(TABLES[0])?.is_none() {
-        return Ok(Place::File(format!("{FOLDER}/{name}")));
+        return Ok(Crontab::File(format!("{FOLDER}/{name}")));
     }
     for folder in TABLES {
         if host.stat_target(folder)?.is_some() {
-            return Ok(Place::Tables(folder));
+            return Ok(Crontab::Tables(folder));
         }
     }
     let text = format!(

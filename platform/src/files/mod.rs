@@ -78,8 +78,8 @@ impl Files for Linux {
         contents(open::open_unfollowed(path)?, path, limit)
     }
 
-    /// One `open`, one `read` and one `close` for a file of ordinary size: the heart of a converged
-    /// run.
+    /// One `open`, one `read` and one `close` for a file of ordinary size. This is most of the
+    /// work of a converged run.
     fn holds(&self, path: &str, content: &[u8]) -> Result<bool> {
         self.reach(path)?;
         let file = open_to_compare(path)?;

@@ -83,7 +83,7 @@ impl<'a> Watch<'a> {
             stdout: Stream::new(started.stdout, keep, sink, &command.secrets),
             stderr: Stream::new(started.stderr, keep, sink, &command.secrets),
             signals,
-            tolerated: command.whole.into(),
+            tolerated: command.uninterruptible.into(),
             limit: None,
             deadline: None,
             last_step: Duration::ZERO,

@@ -15,11 +15,11 @@ pub(super) struct Edit<'a> {
     /// Whether all matching lines are replaced, not only the first.
     pub(super) all: bool,
     /// Where a new line goes.
-    pub(super) place: Place<'a>,
+    pub(super) place: Insertion<'a>,
 }
 
 /// Where a new line goes.
-pub(super) enum Place<'a> {
+pub(super) enum Insertion<'a> {
     Start,
     End,
     /// After the last line that matches, else at the end.
@@ -78,13 +78,13 @@ impl Edit<'_> {
 
     fn insert(&self, lines: &[&[u8]], wanted: &[u8]) -> Vec<u8> {
         let at = match self.place {
-            Place::Start => Some(0),
-            Place::End => None,
-            Place::After(pattern) => lines
+            Insertion::Start => Some(0),
+            Insertion::End => None,
+            Insertion::After(pattern) => lines
                 .iter()
                 .rposition(|line| matches(pattern, line))
                 .map(|last| last + 1),
-            Place::Before(pattern) => lines.iter().position(|line| matches(pattern, line)),
+            Insertion::Before(pattern) => lines.iter().position(|line| matches(pattern, line)),
         };
         // A new line ends like the others.
         let end: &[u8] = match lines.first() {
@@ -125,7 +125,7 @@ mod tests {
             pattern: None,
             is_present: true,
             all: false,
-            place: Place::End,
+            place: Insertion::End,
         }
     }
 
@@ -172,10 +172,13 @@ mod tests {
     fn a_new_line_goes_where_it_is_wanted_and_ends_like_the_others() {
         let host = Pattern::new("^Host").unwrap();
         let put = |place| changed(&Edit { place, ..edit("x") }, PORTS);
-        assert_eq!(put(Place::Start), "x\n#Port 22\nHost a\nPort 2222\n");
-        assert_eq!(put(Place::After(&host)), "#Port 22\nHost a\nx\nPort 2222\n");
+        assert_eq!(put(Insertion::Start), "x\n#Port 22\nHost a\nPort 2222\n");
         assert_eq!(
-            put(Place::Before(&host)),
+            put(Insertion::After(&host)),
+            "#Port 22\nHost a\nx\nPort 2222\n"
+        );
+        assert_eq!(
+            put(Insertion::Before(&host)),
             "#Port 22\nx\nHost a\nPort 2222\n"
         );
         assert_eq!(changed(&edit("x"), "a\r\nb"), "a\r\nb\r\nx\r\n");

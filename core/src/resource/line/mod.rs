@@ -21,7 +21,7 @@ use crate::value::Text;
 
 mod edit;
 
-use edit::{Edit, Place};
+use edit::{Edit, Insertion};
 
 properties! {
     /// Manages one line of a file, and leaves the rest alone.
@@ -244,10 +244,10 @@ impl Line {
         let line = self.line.as_ref().map(|line| &*line.0);
         line.map_or(Ok(()), check_text).map_err(Error::invalid)?;
         let place = match (&self.after, &self.before, self.position) {
-            (Some(after), _, _) => Place::After(&after.0),
-            (None, Some(before), _) => Place::Before(&before.0),
-            (None, None, Position::Start) => Place::Start,
-            (None, None, Position::End) => Place::End,
+            (Some(after), _, _) => Insertion::After(&after.0),
+            (None, Some(before), _) => Insertion::Before(&before.0),
+            (None, None, Position::Start) => Insertion::Start,
+            (None, None, Position::End) => Insertion::End,
         };
         Ok(Edit {
             line,
