@@ -62,11 +62,12 @@ impl Guard {
 
     /// Refuses a manifest that was composed on this machine, if signatures are required.
     pub(crate) fn unsigned(&self, name: &str) -> Result<()> {
-        match self.trust.required {
-            true => Err(Error::invalid(format!(
+        if self.trust.required {
+            Err(Error::invalid(format!(
                 "{name} is refused: only signed bundles are accepted here"
-            ))),
-            false => Ok(()),
+            )))
+        } else {
+            Ok(())
         }
     }
 

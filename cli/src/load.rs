@@ -53,9 +53,10 @@ impl Loader {
         directory: &str,
         name: &str,
     ) -> Result<Loaded> {
-        let reference = match directory.is_empty() || has_scheme(name) {
-            true => name.to_string(),
-            false => path::resolve(directory, name),
+        let reference = if directory.is_empty() || has_scheme(name) {
+            name.to_string()
+        } else {
+            path::resolve(directory, name)
         };
         let below = |folder: &String| {
             path::clean(&reference)
@@ -144,9 +145,10 @@ pub(crate) fn read<T>(
     console.diagnose(Level::Info, "reading", &[("source", name.into())]);
     let began = Instant::now();
     let is_remote = name.contains("://") && !name.starts_with("file:");
-    let result = match is_remote {
-        true => console.during(format!("downloading {name}"), read),
-        false => read(),
+    let result = if is_remote {
+        console.during(format!("downloading {name}"), read)
+    } else {
+        read()
     };
     let pairs = [("source", name.into()), ("runtime", shown(began.elapsed()))];
     console.diagnose(Level::Debug, "finished reading", &pairs);
@@ -162,9 +164,10 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
     }
     for fact in &options.fact {
         let (key, value) = pair(fact)?;
-        match options.flat_facts {
-            true => facts.insert(key, value),
-            false => nest(&mut facts, key, value),
+        if options.flat_facts {
+            facts.insert(key, value)
+        } else {
+            nest(&mut facts, key, value)
         }
     }
     Ok(Value::Map(facts))
@@ -220,9 +223,10 @@ pub(crate) fn nest(map: &mut Map, key: &str, value: &str) {
 pub(crate) fn map(file: &str, host: &Linux) -> Result<Map> {
     let loaded = source::load_data(host, file)?;
     let source = Source::new(loaded.name, loaded.text);
-    let value = match source.text().trim_start().starts_with(['{', '[']) {
-        true => json::read(&source)?,
-        false => yaml::read(&source, &Limits::default())?.root().to_value(),
+    let value = if source.text().trim_start().starts_with(['{', '[']) {
+        json::read(&source)?
+    } else {
+        yaml::read(&source, &Limits::default())?.root().to_value()
     };
     match value {
         Value::Map(map) => Ok(map),

@@ -240,9 +240,10 @@ impl Console {
                     LogFormat::Logfmt => logfmt(level, resource, text, pairs),
                 };
                 // If no process reads the log, the agent continues without it. It does not wait for each line again.
-                let patience = match self.out.has_given_up() {
-                    true => Duration::ZERO,
-                    false => READER,
+                let patience = if self.out.has_given_up() {
+                    Duration::ZERO
+                } else {
+                    READER
                 };
                 let deadline = Instant::now().checked_add(patience);
                 self.out.until(deadline, || self.out.error(&entry));
@@ -402,9 +403,10 @@ fn quoted(value: &str) -> String {
     let plain = |letter: char| {
         !letter.is_whitespace() && !letter.is_control() && letter != '"' && letter != '='
     };
-    match !value.is_empty() && value.chars().all(plain) {
-        true => value.into(),
-        false => format!("{value:?}"),
+    if !value.is_empty() && value.chars().all(plain) {
+        value.into()
+    } else {
+        format!("{value:?}")
     }
 }
 

@@ -31,9 +31,10 @@ pub(crate) fn warn(console: &Console, error: &Error) {
 
 /// Writes an error to the log on standard error. A log file gets no lines of the manifest.
 pub(crate) fn report(console: &Console, level: Level, error: &Error) {
-    let text = match console.out.is_read_by_people() {
-        true => text(error),
-        false => line(error),
+    let text = if console.out.is_read_by_people() {
+        text(error)
+    } else {
+        line(error)
     };
     console.diagnose(level, &text, &[]);
 }

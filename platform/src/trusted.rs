@@ -33,11 +33,10 @@ pub fn directories() -> Vec<String> {
 /// The directory for files that are kept between runs; `None` for a user without a home directory.
 #[must_use]
 pub fn state() -> Option<String> {
-    match geteuid().is_root() {
-        true => Some("/var/lib/ccm".to_owned()),
-        false => {
-            base(environment::XDG_STATE_HOME, ".local/state").map(|base| format!("{base}/ccm"))
-        }
+    if geteuid().is_root() {
+        Some("/var/lib/ccm".to_owned())
+    } else {
+        base(environment::XDG_STATE_HOME, ".local/state").map(|base| format!("{base}/ccm"))
     }
 }
 

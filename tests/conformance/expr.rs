@@ -88,9 +88,12 @@ fn check(envs: &Envs, case: &Case, kinds: &Tier, places: &Tier) -> Result<(), St
         Program::compile(&source, &scope)
     };
     let stage = if compiled.is_err() { "compile" } else { "run" };
-    let ours = compiled.and_then(|program| match demanded {
-        true => program.evaluate_bool(&scope).map(Val::from),
-        false => program.evaluate(&scope),
+    let ours = compiled.and_then(|program| {
+        if demanded {
+            program.evaluate_bool(&scope).map(Val::from)
+        } else {
+            program.evaluate(&scope)
+        }
     });
     let wanted = case.deviation.as_ref().unwrap_or(&case.json);
     if wanted["any"] == true || wanted["arch"] == true {

@@ -61,7 +61,7 @@ fn check(case: &Json, deviation: Option<&Json>) -> Result<(), String> {
     if kind != "json" && found.json != raw {
         return Err(format!("{path:?}: raw {} for {raw}", found.json));
     }
-    match typed::same(
+    if typed::same(
         &wanted["value"],
         &found.value,
         Loose {
@@ -69,11 +69,12 @@ fn check(case: &Json, deviation: Option<&Json>) -> Result<(), String> {
             ulp: false,
         },
     ) {
-        true => Ok(()),
-        false => Err(format!(
+        Ok(())
+    } else {
+        Err(format!(
             "{path:?}: {:?} for {raw} {}",
             found.value, wanted["value"]
-        )),
+        ))
     }
 }
 

@@ -170,9 +170,10 @@ impl Metrics {
     }
 
     fn add(&mut self, series: String, count: u64, sum: f64) {
-        let series = match self.0.len() < MOST || self.0.contains_key(&series) {
-            true => series,
-            false => "series_dropped_total".to_owned(),
+        let series = if self.0.len() < MOST || self.0.contains_key(&series) {
+            series
+        } else {
+            "series_dropped_total".to_owned()
         };
         let entry = self.0.entry(series).or_default();
         entry.0 = entry.0.saturating_add(count);

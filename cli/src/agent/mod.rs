@@ -94,22 +94,25 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
             .map_err(|error| error.doing("registration"))?;
     }
     let is_template = |text: &str| text.contains("{{") || text.contains("${");
-    let facts = match config.manifests.iter().any(|text| is_template(text)) {
-        true => Value::Map(load::gathered(console)),
-        false => Value::Null,
+    let facts = if config.manifests.iter().any(|text| is_template(text)) {
+        Value::Map(load::gathered(console))
+    } else {
+        Value::Null
     };
     let world = World::sandbox(facts);
     let host = Linux::new();
     let env = Env::timed(&world, &host);
     let mut sources: Vec<String> = Vec::new();
     for text in &config.manifests {
-        let source = match is_template(text) {
-            true => env.strict_text(text)?,
-            false => text.to_string(),
+        let source = if is_template(text) {
+            env.strict_text(text)?
+        } else {
+            text.to_string()
         };
-        let source = match is_remote(&source) || source.starts_with("file:") {
-            true => source,
-            false => absolute(&source)?,
+        let source = if is_remote(&source) || source.starts_with("file:") {
+            source
+        } else {
+            absolute(&source)?
         };
         if !sources.contains(&source) {
             sources.push(source);

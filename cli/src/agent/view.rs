@@ -25,9 +25,10 @@ pub(super) fn status(settings: &Settings, as_json: bool, console: &Console) -> R
         )));
     };
     let state = json::parse(&text)?;
-    let text = match as_json {
-        true => json::to_string(&state, JsonStyle::PRETTY)? + "\n",
-        false => describe(&state),
+    let text = if as_json {
+        json::to_string(&state, JsonStyle::PRETTY)? + "\n"
+    } else {
+        describe(&state)
     };
     console.out.text(&text);
     Ok(exit::SUCCESS)

@@ -112,9 +112,10 @@ fn fetch(order: &Order, config: &Config) -> Result<News> {
         guard.check_version(&seal.name, seal.version)?;
     }
     Document::read(&Source::new(&*loaded.name, &*loaded.text), Unknown::Warn)?;
-    match cache.keep(&order.source, *loaded, version)? {
-        true => Ok(News::New),
-        false => Ok(News::Unchanged),
+    if cache.keep(&order.source, *loaded, version)? {
+        Ok(News::New)
+    } else {
+        Ok(News::Unchanged)
     }
 }
 

@@ -145,9 +145,10 @@ pub const KEYS: &[Key] = &[
         about: "time between scheduled runs, at least `30s`",
         read: |config, key, node| {
             config.interval = time(key, node)?;
-            match config.interval >= SHORTEST {
-                true => Ok(()),
-                false => Err("interval must be at least 30s".into()),
+            if config.interval >= SHORTEST {
+                Ok(())
+            } else {
+                Err("interval must be at least 30s".into())
             }
         },
     },
@@ -185,9 +186,10 @@ pub const KEYS: &[Key] = &[
         about: "where manifests and data from servers are kept",
         read: |config, key, node| {
             config.cache_dir = optional(key, node)?.ok_or("cache_dir must be set")?;
-            match config.cache_dir.starts_with('/') {
-                true => Ok(()),
-                false => Err("cache_dir must be an absolute path".into()),
+            if config.cache_dir.starts_with('/') {
+                Ok(())
+            } else {
+                Err("cache_dir must be an absolute path".into())
             }
         },
     },

@@ -35,9 +35,10 @@ impl Request {
     /// If it is not complete, or has more than one resource.
     pub fn read(text: &str) -> Result<Self> {
         let source = Source::new("request", text);
-        let request = match text.trim_start().starts_with(['{', '[']) {
-            true => json::read(&source)?,
-            false => value(yaml::read(&source, &Limits::default())?.root()),
+        let request = if text.trim_start().starts_with(['{', '[']) {
+            json::read(&source)?
+        } else {
+            value(yaml::read(&source, &Limits::default())?.root())
         };
         let member = |key: &str| request.as_map().and_then(|map| map.get(key));
         match member("protocol") {

@@ -194,9 +194,10 @@ impl Signature {
 
     /// Whether the key signed this message and the trusted comment.
     pub(super) fn is_of(&self, message: &[u8], key: &PublicKey) -> bool {
-        let of_message = match self.hashed {
-            true => key.key.verify(Blake2b512::digest(message), &self.signature),
-            false => key.key.verify(message, &self.signature),
+        let of_message = if self.hashed {
+            key.key.verify(Blake2b512::digest(message), &self.signature)
+        } else {
+            key.key.verify(message, &self.signature)
         };
         let with_comment = [&*self.signature, self.comment.as_bytes()].concat();
         self.id == key.id

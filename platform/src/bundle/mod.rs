@@ -271,9 +271,12 @@ impl Stream<'_> {
 
     /// Checks that two blocks of zeros follow, and then nothing but zeros.
     fn end(&mut self) -> Result<()> {
-        let zeros = |block: &[u8]| match block.iter().all(|byte| *byte == 0) {
-            true => Ok(()),
-            false => Err(Error::invalid("data follows that the index does not list")),
+        let zeros = |block: &[u8]| {
+            if block.iter().all(|byte| *byte == 0) {
+                Ok(())
+            } else {
+                Err(Error::invalid("data follows that the index does not list"))
+            }
         };
         zeros(&self.block()?)?;
         zeros(&self.block()?)?;
@@ -293,9 +296,10 @@ impl Stream<'_> {
         let mut buffer = [0; BLOCK];
         let padding = &mut buffer[..rest as usize];
         self.exactly(padding)?;
-        match padding.iter().all(|byte| *byte == 0) {
-            true => Ok(()),
-            false => Err(Error::invalid("unexpected data between its members")),
+        if padding.iter().all(|byte| *byte == 0) {
+            Ok(())
+        } else {
+            Err(Error::invalid("unexpected data between its members"))
         }
     }
 

@@ -65,14 +65,14 @@ impl Processor<'_> {
             Some(mhz) => mhz,
             None => self.mhz,
         };
-        let flags = match self.flags.is_empty() {
-            true => Value::Null,
-            false => self
-                .flags
+        let flags = if self.flags.is_empty() {
+            Value::Null
+        } else {
+            self.flags
                 .iter()
                 .map(|flag| Value::from(*flag))
                 .collect::<Vec<_>>()
-                .into(),
+                .into()
         };
         record(
             INFO,

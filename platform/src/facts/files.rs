@@ -157,11 +157,10 @@ fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<Map>> {
 }
 
 fn parse(source: &Source, is_json: bool) -> Result<Map> {
-    let value = match is_json {
-        true => json::read(source),
-        false => {
-            yaml::read(source, &yaml::Limits::default()).map(|document| document.root().to_value())
-        }
+    let value = if is_json {
+        json::read(source)
+    } else {
+        yaml::read(source, &yaml::Limits::default()).map(|document| document.root().to_value())
     };
     match value.map_err(|error| error.doing(format!("reading {}", source.name())))? {
         Value::Map(map) => Ok(map),

@@ -79,9 +79,10 @@ const DEVICE: &[Member] = &[
 
 pub(super) fn facts(roots: &Roots, wanted: bool) -> Value {
     let empty = || Value::Map(Map::new());
-    let (memory, info, devices) = match wanted {
-        true => (memory(roots), swap(roots), devices(roots)),
-        false => (empty(), empty(), empty()),
+    let (memory, info, devices) = if wanted {
+        (memory(roots), swap(roots), devices(roots))
+    } else {
+        (empty(), empty(), empty())
     };
     Value::Map(map(vec![
         (

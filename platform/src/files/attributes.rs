@@ -55,9 +55,10 @@ impl Rights {
 
     /// The rights that both versions give, with the owner of the second.
     pub(super) fn in_common_with(self, goal: Self) -> Self {
-        let mode = match (self.uid, self.gid) == (goal.uid, goal.gid) {
-            true => self.mode & goal.mode & 0o777,
-            false => 0,
+        let mode = if (self.uid, self.gid) == (goal.uid, goal.gid) {
+            self.mode & goal.mode & 0o777
+        } else {
+            0
         };
         Self { mode, ..goal }
     }

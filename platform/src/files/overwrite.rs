@@ -32,10 +32,11 @@ pub(super) fn file(
         content,
     };
     let versions = [old, new];
-    let change = match target.is_of_kernel() {
+    let change = if target.is_of_kernel() {
         // The kernel accepts a value as a whole or not at all.
-        true => None,
-        false => Some(unfinished::begin(machine, target.path, &versions)?),
+        None
+    } else {
+        Some(unfinished::begin(machine, target.path, &versions)?)
     };
     let [old, new] = &versions;
     let written = put(machine, target, &file, new);
@@ -62,9 +63,10 @@ pub(super) fn repair(
     };
     let is_complete = [old, new].contains(&&now);
     let is_ours = is_part_of(&now.content, old) || is_part_of(&now.content, new);
-    match is_ours && !is_complete {
-        true => put(machine, target, &file, old),
-        false => Ok(()),
+    if is_ours && !is_complete {
+        put(machine, target, &file, old)
+    } else {
+        Ok(())
     }
 }
 
@@ -96,9 +98,10 @@ pub(super) fn read_all(content: &mut dyn Read, path: &str) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     read_up_to(MAX_KEPT + 1, content, &mut bytes)
         .map_err(|error| io_fault("read the new content of", path, &error))?;
-    match bytes.len() as u64 > MAX_KEPT {
-        true => Err(too_large(path, MAX_KEPT)),
-        false => Ok(bytes),
+    if bytes.len() as u64 > MAX_KEPT {
+        Err(too_large(path, MAX_KEPT))
+    } else {
+        Ok(bytes)
     }
 }
 
@@ -126,9 +129,10 @@ fn put(machine: &Linux, target: &Target<'_>, mut file: &File, version: &Version)
 }
 
 fn flush(machine: &Linux, target: &Target<'_>, file: &File) -> Result<()> {
-    match machine.sync {
-        true => target.flush_open(file),
-        false => Ok(()),
+    if machine.sync {
+        target.flush_open(file)
+    } else {
+        Ok(())
     }
 }
 

@@ -182,10 +182,7 @@ fn exchange(machine: &Linux, target: &Target<'_>, wanted: &Attributes) -> Result
         Err(errno) => return Err(fail(errno)),
     }
     temporary.keep();
-    match machine.sync {
-        true => target.flush(),
-        false => Ok(()),
-    }
+    if machine.sync { target.flush() } else { Ok(()) }
 }
 
 /// Puts a symlink at a target, in place of anything but a directory.

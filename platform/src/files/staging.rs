@@ -81,11 +81,10 @@ fn in_temporary(
     let temporary = replace::complete_directory(machine, &target, &Attributes::default())?;
     let change = unfinished::begin(machine, path, &[])?;
     let worked = work(machine, &target, &temporary);
-    let removed = temporary.remove_all().and_then(|()| match machine.sync {
-        // Or a power cut could bring it back after the record of the change is gone.
-        true => target.flush(),
-        false => Ok(()),
-    });
+    // Without the flush, a power cut could bring the directory back after its record is gone.
+    let removed = temporary
+        .remove_all()
+        .and_then(|()| if machine.sync { target.flush() } else { Ok(()) });
     let finished = removed.and_then(|()| change.finish(machine));
     worked.and(finished)
 }

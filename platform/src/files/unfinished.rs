@@ -60,9 +60,10 @@ pub(super) fn begin(machine: &mut Linux, path: &str, versions: &[Version]) -> Re
 impl Begun {
     /// Removes the record after the last step.
     pub(super) fn finish(self, machine: &mut Linux) -> Result<()> {
-        match self.is_recorded {
-            true => state::remove(RECORD, machine),
-            false => Ok(()),
+        if self.is_recorded {
+            state::remove(RECORD, machine)
+        } else {
+            Ok(())
         }
     }
 }
@@ -92,10 +93,7 @@ impl Linux {
             overwrite::repair(self, target, old, new)?;
         }
         remove::leftovers(&target.directory)?;
-        match self.sync {
-            true => target.flush(),
-            false => Ok(()),
-        }
+        if self.sync { target.flush() } else { Ok(()) }
     }
 }
 

@@ -97,9 +97,10 @@ fn content(entry: &mut Entry<'_, impl Read>) -> Result<Vec<u8>> {
             reason(&error)
         ))
     })?;
-    match content.len() as u64 == size {
-        true => Ok(content),
-        false => Err(Error::invalid("it is truncated in an extended header")),
+    if content.len() as u64 == size {
+        Ok(content)
+    } else {
+        Err(Error::invalid("it is truncated in an extended header"))
     }
 }
 

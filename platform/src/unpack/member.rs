@@ -103,22 +103,24 @@ impl<'a> Budget<'a> {
     }
 
     pub(super) fn check_directories(&self, count: u32) -> Result<()> {
-        match count > self.limits.members {
-            true => Err(Error::limit(format!(
+        if count > self.limits.members {
+            Err(Error::limit(format!(
                 "it has more than {} directories",
                 self.limits.members
-            ))),
-            false => Ok(()),
+            )))
+        } else {
+            Ok(())
         }
     }
 
     pub(super) fn check_depth(&self, name: &str) -> Result<()> {
-        match name.split('/').count() as u64 > u64::from(self.limits.depth) {
-            true => Err(Error::limit(format!(
+        if name.split('/').count() as u64 > u64::from(self.limits.depth) {
+            Err(Error::limit(format!(
                 "member {name} is deeper than {} directories",
                 self.limits.depth
-            ))),
-            false => Ok(()),
+            )))
+        } else {
+            Ok(())
         }
     }
 }

@@ -35,10 +35,11 @@ pub(super) fn read(
     };
     let mut archive = Archive::new(&mut stream);
     let broken = |error: &std::io::Error| {
-        let reason = match has_failed.get() {
-            true => reason(error),
+        let reason = if has_failed.get() {
+            reason(error)
+        } else {
             // The error of the crate shows the bytes.
-            false => "a header in it is damaged".to_owned(),
+            "a header in it is damaged".to_owned()
         };
         Error::invalid(format!("cannot unpack {name}: {reason}"))
     };

@@ -454,9 +454,10 @@ impl<'a> Service<'a> {
     }
 
     fn answer(&self, asked: Asked) {
-        let text = match asked.path == view::PATH {
-            true => self.state(),
-            false => self.metrics.text(),
+        let text = if asked.path == view::PATH {
+            self.state()
+        } else {
+            self.metrics.text()
         };
         asked.answer(text);
     }

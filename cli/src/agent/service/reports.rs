@@ -22,12 +22,13 @@ impl Service<'_> {
             return;
         };
         let worker = self.workers.swap_remove(index);
-        let report = match ended.success {
-            true => Report::decode(&ended.output),
-            false => Err(Error::invalid(format!(
+        let report = if ended.success {
+            Report::decode(&ended.output)
+        } else {
+            Err(Error::invalid(format!(
                 "the worker has ended early: {}",
                 ended.status
-            ))),
+            )))
         };
         self.finished(worker.work, worker.began, report);
     }

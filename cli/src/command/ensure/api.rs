@@ -32,9 +32,10 @@ impl Ensure {
             Ok(event) => Reply::State(Box::new(event)),
             Err(error) => Reply::Error(error.to_string()),
         };
-        let text = match flags.has("yaml") {
-            true => yaml::write(&reply)?,
-            false => json::to_string(&reply, JsonStyle::PRETTY)? + "\n",
+        let text = if flags.has("yaml") {
+            yaml::write(&reply)?
+        } else {
+            json::to_string(&reply, JsonStyle::PRETTY)? + "\n"
         };
         console.out.text(&text);
         Ok(exit::SUCCESS)

@@ -134,9 +134,10 @@ impl Memory {
 
     /// The file of a download: one on a server, or one of this machine.
     fn fetched(&self, download: &Download<'_>) -> Result<Vec<u8>> {
-        let bytes = match download.address.contains("://") {
-            true => self.download(download.address)?,
-            false => self.bytes(download.address, true)?,
+        let bytes = if download.address.contains("://") {
+            self.download(download.address)?
+        } else {
+            self.bytes(download.address, true)?
         };
         if bytes.len() as u64 > download.limit {
             return Err(Error::limit("the download is too large"));

@@ -120,9 +120,10 @@ pub(super) fn substring(given: &Arguments<'_>) -> Result<Value> {
 pub(super) fn truncate(given: &Arguments<'_>) -> Result<Value> {
     let (count, text) = (given.number(0), given.text(1));
     let kept = usize::try_from(count.unsigned_abs()).unwrap_or(usize::MAX);
-    let dropped = match count < 0 {
-        true => text.chars().count().saturating_sub(kept),
-        false => 0,
+    let dropped = if count < 0 {
+        text.chars().count().saturating_sub(kept)
+    } else {
+        0
     };
     given.make_text(text.len(), || {
         text.chars().skip(dropped).take(kept).collect()

@@ -58,9 +58,10 @@ fn change_first_letters(given: &Arguments<'_>, change: fn(&str) -> String) -> Re
         let letters = text.chars().map(|letter| {
             let was_start = is_start;
             is_start = letter.is_whitespace();
-            match was_start {
-                true => change(letter.encode_utf8(&mut [0; 4])),
-                false => letter.to_string(),
+            if was_start {
+                change(letter.encode_utf8(&mut [0; 4]))
+            } else {
+                letter.to_string()
             }
         });
         letters.collect()

@@ -148,9 +148,10 @@ impl<T: TextValue> PropertyType for LocalPath<T> {
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<LocalPath<Text>> {
         let near = self.0.resolve(key, env)?;
-        Ok(LocalPath(match near.is_empty() {
-            true => near,
-            false => env.locate(&near).into(),
+        Ok(LocalPath(if near.is_empty() {
+            near
+        } else {
+            env.locate(&near).into()
         }))
     }
     fn show(&self, _: Purpose) -> Option<Value> {
