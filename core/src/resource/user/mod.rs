@@ -55,8 +55,8 @@ properties! {
         /// the hash of the password, as in /etc/shadow
         #[secret]
         password: Option<Text>,
-        /// whether the password is locked; keys still work. A new user without a password has none
-        /// that works
+        /// whether the password is locked; an sshd without PAM then refuses keys too. A new user
+        /// without a password can only log in with a key
         locked: Option<bool>,
         /// public keys for SSH
         authorized_keys: Vec<Text>,
@@ -294,7 +294,7 @@ impl User {
         };
         if let Some(field) = field {
             if !has_shadow && is_new {
-                *field = "!".into();
+                *field = NO_PASSWORD.into();
             }
             self.set_password(field);
         }
@@ -404,6 +404,9 @@ impl User {
     }
 }
 
+/// Matches no password. With `!`, an sshd without PAM would refuse the keys too.
+const NO_PASSWORD: &str = "*";
+
 fn remove(name: &str, tables: &mut Tables) {
     for group in tables.groups_of(name) {
         tables.join(&group, name, false);
@@ -427,7 +430,17 @@ fn remove(name: &str, tables: &mut Tables) {
 
 /// The line of a new user in `/etc/shadow`, without a password that works.
 fn new_secret(name: &str, host: &dyn Host) -> Vec<String> {
-    let fields = [name, "!", &today(host), "0", "99999", "7", "", "", ""];
+    let fields = [
+        name,
+        NO_PASSWORD,
+        &today(host),
+        "0",
+        "99999",
+        "7",
+        "",
+        "",
+        "",
+    ];
     fields.map(ToString::to_string).to_vec()
 }
 
