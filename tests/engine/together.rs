@@ -303,3 +303,68 @@ fn a_pid_file_that_proves_nothing_is_not_believed() {
         .with_file("/proc/8/comm", "b\n");
     assert_eq!(calls_for_services(without_file), ["/etc/init.d/b status"]);
 }
+
+/// The same machine a day later.
+fn aged(host: Memory) -> Memory {
+    ccm_core::host::Clock::sleep(&host, core::time::Duration::from_secs(90_000));
+    host
+}
+
+#[test]
+fn old_lists_are_fetched_before_a_transaction() {
+    let mut host = aged(debian(&[]))
+        .with_command("apt-get update", Reply::exits(0))
+        .with_command("apt-get install * a b", installs(&["a", "b"]));
+    run(
+        &packages(&[THREE[0], "name: b, ensure: present, refresh: 24h"]),
+        &mut host,
+    );
+    assert_eq!(installed(&host), ["apt-get update", "a b"]);
+}
+
+#[test]
+fn the_latest_version_is_chosen_after_the_refresh() {
+    let update = Reply::exits(0)
+        .doing(|host| host.now_answers("apt-cache policy a", Reply::says("  Candidate: 3\n")));
+    let mut host = aged(debian(&["a"]))
+        .with_command("apt-cache policy a", Reply::says("  Candidate: 2\n"))
+        .with_command("apt-get update", update)
+        .with_command("apt-get install *", Reply::exits(0));
+    run(
+        &packages(&["name: a, ensure: latest, refresh: 24h"]),
+        &mut host,
+    );
+    assert!(installed(&host).contains(&"a=3".to_owned()));
+}
+
+#[test]
+fn a_failed_refresh_is_repeated_and_triggers_nothing() {
+    let update = Reply::exits(0)
+        .with_stderr("W: Failed to fetch x\n")
+        .doing(|host| host.place_file("/var/lib/apt/lists/partial", ""));
+    let mut host = aged(debian(&["a"]))
+        .with_command("apt-cache policy a", Reply::says("  Candidate: 1.0-1\n"))
+        .with_command("apt-get update", update);
+    let manifest = "ccm: {resources: [package: {name: a, ensure: latest, refresh: 24h}, \
+                    exec: {name: x, refreshonly: true, subscribe: ['package#a']}]}";
+    for _ in 0..2 {
+        host.forget();
+        let told = run(&Case::new(&[("m.yaml", manifest)]), &mut host);
+        assert!(told.lines.contains(&"exec#x stable".to_owned()));
+        assert!(host.calls().contains(&"apt-get update".to_owned()));
+    }
+}
+
+#[test]
+fn an_interrupted_dpkg_is_completed() {
+    let refusal = Reply::exits(100).with_stderr("E: you must manually run 'dpkg --configure -a'");
+    let repair =
+        Reply::exits(0).doing(|host| host.now_answers("apt-get install *", installs(&["a"])));
+    let mut host = debian(&[])
+        .with_command("apt-get install *", refusal)
+        .with_command("dpkg * --configure -a", repair);
+    assert_eq!(
+        run(&packages(&THREE[..1]), &mut host).lines,
+        ["package#a changed"]
+    );
+}

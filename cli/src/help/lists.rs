@@ -89,6 +89,10 @@ const FILES: &[(&str, &str)] = &[
         "what the agent got from servers, for a start without a network",
     ),
     (
+        "/var/lib/ccm/stale-package-lists",
+        "the last refresh of the package lists has failed; the next run tries again",
+    ),
+    (
         "/var/lib/ccm/time",
         "the last time that a certificate proved, for machines without a clock",
     ),

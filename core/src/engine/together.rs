@@ -24,7 +24,6 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
         .iter()
         .filter_map(|resource| resource.resolve(&env).ok())
         .collect();
-    let all: Vec<&Common> = ready.iter().map(|resource| &*resource.common).collect();
     debug_assert!(
         ready
             .iter()
@@ -42,7 +41,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
             saved = core::mem::replace(&mut saved, Ok(())).and(written);
         }
     };
-    ahead(&all, &known, &mut before, &mut *stage.host);
+    ahead(&ready, &known, &mut before, &mut *stage.host);
     super::warn(saved, stage);
     group.len()
 }

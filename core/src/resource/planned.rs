@@ -8,6 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::any::Any;
 use core::fmt::{self, Debug};
 
 use super::properties::Block;
@@ -113,7 +114,7 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
 }
 
 /// The properties of any type, evaluated.
-pub(super) trait Acting {
+pub(super) trait Acting: Any {
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
     fn take(&self, of: &Common, why: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken>;
     fn look(&self, of: &Common, host: &dyn Host) -> Result<Details>;
@@ -361,6 +362,11 @@ fn id(kind: &Type, name: &str) -> String {
 }
 
 impl Ready {
+    /// The properties, if the resource is of this type.
+    pub(super) fn own<R: Resource>(&self) -> Option<&R> {
+        (&*self.own as &dyn Any).downcast_ref()
+    }
+
     /// `type#name`, as messages and references have it.
     #[must_use]
     pub fn id(&self) -> String {

@@ -11,6 +11,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
+use core::time::Duration;
 
 use super::database::{self, Packages};
 use super::manager::{Found, MANAGERS, Manager};
@@ -29,6 +30,8 @@ pub struct Known {
     ahead: RefCell<BTreeSet<Text>>,
     /// Whether the lists of available packages were fetched in this run.
     pub(super) fetched: Cell<bool>,
+    /// Why that failed. The next package that is changed reports it.
+    pub(super) warning: RefCell<Option<String>>,
 }
 
 impl Known {
@@ -47,6 +50,7 @@ impl Known {
 /// Installs the missing ones among these packages, if there are several.
 pub(super) fn install(
     all: &[&Common],
+    max_age: Option<Duration>,
     known: &known::Known,
     before: &mut dyn FnMut(&Common, &mut dyn Host),
     host: &mut dyn Host,
@@ -67,7 +71,7 @@ pub(super) fn install(
     if missing.len() < 2 {
         return;
     }
-    lists::refresh(first, None, &known.packages, host);
+    lists::refresh(first, max_age, &known.packages, host);
     missing.iter().for_each(|common| before(common, host));
     let words = missing.iter().filter_map(|common| word(common, first));
     let words = words.collect::<Vec<_>>().join(" ");
