@@ -173,6 +173,10 @@ impl Functions for FileTemplates<'_> {
         }
     }
 
+    fn methods(&self) -> &[&'static str] {
+        self.offered.methods()
+    }
+
     fn zone(&self, name: &str) -> Option<Vec<u8>> {
         self.offered.zone(name)
     }

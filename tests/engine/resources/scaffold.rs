@@ -133,3 +133,26 @@ fn go_templates_see_data_and_write_more_files() {
     host.place_file("/srv/site/g/a", "{{ write \"../c\" \"c\" }}");
     assert!(apply(text, &mut host).is_err());
 }
+
+#[test]
+fn both_engines_write_targets_for_prometheus() {
+    for (engine, template) in [
+        (
+            "jet",
+            r#"[[ registrations("c", "*", "*", "*").PrometheusFileSD() ]]"#,
+        ),
+        (
+            "go",
+            r#"{{ (registrations "c" "*" "*" "*").PrometheusFileSD }}"#,
+        ),
+    ] {
+        let mut host = Memory::new()
+            .with_registrations(Value::list(Vec::new()))
+            .with_file("/src/a", template);
+        converge(
+            &format!("scaffold: {{name: /t, ensure: present, source: /src, engine: {engine}}}"),
+            &mut host,
+        );
+        assert_eq!(host.text("/t/a"), Some("[]"));
+    }
+}

@@ -70,7 +70,8 @@ properties! {
         data: Option<Map>,
         /// remove all other files in the directory
         purge: bool = false,
-        /// commands that change new files of a pattern, such as a formatter. {} is the path
+        /// commands that change new files, such as a formatter. The pattern is for the name without
+        /// its directory; {} is the path
         post: Vec<Post>,
     }
 }
@@ -253,8 +254,8 @@ impl Scaffold {
         }
         let mut record = Record::of(self, old);
         for (name, processed) in &changed {
-            if let Cow::Owned(text) = &processed.text {
-                record.set_processed(name, rendered.get(*name), text);
+            if post::applies(&self.post, name) {
+                record.set_processed(self, name, processed);
             }
         }
         record.write(target, host)?;

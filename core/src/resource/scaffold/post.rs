@@ -22,7 +22,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 #[derive(Clone, Debug)]
 pub struct Post {
     pattern: Text,
-    command: Text,
+    pub(super) command: Text,
 }
 
 /// `"*.go": gofmt -w {}` in a manifest, `*.go=gofmt -w {}` as a flag.
@@ -61,8 +61,13 @@ impl PropertyType for Post {
 
 /// Whether a command changes the file with this name.
 pub(super) fn applies(all: &[Post], name: &str) -> bool {
-    let name = path::name(name);
-    all.iter().any(|post| glob::matches(&post.pattern, name))
+    matching(all, name).next().is_some()
+}
+
+/// The commands for the file with this name.
+pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = &'a Post> {
+    all.iter()
+        .filter(move |post| glob::matches(&post.pattern, path::name(name)))
 }
 
 /// The mode of rendered files, and of the private copies that commands change.
@@ -93,8 +98,7 @@ pub(super) fn process<'t>(
     let base = path::name(name);
     let mode = Cell::new(MODE);
     let run = |host: &mut dyn Host, path: &str| {
-        let mut matching = all.iter().filter(|post| glob::matches(&post.pattern, base));
-        matching
+        matching(all, name)
             .try_for_each(|post| post.run(path, host))
             .map_err(|error| error.doing(format!("in post for {name}")))?;
         mode.set(host.stat(path)?.map_or(MODE, |file| file.mode));

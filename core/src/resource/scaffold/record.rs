@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
+use super::post::Processed;
 use super::{Scaffold, post};
 use crate::error::Result;
 use crate::host::{Files, Host};
@@ -26,8 +27,11 @@ pub(super) struct Record {
 /// The digests of a file before and after the commands of `post`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Digests {
+    /// Of the rendered text and the commands.
     rendered: String,
     processed: String,
+    /// The mode, if a command has set one.
+    mode: Option<u64>,
 }
 
 /// The largest record that is read.
@@ -62,9 +66,13 @@ impl Record {
         let value = json::read(&Source::new(place.as_str(), text))?;
         let files = value.as_map().into_iter().flat_map(Map::iter);
         let digests = |value: &Value| match value.as_list()? {
-            [Value::Text(rendered), Value::Text(processed)] => Some(Digests {
+            [Value::Text(rendered), Value::Text(processed), mode] => Some(Digests {
                 rendered: (&**rendered).into(),
                 processed: (&**processed).into(),
+                mode: match mode {
+                    Value::Int(mode) => mode.as_u64(),
+                    _ => None,
+                },
             }),
             _ => None,
         };
@@ -85,35 +93,41 @@ impl Record {
                 digests.filter(|_| post::applies(&scaffold.post, name)),
             )
         };
-        Self {
-            files: names.map(entry).collect(),
+        let mut files: BTreeMap<_, _> = names.map(entry).collect();
+        // Files of removed templates stay, so `ensure: absent` must still know them.
+        if !scaffold.purge {
+            files.extend(old.files);
         }
+        Self { files }
     }
 
     pub(super) fn names(&self) -> impl Iterator<Item = &String> {
         self.files.keys()
     }
 
-    /// Whether a file is as the commands have left it. `None` if they have never changed it.
+    /// Whether a file is as the present commands have left it.
     pub(super) fn is_processed(
         &self,
+        scaffold: &Scaffold,
         name: &str,
-        rendered: &[u8],
-        digest: impl FnOnce() -> Result<String>,
-    ) -> Option<Result<bool>> {
-        let digests = self.files.get(name)?.as_ref()?;
-        if hex(&Sha256::digest(rendered)) != digests.rendered {
-            return Some(Ok(false));
-        }
-        Some(digest().map(|found| found == digests.processed))
+        digest: &str,
+        mode: u32,
+    ) -> bool {
+        let known = self.files.get(name).and_then(Option::as_ref);
+        known.is_some_and(|known| {
+            known.rendered == input(scaffold, name)
+                && known.processed == digest
+                && known.mode.is_none_or(|set| set == u64::from(mode))
+        })
     }
 
-    pub(super) fn set_processed(&mut self, name: &str, rendered: Option<&Vec<u8>>, text: &[u8]) {
-        let digests = rendered.map(|rendered| Digests {
-            rendered: hex(&Sha256::digest(rendered)),
-            processed: hex(&Sha256::digest(text)),
-        });
-        self.files.insert(name.into(), digests);
+    pub(super) fn set_processed(&mut self, scaffold: &Scaffold, name: &str, file: &Processed<'_>) {
+        let digests = Digests {
+            rendered: input(scaffold, name),
+            processed: hex(&Sha256::digest(&file.text)),
+            mode: file.mode.map(u64::from),
+        };
+        self.files.insert(name.into(), Some(digests));
     }
 
     /// Stores the record, if it differs from the stored one.
@@ -131,9 +145,11 @@ impl Record {
             Some(Digests {
                 rendered,
                 processed,
+                mode,
             }) => Value::list(Vec::from([
                 rendered.as_str().into(),
                 processed.as_str().into(),
+                mode.map_or(Value::Null, Value::from),
             ])),
             None => Value::Null,
         };
@@ -153,4 +169,17 @@ impl Record {
             None => Ok(()),
         }
     }
+}
+
+/// The digest of everything that decides what the commands make of a file.
+fn input(scaffold: &Scaffold, name: &str) -> String {
+    let mut sum = Sha256::new();
+    for post in post::matching(&scaffold.post, name) {
+        sum.update(post.command.as_bytes());
+        sum.update([0]);
+    }
+    if let Some(rendered) = scaffold.source.files().get(name) {
+        sum.update(rendered);
+    }
+    hex(&sum.finalize())
 }

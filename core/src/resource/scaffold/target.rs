@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::record::Record;
-use super::{Ensure, Scaffold, not_a_directory};
+use super::{Ensure, Scaffold, not_a_directory, post};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::resource::purge;
@@ -62,19 +62,20 @@ pub(super) fn find(
     missing_directories(target, &directories, &mut found, host)?;
     for (name, rendered) in scaffold.source.files() {
         let path = path::join(&[target, name]);
-        let is_same = match host.stat(&path)?.map(|found| found.kind) {
-            Some(FileKind::Regular) => {
+        let is_same = match host.stat(&path)?.map(|found| (found.kind, found.mode)) {
+            Some((FileKind::Regular, mode)) => {
                 found.existing.push(name.clone());
-                match record.is_processed(name, rendered, || host.digest(&path)) {
-                    Some(is_same) => is_same?,
-                    None => host.holds(&path, rendered)?,
+                if post::applies(&scaffold.post, name) && host.state_directory().is_some() {
+                    record.is_processed(scaffold, name, &host.digest(&path)?, mode)
+                } else {
+                    host.holds(&path, rendered)?
                 }
             }
-            Some(FileKind::Directory) => {
+            Some((FileKind::Directory, _)) => {
                 let text = format!("{path} is a directory, but the scaffold has a file there");
                 return Err(Error::invalid(text));
             }
-            Some(FileKind::Symlink | FileKind::Special(_)) | None => false,
+            Some((FileKind::Symlink | FileKind::Special(_), _)) | None => false,
         };
         let list = if is_same {
             &mut found.stable
