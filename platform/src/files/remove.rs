@@ -55,11 +55,16 @@ pub(crate) fn directory(path: &str, recursive: bool, sync: bool) -> Result<()> {
 
 /// Whether a path is on another mount than its directory.
 pub(super) fn is_mount_point(path: &str) -> Result<bool> {
-    let fail = |errno| fault("stat", path, errno);
     let target = Target::of(path)?;
-    let name = CString::new(target.name).map_err(|_| fail(Errno::EINVAL))?;
-    let (_, mount) = status(&target.directory, &name).map_err(fail)?;
-    Ok(mount != Scope::around(&target.directory, path)?.mount)
+    is_mounted_in(&target.directory, target.name, path)
+}
+
+/// The same for a name in an open directory.
+pub(super) fn is_mounted_in(directory: &OwnedFd, name: &str, path: &str) -> Result<bool> {
+    let fail = |errno| fault("stat", path, errno);
+    let name = CString::new(name).map_err(|_| fail(Errno::EINVAL))?;
+    let (_, mount) = status(directory, &name).map_err(fail)?;
+    Ok(mount != Scope::around(directory, path)?.mount)
 }
 
 /// The target, unless its directory is missing.

@@ -19,7 +19,7 @@ use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, geteuid, linkat, symlinkat,
 use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::temporary::Temporary;
-use super::{kind, replace, unfinished};
+use super::{kind, remove, replace, unfinished};
 use crate::Linux;
 use crate::errno::{fault, refusal};
 use crate::unpack::member::{Link, Tree, member_name};
@@ -228,7 +228,7 @@ impl Tree for Staging<'_> {
         }
         let directory = directory.try_clone();
         let directory = directory.map_err(|error| crate::errno::io_fault("open", name, &error))?;
-        self.set_rights(&directory, mode & 0o777 | 0o700)
+        self.set_rights(&directory, mode & 0o3777 | 0o700)
     }
 
     fn add_file(
@@ -276,6 +276,10 @@ impl Tree for Staging<'_> {
                 let found = fstatat(&parent, target_name, AtFlags::AT_SYMLINK_NOFOLLOW);
                 if kind(&found.map_err(fail)?) != FileKind::Regular {
                     return Err(fail(Errno::EPERM));
+                }
+                // GNU tar stores a file that is listed twice as a link to itself.
+                if target == name {
+                    return Ok(());
                 }
                 let (directory, last) = self.place(name)?;
                 linkat(&parent, target_name, directory, last, AtFlags::empty()).map_err(fail)
@@ -386,11 +390,15 @@ fn merge_entry(
     };
     let is_directory = |status: &FileStat| kind(status) == FileKind::Directory;
     match old {
+        Some(_) if pass == Pass::Check && remove::is_mounted_in(to, name, &path)? => {
+            let text = "is on another file system";
+            Err(refusal("unpack into", path, Cause::CrossDevice, text))
+        }
+        // A subvolume of btrfs is not a mount.
+        Some(old) if is_directory(&old) && is_directory(&new) && old.st_dev != new.st_dev => {
+            Err(fail(Errno::EXDEV))
+        }
         Some(old) if is_directory(&new) && is_directory(&old) => {
-            if old.st_dev != new.st_dev {
-                let text = "is on another file system";
-                return Err(refusal("unpack into", path, Cause::CrossDevice, text));
-            }
             let open = |directory| openat(directory, name, DIRECTORY, Mode::empty()).map_err(fail);
             merge(&open(from)?, &open(to)?, &path, last, pass)
         }

@@ -1,10 +1,13 @@
 //! Reading the members of a tar stream.
 
 use std::cell::Cell;
+use std::fs::File;
 use std::io::Read;
 
 use ccm_core::{Error, Result};
-use tar::{Archive, Entry, EntryType};
+use nix::sys::stat::futimens;
+use nix::sys::time::TimeSpec;
+use tar::{Archive, Entry, EntryType, Header};
 
 use super::extended::Extended;
 use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, reason};
@@ -107,7 +110,9 @@ impl Members<'_> {
                 let size = entry.size();
                 self.tree
                     .add_file(&name, mode.unwrap_or(0o644), &mut |file| {
-                        copy(&mut entry, size, file, &name)
+                        copy(&mut entry, size, file, &name)?;
+                        keep_time(entry.header(), file);
+                        Ok(())
                     })
             }
             EntryType::Symlink => self
@@ -121,6 +126,14 @@ impl Members<'_> {
                 kind_name(other)
             ))),
         }
+    }
+}
+
+/// Gives a file the modification time of its member. `make` and Python compare these times.
+fn keep_time(header: &Header, file: &File) {
+    if let Some(seconds) = header.mtime().ok().and_then(|time| time.try_into().ok()) {
+        let _not_on_all_file_systems =
+            futimens(file, &TimeSpec::UTIME_OMIT, &TimeSpec::new(seconds, 0));
     }
 }
 

@@ -38,6 +38,9 @@ properties! {
     ///             extract_parent: /opt
     ///             creates: /opt/app-1.2/bin/app
     /// ```
+    ///
+    /// `owner` and `group` are required. Directories that exist keep their owner and mode. With `cleanup`,
+    /// only `creates` decides whether it is unpacked again, so put the version into that path.
     pub struct Archive {
         /// the wanted state
         ensure: Ensure,
