@@ -12,6 +12,7 @@ use rustls::crypto::ring::kx_group;
 use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::time_provider::TimeProvider;
 use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme};
 
@@ -62,13 +63,8 @@ impl Files {
         let mut config = match &self.identity {
             None => builder.with_no_client_auth(),
             Some((certificate, key)) => {
-                let key = PrivateKeyDer::from_pem_file(key)
-                    .map_err(|error| Error::invalid(format!("client key {key}: {error}")))?;
-                builder
-                    .with_client_auth_cert(certificates(certificate)?, key)
-                    .map_err(|error| {
-                        Error::invalid(format!("client certificate {certificate}: {error}"))
-                    })?
+                let identity = SingleCertAndKey::from(identity(certificate, key)?);
+                builder.with_client_cert_resolver(Arc::new(identity))
             }
         };
         if self.unverified {
@@ -144,6 +140,26 @@ impl ServerCertVerifier for AnyCertificate {
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.0.signature_verification_algorithms.supported_schemes()
+    }
+}
+
+/// The certificate of this client with its key. Only the server judges the certificate: rustls would
+/// refuse those of X.509 version 1, which `openssl x509 -req` makes.
+fn identity(certificate: &str, key: &str) -> Result<CertifiedKey> {
+    let wrong = |reason: String| Error::invalid(format!("client key {key}: {reason}"));
+    let secret = PrivateKeyDer::from_pem_file(key).map_err(|error| {
+        wrong(format!(
+            "{error}; it must be a PEM file without a passphrase"
+        ))
+    })?;
+    let signer = provider().key_provider.load_private_key(secret);
+    let signer = signer.map_err(|error| wrong(error.to_string()))?;
+    let identity = CertifiedKey::new(certificates(certificate)?, signer);
+    match identity.keys_match() {
+        Ok(()) | Err(rustls::Error::InvalidCertificate(_)) => Ok(identity),
+        Err(_) => Err(wrong(format!(
+            "it does not belong to the client certificate {certificate}"
+        ))),
     }
 }
 
@@ -258,6 +274,11 @@ fn flaw(reason: &CertificateError) -> String {
         // `openssl req -x509` makes such certificates. rustls has no variant for this error.
         CertificateError::Other(other) if other.to_string() == "CaUsedAsEndEntity" => {
             "is that of an authority; give the server one with basicConstraints=CA:FALSE".to_owned()
+        }
+        CertificateError::UnsupportedSignatureAlgorithmContext { .. }
+        | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => {
+            "has an unsupported signature; use RSA, P-256, P-384 or Ed25519, and not SHA-1"
+                .to_owned()
         }
         other => format!("is not valid: {other}"),
     }

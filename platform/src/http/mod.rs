@@ -224,6 +224,9 @@ impl Transfer<'_> {
 
     fn redirected(&self, from: &Url, location: &str) -> std::result::Result<Url, Failure> {
         match from.redirected(location) {
+            Ok(Some(url)) if from.is_secure() && !url.is_secure() => Err(self.refused(&format!(
+                "it redirects to {url}, which is not encrypted; name that address if you trust it"
+            ))),
             Ok(Some(url)) => Ok(url),
             _ => Err(self.refused("it redirects to an address that is not supported")),
         }

@@ -105,12 +105,16 @@ impl Url {
             return Ok(None);
         };
         let (next_scheme, next_host, _) = next.parts();
-        let is_secure = next_scheme.eq_ignore_ascii_case("https");
-        if next_host.eq_ignore_ascii_case(host) && (is_secure || next_scheme == scheme) {
+        if next_host.eq_ignore_ascii_case(host) && (next.is_secure() || next_scheme == scheme) {
             next.authorization = next.authorization.or_else(|| self.authorization.clone());
             next.headers.clone_from(&self.headers);
         }
         Ok(Some(next))
+    }
+
+    /// Whether the scheme is `https`.
+    pub(super) fn is_secure(&self) -> bool {
+        self.parts().0.eq_ignore_ascii_case("https")
     }
 
     /// The scheme, the host with its port, and the path with its query.

@@ -10,7 +10,7 @@ use rustls::{RootCertStore, ServerConfig};
 
 use super::super::call::{Ended, ended, user, user_folder};
 use super::super::support::Folder;
-use super::server::{file, serve};
+use super::server::{Answer, file, serve};
 
 /// An authority, whose certificate is in `ca.pem`.
 struct Authority {
@@ -44,6 +44,15 @@ impl Authority {
 
     /// Serves data on `localhost`. Returns the address.
     fn serve(&self, years: [i32; 2], asks_for_certificate: bool) -> String {
+        self.serve_with(years, asks_for_certificate, file("data: {a: 1}\n"))
+    }
+
+    fn serve_with(
+        &self,
+        years: [i32; 2],
+        asks_for_certificate: bool,
+        answer: impl Answer,
+    ) -> String {
         let builder = ServerConfig::builder_with_provider(provider())
             .with_safe_default_protocol_versions()
             .unwrap();
@@ -60,7 +69,7 @@ impl Authority {
         let config = builder
             .with_single_cert(vec![certificate.der().clone()], key)
             .unwrap();
-        let (port, _requests) = serve(Some(Arc::new(config)), file("data: {a: 1}\n"));
+        let (port, _requests) = serve(Some(Arc::new(config)), answer);
         format!("https://localhost:{port}/site.yaml")
     }
 
@@ -178,4 +187,18 @@ fn a_run_remembers_the_time_after_a_server_has_proved_its_identity() {
         .unwrap();
     let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs();
     assert!((now - 600..=now).contains(&time), "{time}");
+}
+
+#[test]
+fn a_redirect_cannot_turn_off_the_encryption() {
+    let authority = Authority::new();
+    let (port, _requests) = serve(None, file("data: {a: 1}\n"));
+    let redirect = move |_: &str, out: &mut dyn std::io::Write| {
+        write!(
+            out,
+            "HTTP/1.1 302 Found\r\nLocation: http://localhost:{port}/\r\n\r\n"
+        )
+    };
+    let address = authority.serve_with(VALID, false, redirect);
+    refused(&authority.parse(&address, &[TRUSTED]), "not encrypted");
 }
