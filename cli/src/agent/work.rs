@@ -7,10 +7,10 @@ use ccm_core::agent::config::{LogLevel, Registration};
 use ccm_core::engine::Summary;
 use ccm_core::manifest::{Document, Unknown};
 use ccm_core::span::Source;
-use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result, hiera, yaml};
 use ccm_platform::cache::{Cache, Kept};
+use ccm_platform::facts::transfer;
 use ccm_platform::source::{self, Remote};
 use ccm_platform::{Linux, supervisor};
 
@@ -219,7 +219,7 @@ fn facts(
     metrics: &mut Metrics,
     console: &Console,
 ) -> Result<(Map, Option<String>)> {
-    if let Some(Value::Map(facts)) = known.map(json::parse).transpose()? {
+    if let Some(Value::Map(facts)) = known.map(transfer::decode).transpose()? {
         return Ok((facts, None));
     }
     let began = Instant::now();
@@ -230,7 +230,7 @@ fn facts(
     ] {
         metrics.time(name, &[], began.elapsed());
     }
-    let text = json::to_string(&facts, JsonStyle::COMPACT)?;
+    let text = transfer::encode(&facts.clone().into())?;
     Ok((facts, Some(text)))
 }
 

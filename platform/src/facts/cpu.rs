@@ -4,7 +4,7 @@ use ccm_core::value::{Member, Value};
 
 use super::{Roots, int, map, record};
 
-const INFO: &[Member] = &[
+pub(super) const INFO: &[Member] = &[
     Member::new("CPU", "cpu"),
     Member::new("VendorID", "vendorId"),
     Member::new("Family", "family"),

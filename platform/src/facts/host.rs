@@ -6,7 +6,7 @@ use nix::sys::utsname::uname;
 
 use super::{Roots, int, map, platform, record, text, virtualization};
 
-const INFO: &[Member] = &[
+pub(super) const INFO: &[Member] = &[
     Member::new("Hostname", "hostname"),
     Member::new("Uptime", "uptime"),
     Member::new("BootTime", "bootTime"),

@@ -48,7 +48,7 @@ const VIRTUAL: &[(&str, &str, &str)] = &[
 ];
 
 /// The field names and keys of [`VIRTUAL`].
-const VIRTUAL_FIELDS: &[Member] = &{
+pub(super) const VIRTUAL_FIELDS: &[Member] = &{
     let mut fields = [Member::new("", ""); VIRTUAL.len()];
     let mut at = 0;
     while at < VIRTUAL.len() {
@@ -58,7 +58,7 @@ const VIRTUAL_FIELDS: &[Member] = &{
     fields
 };
 
-const SWAP: &[Member] = &[
+pub(super) const SWAP: &[Member] = &[
     Member::new("Total", "total"),
     Member::new("Used", "used"),
     Member::new("Free", "free"),
@@ -71,7 +71,7 @@ const SWAP: &[Member] = &[
     Member::new("PgMajFault", "pgMajFault"),
 ];
 
-const DEVICE: &[Member] = &[
+pub(super) const DEVICE: &[Member] = &[
     Member::new("Name", "name"),
     Member::new("UsedBytes", "usedBytes"),
     Member::new("FreeBytes", "freeBytes"),

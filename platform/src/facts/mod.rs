@@ -24,6 +24,7 @@ mod netlink;
 mod network;
 mod partition;
 mod platform;
+pub mod transfer;
 mod usage;
 mod virtualization;
 
@@ -191,6 +192,7 @@ fn text(path: &str) -> Option<String> {
 
 /// A struct of the reference, as a map.
 fn record(fields: &'static [Member], members: Vec<(&'static str, Value)>) -> Value {
+    debug_assert!(transfer::RECORDS.contains(&fields));
     Value::Map(map(members).shaped(Shape::Record(fields)))
 }
 

@@ -8,7 +8,7 @@ use ccm_core::value::{Member, Value};
 use super::netlink::{Interface, interfaces};
 use super::{int, map, record};
 
-const INTERFACE: &[Member] = &[
+pub(super) const INTERFACE: &[Member] = &[
     Member::new("Index", "index"),
     Member::new("MTU", "mtu"),
     Member::new("Name", "name"),
@@ -17,7 +17,7 @@ const INTERFACE: &[Member] = &[
     Member::new("Addrs", "addrs"),
 ];
 
-const ADDRESS: &[Member] = &[Member::new("Addr", "addr")];
+pub(super) const ADDRESS: &[Member] = &[Member::new("Addr", "addr")];
 
 pub(super) fn facts(wanted: bool) -> Value {
     let found = if wanted { interfaces() } else { Vec::new() };

@@ -6,7 +6,7 @@ use ccm_core::value::{Member, Value};
 
 use super::{Roots, map, record, text, usage};
 
-const PARTITION: &[Member] = &[
+pub(super) const PARTITION: &[Member] = &[
     Member::new("Device", "device"),
     Member::new("Mountpoint", "mountpoint"),
     Member::new("Fstype", "fstype"),

@@ -159,3 +159,15 @@ fn every_fact_is_described() {
     let gone: Vec<_> = FACTS.iter().filter(|(path, _)| !is_found(path)).collect();
     assert!(gone.is_empty(), "no longer facts: {gone:?}");
 }
+
+#[test]
+fn facts_reach_another_process_with_their_spellings_and_types() {
+    let mut facts = gather(&Options::default());
+    facts.insert("ratio", Value::Float(2.0));
+    let facts = Value::Map(facts);
+    let received = transfer::decode(&transfer::encode(&facts).unwrap()).unwrap();
+    assert_eq!(received, facts);
+    let received = received.as_map().unwrap();
+    assert_eq!(get(received, "host.info.OS").as_text(), Some("linux"));
+    assert!(matches!(get(received, "ratio"), Value::Float(_)));
+}

@@ -10,7 +10,7 @@ use nix::sys::statfs::{Statfs, statfs};
 use super::partition::Mount;
 use super::{int, percent, record};
 
-const USAGE: &[Member] = &[
+pub(super) const USAGE: &[Member] = &[
     Member::new("Path", "path"),
     Member::new("Fstype", "fstype"),
     Member::new("Total", "total"),
