@@ -64,7 +64,11 @@ pub(crate) fn run(settings: Settings, console: &Console) -> Result<u8> {
 
 /// Checks a configuration and says what it is about.
 pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
-    let (_, sources) = prepare(settings, console)?;
+    let (config, sources) = prepare(settings, console)?;
+    config
+        .external_data_url
+        .as_deref()
+        .map_or(Ok(()), source::check_address)?;
     sources
         .iter()
         .try_for_each(|it| source::check_address(it))?;

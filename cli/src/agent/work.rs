@@ -137,7 +137,13 @@ fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<News>
 /// Refuses new data that cannot be resolved, or that is something else, such as the error of a server.
 fn require_working(source: &Source, host: &Linux, console: &Console) -> Result<()> {
     let document = yaml::read(source, &yaml::Limits::default())?;
-    let has = |section| document.root().get(section).is_some();
+    let has = |section| {
+        document
+            .root()
+            .get(section)
+            .and_then(yaml::Node::entries)
+            .is_some()
+    };
     if !has("data") && !has("overrides") {
         return Err(Error::invalid(format!(
             "{} has neither data nor overrides",
