@@ -30,7 +30,7 @@ use crate::host::Files;
 use crate::resource::{Common, Ready, Reference, Type};
 use crate::span::Source;
 use crate::text::hex;
-use crate::text::secret::hide_credentials;
+use crate::text::secret::hide_user_info;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{Map, Text, Value};
 
@@ -133,7 +133,7 @@ impl Pending {
     /// When a file cannot be read or is damaged. The others are known nevertheless.
     pub(super) fn load(&mut self, run: &Run, files: &dyn Files) -> Result<()> {
         let manifest = run.chain.first().map_or("", |name| &**name);
-        self.manifest = Text::from(&*hide_credentials(manifest));
+        self.manifest = Text::from(&*hide_user_info(manifest));
         let Some(directory) = &self.directory else {
             return Ok(());
         };
@@ -380,7 +380,7 @@ impl Pending {
 
 /// The resource of a reference. The password of an address is not written down.
 fn name(to: &Reference) -> Text {
-    Text::from(&*hide_credentials(to.as_str()))
+    Text::from(&*hide_user_info(to.as_str()))
 }
 
 /// The names that references can have for a resource.
@@ -388,7 +388,7 @@ fn names(kind: &Type, common: &Common) -> Vec<Text> {
     let names = [Some(&common.name), common.alias.as_ref()];
     let names = names.into_iter().flatten();
     names
-        .map(|name| [kind.name, "#", &hide_credentials(name)].concat().into())
+        .map(|name| [kind.name, "#", &hide_user_info(name)].concat().into())
         .collect()
 }
 

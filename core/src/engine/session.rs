@@ -22,7 +22,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
 use crate::resource::{Known, Ready, Reference};
 use crate::span::Source;
-use crate::text::secret::hide_credentials;
+use crate::text::secret::hide_user_info;
 use crate::value::Text;
 use crate::value::json::{self, JsonStyle};
 
@@ -219,7 +219,7 @@ impl Session {
 
     fn past(&self, reference: &Reference) -> Option<&Past> {
         // Events have names without user info.
-        match hide_credentials(reference.as_str()) {
+        match hide_user_info(reference.as_str()) {
             Cow::Borrowed(_) => self.latest.get(&reference.into()),
             Cow::Owned(shown) => self.latest.get(&(&Reference::parse(shown)?).into()),
         }

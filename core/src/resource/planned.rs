@@ -21,7 +21,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::render::{Env, World};
 use crate::span::{Site, Source, Span};
-use crate::text::secret::{Secrets, hide_credentials};
+use crate::text::secret::{Secrets, hide_user_info};
 use crate::value::{Map, Text, Value};
 use crate::yaml::{self, Node};
 
@@ -301,7 +301,7 @@ impl Planned {
     /// `type#name`, or `type#alias (alias)`, as log lines show it.
     #[must_use]
     pub fn title(&self) -> String {
-        let name = hide_credentials(&self.common.name);
+        let name = hide_user_info(&self.common.name);
         title(self.kind, &name, self.common.alias.as_deref())
     }
 
@@ -358,7 +358,7 @@ pub(crate) fn title(kind: &Type, name: &str, alias: Option<&str>) -> String {
 
 /// `type#name`, without the user info of an address.
 fn id(kind: &Type, name: &str) -> String {
-    [kind.name, "#", &hide_credentials(name)].concat()
+    [kind.name, "#", &hide_user_info(name)].concat()
 }
 
 impl Ready {
