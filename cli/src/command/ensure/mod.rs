@@ -8,6 +8,7 @@ mod flags;
 
 use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::resource::Type;
+use ccm_core::text::path;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
@@ -195,29 +196,45 @@ fn attributes(
     flags: &GivenFlags<'_>,
     host: &(impl Files + Accounts),
 ) {
+    let follows = to.get("follow") == Some(&Value::Bool(true));
+    let found = if follows {
+        host.stat_target(path)
+    } else {
+        host.stat(path)
+    };
     // The resource reports a path that cannot be examined.
-    let found = host.stat(path).ok().flatten();
+    let found = found.ok().flatten();
+    let is_planted = found
+        .as_ref()
+        .is_some_and(|it| may_be_planted(path, it, host));
     let is_tree = to.get("recurse") == Some(&Value::Bool(true));
     let has_owner = to.get("owner").or(to.get("group")).is_some();
-    if !has_owner && (found.is_some() || is_tree) {
+    if !has_owner && !is_planted && (found.is_some() || is_tree) {
         return;
     }
-    let found = found.and_then(|_| host.stat_target(path).ok()?);
-    let ids = found.as_ref().map_or(host.current(), |it| (it.uid, it.gid));
+    let found = found.filter(|it| it.kind != FileKind::Symlink);
+    let ids = found
+        .as_ref()
+        .filter(|_| !is_planted)
+        .map_or(host.current(), |it| (it.uid, it.gid));
     let (owner, group) = owner(flags.value("owner"), ids, host);
     to.insert("owner", owner);
     default(to, "group", &group);
     if !is_tree {
         // As with chown, a new owner does not get the setuid and setgid bits of a program.
-        let kept = |it: Stat| {
-            if it.kind == FileKind::Directory {
-                it.mode
-            } else {
-                it.mode & 0o777
-            }
+        let kept = |it: Stat| match it.kind {
+            _ if is_planted => it.mode & new_mode,
+            FileKind::Directory => it.mode,
+            _ => it.mode & 0o777,
         };
         default(to, "mode", &format!("{:04o}", found.map_or(new_mode, kept)));
     }
+}
+
+/// Whether a file belongs to another user and is in a directory such as /tmp, where all can create it.
+fn may_be_planted(file: &str, found: &Stat, host: &(impl Files + Accounts)) -> bool {
+    let directory = host.stat_target(&path::parent(file)).ok().flatten();
+    found.uid != host.current().0 && directory.is_some_and(|it| it.mode & 0o002 != 0)
 }
 
 /// Sets a property that was not given.

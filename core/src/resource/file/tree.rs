@@ -128,7 +128,7 @@ pub(super) fn copy(
 pub(super) fn copied_mode(wanted: &File, host: &dyn Host) -> Option<u32> {
     let is_copied = wanted.is_tree() && wanted.mode.is_none();
     let Source(source) = wanted.source.as_ref().filter(|_| is_copied)?;
-    Some(host.stat_target(source).ok()??.mode & 0o777)
+    Some(host.stat_target(source).ok()??.mode & 0o755)
 }
 
 type Steps = Vec<(String, Step, Attributes)>;
