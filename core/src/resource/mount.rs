@@ -117,18 +117,16 @@ impl Resource for Mount {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
         let real = mount_point(path, host)?;
-        let mounts = entries::read(MOUNTS, host)?;
-        // The last mount at a path hides the others.
-        let mounted = mounts.iter().rfind(|line| is_at(line, &real));
+        let mounted = mounted_at(&real, host)?;
         let is_mounted = mounted.is_some();
         let lines = entries::read(FSTAB, host)?;
         let listed = lines.iter().filter(|line| is_at(line, path));
         let is_right = listed
             .map(|line| Entry::of(line))
             .eq(self.line(path).as_deref().map(Entry::of));
-        let live = match (self.ensure, mounted.map(|line| Entry::of(line))) {
+        let live = match (self.ensure, mounted.as_deref().map(Entry::of)) {
             // Without /proc, a system is being prepared for its next boot.
-            (Ensure::Mounted, None) => (!mounts.is_empty()).then_some(Live::Mount),
+            (Ensure::Mounted, None) => host.stat_target(MOUNTS)?.map(|_| Live::Mount),
             (Ensure::Mounted, Some(live)) if self.is_other(&live, &real, host) => {
                 let text = format!("another file system is mounted at {path}: unmount it first");
                 return Err(Error::invalid(text).about("device"));
@@ -154,7 +152,19 @@ impl Resource for Mount {
         let path = &*cx.common.name;
         // The file comes last: a line that cannot be mounted would stop the next boot.
         if let Some(live) = to.live {
-            self.change(live, &mount_point(path, host)?, host)?;
+            let real = mount_point(path, host)?;
+            self.change(live, &real, host)?;
+            // `mount` succeeds without a device if the options have `nofail`, and that of BusyBox
+            // ignores the flags of a new bind mount.
+            match mounted_at(&real, host)? {
+                None if live == Live::Mount => {
+                    return Err(Error::invalid("the device was not found").about("device"));
+                }
+                Some(line) if live == Live::Mount && self.flags_differ(&Entry::of(&line)) => {
+                    self.change(Live::Remount, &real, host)?
+                }
+                _ => {}
+            }
         }
         if to.file {
             let line = self.line(path);
@@ -241,6 +251,12 @@ impl Mount {
         {
             return !host.is_same_inode(device, path);
         }
+        let is_gone = device.starts_with("/dev/")
+            && device != live.device
+            && matches!(host.stat_target(device), Ok(None));
+        if is_gone || !self.fstype.split(',').any(|kind| may_be(kind, live.fstype)) {
+            return true;
+        }
         let is_remote = |device: &str| device.contains(":/") || device.starts_with("//");
         if is_remote(device) && is_remote(live.device) {
             return escape(device).trim_end_matches('/') != live.device.trim_end_matches('/');
@@ -264,7 +280,13 @@ impl Mount {
     /// each file system lists them in its own way.
     fn flags_differ(&self, live: &Entry<'_>) -> bool {
         FLAGS.iter().any(|(on, off)| {
-            let wanted = self.options.split(',').rfind(|it| it == on || it == off);
+            // These options reset the flags before them.
+            let resets = |option: &&str| matches!(*option, "user" | "users" | "owner" | "group");
+            let wanted = self
+                .options
+                .rsplit(',')
+                .take_while(|it| !resets(it))
+                .find(|it| it == on || it == off);
             let is_on = live.options.split(',').any(|it| it == *on);
             wanted.is_some_and(|wanted| (wanted == *on) != is_on)
         })
@@ -314,16 +336,27 @@ fn is_at(line: &str, path: &str) -> bool {
     !entry.device.starts_with('#') && entry.path == escape(path).trim_end_matches('/')
 }
 
+/// Whether the kernel may list a type of file system under this name, as `nfs` under `nfs4`.
+fn may_be(wanted: &str, listed: &str) -> bool {
+    matches!(wanted, "auto" | "none")
+        || listed == "autofs"
+        || listed.starts_with("fuse")
+        || wanted.bytes().take(3).eq(listed.bytes().take(3))
+}
+
 /// A path as the kernel lists it.
 fn mount_point(path: &str, host: &dyn Host) -> Result<String> {
     // A listed path has no symlinks. Examining it would fail if its server is gone.
-    if entries::read(MOUNTS, host)?
-        .iter()
-        .any(|line| is_at(line, path))
-    {
+    if mounted_at(path, host)?.is_some() {
         return Ok(path.into());
     }
     real_path::trusted(path, host)
+}
+
+/// The line of the last mount at a path, which hides the others.
+fn mounted_at(path: &str, host: &dyn Host) -> Result<Option<String>> {
+    let mut mounts = entries::read(MOUNTS, host)?.into_iter();
+    Ok(mounts.rfind(|line| is_at(line, path)))
 }
 
 /// Blanks are written in octal.
