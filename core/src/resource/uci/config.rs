@@ -119,9 +119,7 @@ impl Change<'_> {
         remove(file, &places);
         let place = places.first().copied().or(last);
         if let Some(Statement { text, .. }) = place.and_then(|at| file.get_mut(at)) {
-            if !text.is_empty() && !text.ends_with('\n') {
-                text.push('\n');
-            }
+            end_line(text);
             for (keyword, value) in new {
                 text.push_str(&format!("\t{keyword} {option} {}\n", quote(value)));
             }
@@ -148,6 +146,16 @@ impl Statement {
 fn remove(file: &mut [Statement], places: &[usize]) {
     for at in places {
         file.get_mut(*at).map(core::mem::take);
+        if let Some(before) = at.checked_sub(1).and_then(|at| file.get_mut(at)) {
+            end_line(&mut before.text);
+        }
+    }
+}
+
+/// Makes a statement the last one of its line. OpenWrt refuses a `;` with nothing after it.
+fn end_line(text: &mut String) {
+    if !text.is_empty() && !text.ends_with('\n') {
+        *text = format!("{}\n", text.trim_end_matches(';'));
     }
 }
 
@@ -171,6 +179,7 @@ fn words(letters: &mut Chars<'_>) -> Result<Vec<String>> {
     let mut words = Vec::new();
     let mut word: Option<String> = None;
     let mut quote = None;
+    let mut is_bare = false;
     while let Some(letter) = letters.next() {
         match (quote, letter) {
             (Some(end), _) if letter == end => quote = None,
@@ -184,7 +193,8 @@ fn words(letters: &mut Chars<'_>) -> Result<Vec<String>> {
                     word.get_or_insert_default().push(escaped);
                 }
             }
-            (None, '#') => {
+            // OpenWrt also ignores the rest of a line after a `;` that touches a bare word.
+            (None, '#' | ';') if letter == '#' || is_bare => {
                 letters.find(|next| *next == '\n');
                 break;
             }
@@ -192,6 +202,7 @@ fn words(letters: &mut Chars<'_>) -> Result<Vec<String>> {
             (None, _) if letter.is_ascii_whitespace() => words.extend(word.take()),
             _ => word.get_or_insert_default().push(letter),
         }
+        is_bare = word.is_some() && !matches!(letter, '\'' | '"');
     }
     if quote.is_some() {
         return Err(Error::invalid("a quote in the file is not closed"));
@@ -283,6 +294,11 @@ mod tests {
                 "option a 1\nconfig t s\noption a 2\n",
                 Some("\toption a '1'\nconfig t s\n"),
             ),
+            (
+                "option b '2'; option a '0'\n",
+                Some("option b '2'\n\toption a '1'\n"),
+            ),
+            ("option a x;y\n", Some("\toption a '1'\n")),
             ("option b 2", Some("option b 2\n\toption a '1'\n")),
             ("option a '1' # it's\r\n", None),
         ] {

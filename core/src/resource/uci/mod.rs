@@ -137,7 +137,15 @@ impl Resource for Uci {
         let file = format!("{FOLDER}/{}", path.file);
         let old = host.read_unfollowed(&file, LARGEST).ok()?;
         let new = self.change(&path).ok()?.apply(&old).ok()??;
-        Some(Difference::of_content(&file, Some(new), false, host))
+        // Keys of wireless networks and VPNs are often in files that everybody can read.
+        let has_secret = |text: &[u8]| {
+            let text = String::from_utf8_lossy(text);
+            ["key", "pass", "secret"]
+                .iter()
+                .any(|word| text.contains(word))
+        };
+        let is_private = has_secret(&old) || has_secret(&new);
+        Some(Difference::of_content(&file, Some(new), is_private, host))
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
