@@ -245,20 +245,24 @@ fn is_field(field: &str, numbers: &RangeInclusive<u8>, names: &str) -> bool {
         value.parse().is_ok_and(|number| numbers.contains(&number))
             || names
                 .split_whitespace()
-                .any(|name| name.eq_ignore_ascii_case(value))
+                .any(|name| value.to_ascii_lowercase().starts_with(name))
     };
-    field.split(',').all(|item| {
-        let (range, step) = item.split_once('/').unwrap_or((item, "1"));
-        step.parse::<u8>().is_ok_and(|step| step > 0)
-            && (range == "*" || range.splitn(2, '-').all(is_value))
-    })
+    let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"*,-/".contains(&letter);
+    field.bytes().all(is_plain)
+        && field.split(',').all(|item| {
+            let (range, step) = item.split_once('/').unwrap_or((item, "1"));
+            step.parse::<u8>().is_ok_and(|step| step > 0)
+                && (range == "*" || range.splitn(2, '-').all(is_value))
+        })
 }
 
 /// Finds out which cron this machine has.
 fn place(name: &str, host: &dyn Host) -> Result<Crontab> {
     // Packages also create /etc/cron.d on machines with BusyBox, which does not read it.
-    if host.stat_target(FOLDER)?.is_some() && host.stat_target(TABLES[0])?.is_none() {
-        return Ok(Crontab::File(format!("{FOLDER}/{name}")));
+    let is_read = host.stat_target(FOLDER)?.is_some() && host.stat_target(TABLES[0])?.is_none();
+    let file = format!("{FOLDER}/{name}");
+    if is_read || host.stat(&file)?.is_some() {
+        return Ok(Crontab::File(file));
     }
     for folder in TABLES {
         if host.stat_target(folder)?.is_some() {

@@ -100,3 +100,11 @@ fn the_account_of_a_service_gets_no_home() {
     converge("user: {name: nobody, shell: /bin/false}", &mut host);
     assert_eq!(host.attributes("/none"), None);
 }
+
+#[test]
+fn a_user_takes_the_group_that_was_made_for_it() {
+    let mut host = machine();
+    converge("group: {name: app, gid: 502}", &mut host);
+    converge("user: {name: app}", &mut host);
+    assert!(passwd(&host).contains(":502::/home/app"));
+}

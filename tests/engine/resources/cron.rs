@@ -2,7 +2,7 @@
 
 use super::*;
 
-const JOB: &str = "cron: {name: j, schedule: '*/5 1-3 * Jan mon,7', command: date +%F}";
+const JOB: &str = "cron: {name: j, schedule: '*/5 1-3 * Jan Monday,7', command: date +%F}";
 
 #[test]
 fn a_job_is_written_so_that_cron_runs_all_of_it() {

@@ -355,10 +355,10 @@ impl User {
 
     /// Accepts an existing group with the name of a new user, unless it may give rights, as `sudo`.
     fn own_group(&self, name: &str, gid: String) -> Result<String> {
-        let lowest = if self.system { 100 } else { 1000 };
+        // Distributions reserve the numbers below 100 for such groups.
         if gid
             .parse()
-            .is_ok_and(|gid: i32| gid >= lowest || Some(gid) == self.uid)
+            .is_ok_and(|gid: i32| gid >= 100 || Some(gid) == self.uid)
         {
             return Ok(gid);
         }
@@ -374,7 +374,10 @@ impl User {
         if let Some(password) = &self.password {
             *field = password.to_string();
         }
-        match self.locked.or(was_locked.then_some(true)) {
+        match self
+            .locked
+            .or((was_locked && field.starts_with('$')).then_some(true))
+        {
             Some(true) if !field.starts_with('!') => field.insert(0, '!'),
             // An empty field would let anybody in.
             Some(false) if !field.trim_start_matches('!').is_empty() => {
