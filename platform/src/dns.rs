@@ -8,7 +8,7 @@ use ccm_core::host::DnsQuestion;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
 use simple_dns::rdata::RData;
-use simple_dns::{CLASS, Name, Packet, PacketFlag, Question, TYPE};
+use simple_dns::{CLASS, Name, Packet, PacketFlag, Question, RCODE, TYPE};
 
 /// Prepares a question. The returned function sends it and waits for the records.
 ///
@@ -99,6 +99,9 @@ fn ask(
     let reply = Packet::parse(&reply).map_err(IoError::other)?;
     if reply.id() != query.id() {
         return Err(IoError::other("the answer belongs to another question"));
+    }
+    if reply.rcode() == RCODE::ServerFailure {
+        return Err(IoError::other("the server reports a failure"));
     }
     let records = reply.answers.iter().map(|answer| &answer.rdata);
     let wanted = records.filter(|record| record.type_code() == kind);

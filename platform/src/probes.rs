@@ -2,15 +2,15 @@
 //! wait for it ends at a deadline or when this process is asked to stop.
 
 use std::io::{Error as IoError, pipe};
-use std::net::{IpAddr, SocketAddr, TcpStream, ToSocketAddrs};
+use std::net::{IpAddr, SocketAddr, TcpStream, ToSocketAddrs, UdpSocket};
 use std::os::fd::{AsFd, AsRawFd};
 use std::time::{Duration, Instant};
 
-use ccm_core::Result;
 use ccm_core::error::Cause;
 use ccm_core::host::Probes;
 #[cfg(feature = "http")]
 use ccm_core::host::{DnsQuestion, HttpAnswer, HttpRequest};
+use ccm_core::{Error, Result};
 use nix::poll::{PollFd, PollFlags};
 use nix::sys::socket::{self, AddressFamily, SockFlag, SockType, SockaddrStorage};
 
@@ -21,6 +21,11 @@ use crate::signals::Woken;
 
 impl Probes for Linux {
     fn connect(&self, place: &str, local: Option<IpAddr>, timeout: Duration) -> Result<()> {
+        if let Some(local) = local.filter(|local| UdpSocket::bind((*local, 0)).is_err()) {
+            return Err(Error::invalid(format!(
+                "{local} is not an address of this machine"
+            )));
+        }
         let wanted = place.to_owned();
         self.in_time("connect to", place, timeout, move || {
             let mut last = IoError::other("the name has no address");

@@ -50,17 +50,28 @@ pub(super) fn dns(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
         _ => (None, name),
     };
     let timeout = timeout(given, 500);
-    let found = match setting("server", given) {
-        Some(server) => host.records(&DnsQuestion {
-            server,
-            kind,
-            name,
-            timeout,
-        }),
+    let addresses = match setting("server", given) {
+        Some(server) => {
+            let question = DnsQuestion {
+                server,
+                kind,
+                name,
+                timeout,
+            };
+            match answered(host.records(&question))? {
+                Ok(records) => records,
+                // A server that fails does not show that a name is unknown.
+                Err(error) => {
+                    return Ok(Answers::failed(
+                        &["resolvable", "resolveable", "addrs"],
+                        &error.to_string(),
+                    ));
+                }
+            }
+        }
         // As in goss, a type such as `MX:` counts only with a server.
-        None => host.resolve(name, timeout),
+        None => answered(host.resolve(name, timeout))?.unwrap_or_default(),
     };
-    let addresses = answered(found)?.unwrap_or_default();
     let is_resolvable = !addresses.is_empty();
     let addresses = addresses.into_iter().map(Value::from).collect();
     Ok(Answers::of(Vec::from([
