@@ -1,7 +1,7 @@
 //! What ccm is doing right now, for a user who waits.
 //!
-//! On a terminal, a line below the log names the resource at work and counts its seconds. Elsewhere, one line in the log
-//! says after ten seconds that it is still running.
+//! On a terminal, a line below the log names the resource at work and counts its seconds.
+//! Elsewhere, one line in the log says after ten seconds that it is still running.
 
 use std::cell::RefCell;
 use std::fmt::Write;
@@ -12,7 +12,8 @@ use ccm_platform::Progress;
 
 use crate::logger::{Console, Level, shown};
 
-/// The tasks that have begun and not ended, the outermost first: an `apply`, and a resource of its manifest.
+/// The tasks that have begun and not ended, the outermost first: an `apply`, and a resource of its
+/// manifest.
 #[derive(Default)]
 pub(crate) struct Activity(RefCell<Vec<Task>>);
 

@@ -15,8 +15,8 @@ pub(crate) fn explain_panics() {
     }));
 }
 
-/// The text of a panic is shown if it is constant. A text that was formatted at run time may contain a
-/// secret.
+/// The text of a panic is shown if it is constant. A text that was formatted at run time may
+/// contain a secret.
 fn message(panic: &PanicHookInfo<'_>) -> String {
     let place = panic
         .location()

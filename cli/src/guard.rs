@@ -4,8 +4,8 @@
 //! that was applied for each name. Older versions are refused, so that an attacker cannot replay an
 //! old manifest. This needs no clock.
 //!
-//! A bundle can also name the only machine that may apply it. Otherwise who controls the server could give a machine the
-//! manifest of another one.
+//! A bundle can also name the only machine that may apply it. Otherwise who controls the server
+//! could give a machine the manifest of another one.
 
 use std::cell::RefCell;
 
@@ -28,7 +28,8 @@ pub(crate) struct Guard {
     allow_rollback: bool,
     /// The name of this machine, if it is not its host name.
     node: Option<String>,
-    /// Bundles that were loaded but not run yet: the identity of their manifest, their name and version.
+    /// Bundles that were loaded but not run yet: the identity of their manifest, their name and
+    /// version.
     loaded: RefCell<Vec<(String, String, u64)>>,
 }
 
@@ -113,8 +114,8 @@ impl Guard {
     /// Records the version of a bundle. Call it under the run lock and before the bundle changes
     /// anything, so that an older bundle is refused even if the run is killed.
     ///
-    /// If the version cannot be recorded, the bundle is refused: otherwise an attacker who can fill the disk could
-    /// replay an older bundle. A machine that cannot store anything is an exception.
+    /// If the version cannot be recorded, the bundle is refused: otherwise an attacker who can fill
+    /// the disk could replay an older bundle. A machine that cannot store anything is an exception.
     pub(crate) fn record(&self, identity: &str, host: &mut Linux, console: &Console) -> Result<()> {
         let mut loaded = self.loaded.borrow_mut();
         let Some(at) = loaded.iter().position(|(known, ..)| known == identity) else {
@@ -137,8 +138,8 @@ impl Guard {
     }
 }
 
-/// Whether a file that could not be stored could be, if something was repaired. The disk of a rescue system is read-only,
-/// and a user without a home directory has no state directory.
+/// Whether a file that could not be stored could be, if something was repaired. The disk of a
+/// rescue system is read-only, and a user without a home directory has no state directory.
 fn could_be_kept(error: &Error) -> bool {
     matches!(error.kind(), Kind::System(system) if system.cause != Cause::ReadOnly)
 }

@@ -238,7 +238,8 @@ pub(crate) fn map(file: &str, host: &Linux) -> Result<Map> {
     }
 }
 
-/// The external data, which overrides the data of every manifest. It is resolved with its own hierarchy.
+/// The external data, which overrides the data of every manifest. It is resolved with its own
+/// hierarchy.
 pub(crate) fn overlay(
     data: &Data,
     facts: &Value,
@@ -294,8 +295,8 @@ fn overlay_source(data: &Data, host: &Linux, console: &Console) -> Result<Option
     }
 }
 
-/// The variables for `Environ` in templates: those of this process that are not empty. Those of `.env`
-/// replace them.
+/// The variables for `Environ` in templates: those of this process that are not empty. Those of
+/// `.env` replace them.
 pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
     let known = std::env::vars_os()
         .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));

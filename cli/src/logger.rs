@@ -1,10 +1,10 @@
-//! The two logs. Each has a form for people, which is used on a terminal, and one for log files. The latter is that of the
-//! reference, since scripts read it.
+//! The two logs. Each has a form for people, which is used on a terminal, and one for log files.
+//! The latter is that of the reference, since scripts read it.
 //!
-//! - Standard output shows what happens: ` WARN  file#/etc/motd changed ensure=present …`. Text of several lines continues
-//!   below the entry. A log file has `\n` in place of line ends.
-//! - Standard error has warnings, and what `--info` and `--debug` add: `ccm: warning: …`, with the line of the manifest. A log
-//!   file has logfmt with the time.
+//! - Standard output shows what happens: ` WARN  file#/etc/motd changed ensure=present …`. Text of
+//!   several lines continues below the entry. A log file has `\n` in place of line ends.
+//! - Standard error has warnings, and what `--info` and `--debug` add: `ccm: warning: …`, with the
+//!   line of the manifest. A log file has logfmt with the time.
 //!
 //! The error that ends a call has the form for people in both cases: see [`crate::problem`].
 
@@ -239,7 +239,8 @@ impl Console {
                     LogFormat::Json => json_line(level, resource, text, pairs),
                     LogFormat::Logfmt => logfmt(level, resource, text, pairs),
                 };
-                // If no process reads the log, the agent continues without it. It does not wait for each line again.
+                // If no process reads the log, the agent continues without it. It does not wait for
+                // each line again.
                 let patience = if self.out.has_given_up() {
                     Duration::ZERO
                 } else {
@@ -379,7 +380,8 @@ pub(crate) fn shown(time: Duration) -> String {
     duration::format(duration::truncate(nanos, 1_000_000))
 }
 
-/// Adds text without control characters, which could steer a terminal. `line_end` takes the place of each line end.
+/// Adds text without control characters, which could steer a terminal. `line_end` takes the place
+/// of each line end.
 pub(crate) fn escape(line: &mut String, text: &str, line_end: &str) {
     // Every control character has one of these bytes; most texts have none.
     if !text

@@ -49,14 +49,15 @@ pub(crate) enum Data {
     Required(String),
     /// A source that is used if it exists.
     Optional(String),
-    /// A file in the working directory. It is used if it exists and no other user can have written it.
+    /// A file in the working directory. It is used if it exists and no other user can have written
+    /// it.
     Here(&'static str),
 }
 
 /// Declares a command that runs resources.
 ///
-/// argh cannot share fields between structs. So this macro adds the flags of every run to the struct, and a method that
-/// returns them as [`Options`].
+/// argh cannot share fields between structs. So this macro adds the flags of every run to the
+/// struct, and a method that returns them as [`Options`].
 macro_rules! run_command {
     ($(#[$attribute:meta])* pub(crate) struct $name:ident { $($own:tt)* }) => {
         #[derive(argh::FromArgs, argh::ArgsInfo)]

@@ -1,7 +1,7 @@
 //! The two streams, and the status line of a terminal.
 //!
-//! The work does not wait for the output. If a reader is slow or gone, or the disk is full, the run goes on and text is kept
-//! until it can be written. If text is lost, the exit code is not 0.
+//! The work does not wait for the output. If a reader is slow or gone, or the disk is full, the run
+//! goes on and text is kept until it can be written. If text is lost, the exit code is not 0.
 
 use std::cell::{Cell, RefCell};
 use std::io::{ErrorKind, IsTerminal};
@@ -13,8 +13,8 @@ use ccm_platform::{Linux, environment};
 
 use crate::logger::escape;
 
-/// Standard output, which is buffered, and standard error, which is not. It is used through shared references, because a
-/// run writes, and so do the commands that it runs.
+/// Standard output, which is buffered, and standard error, which is not. It is used through shared
+/// references, because a run writes, and so do the commands that it runs.
 pub(crate) struct Output {
     stdout: Channel,
     stderr: Channel,
@@ -68,7 +68,8 @@ impl Output {
         self.is_read_by_people && !self.is_dumb
     }
 
-    /// Shows a line below all other output until something else is written. The end of a long line is not shown.
+    /// Shows a line below all other output until something else is written. The end of a long line
+    /// is not shown.
     pub(crate) fn status(&self, text: &str) {
         const NO_WRAP: &str = "\x1b[?7l";
         const WRAP: &str = "\x1b[?7h";
@@ -91,7 +92,8 @@ impl Output {
         }
     }
 
-    /// Writes the output of a command. It waits for a slow reader sooner than other text does, but not after the deadline.
+    /// Writes the output of a command. It waits for a slow reader sooner than other text does, but
+    /// not after the deadline.
     pub(crate) fn until(&self, deadline: Option<Instant>, write: impl FnOnce()) {
         let pending = 64 * 1024;
         self.patience.set(Patience { pending, deadline });
@@ -109,8 +111,8 @@ impl Output {
         }
     }
 
-    /// Writes text to standard error, without the passwords of addresses. What is in the buffer of standard output is
-    /// written before, if its reader allows it.
+    /// Writes text to standard error, without the passwords of addresses. What is in the buffer of
+    /// standard output is written before, if its reader allows it.
     pub(crate) fn error(&self, text: &str) {
         self.clear_status();
         self.flush();

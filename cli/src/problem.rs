@@ -59,7 +59,8 @@ fn line(error: &Error) -> String {
     }
 }
 
-/// The positions of an error in files. Where an expression is wrong, this is the position within the expression.
+/// The positions of an error in files. Where an expression is wrong, this is the position within
+/// the expression.
 fn places(error: &Error) -> Vec<Site> {
     let mut places = Vec::new();
     let mut expression: Option<&Site> = None;

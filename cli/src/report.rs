@@ -1,4 +1,5 @@
-//! The log of a run: one line for each resource. Scripts read it, so its words and their order are those of the reference.
+//! The log of a run: one line for each resource. Scripts read it, so its words and their order are
+//! those of the reference.
 
 use ccm_core::engine::{Event, Note, Observer, Outcome, Plan, Tally};
 use ccm_core::hiera::UsedLevel;

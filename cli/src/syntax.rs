@@ -1,7 +1,8 @@
 //! The commands, their flags and their arguments, as argh describes them.
 //!
-//! [`crate::args`] reads calls with it, and [`crate::help`] generates the usage, the manual page and the completions from it.
-//! Each resource type is a command below `ccm ensure`, with the flags of its properties.
+//! [`crate::args`] reads calls with it, and [`crate::help`] generates the usage, the manual page
+//! and the completions from it. Each resource type is a command below `ccm ensure`, with the flags
+//! of its properties.
 
 use std::sync::LazyLock;
 

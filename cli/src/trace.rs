@@ -1,12 +1,13 @@
 //! What a run does on the machine, for `--info` and `--debug`.
 //!
-//! [`Traced`] stands between the engine and the machine, and logs each call with its result and its time: changes and the
-//! commands that make them with `--info`, everything that is only looked at with `--debug`. Other runs do not use it.
+//! [`Traced`] stands between the engine and the machine, and logs each call with its result and its
+//! time: changes and the commands that make them with `--info`, everything that is only looked at
+//! with `--debug`. Other runs do not use it.
 
+use core::net::IpAddr;
 use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
@@ -140,8 +141,8 @@ fn show_output(console: &Console, command: &Command, output: &Output) {
     }
 }
 
-/// A command as it would be typed in a shell. If it has secrets, they are replaced, and the words have no quotes: with them,
-/// a secret would not be found.
+/// A command as it would be typed in a shell. If it has secrets, they are replaced, and the words
+/// have no quotes: with them, a secret would not be found.
 fn command_line(command: &Command) -> String {
     let words = || std::iter::once(&command.program).chain(&command.arguments);
     let plain: Vec<&str> = words().map(String::as_str).collect();
@@ -184,7 +185,8 @@ fn bytes(content: &impl AsRef<[u8]>) -> String {
     format!("{} bytes", content.as_ref().len())
 }
 
-/// A function that is called while the machine is in use. It gets a second handle, and what it does is logged too.
+/// A function that is called while the machine is in use. It gets a second handle, and what it does
+/// is logged too.
 fn traced<'a>(
     check: &'a Check<'_>,
     companion: Linux,
@@ -488,7 +490,8 @@ impl Network for Traced<'_> {
 mod tests {
     use super::*;
 
-    /// A method that is not passed on would behave differently with `--info`, and the compiler would accept it.
+    /// A method that is not passed on would behave differently with `--info`, and the compiler
+    /// would accept it.
     #[test]
     fn every_method_with_a_default_is_passed_on() {
         // These only call others.

@@ -1,8 +1,9 @@
 //! The lock on the account files.
 //!
-//! `lckpwdf` of the C library, and with it `useradd`, `passwd` and systemd, lock `/etc/.pwd.lock`. The
-//! kernel releases that lock when a process ends. Where the C library has no such function (musl), the
-//! same programs make files such as `/etc/passwd.lock`, which hold the number of their process.
+//! `lckpwdf` of the C library, and with it `useradd`, `passwd` and systemd, lock `/etc/.pwd.lock`.
+//! The kernel releases that lock when a process ends. Where the C library has no such function
+//! (musl), the same programs make files such as `/etc/passwd.lock`, which hold the number of their
+//! process.
 
 use std::fs::File;
 use std::os::unix::fs::OpenOptionsExt;
@@ -28,7 +29,8 @@ const FILES: [&str; 4] = [
 const PATIENCE: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Waits until no other program changes the account files. The lock lasts as long as the file is open.
+/// Waits until no other program changes the account files. The lock lasts as long as the file is
+/// open.
 pub(crate) fn take(machine: &Linux) -> Result<File> {
     let opened = File::options()
         .write(true)

@@ -1,7 +1,8 @@
 //! Users and groups, read from `/etc/passwd` and `/etc/group`.
 //!
-//! Each file is read once and looked at again only after a command ran or a file of its name was written, since
-//! nothing else in a run can change it on purpose. On a system that has no such file the name `root` is still 0.
+//! Each file is read once and looked at again only after a command ran or a file of its name was
+//! written, since nothing else in a run can change it on purpose. On a system that has no such file
+//! the name `root` is still 0.
 
 use std::cell::{Cell, RefCell};
 use std::os::unix::fs::MetadataExt;
@@ -29,7 +30,8 @@ impl Default for Accounts {
 }
 
 impl Accounts {
-    /// Something may have changed the files: they are compared with the disk before the next answer.
+    /// Something may have changed the files: they are compared with the disk before the next
+    /// answer.
     pub(crate) fn doubt(&self) {
         self.users.borrow_mut().doubted = true;
         self.groups.borrow_mut().doubted = true;
@@ -182,7 +184,8 @@ impl Table {
     }
 }
 
-/// `name:password:number:…` a line; anything else, such as the `+` of network accounts, is passed over.
+/// `name:password:number:…` a line; anything else, such as the `+` of network accounts, is passed
+/// over.
 fn parse(bytes: &[u8]) -> Vec<(String, u32)> {
     let entry = |line: &str| {
         let mut fields = line.split(':');

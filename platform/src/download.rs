@@ -1,7 +1,7 @@
 //! Downloads in a thread of their own.
 //!
-//! The thread writes into a pipe. The reader waits for the pipe as for any other file, so that a signal ends the wait at
-//! once, and memory does not grow with the download.
+//! The thread writes into a pipe. The reader waits for the pipe as for any other file, so that a
+//! signal ends the wait at once, and memory does not grow with the download.
 
 use std::fs::File;
 use std::io::{ErrorKind, Write};
@@ -28,8 +28,8 @@ pub(crate) struct Pipe {
     received: u64,
 }
 
-/// A download may take this long, and a second more for each [`SPEED`] bytes. Each server may be silent for a while, so
-/// one that sends a byte now and then could hold a run for ever.
+/// A download may take this long, and a second more for each [`SPEED`] bytes. Each server may be
+/// silent for a while, so one that sends a byte now and then could hold a run for ever.
 const PATIENCE: Duration = Duration::from_secs(600);
 const SPEED: u64 = 16 << 10;
 
@@ -65,7 +65,8 @@ impl Write for Pipe {
 }
 
 impl Download {
-    /// Starts `transfer`, which writes what it receives into the pipe. The data comes from the returned file.
+    /// Starts `transfer`, which writes what it receives into the pipe. The data comes from the
+    /// returned file.
     ///
     /// # Errors
     /// If no thread can be started.

@@ -1,7 +1,7 @@
 //! The environment variables that ccm reads.
 //!
-//! To read another one, add a line to `variables!`: the reference page and the manual pages come from there.
-//! `cargo xtask tidy` refuses to read the environment elsewhere.
+//! To read another one, add a line to `variables!`: the reference page and the manual pages come
+//! from there. `cargo xtask tidy` refuses to read the environment elsewhere.
 
 /// An environment variable.
 #[derive(Debug, Clone, Copy)]

@@ -1,20 +1,24 @@
-//! The Linux host: files, processes, accounts, clock, facts and sources behind the traits of `ccm-core`.
+//! The Linux host: files, processes, accounts, clock, facts and sources behind the traits of
+//! `ccm-core`.
 //!
 //! There is no policy here: a branch in this crate is about an errno, never about a manifest.
 //!
 //! - [`Linux`] is the machine this program runs on; it implements [`ccm_core::host::Host`].
 //!   `files` changes files and directories, `process` runs commands in groups of their own,
-//!   `accounts` reads passwd and group, `clock` has the time, `signals` notices that the run should end.
+//!   `accounts` reads passwd and group, `clock` has the time, `signals` notices that the run should
+//!   end.
 //!
 //! - [`facts`] describes this machine.
-//! - [`source`] loads manifests and data, [`unpack`] tarballs, [`bundle`] signed ones; [`lock`] keeps two runs apart.
-//! - [`supervisor`] waits for signals, files, workers and requests, for a process that runs for months; [`cache`] keeps
-//!   what it has from other machines.
-//! - [`trusted`] reads files that no user named: keys, the policy, `.env`. [`state`] keeps files between runs.
+//! - [`source`] loads manifests and data, [`unpack`] tarballs, [`bundle`] signed ones; [`lock`]
+//!   keeps two runs apart.
+//! - [`supervisor`] waits for signals, files, workers and requests, for a process that runs for
+//!   months; [`cache`] keeps what it has from other machines.
+//! - [`trusted`] reads files that no user named: keys, the policy, `.env`. [`state`] keeps files
+//!   between runs.
 //! - `open` opens files that another user may have put there.
 //!
-//! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing the
-//! answer is poorer, never a failure of something unrelated.
+//! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
+//! the answer is poorer, never a failure of something unrelated.
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
 use std::cell::RefCell;
@@ -66,7 +70,8 @@ pub use nats::registry;
 pub use signals::{Progress, Signals};
 pub use std::process::id as process_id;
 
-/// Reads to the end, but at most up to a limit. It is not generic, so that the program has it only once.
+/// Reads to the end, but at most up to a limit. It is not generic, so that the program has it only
+/// once.
 fn read_up_to(limit: u64, reader: &mut dyn Read, bytes: &mut Vec<u8>) -> std::io::Result<usize> {
     reader.take(limit).read_to_end(bytes)
 }
@@ -89,7 +94,8 @@ pub struct Linux {
     last_step: Duration,
     /// Where lines of streamed commands go.
     lines: Option<LineSink>,
-    /// Bytes read from files and pipes pass through here, so that a converged run allocates nothing for them.
+    /// Bytes read from files and pipes pass through here, so that a converged run allocates nothing
+    /// for them.
     scratch: RefCell<Box<[u8]>>,
     /// What servers have said in this run.
     servers: Rc<source::copy::Servers>,
@@ -127,7 +133,8 @@ impl Linux {
         }
     }
 
-    /// A second handle to the machine, for use while the first is borrowed. The signals that it watches end its waits too.
+    /// A second handle to the machine, for use while the first is borrowed. The signals that it
+    /// watches end its waits too.
     #[must_use]
     pub fn companion(&self) -> Self {
         Self {
@@ -140,8 +147,8 @@ impl Linux {
         }
     }
 
-    /// For runs that nobody watches. Guards and health checks without a time limit get `question_limit`, and a
-    /// command gets `last_step` to finish after a request to stop.
+    /// For runs that nobody watches. Guards and health checks without a time limit get
+    /// `question_limit`, and a command gets `last_step` to finish after a request to stop.
     #[must_use]
     pub fn unattended(mut self, question_limit: Duration, last_step: Duration) -> Self {
         self.question_limit = Some(question_limit);
@@ -149,7 +156,8 @@ impl Linux {
         self
     }
 
-    /// Takes values and objects from the NATS server of this context. `None` means the one in `NATS_CONTEXT`, or `CCM`.
+    /// Takes values and objects from the NATS server of this context. `None` means the one in
+    /// `NATS_CONTEXT`, or `CCM`.
     #[must_use]
     #[cfg_attr(not(feature = "nats"), expect(unused_variables, unused_mut))]
     pub fn with_nats_context(mut self, context: Option<String>) -> Self {
@@ -171,23 +179,25 @@ impl Linux {
         self
     }
 
-    /// Does not flush what it writes (`--no-sync`): for images, where the whole file system is flushed at the end.
+    /// Does not flush what it writes (`--no-sync`): for images, where the whole file system is
+    /// flushed at the end.
     #[must_use]
     pub fn without_sync(mut self) -> Self {
         self.sync = false;
         self
     }
 
-    /// Passes the lines of streamed commands to `sink` while they run, one or more at a time, without the last line end.
-    /// The sink may wait for a reader until the deadline of the command.
+    /// Passes the lines of streamed commands to `sink` while they run, one or more at a time,
+    /// without the last line end. The sink may wait for a reader until the deadline of the command.
     #[must_use]
     pub fn streaming_to(mut self, sink: impl Fn(&str, Option<Instant>) + 'static) -> Self {
         self.lines = Some(Box::new(sink));
         self
     }
 
-    /// From now on INT, TERM and HUP do not end this process: a running command is ended in their place and
-    /// [`ccm_core::host::Processes::stop_requested`] answers. Call it in the main thread, before others start.
+    /// From now on INT, TERM and HUP do not end this process: a running command is ended in their
+    /// place and [`ccm_core::host::Processes::stop_requested`] answers. Call it in the main thread,
+    /// before others start.
     ///
     /// # Errors
     /// When the kernel refuses a descriptor for signals.
@@ -201,8 +211,8 @@ impl Linux {
         Ok(())
     }
 
-    /// Calls a function once a second while this process waits: for a command, a download, a lock. Call it after
-    /// [`Linux::watch_signals`].
+    /// Calls a function once a second while this process waits: for a command, a download, a lock.
+    /// Call it after [`Linux::watch_signals`].
     pub fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
         self.signals.while_waiting(tick);
     }

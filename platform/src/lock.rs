@@ -1,9 +1,10 @@
 //! The run lock: only one `ccm` at a time changes a machine.
 //!
-//! This is a kernel lock on `ccm.lock` in the run directory, so it is released when its process ends,
-//! however that happens. The file contains the id of the process. If a resource starts another `ccm`,
-//! that one finds that an ancestor holds the lock, and runs without taking it. Commands do not inherit
-//! the descriptor, since a daemon would otherwise keep the lock for as long as it runs.
+//! This is a kernel lock on `ccm.lock` in the run directory, so it is released when its process
+//! ends, however that happens. The file contains the id of the process. If a resource starts
+//! another `ccm`, that one finds that an ancestor holds the lock, and runs without taking it.
+//! Commands do not inherit the descriptor, since a daemon would otherwise keep the lock for as long
+//! as it runs.
 
 use std::fs::{File, OpenOptions};
 use std::io::{Read, Seek, Write};
@@ -51,8 +52,8 @@ pub fn run_directory() -> Option<String> {
 /// Takes the run lock in a directory. Waits up to `wait` for another run to end.
 ///
 /// # Errors
-/// [`Cause::TimedOut`] if the lock is still held then; [`Cause::Stopped`] if this process is asked to
-/// stop while it waits.
+/// [`Cause::TimedOut`] if the lock is still held then; [`Cause::Stopped`] if this process is asked
+/// to stop while it waits.
 pub fn acquire(machine: &Linux, directory: Option<&str>, wait: Duration) -> Result<RunLock> {
     let Some(directory) = directory else {
         return Ok(RunLock::Unavailable("no run directory is known".to_owned()));

@@ -1,8 +1,9 @@
-//! File systems that may never answer: those of other machines, and those that a program serves (FUSE).
+//! File systems that may never answer: those of other machines, and those that a program serves
+//! (FUSE).
 //!
-//! A system call on such a mount can block for ever, and no signal ends it. So before a path on one is used, a thread
-//! asks the mount for its size. Where it does not answer in time, the operation fails and the run goes on. A machine
-//! without such mounts pays for one look at the mount table.
+//! A system call on such a mount can block for ever, and no signal ends it. So before a path on one
+//! is used, a thread asks the mount for its size. Where it does not answer in time, the operation
+//! fails and the run goes on. A machine without such mounts pays for one look at the mount table.
 
 use std::cell::{OnceCell, RefCell};
 use std::io::PipeReader;
@@ -118,7 +119,8 @@ fn remote() -> Vec<String> {
     table.lines().filter_map(mount).collect()
 }
 
-/// The first of these mounts on the way to a path. Symlinks are followed, but nothing beyond the mount is looked at.
+/// The first of these mounts on the way to a path. Symlinks are followed, but nothing beyond the
+/// mount is looked at.
 fn mount_of<'a>(path: &str, mounts: &'a [String]) -> Option<&'a str> {
     let names = |path: &str| -> Vec<String> { path.split('/').rev().map(str::to_owned).collect() };
     let mut left = names(path);

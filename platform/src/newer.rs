@@ -1,7 +1,7 @@
 //! System calls that old kernels do not have. Callers do without them.
 //!
-//! On big-endian MIPS they always count as missing: there, `rustix` searches the C library for these
-//! functions by name, which crashes in a static program.
+//! On big-endian MIPS they always count as missing: there, `rustix` searches the C library for
+//! these functions by name, which crashes in a static program.
 
 #[cfg(all(target_arch = "mips", target_endian = "big"))]
 pub(crate) use missing::{getrandom, renameat_with, statx};

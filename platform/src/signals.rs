@@ -1,9 +1,9 @@
 //! The one place where this program waits, and the signals that end every wait.
 //!
-//! INT, TERM and HUP are blocked and read from a descriptor. So nothing is interrupted halfway, no signal handler is
-//! needed, and [`Signals::wait`] can watch them together with pipes, files and a deadline. HUP counts as TERM: a lost
-//! terminal ends the run between two resources. Commands are started with these signals unblocked
-//! (`process/start.rs`).
+//! INT, TERM and HUP are blocked and read from a descriptor. So nothing is interrupted halfway, no
+//! signal handler is needed, and [`Signals::wait`] can watch them together with pipes, files and a
+//! deadline. HUP counts as TERM: a lost terminal ends the run between two resources. Commands are
+//! started with these signals unblocked (`process/start.rs`).
 
 use std::cell::{Cell, OnceCell};
 use std::os::fd::AsFd;
@@ -75,9 +75,9 @@ pub(crate) enum Woken {
 /// Signals that ask this process to stop.
 const STOPPING: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
 
-/// All signals that this process blocks, and that a command must not inherit as blocked. CHLD is read from a descriptor
-/// where commands run. XFSZ would end this process in the middle of a write, where the error that the write returns is
-/// enough.
+/// All signals that this process blocks, and that a command must not inherit as blocked. CHLD is
+/// read from a descriptor where commands run. XFSZ would end this process in the middle of a write,
+/// where the error that the write returns is enough.
 pub(crate) const BLOCKED: [Signal; 5] = [
     Signal::SIGINT,
     Signal::SIGTERM,
@@ -87,8 +87,8 @@ pub(crate) const BLOCKED: [Signal; 5] = [
 ];
 
 impl Signals {
-    /// Blocks the signals and opens their descriptor. Signals that were ignored when this process started stay
-    /// ignored, as `nohup` and the background jobs of a shell expect.
+    /// Blocks the signals and opens their descriptor. Signals that were ignored when this process
+    /// started stay ignored, as `nohup` and the background jobs of a shell expect.
     pub(crate) fn watch() -> Result<Self> {
         let ignored = ignored_signals();
         let heeded = |signal: &Signal| {
@@ -132,7 +132,8 @@ impl Signals {
         self.count.get()
     }
 
-    /// A check that other threads can make: whether a signal has arrived that [`Signals::stop`] has not seen yet.
+    /// A check that other threads can make: whether a signal has arrived that [`Signals::stop`] has
+    /// not seen yet.
     #[cfg(feature = "nats")]
     pub(crate) fn pending(&self) -> Option<impl Fn() -> bool + Send + Sync + 'static> {
         let descriptor = self.descriptor.as_ref()?.as_fd();
@@ -143,10 +144,12 @@ impl Signals {
         })
     }
 
-    /// Waits until one of the descriptors is ready, the deadline has passed, or more than `tolerated` signals have
-    /// asked this process to stop. A descriptor that is ready comes first: it needs no wait.
+    /// Waits until one of the descriptors is ready, the deadline has passed, or more than
+    /// `tolerated` signals have asked this process to stop. A descriptor that is ready comes first:
+    /// it needs no wait.
     ///
-    /// Every wait of this program happens here, so that none of them can outlast its deadline or ignore a signal.
+    /// Every wait of this program happens here, so that none of them can outlast its deadline or
+    /// ignore a signal.
     pub(crate) fn wait(
         &self,
         descriptors: &[PollFd<'_>],

@@ -1,7 +1,8 @@
 //! Standard output and standard error, written without waiting for ever.
 //!
-//! A reader that does not read fills the pipe, and an ordinary write would then block whatever signals arrive. So each
-//! write first waits in `Signals::wait` until the stream can take some bytes.
+//! A reader that does not read fills the pipe, and an ordinary write would then block whatever
+//! signals arrive. So each write first waits in `Signals::wait` until the stream can take some
+//! bytes.
 
 use std::cell::RefCell;
 use std::io::{Error, ErrorKind, Result};
@@ -34,8 +35,9 @@ const LAST_WORDS: Duration = Duration::from_millis(100);
 
 /// Opens the standard streams that are closed, as a program of an initramfs may find them.
 ///
-/// The standard library does this with /dev/null, and ends the process where that is missing. So this must be called
-/// before the standard library starts. The root directory always exists: it can neither be written nor read as a file.
+/// The standard library does this with /dev/null, and ends the process where that is missing. So
+/// this must be called before the standard library starts. The root directory always exists: it can
+/// neither be written nor read as a file.
 pub fn open_missing() {
     let any = |path: &str, flags| open(path, flags, Mode::empty());
     while let Ok(stream) =
@@ -74,12 +76,13 @@ impl Stream {
         self.signals.replace(Rc::clone(signals));
     }
 
-    /// Writes the buffer. What was written is removed from it, also when the rest could not be written.
+    /// Writes the buffer. What was written is removed from it, also when the rest could not be
+    /// written.
     ///
     /// # Errors
-    /// [`ErrorKind::TimedOut`] when nobody reads until the deadline, [`ErrorKind::BrokenPipe`] when nobody reads and
-    /// this process was asked to stop; otherwise what the system reports. A stream that was closed from the start takes
-    /// everything.
+    /// [`ErrorKind::TimedOut`] when nobody reads until the deadline, [`ErrorKind::BrokenPipe`] when
+    /// nobody reads and this process was asked to stop; otherwise what the system reports. A stream
+    /// that was closed from the start takes everything.
     pub fn write(&self, buffer: &mut Vec<u8>, deadline: Option<Instant>) -> Result<()> {
         let mut written = 0;
         let result = loop {

@@ -1,5 +1,5 @@
-//! TLS settings shared by all clients: trusted authorities, client certificate, and the time that certificates are
-//! checked against.
+//! TLS settings shared by all clients: trusted authorities, client certificate, and the time that
+//! certificates are checked against.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -39,7 +39,8 @@ const BUNDLES: [&str; 5] = [
 ];
 
 impl Files {
-    /// The files that the environment names: `SSL_CERT_FILE`, `CCM_CLIENT_CERT` and `CCM_CLIENT_KEY`.
+    /// The files that the environment names: `SSL_CERT_FILE`, `CCM_CLIENT_CERT` and
+    /// `CCM_CLIENT_KEY`.
     #[must_use]
     pub fn from_environment() -> Self {
         Self {
@@ -91,8 +92,9 @@ impl Files {
     }
 }
 
-/// The cryptography of every connection. rustls marks this function as deprecated because ring has no post-quantum
-/// algorithms. The alternative is 700 KB larger and does not run on all of our targets.
+/// The cryptography of every connection. rustls marks this function as deprecated because ring has
+/// no post-quantum algorithms. The alternative is 700 KB larger and does not run on all of our
+/// targets.
 #[allow(deprecated, reason = "see the comment above")]
 fn provider() -> Arc<CryptoProvider> {
     Arc::new(CryptoProvider {
@@ -143,8 +145,8 @@ impl ServerCertVerifier for AnyCertificate {
     }
 }
 
-/// The certificate of this client with its key. Only the server judges the certificate: rustls would
-/// refuse those of X.509 version 1, which `openssl x509 -req` makes.
+/// The certificate of this client with its key. Only the server judges the certificate: rustls
+/// would refuse those of X.509 version 1, which `openssl x509 -req` makes.
 fn identity(certificate: &str, key: &str) -> Result<CertifiedKey> {
     let wrong = |reason: String| Error::invalid(format!("client key {key}: {reason}"));
     let secret = PrivateKeyDer::from_pem_file(key).map_err(|error| {
@@ -169,7 +171,8 @@ fn certificates(path: &str) -> Result<Vec<CertificateDer<'static>>> {
         .map_err(|error| Error::invalid(format!("certificates in {path}: {error}")))
 }
 
-/// The latest time that is known to have passed. Small machines start in 1970 until they reach a time server.
+/// The latest time that is known to have passed. Small machines start in 1970 until they reach a
+/// time server.
 #[derive(Debug)]
 struct BestTime;
 
@@ -189,7 +192,8 @@ fn now() -> u64 {
     u64::try_from(clock::now().seconds).unwrap_or(0)
 }
 
-/// When this program was built, in seconds since 1970. `cargo xtask dist` sets it to the time of the commit.
+/// When this program was built, in seconds since 1970. `cargo xtask dist` sets it to the time of
+/// the commit.
 const BUILT: u64 = match option_env!("SOURCE_DATE_EPOCH") {
     Some(text) => decimal(text.as_bytes()),
     None => 1_765_000_000,

@@ -1,4 +1,5 @@
-//! `ccm agent` as a process: signals, a new configuration, and the permissions that it needs on a NATS server.
+//! `ccm agent` as a process: signals, a new configuration, and the permissions that it needs on a
+//! NATS server.
 
 use std::fs::File;
 use std::io::Write;

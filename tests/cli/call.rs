@@ -17,8 +17,8 @@ pub(crate) struct Ended {
     pub(crate) stderr: String,
 }
 
-/// A call that runs in a folder, which is also its temporary and run directory. It has no HOME, and so no configuration of
-/// a user.
+/// A call that runs in a folder, which is also its temporary and run directory. It has no HOME, and
+/// so no configuration of a user.
 pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
     static ONCE: Once = Once::new();
     ONCE.call_once(signals::heed);
@@ -36,7 +36,8 @@ pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
     command
 }
 
-/// A call by a user whose configuration and state are in the folder. Those of root are the machine's.
+/// A call by a user whose configuration and state are in the folder. Those of root are the
+/// machine's.
 pub(crate) fn user(folder: &Folder, arguments: &[&str]) -> Command {
     let mut command = command(folder, arguments);
     command

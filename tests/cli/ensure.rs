@@ -162,8 +162,8 @@ fn a_missing_session_fails_before_anything_is_changed() {
 #[test]
 fn the_status_of_a_package_comes_from_its_manager() {
     let folder = Folder::new();
-    // Another process writes it. If this one did, a command that another test starts could inherit the open file, and the
-    // program could not be run.
+    // Another process writes it. If this one did, a command that another test starts could inherit
+    // the open file, and the program could not be run.
     let script = r#"for program in apt-get apt-cache dpkg-query; do
         echo '#!/bin/sh' > $program; echo 'echo zsh 5.9-4 amd64 installed' >> $program; chmod +x $program
     done"#;

@@ -1,5 +1,5 @@
-//! Runs the examples with scripts in place of the tools of their distributions. Those for an initramfs get a folder as the
-//! root of the system.
+//! Runs the examples with scripts in place of the tools of their distributions. Those for an
+//! initramfs get a folder as the root of the system.
 
 use std::path::Path;
 use std::process::Command;
@@ -30,8 +30,8 @@ fn own(manifest: &str) -> String {
     owner.replace("group: \"0\"", &format!("group: \"{}\"", stat.gid()))
 }
 
-/// A machine in a folder: `bin` with ccm and a `mount` that records its arguments, `host/etc/ccm` with the site, an empty
-/// initramfs, and the root of the system.
+/// A machine in a folder: `bin` with ccm and a `mount` that records its arguments, `host/etc/ccm`
+/// with the site, an empty initramfs, and the root of the system.
 fn machine() -> Folder {
     let folder = Folder::new();
     for directory in ["bin", "host/etc/ccm", "initramfs/etc", "new_root/etc"] {
@@ -370,7 +370,8 @@ fn cloud_init_accepts_the_user_data() {
     );
 }
 
-/// If cloud-init is installed, it does what the tests above assume. Only root can give it a system to write to.
+/// If cloud-init is installed, it does what the tests above assume. Only root can give it a system
+/// to write to.
 #[test]
 fn cloud_init_brings_a_machine_to_its_state() {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/support/cloud-init.sh");

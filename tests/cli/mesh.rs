@@ -63,8 +63,8 @@ fn the_examples_in_the_documentation_of_meshes_work() {
     }
 }
 
-/// Runs each command on a machine of its own, whose `/etc` is below the folder, and returns the hosts files. Other users than
-/// root skip this, since the files belong to root.
+/// Runs each command on a machine of its own, whose `/etc` is below the folder, and returns the
+/// hosts files. Other users than root skip this, since the files belong to root.
 fn machines(folder: &Folder, text: &str) -> Vec<String> {
     use std::os::unix::fs::MetadataExt;
     if std::fs::metadata(folder.path("mesh.yaml")).unwrap().uid() != 0 {

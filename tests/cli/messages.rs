@@ -1,7 +1,7 @@
 //! Mistakes in manifests and templates, each with its message.
 //!
-//! `messages.txt` has the cases: `=== NAME`, then files (`--- NAME` and their text), then `>>>` and the text on standard
-//! error, or the errors of the failed resource if the run continued.
+//! `messages.txt` has the cases: `=== NAME`, then files (`--- NAME` and their text), then `>>>` and
+//! the text on standard error, or the errors of the failed resource if the run continued.
 
 use super::call::ccm;
 use super::support::Folder;

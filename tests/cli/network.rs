@@ -48,7 +48,8 @@ impl Page {
             let node = line.split_once("obj://FLEET/").unwrap_or_default().1;
             let node = node.split('.').next().unwrap_or_default();
             if words[0] == "apply" {
-                // All machines of the page are this one. Root keeps the versions of bundles outside of this test.
+                // All machines of the page are this one. Root keeps the versions of bundles outside
+                // of this test.
                 words.extend(["--allow-rollback", "--node", node]);
             }
             let ended = self.call(user, command(&self.folder, &words));
@@ -63,7 +64,8 @@ impl Page {
         }
     }
 
-    /// Replaces the module that comes with ccm by one that writes below the folder of this test, and not to the real `/etc`.
+    /// Replaces the module that comes with ccm by one that writes below the folder of this test,
+    /// and not to the real `/etc`.
     fn move_built_in(&self) {
         let show = ["mesh", "modules", "--show", "network"];
         let module = self.call("admin", command(&self.folder, &show)).stdout;
@@ -79,7 +81,8 @@ impl Page {
         std::fs::copy(key, self.folder.path("etc/fleet.pub")).unwrap();
     }
 
-    /// Checks a configuration of the agent. `tests/cli/agent.rs` runs one with the permissions of the page.
+    /// Checks a configuration of the agent. `tests/cli/agent.rs` runs one with the permissions of
+    /// the page.
     fn check_agent(&self, name: &str, text: &str) {
         self.write(name.trim_start_matches('/'), text);
         let config = self.folder.path(name.trim_start_matches('/'));

@@ -1,7 +1,8 @@
 //! The README, the guide and the cookbook, run as their readers would.
 //!
-//! Each page is run on a machine of its own: `/etc`, `/root`, `/srv` and what ccm keeps are private copies, so the
-//! commands are root's and harmless. Only root can make such a machine; for other users these tests end at once.
+//! Each page is run on a machine of its own: `/etc`, `/root`, `/srv` and what ccm keeps are private
+//! copies, so the commands are root's and harmless. Only root can make such a machine; for other
+//! users these tests end at once.
 //!
 //! | block | meaning |
 //! |---|---|
@@ -9,8 +10,9 @@
 //! | `console` | commands after `$ `, each followed by its whole output |
 //! | `yaml not run: REASON`, … | an excerpt, or something that no test machine has |
 //!
-//! Times and the numbers of new keys differ from run to run and are not compared. With `CCM_WRITE_PAGES=1` the outputs in the pages are replaced by
-//! those of this run; read the difference before it is committed.
+//! Times and the numbers of new keys differ from run to run and are not compared. With
+//! `CCM_WRITE_PAGES=1` the outputs in the pages are replaced by those of this run; read the
+//! difference before it is committed.
 
 use std::fs;
 use std::path::Path;
@@ -49,8 +51,8 @@ fn health_checks_do_what_their_page_says() {
     follow("docs/checks.md");
 }
 
-/// Runs a page and compares it. Its readers wait for a second here and there, which may not be enough for a machine that
-/// is busy with other tests: so a page has three attempts.
+/// Runs a page and compares it. Its readers wait for a second here and there, which may not be
+/// enough for a machine that is busy with other tests: so a page has three attempts.
 fn follow(page: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(page);
     let text = fs::read_to_string(&path).unwrap();

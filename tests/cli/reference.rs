@@ -1,4 +1,5 @@
-//! The files that are generated from the declarations of the resource types: `docs/reference` and the JSON Schema.
+//! The files that are generated from the declarations of the resource types: `docs/reference` and
+//! the JSON Schema.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,5 +1,5 @@
-//! Manifests of the scenarios, damaged at random: whatever they say, they are read or refused, and what is
-//! read runs to its end. Nothing panics.
+//! Manifests of the scenarios, damaged at random: whatever they say, they are read or refused, and
+//! what is read runs to its end. Nothing panics.
 
 use super::machine::{Case, machine};
 use ccm_core::engine::Mode;

@@ -29,7 +29,8 @@ fn triggers_and_requirements_reach_from_call_to_call_and_the_latest_event_counts
     let mut host = machine().with_directory("/s");
     assert_eq!(call(FILE, &mut host).0, "file#/etc/a changed");
     assert_eq!(call(FOLLOWER, &mut host).0, "exec#/bin/reload refreshed");
-    // All within one second of the machine's clock, which is the resolution of the time in an event id.
+    // All within one second of the machine's clock, which is the resolution of the time in an event
+    // id.
     assert_eq!(call(FILE, &mut host).0, "file#/etc/a stable");
     assert_eq!(call(FOLLOWER, &mut host).0, "exec#/bin/reload stable");
     assert_eq!(

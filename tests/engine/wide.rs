@@ -1,5 +1,6 @@
-//! Numbers wider than an address of 32 bits, in every language: past the end is past the end on every machine, and no
-//! bound loses its upper half. Every target's emulation runs these (`cargo xtask emulate`).
+//! Numbers wider than an address of 32 bits, in every language: past the end is past the end on
+//! every machine, and no bound loses its upper half. Every target's emulation runs these
+//! (`cargo xtask emulate`).
 
 use ccm_core::expr::Program;
 use ccm_core::gotmpl;

@@ -1,5 +1,5 @@
-//! What a machine of 32 bits, or one that starts numbers at the other end, gets wrong first. Every target's emulation
-//! runs these (`cargo xtask emulate`).
+//! What a machine of 32 bits, or one that starts numbers at the other end, gets wrong first. Every
+//! target's emulation runs these (`cargo xtask emulate`).
 
 use std::fs::{File, FileTimes};
 use std::os::unix::fs::MetadataExt;

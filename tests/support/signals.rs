@@ -6,8 +6,9 @@ use std::sync::atomic::AtomicBool;
 use signal_hook::consts::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM};
 use signal_hook::flag::register_conditional_default;
 
-/// Restores the usual actions of signals. `nohup`, a shell without job control and some build services ignore signals.
-/// Programs inherit that, so tests that end a program by a signal would wait for ever.
+/// Restores the usual actions of signals. `nohup`, a shell without job control and some build
+/// services ignore signals. Programs inherit that, so tests that end a program by a signal would
+/// wait for ever.
 pub fn heed() {
     for signal in [SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM] {
         let act_as_usual = Arc::new(AtomicBool::new(true));

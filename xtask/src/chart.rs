@@ -1,4 +1,5 @@
-//! The chart of the README: time and memory of ccm and other tools, from the figures of `cargo xtask compare`.
+//! The chart of the README: time and memory of ccm and other tools, from the figures of
+//! `cargo xtask compare`.
 
 use std::fmt::Write as _;
 

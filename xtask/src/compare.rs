@@ -1,8 +1,9 @@
-//! `cargo xtask compare [--ccm BIN] [--reference BIN]`: measures the same job with ccm and with the other tools that are
-//! installed. The figures go to `docs/pictures/compare.tsv`, and `cargo xtask pictures` draws them.
+//! `cargo xtask compare [--ccm BIN] [--reference BIN]`: measures the same job with ccm and with the
+//! other tools that are installed. The figures go to `docs/pictures/compare.tsv`, and
+//! `cargo xtask pictures` draws them.
 //!
-//! The job is a hundred small files with owner and mode: once when none of them exists, and once when all are as wanted.
-//! To add a tool, add an entry to [`tools`].
+//! The job is a hundred small files with owner and mode: once when none of them exists, and once
+//! when all are as wanted. To add a tool, add an entry to [`tools`].
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -153,8 +154,8 @@ fn apply(tool: &Tool, folder: &Path, managed: &Path, run: Run) -> Result<Figure,
     }
     let source = folder.join("source");
     fs::write(&source, &tool.source).map_err(text)?;
-    // The kernel counts the memory of the parent for a new process until it runs its own program. So a small program,
-    // `time`, starts the tool.
+    // The kernel counts the memory of the parent for a new process until it runs its own program.
+    // So a small program, `time`, starts the tool.
     let peak = folder.join("peak");
     let mut command = Command::new("time");
     command
@@ -239,8 +240,8 @@ fn version(program: &str) -> String {
     words.find(is_number).unwrap_or(printed.trim()).to_owned()
 }
 
-/// The path and the content of each file, put together by `write`. The content has one line, since the reference refuses
-/// more, and no line end.
+/// The path and the content of each file, put together by `write`. The content has one line, since
+/// the reference refuses more, and no line end.
 fn each(managed: &Path, write: impl Fn(&str, &str) -> String) -> String {
     let file = |index: usize| {
         let path = managed.join(format!("{index}.conf"));
@@ -271,7 +272,8 @@ fn classes(managed: &Path) -> String {
     })
 }
 
-/// One task with a loop. Facts are not gathered, and modules are not copied first (`ANSIBLE_PIPELINING`), to save time.
+/// One task with a loop. Facts are not gathered, and modules are not copied first
+/// (`ANSIBLE_PIPELINING`), to save time.
 fn playbook(managed: &Path) -> String {
     let files = each(managed, |path, content| {
         format!("        - {{path: {path}, content: {content}}}\n")

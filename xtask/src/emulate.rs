@@ -147,7 +147,8 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64), String> {
     count(command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?))
 }
 
-/// Runs the tests of HTTPS and NATS, except the known ones. Only `ccm` is emulated, not the servers.
+/// Runs the tests of HTTPS and NATS, except the known ones. Only `ccm` is emulated, not the
+/// servers.
 fn network(ccm: &Path, known: &[String]) -> Result<(u64, u64), String> {
     let mut command = shell::cargo();
     command.args(["test", "--quiet", "--profile", "fast", "--package", "ccm"]);
@@ -220,8 +221,8 @@ fn wrapper(target: &Target, binary: &Path) -> Result<PathBuf, String> {
     Ok(path)
 }
 
-/// Scenarios and tests that fail because of the emulator. Each line of the file has a target or `*`,
-/// the id and the reason.
+/// Scenarios and tests that fail because of the emulator. Each line of the file has a target or
+/// `*`, the id and the reason.
 fn known(target: &Target) -> Result<Vec<String>, String> {
     let path = shell::root().join("tests/known/emulated.txt");
     let text = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;

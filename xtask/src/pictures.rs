@@ -1,5 +1,5 @@
-//! `cargo xtask pictures`: draws the pictures of the README: a terminal with the output of the program, and the
-//! [`chart`] of what [`compare`] has measured.
+//! `cargo xtask pictures`: draws the pictures of the README: a terminal with the output of the
+//! program, and the [`chart`] of what [`compare`] has measured.
 
 use std::fmt::Write as _;
 use std::process::Command;

@@ -1,7 +1,8 @@
-//! `cargo xtask bench --site`: applies `examples/site` to fresh Debian machines, beside a shell script that does the same.
+//! `cargo xtask bench --site`: applies `examples/site` to fresh Debian machines, beside a shell
+//! script that does the same.
 //!
-//! The packages of a machine come from a directory, so nothing depends on the network. They have the names of real packages
-//! and install a small daemon where the real one has one.
+//! The packages of a machine come from a directory, so nothing depends on the network. They have
+//! the names of real packages and install a small daemon where the real one has one.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

@@ -1,7 +1,7 @@
 //! Metrics in the text format of Prometheus. Workers measure, the agent adds their samples up.
 //!
-//! A series is a name with labels, as in `healthcheck_status_total{check="http",…}`. Counters and summaries are both a count
-//! and a sum, so that they are added alike.
+//! A series is a name with labels, as in `healthcheck_status_total{check="http",…}`. Counters and
+//! summaries are both a count and a sum, so that they are added alike.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -138,7 +138,8 @@ const METRICS: &[(&str, Kind, &str)] = {
     ]
 };
 
-/// The largest number of series: names of resources are labels, and a manifest can make new ones for ever.
+/// The largest number of series: names of resources are labels, and a manifest can make new ones
+/// for ever.
 const MOST: usize = 5_000;
 
 /// Counts and sums by series.

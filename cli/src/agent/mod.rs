@@ -1,7 +1,7 @@
 //! `ccm agent`: keeps a machine in its state.
 //!
-//! `ccm_core::agent` decides what happens when; [`service`] carries that out. The work itself is done by workers, which are
-//! other processes of this program:
+//! `ccm_core::agent` decides what happens when; [`service`] carries that out. The work itself is
+//! done by workers, which are other processes of this program:
 //!
 //! ```text
 //! service ── order ──▶ work ── observer ──▶ the log
@@ -149,7 +149,8 @@ fn socket(config: &Config) -> Option<String> {
     run_file(config, "sock")
 }
 
-/// A file of the agent that does not survive a restart of the machine. Agents with different caches have different ones.
+/// A file of the agent that does not survive a restart of the machine. Agents with different caches
+/// have different ones.
 fn run_file(config: &Config, extension: &str) -> Option<String> {
     let directory = lock::run_directory()?;
     let name = cache::short_name(&config.cache_dir);

@@ -1,5 +1,5 @@
-//! What the agent and its workers tell each other: a line of JSON in each direction, followed by the facts of the machine
-//! if they are known or new.
+//! What the agent and its workers tell each other: a line of JSON in each direction, followed by
+//! the facts of the machine if they are known or new.
 
 use ccm_core::agent::Config;
 use ccm_core::manifest::Unknown;
@@ -11,7 +11,8 @@ use ccm_platform::{Linux, environment, source, trusted};
 
 use crate::logger::Level;
 
-/// The configuration as it was read, and the flags that win over it. Workers get all of it, so that they see the same.
+/// The configuration as it was read, and the flags that win over it. Workers get all of it, so that
+/// they see the same.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Settings {
     pub(crate) name: String,

@@ -1,4 +1,5 @@
-//! What `ccm agent status` shows. The agent describes itself as JSON on a socket file; this makes text of it.
+//! What `ccm agent status` shows. The agent describes itself as JSON on a socket file; this makes
+//! text of it.
 
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::json::{self, JsonStyle};

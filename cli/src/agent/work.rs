@@ -28,8 +28,8 @@ use crate::register::Destination;
 
 /// A guard or health check that hangs must not stop all later runs.
 const QUESTION_LIMIT: Duration = Duration::from_secs(120);
-/// How long a command may continue when the agent ends. It gets TERM then, and KILL two seconds later, which
-/// is still within the five seconds of the agent.
+/// How long a command may continue when the agent ends. It gets TERM then, and KILL two seconds
+/// later, which is still within the five seconds of the agent.
 const LAST_STEP: Duration = Duration::from_secs(2);
 
 /// Reads a task from standard input and writes the result to standard output.
@@ -91,8 +91,8 @@ fn fetched(news: Result<News>) -> Report {
     report
 }
 
-/// Fetches a manifest into the cache, if its server has a new version. The agent has made the cache the directory for
-/// temporary files, so that a complete version only needs another name.
+/// Fetches a manifest into the cache, if its server has a new version. The agent has made the cache
+/// the directory for temporary files, so that a complete version only needs another name.
 fn fetch(order: &Order, config: &Config) -> Result<News> {
     supervisor::end_with_parent();
     let host = Linux::new().with_nats_context(context(config));
@@ -134,7 +134,8 @@ fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<News>
     Ok(News::New)
 }
 
-/// Refuses new data that cannot be resolved, or that is something else, such as the error of a server.
+/// Refuses new data that cannot be resolved, or that is something else, such as the error of a
+/// server.
 fn require_working(source: &Source, host: &Linux, console: &Console) -> Result<()> {
     let document = yaml::read(source, &yaml::Limits::default())?;
     let has = |section| {
@@ -295,7 +296,8 @@ fn counts(summary: &Summary) -> Map {
     map
 }
 
-/// Writes a line for each object that has changed, with its number, and an empty one for each new connection.
+/// Writes a line for each object that has changed, with its number, and an empty one for each new
+/// connection.
 #[cfg(feature = "nats")]
 fn watch(order: &Order, config: &Config, console: &Console) -> Result<()> {
     supervisor::end_with_parent();

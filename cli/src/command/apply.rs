@@ -12,7 +12,8 @@ use crate::logger::Console;
 use crate::options::{Data, Options};
 use crate::register::destination;
 
-/// Declares a command that applies a manifest and reports on it, as [`crate::options::run_command`] does for every run.
+/// Declares a command that applies a manifest and reports on it, as [`crate::options::run_command`]
+/// does for every run.
 macro_rules! apply_command {
     ($(#[$attribute:meta])* pub(crate) struct $name:ident { $($own:tt)* }) => {
         $crate::options::run_command! {
@@ -60,10 +61,12 @@ macro_rules! apply_command {
 pub(super) use apply_command;
 
 apply_command! {
-    /// Applies a manifest: a file, `-` for standard input, a tarball that holds a manifest.yaml, or a signed bundle.
+    /// Applies a manifest: a file, `-` for standard input, a tarball that holds a manifest.yaml, or
+    /// a signed bundle.
     #[argh(subcommand, name = "apply")]
     pub(crate) struct Apply {
-        /// accept only a bundle signed with this public key (default: any key in keys/ of the configuration directory)
+        /// accept only a bundle signed with this public key (default: any key in keys/ of the
+        /// configuration directory)
         #[argh(option, arg_name = "PUBLIC")]
         key: Option<String>,
         /// accept a bundle although a later version of it was applied

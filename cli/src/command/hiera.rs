@@ -96,7 +96,8 @@ impl Hiera {
 }
 
 impl Parse {
-    /// Returns the resolved data in the requested format. If the data breaks a rule, nothing is printed.
+    /// Returns the resolved data in the requested format. If the data breaks a rule, nothing is
+    /// printed.
     fn run(&self, console: &Console) -> Result<String> {
         let host = Linux::new().with_nats_context(self.context.clone());
         console.follow(&host);
@@ -132,7 +133,8 @@ impl Parse {
         }
     }
 
-    /// The data of `--data-file`, and over it each `-D`. Keys of `-D` are taken as they are, and values are text.
+    /// The data of `--data-file`, and over it each `-D`. Keys of `-D` are taken as they are, and
+    /// values are text.
     fn overrides(&self, host: &Linux) -> Result<Map> {
         let file = self.data_file.as_ref();
         let mut data = file
@@ -173,8 +175,8 @@ fn document(input: &str, host: &Linux, console: &Console) -> Result<Document> {
     Document::read(&Source::new(loaded.name, loaded.text))
 }
 
-/// The gathered facts, and over them the environment, the file and the arguments. Each replaces whole top-level keys, but a
-/// dotted argument sets only what it names.
+/// The gathered facts, and over them the environment, the file and the arguments. Each replaces
+/// whole top-level keys, but a dotted argument sets only what it names.
 fn gathered(
     environment: bool,
     file: Option<&str>,

@@ -1,8 +1,10 @@
 //! The commands, one file each.
 //!
-//! To add a command, write a file with a struct that derives `FromArgs` and `ArgsInfo`. Its doc comment is the help text, and its
-//! fields are the flags. Give it a method `run(self, &Console) -> Result<u8>`, and add a line each to [`Command`] and
-//! [`Ccm::run`]. Write results to `console.out` and log entries with `console.user` and `console.diagnose`; return errors.
+//! To add a command, write a file with a struct that derives `FromArgs` and `ArgsInfo`. Its doc
+//! comment is the help text, and its fields are the flags. Give it a method
+//! `run(self, &Console) -> Result<u8>`, and add a line each to [`Command`] and [`Ccm::run`]. Write
+//! results to `console.out` and log entries with `console.user` and `console.diagnose`; return
+//! errors.
 
 mod agent;
 mod apply;

@@ -53,7 +53,8 @@ struct Init {
     max_age: Option<String>,
 }
 
-/// Declares a command about one entry, with the flags that identify it: argh cannot share fields between structs.
+/// Declares a command about one entry, with the flags that identify it: argh cannot share fields
+/// between structs.
 macro_rules! entry_command {
     ($(#[$attribute:meta])* struct $name:ident { $($own:tt)* }) => {
         #[derive(FromArgs, ArgsInfo)]
@@ -94,7 +95,8 @@ macro_rules! entry_command {
 }
 
 entry_command! {
-    /// Publishes an entry. One with the same members but another priority, ttl or annotations is replaced.
+    /// Publishes an entry. One with the same members but another priority, ttl or annotations is
+    /// replaced.
     #[argh(subcommand, name = "create")]
     struct Create {
         /// from 1 to 255; clients prefer low numbers (100)

@@ -1,4 +1,5 @@
-//! Runs a manifest, from the flags to the exit code. `ccm apply`, `ccm ensure` and `ccm mesh apply` use it.
+//! Runs a manifest, from the flags to the exit code. `ccm apply`, `ccm ensure` and `ccm mesh apply`
+//! use it.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -64,7 +65,8 @@ impl<'a> Setup<'a> {
         })
     }
 
-    /// Returns the result of a call. After a signal, an error is shown, and the exit code is that of the signal.
+    /// Returns the result of a call. After a signal, an error is shown, and the exit code is that
+    /// of the signal.
     pub(crate) fn end(&self, result: Result<u8>) -> Result<u8> {
         match (result, self.host.stop_requested()) {
             (Err(error), stop @ Some(_)) => {
@@ -193,8 +195,8 @@ impl<'a> Setup<'a> {
         self.carry_out(&loaded, &loader, session, Shown::Lines, observer)
     }
 
-    /// Runs a manifest for the agent, which has an observer of its own. Also returns whether the manifest has health
-    /// checks, or may have them in a manifest that it applies.
+    /// Runs a manifest for the agent, which has an observer of its own. Also returns whether the
+    /// manifest has health checks, or may have them in a manifest that it applies.
     pub(crate) fn observe(
         &mut self,
         loaded: &Loaded,

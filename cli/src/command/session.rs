@@ -112,8 +112,8 @@ impl Report {
     }
 }
 
-/// Removes a session directory if it is below the directory for temporary files. Other directories are refused, because a
-/// mistyped path could name one.
+/// Removes a session directory if it is below the directory for temporary files. Other directories
+/// are refused, because a mistyped path could name one.
 fn remove(directory: &str, host: &mut Linux) -> Result<()> {
     let path = absolute(directory)?;
     let temporary = temporary();

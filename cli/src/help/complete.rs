@@ -1,5 +1,6 @@
-//! Completions for three shells. Each script finds its [`Position`] on the command line and offers what can follow: the
-//! fixed values of a flag or an argument, flags after a dash, subcommands, and files otherwise.
+//! Completions for three shells. Each script finds its [`Position`] on the command line and offers
+//! what can follow: the fixed values of a flag or an argument, flags after a dash, subcommands, and
+//! files otherwise.
 
 use super::{Position, TOPICS};
 use crate::syntax::{self, Flag};
@@ -212,7 +213,8 @@ fn fill(script: &str, parts: &[(&str, String)]) -> String {
         })
 }
 
-/// A case for each argument with fixed values. The pattern is the path and the number of the argument.
+/// A case for each argument with fixed values. The pattern is the path and the number of the
+/// argument.
 fn argument_values(positions: &[Position], case: impl Fn(&str, &[&str]) -> String) -> String {
     let cases = positions.iter().flat_map(|position| {
         let choice = position.choice.iter();

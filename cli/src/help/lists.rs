@@ -1,5 +1,5 @@
-//! What is not about resource types, for `docs/reference` and the manual pages: commands, exit codes, files, environment
-//! variables, facts, and the configuration of the agent.
+//! What is not about resource types, for `docs/reference` and the manual pages: commands, exit
+//! codes, files, environment variables, facts, and the configuration of the agent.
 
 use ccm_core::agent::config::KEYS;
 use ccm_core::engine::summary::EXIT_CODES;
@@ -181,7 +181,8 @@ fn row(name: &str, about: &str) -> String {
     format!("| `{name}` | {about} |\n")
 }
 
-/// The usage of every command, except those below `ccm ensure`, which are on the pages of the types.
+/// The usage of every command, except those below `ccm ensure`, which are on the pages of the
+/// types.
 fn commands() -> String {
     fn add(path: &[&'static Command], to: &mut String) {
         let usage = usage::usage(path);

@@ -1,4 +1,5 @@
-//! The resource types and their properties, from the tables in `core`: `ccm help TYPE`, and the pages in `docs/reference`.
+//! The resource types and their properties, from the tables in `core`: `ccm help TYPE`, and the
+//! pages in `docs/reference`.
 
 use ccm_core::resource::tables::{COMMON, CONTROL, HEALTH_CHECK, REGISTRATION, SUBSCRIBE};
 use ccm_core::resource::{Property, Schema, TYPES, Type};
@@ -12,7 +13,8 @@ use crate::syntax::{self, CCM};
 pub(super) fn text(kind: &Type) -> String {
     let mut text = format!("{}\n", kind.summary());
     for line in kind.details().lines() {
-        // The examples are the only fenced blocks, and the only lines that are indented in a terminal.
+        // The examples are the only fenced blocks, and the only lines that are indented in a
+        // terminal.
         if !line.starts_with("```") {
             text += line;
             text.push('\n');

@@ -1,7 +1,9 @@
-//! JSON Schemas: of a manifest, which editors use to complete and check it, and of requests, replies and events, for programs.
+//! JSON Schemas: of a manifest, which editors use to complete and check it, and of requests,
+//! replies and events, for programs.
 //!
-//! `manifest.schema.json` and `event.schema.json` have the parts that do not depend on the resource types. The definitions of
-//! the types are generated from their tables. All are draft 7, because editors support that best.
+//! `manifest.schema.json` and `event.schema.json` have the parts that do not depend on the resource
+//! types. The definitions of the types are generated from their tables. All are draft 7, because
+//! editors support that best.
 
 use ccm_core::engine::api;
 use ccm_core::resource::tables::COMMON;
@@ -174,9 +176,11 @@ fn of_type(kind: &Type) -> Value {
     Value::Map(schema)
 }
 
-/// The two styles of a type: the properties of one resource, or a list of names with their properties.
+/// The two styles of a type: the properties of one resource, or a list of names with their
+/// properties.
 ///
-/// The choice is an `if`, not an `anyOf`, so that a mistake is reported at the property and not at the whole resource.
+/// The choice is an `if`, not an `anyOf`, so that a mistake is reported at the property and not at
+/// the whole resource.
 fn styles(kind: &Type) -> Value {
     let required: Vec<String> = kind
         .own()
@@ -213,7 +217,8 @@ fn of_property(property: &Property) -> Value {
     Value::Map(schema)
 }
 
-/// The schema of a value. Null counts as omitted everywhere, and numbers and booleans are accepted as text.
+/// The schema of a value. Null counts as omitted everywhere, and numbers and booleans are accepted
+/// as text.
 fn of(schema: Schema) -> Map {
     match schema {
         Schema::Text | Schema::Form(_) => {

@@ -24,8 +24,8 @@ pub(super) fn is_flow_indicator(byte: u8) -> bool {
 const TOGETHER: usize = 256;
 
 impl Events<'_> {
-    /// Skips white space and emits the comments in it. Returns false if the caller has to take some of
-    /// the comments first.
+    /// Skips white space and emits the comments in it. Returns false if the caller has to take some
+    /// of the comments first.
     #[must_use]
     pub(super) fn skip_space(&mut self) -> bool {
         while let Some(&byte) = self.bytes.get(self.at) {

@@ -1,6 +1,7 @@
 //! The configuration of the agent, `agent.yaml`.
 //!
-//! To add a key, add an entry to [`KEYS`] and a field to [`Config`], and run `cargo xtask reference`.
+//! To add a key, add an entry to [`KEYS`] and a field to [`Config`], and run
+//! `cargo xtask reference`.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -283,8 +284,8 @@ pub const KEYS: &[Key] = &[
 ];
 
 impl Config {
-    /// Reads a configuration, and gives warnings of unknown keys if `unknown` allows them. `cache` is
-    /// the directory that is used if none is given.
+    /// Reads a configuration, and gives warnings of unknown keys if `unknown` allows them. `cache`
+    /// is the directory that is used if none is given.
     ///
     /// # Errors
     /// The first mistake, with its place.

@@ -182,7 +182,8 @@ struct Manifest {
     repairs: Backoff,
 }
 
-/// Maximum number of fetches at a time: more than one, so that a silent server does not delay others.
+/// Maximum number of fetches at a time: more than one, so that a silent server does not delay
+/// others.
 const FETCHES: usize = 3;
 /// How long a run waits for news from a server before it uses the last good version.
 pub const PATIENCE: Duration = Duration::from_secs(20);

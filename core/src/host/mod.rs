@@ -132,8 +132,8 @@ pub trait Files {
     /// Unpacks an archive into a directory, all of it or nothing. See [`Unpack`].
     ///
     /// # Errors
-    /// When the archive cannot be downloaded or is damaged, a member is not allowed, or an operation
-    /// fails.
+    /// When the archive cannot be downloaded or is damaged, a member is not allowed, or an
+    /// operation fails.
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()>;
 
     /// Has a command change a text: `change` gets the path of a private file with this name and the
@@ -175,8 +175,8 @@ pub trait Files {
     /// The operation that failed.
     fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()>;
 
-    /// Makes one directory that appears with everything in it. `fill` gets the temporary path of the
-    /// directory, and puts the files there.
+    /// Makes one directory that appears with everything in it. `fill` gets the temporary path of
+    /// the directory, and puts the files there.
     ///
     /// # Errors
     /// The operation that failed, or the error of `fill`. The path is then as it was.

@@ -9,7 +9,8 @@ use crate::error::{Error, Result};
 
 /// Questions to other machines, for health checks.
 pub trait Probes {
-    /// Opens a TCP connection to `host:port`, and closes it. `local` is the address to connect from.
+    /// Opens a TCP connection to `host:port`, and closes it. `local` is the address to connect
+    /// from.
     ///
     /// # Errors
     /// If the host is unknown or does not accept the connection in time.

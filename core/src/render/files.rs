@@ -139,8 +139,8 @@ impl<'a> FileTemplates<'a> {
             .map_err(|error| error.doing(format!("rendering {name}")))
     }
 
-    /// `write(name, text)`: one more file. The name is relative to the target, also if it begins with
-    /// a slash.
+    /// `write(name, text)`: one more file. The name is relative to the target, also if it begins
+    /// with a slash.
     fn write(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         let name = text("write", arguments, 0)?.trim_start_matches('/');
         let content = text("write", arguments, 1)?;

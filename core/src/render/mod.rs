@@ -262,8 +262,8 @@ impl<'a> Env<'a> {
         Some(path::join(&[&accounts.home(uid)?, rest]))
     }
 
-    /// The full path of a file: `~` is a home directory, and a relative path starts at the directory
-    /// of the manifest.
+    /// The full path of a file: `~` is a home directory, and a relative path starts at the
+    /// directory of the manifest.
     #[must_use]
     pub fn locate(&self, path: &str) -> String {
         self.at_home(path)

@@ -166,8 +166,8 @@ impl Resource for Cron {
             gid: Some(0),
             mode: Some(if to.tables.is_some() { 0o600 } else { 0o644 }),
         };
-        // BusyBox may read the old table between these steps. It is notified before them too, in case
-        // the run ends after the second.
+        // BusyBox may read the old table between these steps. It is notified before them too, in
+        // case the run ends after the second.
         self.announce(to, host)?;
         match &to.wanted {
             Some(text) => {

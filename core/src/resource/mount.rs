@@ -276,8 +276,8 @@ impl Mount {
             && !host.is_same_inode(&device, live.device)
     }
 
-    /// Whether the mount contradicts a flag in the options. Other options cannot be compared, because
-    /// each file system lists them in its own way.
+    /// Whether the mount contradicts a flag in the options. Other options cannot be compared,
+    /// because each file system lists them in its own way.
     fn flags_differ(&self, live: &Entry<'_>) -> bool {
         FLAGS.iter().any(|(on, off)| {
             // These options reset the flags before them.

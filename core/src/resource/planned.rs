@@ -422,7 +422,8 @@ impl Ready {
     }
 }
 
-/// Observes a resource of which only type and name are known. `ensure` is the state that needs least.
+/// Observes a resource of which only type and name are known. `ensure` is the state that needs
+/// least.
 ///
 /// # Errors
 /// When the type is unknown, the name is not valid or the state cannot be read.

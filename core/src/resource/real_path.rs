@@ -1,7 +1,7 @@
 //! Resolves the symlinks in a path, as `realpath` does. The path need not exist.
 //!
-//! Paths cannot be compared as text: `/bin/sh` may be `/usr/bin/sh`, and `a/..` depends on where `a`
-//! leads.
+//! Paths cannot be compared as text: `/bin/sh` may be `/usr/bin/sh`, and `a/..` depends on where
+//! `a` leads.
 
 use alloc::format;
 use alloc::string::String;

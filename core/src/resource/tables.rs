@@ -1,7 +1,7 @@
 //! The properties that all types have, as tables like those that `properties!` makes for a type.
 //!
-//! [`super::common`] reads them. Unknown keys are refused, and help, the reference pages and the JSON Schema are made, from
-//! these rows.
+//! [`super::common`] reads them. Unknown keys are refused, and help, the reference pages and the
+//! JSON Schema are made, from these rows.
 
 use super::property::{Property, Schema};
 

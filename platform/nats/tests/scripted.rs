@@ -150,8 +150,8 @@ fn empty_chunks_cannot_keep_the_reader_busy() -> Test {
     Ok(())
 }
 
-/// Stores an object on a server whose description of it is acknowledged only on a connection with this
-/// number, if ever. Returns the result and the subjects that were purged.
+/// Stores an object on a server whose description of it is acknowledged only on a connection with
+/// this number, if ever. Returns the result and the subjects that were purged.
 fn stored(acknowledged: u32) -> Result<(bool, Vec<String>), Box<dyn std::error::Error>> {
     let purged = Arc::new(Mutex::new(Vec::new()));
     let (bodies, count) = (Arc::clone(&purged), AtomicU32::new(0));

@@ -13,8 +13,8 @@ use crate::unpack::PrivateFolder;
 /// Largest bundle in bytes: a manifest and its signed index.
 const LARGEST: u64 = 64 << 20;
 
-/// A bundle of one manifest for the machine of this name. If the manifest is the one in the bundle `before`, the result
-/// is the same bytes. Otherwise its version is one more.
+/// A bundle of one manifest for the machine of this name. If the manifest is the one in the bundle
+/// `before`, the result is the same bytes. Otherwise its version is one more.
 ///
 /// # Errors
 /// If `before` is not signed with this key, or if temporary files cannot be written.

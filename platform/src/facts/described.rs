@@ -1,6 +1,8 @@
-//! The meaning of each fact, for the documentation. A test compares this table with the facts of the machine it runs on.
+//! The meaning of each fact, for the documentation. A test compares this table with the facts of
+//! the machine it runs on.
 
-/// The paths of all facts, and what they are. `[]` stands for each item of a list. Sizes are in bytes.
+/// The paths of all facts, and what they are. `[]` stands for each item of a list. Sizes are in
+/// bytes.
 #[rustfmt::skip]
 pub const FACTS: &[(&str, &str)] = &[
     ("cpu.info[].cpu", "number of the logical processor, from 0"),

@@ -1,8 +1,9 @@
-//! The administrator's facts: `facts.json`, `facts.yaml` and `facts.d/` in the configuration directories.
+//! The administrator's facts: `facts.json`, `facts.yaml` and `facts.d/` in the configuration
+//! directories.
 //!
-//! Later files are merged deeply over earlier ones. Files that another user may have put there are refused: symlinks,
-//! special files, and files that others own or can write. A file that is refused or not valid gives a warning, and the
-//! others are still used.
+//! Later files are merged deeply over earlier ones. Files that another user may have put there are
+//! refused: symlinks, special files, and files that others own or can write. A file that is refused
+//! or not valid gives a warning, and the others are still used.
 
 use std::os::fd::OwnedFd;
 

@@ -74,7 +74,8 @@ fn info(roots: &Roots) -> Value {
 
 const UNKNOWN_WITHOUT_PROC: [&str; 3] = ["procs", "virtualizationRole", "virtualizationSystem"];
 
-/// Seconds since the kernel started. The wall clock is not used, since it jumps on boards without a clock chip.
+/// Seconds since the kernel started. The wall clock is not used, since it jumps on boards without a
+/// clock chip.
 fn uptime(roots: &Roots) -> u64 {
     let counted = roots
         .proc("uptime")

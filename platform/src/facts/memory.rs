@@ -5,7 +5,8 @@ use nix::sys::sysinfo::sysinfo;
 
 use super::{Roots, int, map, percent, record};
 
-/// Field name, key, and the line of `meminfo`. Fields without a line are computed, or do not exist on Linux.
+/// Field name, key, and the line of `meminfo`. Fields without a line are computed, or do not exist
+/// on Linux.
 const VIRTUAL: &[(&str, &str, &str)] = &[
     ("Total", "total", "MemTotal"),
     ("Available", "available", ""),
@@ -135,8 +136,8 @@ fn memory(roots: &Roots) -> Value {
     record(VIRTUAL_FIELDS, VIRTUAL.iter().map(member).collect())
 }
 
-/// Available memory on kernels before 3.14, computed as later kernels do: free memory above the low watermarks, and most
-/// of the caches.
+/// Available memory on kernels before 3.14, computed as later kernels do: free memory above the low
+/// watermarks, and most of the caches.
 fn estimate(lines: &Lines, roots: &Roots) -> u64 {
     let free = lines.get("MemFree");
     let Some(zones) = roots.proc("zoneinfo") else {
@@ -194,7 +195,8 @@ fn swap(roots: &Roots) -> Value {
     )
 }
 
-/// Reads lines of `Filename Type Size Used Priority` below a heading. Null if there are none, as in the reference.
+/// Reads lines of `Filename Type Size Used Priority` below a heading. Null if there are none, as in
+/// the reference.
 fn devices(roots: &Roots) -> Value {
     let text = roots.proc("swaps").unwrap_or_default();
     let device = |line: &str| {

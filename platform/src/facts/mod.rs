@@ -1,8 +1,9 @@
 //! Facts about this machine, read from /proc, /sys and /etc.
 //!
-//! This starts no program, resolves no host name and writes nothing. If something is missing or damaged, only the facts
-//! that need it are missing. The tree, the names and the units are those of the reference; its
-//! structs are maps here that can be read by both of their spellings ([`ccm_core::value::Shape::Record`]).
+//! This starts no program, resolves no host name and writes nothing. If something is missing or
+//! damaged, only the facts that need it are missing. The tree, the names and the units are those of
+//! the reference; its structs are maps here that can be read by both of their spellings
+//! ([`ccm_core::value::Shape::Record`]).
 
 use std::cell::OnceCell;
 use std::fs::OpenOptions;
@@ -103,7 +104,8 @@ pub fn gather(options: &Options<'_>) -> Map {
     Map::from_entries(Family::ALL.into_iter().map(family).collect())
 }
 
-/// Explains why facts are missing on a machine without /proc. The others come from system calls and /etc.
+/// Explains why facts are missing on a machine without /proc. The others come from system calls and
+/// /etc.
 #[must_use]
 pub fn missing() -> Option<String> {
     let roots = Roots::from_environment();
@@ -116,10 +118,12 @@ pub fn missing() -> Option<String> {
     })
 }
 
-/// The places of /proc, /sys and /etc. Variables such as `HOST_PROC` change them, for containers and tests.
+/// The places of /proc, /sys and /etc. Variables such as `HOST_PROC` change them, for containers
+/// and tests.
 struct Roots {
     proc: String,
-    /// Whether `proc` is mounted. Otherwise the facts that need it are left out, since a zero would be wrong.
+    /// Whether `proc` is mounted. Otherwise the facts that need it are left out, since a zero would
+    /// be wrong.
     has_proc: bool,
     sys: String,
     etc: String,
@@ -127,7 +131,8 @@ struct Roots {
     dev: String,
     /// The mount table, if `HOST_PROC_MOUNTINFO` names one.
     mountinfo: Option<String>,
-    /// Read once for two families, since it takes the kernel long on a machine with many processors.
+    /// Read once for two families, since it takes the kernel long on a machine with many
+    /// processors.
     cpuinfo: OnceCell<String>,
 }
 
@@ -175,7 +180,8 @@ impl Roots {
 /// Maximum size of a system file in bytes. A mount table of ten thousand lines has two megabytes.
 const LARGEST: u64 = 8 << 20;
 
-/// The text of a system file; `None` if it cannot be read. Invalid UTF-8 is replaced. This never blocks.
+/// The text of a system file; `None` if it cannot be read. Invalid UTF-8 is replaced. This never
+/// blocks.
 fn text(path: &str) -> Option<String> {
     let mut file = OpenOptions::new()
         .read(true)

@@ -1,6 +1,7 @@
 //! Reads network interfaces and addresses from the kernel over a netlink socket.
 //!
-//! /sys is not used, since it may not be mounted, and shows the interfaces of the namespace that mounted it.
+//! /sys is not used, since it may not be mounted, and shows the interfaces of the namespace that
+//! mounted it.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::os::fd::{AsRawFd, OwnedFd};
@@ -134,8 +135,8 @@ fn link(body: &[u8]) -> Option<Interface> {
     Some(interface)
 }
 
-/// The interface of an address, the address and the length of its prefix. Of a point-to-point link it is the near
-/// end.
+/// The interface of an address, the address and the length of its prefix. Of a point-to-point link
+/// it is the near end.
 fn address(body: &[u8]) -> Option<(u32, (IpAddr, u8))> {
     let prefix = *body.get(1)?;
     let index = number(body.get(4..8)?)?;

@@ -64,8 +64,8 @@ pub(crate) fn addresses_of(name: &str) -> Vec<String> {
         .collect()
 }
 
-/// The source address of packets to a distant host. Connecting a datagram socket sends nothing. The hosts are given as IP
-/// addresses, so that no name is resolved.
+/// The source address of packets to a distant host. Connecting a datagram socket sends nothing. The
+/// hosts are given as IP addresses, so that no name is resolved.
 fn source(near: IpAddr, far: IpAddr) -> Option<IpAddr> {
     let socket = UdpSocket::bind(SocketAddr::new(near, 0)).ok()?;
     socket.connect(SocketAddr::new(far, 53)).ok()?;
@@ -76,7 +76,8 @@ fn source(near: IpAddr, far: IpAddr) -> Option<IpAddr> {
         .filter(|address| is_global(*address))
 }
 
-/// Addresses that other machines can reach. Those of the interface with the default source address are the default ones.
+/// Addresses that other machines can reach. Those of the interface with the default source address
+/// are the default ones.
 fn addresses(
     found: &[Interface],
     default4: Option<IpAddr>,
@@ -169,8 +170,8 @@ const FLAGS: [(u32, &str); 5] = [
     (0x1000, "multicast"),
 ];
 
-/// A hardware address as `02:00:00:aa:bb:cc`. Empty if it has none, and for tunnels, where the kernel returns an IP
-/// address.
+/// A hardware address as `02:00:00:aa:bb:cc`. Empty if it has none, and for tunnels, where the
+/// kernel returns an IP address.
 fn hardware(bytes: &[u8]) -> String {
     let mut shown = String::new();
     if matches!(bytes.len(), 4 | 16) || bytes.iter().all(|byte| *byte == 0) {

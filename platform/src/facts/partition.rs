@@ -103,8 +103,9 @@ fn table(roots: &Roots) -> Vec<Mount> {
     }
 }
 
-/// Reads `id parent maj:min root point options … - type device super-options`. Bind mounts of a directory or file are left
-/// out, since they are no additional storage. The subvolumes of btrfs are included.
+/// Reads `id parent maj:min root point options … - type device super-options`. Bind mounts of a
+/// directory or file are left out, since they are no additional storage. The subvolumes of btrfs
+/// are included.
 fn mountinfo_line(line: &str) -> Option<Mount> {
     let (mount, file_system) = line.split_once(" - ")?;
     let mut mount = mount.split(' ').skip(2);
@@ -182,7 +183,8 @@ fn real_device(roots: &Roots, mount: &Mount) -> String {
     name.map_or_else(|| mount.device.clone(), |name| format!("/dev/{name}"))
 }
 
-/// The types of file systems that store files: those that need a device, according to the kernel, and a few others.
+/// The types of file systems that store files: those that need a device, according to the kernel,
+/// and a few others.
 struct Storage {
     on_devices: Option<Vec<String>>,
 }
@@ -211,7 +213,8 @@ impl Storage {
             || is_fuse(&mount.kind)
     }
 
-    /// An initramfs or a router stores its files in memory. Other systems only have runtime data there.
+    /// An initramfs or a router stores its files in memory. Other systems only have runtime data
+    /// there.
     fn holds_in_memory(&self, mount: &Mount) -> bool {
         let own = ["/dev", "/proc", "/sys", "/run"].iter().any(|tree| {
             mount

@@ -26,14 +26,16 @@ pub(super) const USAGE: &[Member] = &[
 /// Maximum time for the answer of one file system.
 const PATIENCE: Duration = Duration::from_millis(300);
 
-/// The answers by the number of the mount: `None` before the answer, `Some(None)` if the mount refused.
+/// The answers by the number of the mount: `None` before the answer, `Some(None)` if the mount
+/// refused.
 struct Answers {
     given: Mutex<Vec<Option<Option<Statfs>>>>,
     news: Condvar,
 }
 
-/// The usage of each mount that answers. Network file systems are not asked, because a server that is gone may never answer.
-/// A thread asks the others one after another. If one of them does not answer, a second thread continues with the next.
+/// The usage of each mount that answers. Network file systems are not asked, because a server that
+/// is gone may never answer. A thread asks the others one after another. If one of them does not
+/// answer, a second thread continues with the next.
 pub(super) fn of(mounts: &[Mount], root: &str, until: Instant) -> Vec<Value> {
     let asked: Vec<&Mount> = mounts
         .iter()

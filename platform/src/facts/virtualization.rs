@@ -1,4 +1,5 @@
-//! Recognises virtual machines, containers and their hosts by files in /proc. Later findings replace earlier ones.
+//! Recognises virtual machines, containers and their hosts by files in /proc. Later findings
+//! replace earlier ones.
 
 use super::Roots;
 use super::platform::OsRelease;

@@ -196,8 +196,8 @@ pub(super) fn by_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<
     }
     let directory = &target.directory;
     let name = temporary::symlink(target, to).map_err(fail)?;
-    // A symlink cannot be flushed itself. Without this, a power cut could keep the removal of the old
-    // name and lose the new symlink.
+    // A symlink cannot be flushed itself. Without this, a power cut could keep the removal of the
+    // old name and lose the new symlink.
     let flushed = if machine.sync { target.flush() } else { Ok(()) };
     let renamed = flushed
         .and_then(|()| renameat(directory, name.as_str(), directory, target.name).map_err(fail));

@@ -309,8 +309,8 @@ fn split(name: &str) -> (&str, &str) {
     name.rsplit_once('/').unwrap_or(("", name))
 }
 
-/// Whether a symlink leads to a place in its tree. `..` may only come first: after a name, which may
-/// be a link itself, it could lead anywhere.
+/// Whether a symlink leads to a place in its tree. `..` may only come first: after a name, which
+/// may be a link itself, it could lead anywhere.
 fn stays_inside(link: &str, target: &str) -> bool {
     let depth = link.matches('/').count();
     let names = || target.split('/').filter(|name| !matches!(*name, "" | "."));

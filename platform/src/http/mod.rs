@@ -1,4 +1,5 @@
-//! Downloads from web servers. A connection that breaks is opened again, and the download continues where it stopped.
+//! Downloads from web servers. A connection that breaks is opened again, and the download continues
+//! where it stopped.
 
 use std::fs::File;
 use std::io::{Read, Write};
@@ -181,8 +182,8 @@ impl Transfer<'_> {
         self.pass(&mut body, skipped)
     }
 
-    /// Sends a request, and follows redirects. `ureq` would send all headers to any host, but they can
-    /// be secrets.
+    /// Sends a request, and follows redirects. `ureq` would send all headers to any host, but they
+    /// can be secrets.
     fn request(&self) -> std::result::Result<Response<Body>, Failure> {
         let mut redirected: Option<Url> = None;
         for _ in 0..=REDIRECTS {
@@ -204,7 +205,8 @@ impl Transfer<'_> {
             request = request.header(name, value);
         }
         if self.done > 0 {
-            // Without a version, the rest could be that of another file. Then all of it comes again.
+            // Without a version, the rest could be that of another file. Then all of it comes
+            // again.
             if let Some(version) = &self.answer.version {
                 request = request
                     .header("Range", format!("bytes={}-", self.done))

@@ -1,5 +1,5 @@
-//! Sends the names of headers in their usual case: `If-None-Match`, not `if-none-match`. The case has no meaning in HTTP,
-//! but some servers and the scripts behind them compare names with it.
+//! Sends the names of headers in their usual case: `If-None-Match`, not `if-none-match`. The case
+//! has no meaning in HTTP, but some servers and the scripts behind them compare names with it.
 
 use ureq::Error;
 use ureq::unversioned::transport::{Buffers, ConnectionDetails, Connector, NextTimeout, Transport};

@@ -1,8 +1,9 @@
-//! The proxy for an address, from the environment: `HTTPS_PROXY`, `HTTP_PROXY`, `ALL_PROXY` and `NO_PROXY`, in upper
-//! or lower case.
+//! The proxy for an address, from the environment: `HTTPS_PROXY`, `HTTP_PROXY`, `ALL_PROXY` and
+//! `NO_PROXY`, in upper or lower case.
 //!
-//! The rules are those of programs written in Go, and nearly those of curl. `ureq` has rules of its own: it would use
-//! the proxy for `https` also for `http`, and reach the hosts below a domain of `NO_PROXY` through the proxy.
+//! The rules are those of programs written in Go, and nearly those of curl. `ureq` has rules of its
+//! own: it would use the proxy for `https` also for `http`, and reach the hosts below a domain of
+//! `NO_PROXY` through the proxy.
 
 use std::net::IpAddr;
 
@@ -99,7 +100,8 @@ impl Host {
         entries.into_iter().any(|entry| self.matches(entry))
     }
 
-    /// Compares the host with an entry: `*`, a domain, an address or a network. All but networks may have a port.
+    /// Compares the host with an entry: `*`, a domain, an address or a network. All but networks
+    /// may have a port.
     fn matches(&self, entry: &str) -> bool {
         if entry == "*" {
             return true;

@@ -69,7 +69,8 @@ pub(crate) fn prepare(
 }
 
 impl Query {
-    /// Sends the request, and again after each redirect. As for downloads, secrets stay with their host.
+    /// Sends the request, and again after each redirect. As for downloads, secrets stay with their
+    /// host.
     fn answer(
         mut self,
         agent: &Agent,

@@ -79,9 +79,9 @@ impl Url {
             .chain(more.map(|(name, value)| (&**name, &**value)))
     }
 
-    /// The address that a server redirects to; `None` if it is neither `http` nor `https`. Credentials
-    /// and headers are kept for the same host only, and never for a connection without TLS if this one
-    /// has it.
+    /// The address that a server redirects to; `None` if it is neither `http` nor `https`.
+    /// Credentials and headers are kept for the same host only, and never for a connection without
+    /// TLS if this one has it.
     ///
     /// # Errors
     /// If the address names no host.

@@ -102,7 +102,8 @@ fn secure(context: &Context, options: &mut Options) {
     options.tls = Tls::new(mode, move || files.config().map_err(std::io::Error::other));
 }
 
-/// Replaces a leading `~` by the home directory, and `$NAME` and `${NAME}` by variables. Unknown ones are empty.
+/// Replaces a leading `~` by the home directory, and `$NAME` and `${NAME}` by variables. Unknown
+/// ones are empty.
 fn expanded(path: &str, variable: impl Fn(&str) -> Option<String>) -> String {
     let (mut out, mut rest) = match path.strip_prefix('~') {
         Some(rest) if rest.is_empty() || rest.starts_with('/') => {

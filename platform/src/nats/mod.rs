@@ -23,7 +23,8 @@ mod watch;
 
 pub use watch::{News, watch_objects};
 
-/// The connection to the server of a context. It is opened when it is first needed, and shared by all who need it.
+/// The connection to the server of a context. It is opened when it is first needed, and shared by
+/// all who need it.
 #[derive(Default)]
 pub(crate) struct Nats {
     settings: Settings,
@@ -113,8 +114,8 @@ impl Nats {
         Arc::new(Self::new(settings))
     }
 
-    /// Sends a request. If the one before got no answer, it waits only for a short time: a run whose resources all need
-    /// the server must end.
+    /// Sends a request. If the one before got no answer, it waits only for a short time: a run
+    /// whose resources all need the server must end.
     fn ask<T>(
         &self,
         client: &mut Client,

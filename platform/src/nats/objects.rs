@@ -37,7 +37,8 @@ impl Linux {
     /// # Errors
     /// If no server answers, or it refuses the object.
     pub fn store_object(&self, bucket: &str, name: &str, content: &[u8]) -> Result<()> {
-        // The server may be restarted meanwhile. The old revision stays until the new one is complete.
+        // The server may be restarted meanwhile. The old revision stays until the new one is
+        // complete.
         let put = |client: &mut Client| {
             let start = Instant::now();
             loop {

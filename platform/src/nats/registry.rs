@@ -130,8 +130,8 @@ impl Registry<'_> {
         })
     }
 
-    /// Passes on all entries that match a filter, and then every change, until this process is asked
-    /// to stop. A lost connection is reported once, and opened again.
+    /// Passes on all entries that match a filter, and then every change, until this process is
+    /// asked to stop. A lost connection is reported once, and opened again.
     ///
     /// # Errors
     /// If no server answers at first, or the stream does not exist.
@@ -205,8 +205,8 @@ impl Registry<'_> {
 /// The code of JetStream for "expected stream does not match".
 const OTHER_STREAM: u32 = 10060;
 
-/// Publishes a message until the stream has confirmed it. To store it twice changes nothing, since a
-/// subject has one message.
+/// Publishes a message until the stream has confirmed it. To store it twice changes nothing, since
+/// a subject has one message.
 fn store(
     client: &mut Client,
     subject: &str,

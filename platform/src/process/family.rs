@@ -1,9 +1,9 @@
 //! The processes of a command: its first process, and all descendants.
 //!
-//! A process can leave its group, and it can lose its parent. The kernel gives an orphan to the nearest ancestor that
-//! is a *child subreaper*, which this process is while a command runs. So all descendants of a command stay below this
-//! process, and a timeout can end them. What a command leaves running when it succeeds, such as a service, is left
-//! alone.
+//! A process can leave its group, and it can lose its parent. The kernel gives an orphan to the
+//! nearest ancestor that is a *child subreaper*, which this process is while a command runs. So all
+//! descendants of a command stay below this process, and a timeout can end them. What a command
+//! leaves running when it succeeds, such as a service, is left alone.
 
 use std::os::fd::OwnedFd;
 use std::os::unix::process::ExitStatusExt;
@@ -34,8 +34,8 @@ fn running() -> MutexGuard<'static, Vec<Pid>> {
     RUNNING.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Makes the kernel keep the exit status of children. It does not if CHLD is ignored, which a program inherits from the
-/// one that started it. Any signal handler changes that.
+/// Makes the kernel keep the exit status of children. It does not if CHLD is ignored, which a
+/// program inherits from the one that started it. Any signal handler changes that.
 fn remember_children() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
@@ -67,8 +67,9 @@ impl Family {
 
     /// The exit status of the leader, once it has ended.
     ///
-    /// Orphans that have ended are removed too. A script that stops a service waits until the process of the service
-    /// does not exist any more, and a process exists until its parent has asked for its end.
+    /// Orphans that have ended are removed too. A script that stops a service waits until the
+    /// process of the service does not exist any more, and a process exists until its parent has
+    /// asked for its end.
     pub(super) fn status(&mut self) -> nix::Result<Option<ExitStatus>> {
         // The other threads wait for their own children.
         let own = WaitOptions::from_bits_retain(WaitPidFlag::__WNOTHREAD.bits() as u32);
@@ -92,7 +93,8 @@ impl Family {
         let Some(members) = self.members(&running) else {
             return killpg(self.leader, signal).is_ok();
         };
-        // A signal to a group reaches all of it at once, even a group that keeps starting processes.
+        // A signal to a group reaches all of it at once, even a group that keeps starting
+        // processes.
         if members.iter().any(|member| member.group == self.leader) {
             let _gone = killpg(self.leader, signal);
         }
@@ -104,8 +106,9 @@ impl Family {
 
     /// The processes of the command that have not ended; `None` without /proc.
     ///
-    /// They are in the trees below this process, except those that other commands have started: commands that run in
-    /// other threads, and services that an earlier command left running. The latter are older than this command.
+    /// They are in the trees below this process, except those that other commands have started:
+    /// commands that run in other threads, and services that an earlier command left running. The
+    /// latter are older than this command.
     fn members(&mut self, running: &[Pid]) -> Option<Vec<Process>> {
         let mut all = Process::all()?;
         let born = *self.born.get_or_insert_with(|| {
@@ -156,7 +159,8 @@ impl Process {
         Some(all).filter(|all| !all.is_empty())
     }
 
-    /// Orders processes by their start. Within one tick, the process with the lower id is the older one.
+    /// Orders processes by their start. Within one tick, the process with the lower id is the older
+    /// one.
     fn age(&self) -> (u64, Pid) {
         (self.started, self.id)
     }

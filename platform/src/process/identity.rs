@@ -1,8 +1,9 @@
 //! Starting a command as another user.
 //!
-//! `posix_spawn` cannot change the user of the new process. So the thread that starts it takes the identity of the user
-//! for that moment. It keeps 0 as its saved user id, with which it returns; the new program loses that id when it is
-//! executed. Linux has identities for each thread, so other threads are not affected.
+//! `posix_spawn` cannot change the user of the new process. So the thread that starts it takes the
+//! identity of the user for that moment. It keeps 0 as its saved user id, with which it returns;
+//! the new program loses that id when it is executed. Linux has identities for each thread, so
+//! other threads are not affected.
 
 use ccm_core::Result;
 use nix::errno::Errno;

@@ -1,8 +1,9 @@
 //! Running other programs.
 //!
-//! Each command gets a process group of its own, pipes for all three streams (so that /dev is not needed), and only
-//! the environment in [`Command`]. One `poll` waits for its output, its end, its deadline and the signals of this
-//! process, without threads. To end a command, all of its processes get TERM, and KILL after two seconds.
+//! Each command gets a process group of its own, pipes for all three streams (so that /dev is not
+//! needed), and only the environment in [`Command`]. One `poll` waits for its output, its end, its
+//! deadline and the signals of this process, without threads. To end a command, all of its
+//! processes get TERM, and KILL after two seconds.
 
 use std::process::ExitStatus;
 use std::time::Duration;
@@ -159,8 +160,8 @@ fn missing(command: &Command) -> Error {
     }
 }
 
-/// The path of a program. A name without `/` is searched in the directories of the search path. Relative directories are
-/// skipped, since the result must not depend on the working directory.
+/// The path of a program. A name without `/` is searched in the directories of the search path.
+/// Relative directories are skipped, since the result must not depend on the working directory.
 fn find(program: &str, search: Option<&str>) -> Option<String> {
     if program.is_empty() || program.contains('\0') {
         return None;

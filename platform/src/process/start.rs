@@ -1,9 +1,10 @@
 //! Starts commands.
 //!
-//! The standard library starts a command with the signal mask of this process, which blocks INT, TERM and HUP. They
-//! could not end the command then, nor a service that it leaves running. So commands are started with `posix_spawn`,
-//! which sets the mask of the new process before its first instruction. It cannot set a working directory, so this
-//! process changes its own for a moment. It does the same with its user, see [`super::identity`].
+//! The standard library starts a command with the signal mask of this process, which blocks INT,
+//! TERM and HUP. They could not end the command then, nor a service that it leaves running. So
+//! commands are started with `posix_spawn`, which sets the mask of the new process before its first
+//! instruction. It cannot set a working directory, so this process changes its own for a moment. It
+//! does the same with its user, see [`super::identity`].
 
 use std::ffi::CString;
 use std::io::{PipeReader, PipeWriter};
@@ -63,8 +64,8 @@ pub(super) fn start(program: &str, command: &Command) -> Result<Started> {
             None => spawn(),
         })
     });
-    // The ends of the pipes that belong to the command are closed in this process by now. Otherwise its output would never
-    // end.
+    // The ends of the pipes that belong to the command are closed in this process by now. Otherwise
+    // its output would never end.
     match spawned {
         Ok(family) => Ok(Started {
             family,
@@ -76,8 +77,8 @@ pub(super) fn start(program: &str, command: &Command) -> Result<Started> {
     }
 }
 
-/// A process group of its own, the signal mask that this process was started with, and the usual action for PIPE,
-/// which the standard library ignores.
+/// A process group of its own, the signal mask that this process was started with, and the usual
+/// action for PIPE, which the standard library ignores.
 fn attributes() -> nix::Result<PosixSpawnAttr> {
     let mut mask = SigSet::thread_get_mask()?;
     for blocked in BLOCKED {
@@ -95,8 +96,8 @@ fn attributes() -> nix::Result<PosixSpawnAttr> {
     Ok(attributes)
 }
 
-/// Starts a command while this process is in a directory. [`Family::start`] makes sure that only one command starts at a
-/// time.
+/// Starts a command while this process is in a directory. [`Family::start`] makes sure that only
+/// one command starts at a time.
 fn in_directory<T>(directory: &str, act: impl FnOnce() -> nix::Result<T>) -> nix::Result<T> {
     let here = open(
         ".",
@@ -113,7 +114,8 @@ fn text(command: &Command, bytes: &[u8]) -> Result<CString> {
     CString::new(bytes).map_err(|_| fault("run", &*command.program, Errno::EINVAL))
 }
 
-/// Finds the reason, since the error of `posix_spawn` is the same for a missing program, directory and interpreter.
+/// Finds the reason, since the error of `posix_spawn` is the same for a missing program, directory
+/// and interpreter.
 #[cold]
 fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
     match std::fs::metadata(directory) {
@@ -138,7 +140,8 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
     }
 }
 
-/// Explains why a program that exists "cannot be found": the interpreter of a script or the loader of a program is missing.
+/// Explains why a program that exists "cannot be found": the interpreter of a script or the loader
+/// of a program is missing.
 fn interpreter(path: &std::path::Path) -> String {
     let mut head = Vec::new();
     let read = std::fs::File::open(path).and_then(|mut file| read_up_to(256, &mut file, &mut head));

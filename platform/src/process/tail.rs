@@ -1,9 +1,10 @@
-//! The part of an output stream that is kept, and the lines that are passed on while the command runs.
+//! The part of an output stream that is kept, and the lines that are passed on while the command
+//! runs.
 
 use std::time::Instant;
 
-/// Takes lines of a streamed command, one or more at a time, without the last line end. It may wait for a reader until the
-/// deadline of the command.
+/// Takes lines of a streamed command, one or more at a time, without the last line end. It may wait
+/// for a reader until the deadline of the command.
 pub(crate) type Sink = dyn Fn(&str, Option<Instant>);
 
 /// The last bytes of a stream.

@@ -27,8 +27,8 @@ pub(super) enum End {
     TimedOut(Duration),
     /// Ended by this process because it was asked to stop.
     Stopped,
-    /// Its processes do not react to KILL. They wait inside the kernel, for example for a network file system whose
-    /// server does not answer.
+    /// Its processes do not react to KILL. They wait inside the kernel, for example for a network
+    /// file system whose server does not answer.
     Stuck,
 }
 
@@ -36,7 +36,8 @@ pub(super) enum End {
 const GRACE: Duration = Duration::from_secs(2);
 /// How long to wait for the processes of a command after KILL.
 const LAST_GRACE: Duration = Duration::from_millis(500);
-/// How long to wait for more output after a command has ended, if a process that it left running has its pipes open.
+/// How long to wait for more output after a command has ended, if a process that it left running
+/// has its pipes open.
 const LINGER: Duration = Duration::from_millis(50);
 /// The time between two checks whether the processes of a command have ended.
 const RECHECK: Duration = Duration::from_millis(20);
@@ -99,7 +100,8 @@ impl<'a> Watch<'a> {
         self
     }
 
-    /// Waits for the end of the command, its deadline, or a signal; then for the rest of its output.
+    /// Waits for the end of the command, its deadline, or a signal; then for the rest of its
+    /// output.
     pub(super) fn follow(mut self, buffer: &mut [u8]) -> Result<(End, Output)> {
         let end = self.wait(buffer)?;
         let linger = Instant::now() + LINGER;
@@ -145,8 +147,8 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Ends all processes of the command with the signal `first`, and with KILL after [`GRACE`] or if this process gets
-    /// another signal. Returns `end`.
+    /// Ends all processes of the command with the signal `first`, and with KILL after [`GRACE`] or
+    /// if this process gets another signal. Returns `end`.
     fn end_all(&mut self, first: Signal, end: End, buffer: &mut [u8]) -> Result<End> {
         let tolerated = self.signals.count();
         self.family.signal(first);
@@ -172,7 +174,8 @@ impl<'a> Watch<'a> {
         Ok(None)
     }
 
-    /// Waits for some time until all processes of the command have ended. Meanwhile sends a signal to those that have not.
+    /// Waits for some time until all processes of the command have ended. Meanwhile sends a signal
+    /// to those that have not.
     fn is_gone_by(
         &mut self,
         time: Duration,
@@ -210,7 +213,8 @@ impl<'a> Watch<'a> {
         self.stdout.pipe.is_some() || self.stderr.pipe.is_some()
     }
 
-    /// Waits until something happens, then reads and writes as much as is possible without blocking.
+    /// Waits until something happens, then reads and writes as much as is possible without
+    /// blocking.
     fn listen(
         &mut self,
         deadline: Option<Instant>,

@@ -63,7 +63,8 @@ const SUPPORTED: &str = match (cfg!(feature = "http"), cfg!(feature = "nats")) {
     (false, false) => "a path, `-` and `file:` (this edition of ccm has no network)",
 };
 
-/// The path in `file:///etc/x`, `file://localhost/etc/x`, `file:/etc/x` and `file:x`. `%41` means `A`.
+/// The path in `file:///etc/x`, `file://localhost/etc/x`, `file:/etc/x` and `file:x`. `%41` means
+/// `A`.
 fn file_path(rest: &str) -> Result<String> {
     let path = match rest.strip_prefix("//") {
         None => rest,

@@ -1,4 +1,5 @@
-//! Reading a source whose data may come late or never: standard input, a FIFO, a terminal, a server.
+//! Reading a source whose data may come late or never: standard input, a FIFO, a terminal, a
+//! server.
 
 use std::fs::File;
 use std::io::{Error, ErrorKind, Read, Result};
@@ -21,7 +22,8 @@ use crate::signals::{Progress, Woken};
 use super::Answer;
 use super::address::Address;
 
-/// The bytes of a source. Waiting for them ends when this process is asked to stop, or when none came for too long.
+/// The bytes of a source. Waiting for them ends when this process is asked to stop, or when none
+/// came for too long.
 pub(super) struct Input<'a> {
     /// The source as shown in messages, without credentials.
     pub(super) name: String,
@@ -78,8 +80,8 @@ impl<'a> Input<'a> {
         }
     }
 
-    /// Opens what a resource downloads. A local file is opened as one that another user may have put
-    /// there.
+    /// Opens what a resource downloads. A local file is opened as one that another user may have
+    /// put there.
     ///
     /// # Errors
     /// As [`Input::open`].

@@ -1,5 +1,5 @@
-//! Tells an init system how this process is doing, in the way that systemd introduced: a datagram to
-//! the socket in `NOTIFY_SOCKET`. Without that variable nothing is sent.
+//! Tells an init system how this process is doing, in the way that systemd introduced: a datagram
+//! to the socket in `NOTIFY_SOCKET`. Without that variable nothing is sent.
 
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};

@@ -1,4 +1,5 @@
-//! Answers `GET` and `HEAD` requests, over TCP or a socket file: enough of HTTP for Prometheus and `curl`.
+//! Answers `GET` and `HEAD` requests, over TCP or a socket file: enough of HTTP for Prometheus and
+//! `curl`.
 
 use std::io::{Read, Write};
 use std::net::{IpAddr, TcpListener, TcpStream};

@@ -116,8 +116,8 @@ fn remove_abandoned_in(parent: &Path) {
     }
 }
 
-/// Removes a folder by way of a name that [`remove_abandoned`] knows, so that no part of it stays if
-/// this process is killed.
+/// Removes a folder by way of a name that [`remove_abandoned`] knows, so that no part of it stays
+/// if this process is killed.
 pub(crate) fn discard(path: &Path) -> std::io::Result<()> {
     let mut random = [0; 8];
     crate::clock::random(&mut random);

@@ -1,5 +1,5 @@
-//! `cargo xtask dist [--target T]… [--edition E]… [--record]`: static binaries, packages, checksums,
-//! a bill of materials and notes, in `dist/VERSION/`.
+//! `cargo xtask dist [--target T]… [--edition E]… [--record]`: static binaries, packages,
+//! checksums, a bill of materials and notes, in `dist/VERSION/`.
 //!
 //! Two builds of one commit give the same bytes: no path of this machine is in a binary, and
 //! archives have the time of the commit and no owner.

@@ -1,5 +1,6 @@
-//! `cargo xtask release VERSION`: what [`super::run`] builds, after checking that the version, the changelog and the
-//! checkout are those of a release. Workflows call it with the name of the tag, such as `v1.2.3`.
+//! `cargo xtask release VERSION`: what [`super::run`] builds, after checking that the version, the
+//! changelog and the checkout are those of a release. Workflows call it with the name of the tag,
+//! such as `v1.2.3`.
 
 use std::fs;
 use std::process::Command;
@@ -45,7 +46,8 @@ fn check(version: &str, current: &str, changelog: &str) -> Outcome {
     Ok(())
 }
 
-/// The notes of a release: its section of the changelog, or that of the changes that are not released yet.
+/// The notes of a release: its section of the changelog, or that of the changes that are not
+/// released yet.
 pub fn notes(version: &str) -> Result<String, String> {
     let changelog = changelog()?;
     let section = section(&changelog, version).or_else(|| section(&changelog, UNRELEASED));

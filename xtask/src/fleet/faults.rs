@@ -1,7 +1,9 @@
-//! `cargo xtask fleet --faults`: agents and the server are killed and the disk is full, at random moments.
+//! `cargo xtask fleet --faults`: agents and the server are killed and the disk is full, at random
+//! moments.
 //!
-//! At every moment the file of each machine is that of one complete revision, never an older one than before, and at
-//! most one agent works on a machine. After each round all faults end, and every machine must reach the latest revision.
+//! At every moment the file of each machine is that of one complete revision, never an older one
+//! than before, and at most one agent works on a machine. After each round all faults end, and
+//! every machine must reach the latest revision.
 
 use std::fs::{self, File};
 use std::io::Write;

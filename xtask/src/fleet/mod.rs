@@ -1,7 +1,7 @@
 //! `cargo xtask fleet`: many agents and one NATS server on this machine.
 //!
-//! Without `--faults` it measures how long a published change needs until all agents have applied it.
-//! With `--faults`, see [`faults`].
+//! Without `--faults` it measures how long a published change needs until all agents have applied
+//! it. With `--faults`, see [`faults`].
 
 mod faults;
 mod site;
@@ -136,8 +136,8 @@ fn wait(condition: impl Fn() -> bool) -> Outcome {
     Ok(())
 }
 
-/// Waits until all agents have applied a revision, and prints when each part of them had. The times are those of the
-/// files that they have written.
+/// Waits until all agents have applied a revision, and prints when each part of them had. The times
+/// are those of the files that they have written.
 fn report(what: &str, agents: &[Agent], revision: u32, since: SystemTime) -> Outcome {
     wait(|| missing(agents, revision) == 0)?;
     let time = |agent: &Agent| {

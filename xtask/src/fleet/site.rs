@@ -1,7 +1,7 @@
 //! The server, the manifest that it has for all agents, and the agents.
 //!
-//! Each agent has its own state, cache and run directory. All of them are in memory: a thousand machines have a thousand
-//! disks, and one disk would be what is measured.
+//! Each agent has its own state, cache and run directory. All of them are in memory: a thousand
+//! machines have a thousand disks, and one disk would be what is measured.
 
 use std::fs::{self, File};
 use std::os::unix::fs::chown;
@@ -27,7 +27,8 @@ pub struct Site {
     pub server: Server,
 }
 
-/// The user of the agents if root runs this task. Root's agents would share the state of this machine.
+/// The user of the agents if root runs this task. Root's agents would share the state of this
+/// machine.
 const USER: u32 = 65534;
 
 /// The text of a revision.

@@ -1,4 +1,5 @@
-//! NATS servers that fail: scripted ones that are hostile, and real ones that are killed or behind a bad network.
+//! NATS servers that fail: scripted ones that are hostile, and real ones that are killed or behind
+//! a bad network.
 
 use std::fs;
 use std::io::{self, Write};

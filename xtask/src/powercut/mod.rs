@@ -11,9 +11,9 @@
 //!
 //! # Adding a case
 //!
-//! A type of resources that no case tries fails the task. A case is an entry of [`cases::CASES`]: how the disk is before
-//! the run, and the resources of the manifest. Every path of the disk is checked, so there is nothing to say about the
-//! result. For a type that writes files itself:
+//! A type of resources that no case tries fails the task. A case is an entry of [`cases::CASES`]:
+//! how the disk is before the run, and the resources of the manifest. Every path of the disk is
+//! checked, so there is nothing to say about the result. For a type that writes files itself:
 //!
 //! ```ignore
 //! Case {
@@ -25,8 +25,9 @@
 //! },
 //! ```
 //!
-//! A type that only calls other programs needs stand-ins for these, as the case `package` has, and `writes:
-//! Writes::Nothing`. `cargo xtask powercut NAME` plays one case. What does not hold yet is in `tests/known/powercut.txt`.
+//! A type that only calls other programs needs stand-ins for these, as the case `package` has, and
+//! `writes: Writes::Nothing`. `cargo xtask powercut NAME` plays one case. What does not hold yet is
+//! in `tests/known/powercut.txt`.
 
 mod cases;
 mod disk;
@@ -87,8 +88,8 @@ pub fn run(arguments: &[String]) -> Outcome {
     play_all(&ccm, &cases, depth)
 }
 
-/// Asks the program for its types of resources: each has a page of the reference with its name as the title. A form feed
-/// comes before the name of each page.
+/// Asks the program for its types of resources: each has a page of the reference with its name as
+/// the title. A form feed comes before the name of each page.
 fn every_type_has_a_case(ccm: &Path) -> Outcome {
     let reference = shell::output(Command::new(ccm).arg("--help-reference"))?;
     let (names, titles) = (reference.lines(), reference.lines().skip(1));

@@ -1,10 +1,11 @@
 //! The allowed states of a path after a run was interrupted.
 //!
-//! In general, the path is as before the run, or as after a complete run. Two changes take more than one step. There may be
-//! a state in between, which never gives more rights:
+//! In general, the path is as before the run, or as after a complete run. Two changes take more
+//! than one step. There may be a state in between, which never gives more rights:
 //!
 //! * a change of both owner and mode;
-//! * a file that is a mount point, which can only be overwritten. The next run puts its old content back first.
+//! * a file that is a mount point, which can only be overwritten. The next run puts its old content
+//!   back first.
 
 use super::disk::{Content, Inode, Listing};
 use super::play::Event;
@@ -17,7 +18,8 @@ pub struct Promise {
 }
 
 impl Promise {
-    /// The paths at which a disk is not as promised. Files that exist only during the run do not count.
+    /// The paths at which a disk is not as promised. Files that exist only during the run do not
+    /// count.
     pub fn broken(&self, event: Event, found: &Listing) -> Vec<String> {
         let is_broken = |path: &&String| {
             let [before, after, found] =

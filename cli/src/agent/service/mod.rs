@@ -1,4 +1,5 @@
-//! The process that runs all the time: it starts workers when `ccm_core::agent` says so. [`reports`] takes their results.
+//! The process that runs all the time: it starts workers when `ccm_core::agent` says so.
+//! [`reports`] takes their results.
 
 use std::time::{Duration, Instant};
 
@@ -416,7 +417,8 @@ impl<'a> Service<'a> {
         }
     }
 
-    /// Starts nothing more, and lets workers that change this machine finish: within a time, if there is one.
+    /// Starts nothing more, and lets workers that change this machine finish: within a time, if
+    /// there is one.
     fn end(&mut self, end: End, patience: Option<Duration>) {
         self.handle(Event::Stop);
         for worker in &self.workers {

@@ -1,4 +1,5 @@
-//! Turns the reports of workers into log lines, metrics, the status, and events for the state machine.
+//! Turns the reports of workers into log lines, metrics, the status, and events for the state
+//! machine.
 
 use std::time::Instant;
 

@@ -1,7 +1,8 @@
 //! `ccm ensure api piped`: one resource from standard input, and the answer on standard output.
 //!
-//! Programs in other languages use ccm as their library in this way. The answer is the only thing on
-//! standard output, and also has what went wrong: the exit code only tells about mistakes in flags.
+//! Programs in other languages use ccm as their library in this way. The answer is the only thing
+//! on standard output, and also has what went wrong: the exit code only tells about mistakes in
+//! flags.
 
 use ccm_core::engine::api::{Reply, Request};
 use ccm_core::engine::{Event, Note, Observer};

@@ -1,4 +1,5 @@
-//! The flags of `ccm ensure`, made from the tables of properties in `core`, and the properties that they give.
+//! The flags of `ccm ensure`, made from the tables of properties in `core`, and the properties that
+//! they give.
 
 use std::sync::LazyLock;
 
@@ -95,7 +96,8 @@ pub(super) fn places(kind: &Type) -> &'static [&'static str] {
     }
 }
 
-/// The values of `ensure` that are fixed words. A type with a single one does not take it as an argument.
+/// The values of `ensure` that are fixed words. A type with a single one does not take it as an
+/// argument.
 pub(crate) fn states(kind: &'static Type) -> Vec<&'static str> {
     let ensure = kind.own().next();
     let words = ensure.map_or_else(Vec::new, |ensure| words(ensure.schema));
@@ -177,8 +179,8 @@ fn more(kind: &str) -> Vec<Flag> {
     }
 }
 
-/// The flags of a property. A property that is false by default has a flag to set it, one that is true has a flag to clear
-/// it, and one without a default has both.
+/// The flags of a property. A property that is false by default has a flag to set it, one that is
+/// true has a flag to clear it, and one without a default has both.
 fn flags_of(property: &'static Property) -> Vec<Flag> {
     let Some((name, short)) = flag_name(property) else {
         return Vec::new();

@@ -1,7 +1,8 @@
 //! `ccm ensure`: manages one resource, which is given on the command line.
 //!
-//! The flags are turned into a manifest with one resource, so everything else works as in `ccm apply`. There are three
-//! differences: the session can be a directory, `.hiera` is used if it exists, and no summary is printed.
+//! The flags are turned into a manifest with one resource, so everything else works as in
+//! `ccm apply`. There are three differences: the session can be a directory, `.hiera` is used if it
+//! exists, and no summary is printed.
 
 mod api;
 mod flags;
@@ -86,7 +87,8 @@ impl Ensure {
         }
     }
 
-    /// The session directory: the flag, else the variable. An empty flag is a mistake, an empty variable counts as unset.
+    /// The session directory: the flag, else the variable. An empty flag is a mistake, an empty
+    /// variable counts as unset.
     fn store(&self) -> Result<Option<String>> {
         match self.session.as_deref() {
             Some("") => Err(Error::invalid("--session must name a directory")),
@@ -188,7 +190,8 @@ impl Ensure {
     }
 }
 
-/// Completes owner, group and mode with those that the file has. A new file gets those of the caller.
+/// Completes owner, group and mode with those that the file has. A new file gets those of the
+/// caller.
 fn attributes(
     to: &mut Map,
     path: &str,
@@ -231,7 +234,8 @@ fn attributes(
     }
 }
 
-/// Whether a file belongs to another user and is in a directory such as /tmp, where all can create it.
+/// Whether a file belongs to another user and is in a directory such as /tmp, where all can create
+/// it.
 fn may_be_planted(file: &str, found: &Stat, host: &(impl Files + Accounts)) -> bool {
     let directory = host.stat_target(&path::parent(file)).ok().flatten();
     found.uid != host.current().0 && directory.is_some_and(|it| it.mode & 0o002 != 0)

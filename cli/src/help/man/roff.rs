@@ -4,7 +4,8 @@
 pub(super) struct Page(String);
 
 impl Page {
-    /// Begins a page with its name, its section, and a summary. It has no date, so that it is always the same.
+    /// Begins a page with its name, its section, and a summary. It has no date, so that it is
+    /// always the same.
     pub(super) fn new(name: &str, section: u8, summary: &str) -> Self {
         let manual = match section {
             5 => "File Formats",

@@ -242,8 +242,8 @@ fn pattern(text: &str) -> Result<Pattern> {
     Pattern::new(text).map_err(|fault| Error::invalid(format!("{text}: {fault}")))
 }
 
-/// Whether each pattern matches a line: a text, `/a regular expression/`, or `!` and one of them for
-/// what no line may match. A backslash makes the first character literal.
+/// Whether each pattern matches a line: a text, `/a regular expression/`, or `!` and one of them
+/// for what no line may match. A backslash makes the first character literal.
 fn has_patterns(patterns: &[Value], text: &str) -> Result<bool> {
     let all = any(patterns.iter(), |wanted| {
         let wanted = wanted

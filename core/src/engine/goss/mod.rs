@@ -46,8 +46,8 @@ pub(super) fn resolve(rules: &Value, env: &Env<'_>) -> Result<Value> {
     })
 }
 
-/// Checks rules. Files that they name are relative to a directory. Returns the status, and a summary
-/// with the rules that do not hold.
+/// Checks rules. Files that they name are relative to a directory. Returns the status, and a
+/// summary with the rules that do not hold.
 ///
 /// # Errors
 /// If a rule is not valid or cannot be checked on this machine.
@@ -142,8 +142,8 @@ impl Report {
         Ok(())
     }
 
-    /// Compares all properties of one resource. If it does not exist, or not as expected, the others
-    /// are skipped.
+    /// Compares all properties of one resource. If it does not exist, or not as expected, the
+    /// others are skipped.
     fn resource(
         &mut self,
         kind: &Kind,

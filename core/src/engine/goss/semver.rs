@@ -74,8 +74,8 @@ fn compare_parts(one: &str, other: &str) -> Ordering {
     }
 }
 
-/// Whether a version is in a range. Parts separated by spaces must all hold, those separated by `||`
-/// are alternatives.
+/// Whether a version is in a range. Parts separated by spaces must all hold, those separated by
+/// `||` are alternatives.
 ///
 /// # Errors
 /// If the range is not valid.

@@ -1,9 +1,9 @@
 //! The functions of the sprig library that Go templates of a scaffold can call.
 //!
-//! Left out are those that make random values, keys or network requests, those that change a dict in
-//! place (`set`, `unset`: values do not change here), and those that need the place of a match.
-//! [`TABLE`] has them all, sorted by name. To add one, write a function in the module of its subject
-//! and its row here.
+//! Left out are those that make random values, keys or network requests, those that change a dict
+//! in place (`set`, `unset`: values do not change here), and those that need the place of a match.
+//! [`TABLE`] has them all, sorted by name. To add one, write a function in the module of its
+//! subject and its row here.
 
 use alloc::format;
 use alloc::string::{String, ToString};

@@ -1,7 +1,7 @@
 //! `backup: true`: copies of old content.
 //!
-//! Copies are kept in the state directory, because a daemon may load every file beside the original.
-//! They are named by their SHA-256 digest, so the same content is stored once.
+//! Copies are kept in the state directory, because a daemon may load every file beside the
+//! original. They are named by their SHA-256 digest, so the same content is stored once.
 
 use alloc::string::String;
 use alloc::vec::Vec;

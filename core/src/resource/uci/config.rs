@@ -6,7 +6,8 @@
 //!         list dns '192.168.7.1'
 //! ```
 //!
-//! A file is changed statement by statement, so that comments and the order of everything else stay.
+//! A file is changed statement by statement, so that comments and the order of everything else
+//! stay.
 
 use alloc::format;
 use alloc::string::String;
@@ -70,7 +71,8 @@ impl Change<'_> {
         Ok((new != text).then(|| new.into_bytes()))
     }
 
-    /// The positions of all statements of the section. A section with a name can have several parts.
+    /// The positions of all statements of the section. A section with a name can have several
+    /// parts.
     fn find(&self, file: &[Statement]) -> Vec<usize> {
         let numbered = self.numbered(file);
         let name = numbered.map_or(self.section, |(_, head)| head.word(2));

@@ -456,8 +456,8 @@ fn today(host: &dyn Host) -> String {
     }
 }
 
-/// Whether a text is a hash such as `$6$salt$…`, or a mark for no password. Hashes of DES are refused,
-/// because they cannot be told from a password of 13 letters.
+/// Whether a text is a hash such as `$6$salt$…`, or a mark for no password. Hashes of DES are
+/// refused, because they cannot be told from a password of 13 letters.
 fn is_hash(text: &str) -> bool {
     let hash = text.trim_start_matches(['!', '*']);
     hash.is_empty() && !text.is_empty() || hash.starts_with('$') && hash.matches('$').count() >= 3

@@ -1,4 +1,5 @@
-//! The server's side of a connection, for servers that follow a script. `cargo xtask bench --network` uses it too.
+//! The server's side of a connection, for servers that follow a script.
+//! `cargo xtask bench --network` uses it too.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

@@ -1,4 +1,5 @@
-//! What a process in the background is asked for: its metrics, memory and processor time, and its requests.
+//! What a process in the background is asked for: its metrics, memory and processor time, and its
+//! requests.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
