@@ -36,7 +36,7 @@ const PANELS: [Panel; 3] = [
         shown: time,
     },
     Panel {
-        title: "every other run: no change",
+        title: "later runs: no change",
         value: |entry| entry.of(Run::Converged).cpu,
         shown: time,
     },
