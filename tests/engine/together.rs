@@ -246,14 +246,18 @@ fn a_service_that_openrc_does_not_watch_itself_is_asked_for_alone() {
 
 #[test]
 fn procd_is_asked_once_for_all_services() {
-    let all = r#"{"a": {"instances": {"one": {"running": true, "pid": 7}}}, "ab": {}}"#;
-    let host = Memory::new()
-        .with_command("/sbin/procd", Reply::exits(0))
-        .with_file("/etc/init.d/a", "")
-        .with_file("/etc/init.d/b", "")
-        .with_file("/etc/rc.d/S50a", "")
-        .with_command("ubus call service list", Reply::says(all));
-    assert_eq!(calls_for_services(host), ["ubus call service list"]);
+    // Recorded from a real procd: `a` runs, and `b` has ended with an error.
+    let recorded = include_str!("procd-services.json");
+    let without_b = r#"{"a": {"instances": {"one": {"running": true, "pid": 7}}}, "ab": {}}"#;
+    for all in [recorded, without_b] {
+        let host = Memory::new()
+            .with_command("/sbin/procd", Reply::exits(0))
+            .with_file("/etc/init.d/a", "")
+            .with_file("/etc/init.d/b", "")
+            .with_file("/etc/rc.d/S50a", "")
+            .with_command("ubus call service list", Reply::says(all));
+        assert_eq!(calls_for_services(host), ["ubus call service list"]);
+    }
 }
 
 #[test]
