@@ -1,10 +1,11 @@
-//! What the documents refer to exists: files, headings, flags.
+//! What the documents refer to exists: files, headings, flags, properties.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::call::ccm;
+use super::mesh::blocks;
 use super::support::Folder;
 
 fn root() -> PathBuf {
@@ -155,4 +156,49 @@ fn every_flag_in_a_command_exists() {
         }
     }
     assert!(unknown.is_empty(), "{unknown:#?}");
+}
+
+#[test]
+fn every_property_in_a_text_exists() {
+    let read = |path| fs::read_to_string(root().join(path)).unwrap();
+    let schema = read("docs/schemas/manifest.json");
+    let keys = read("docs/reference/configuration.md");
+    // Keys of meshes, of goss, and of the tools that people come from.
+    let others = "shared hub listening skip lookup_options state become";
+    for (path, text) in documents() {
+        for code in prose(&text).flat_map(|line| between(line, "`", "`")) {
+            let is_name =
+                |name: &&str| name.bytes().all(|it| it.is_ascii_lowercase() || it == b'_');
+            let Some(name) = code.split_once(": ").map(|(name, _)| name).filter(is_name) else {
+                continue;
+            };
+            let is_known = schema.contains(&format!("\"{name}\":"))
+                || keys.contains(&format!("`{name}"))
+                || others.split(' ').any(|other| other == name);
+            assert!(is_known, "{}: {code}", path.display());
+        }
+    }
+}
+
+#[test]
+fn resources_that_no_test_can_run_are_valid() {
+    let folder = Folder::new();
+    let mut checked = 0;
+    for (path, text) in documents() {
+        for (info, block) in blocks(&text) {
+            let manifest = match block.lines().next() {
+                _ if info != "yaml" && !info.starts_with("yaml not run") => continue,
+                Some("ccm:") => block,
+                Some(line) if line.trim_start().starts_with("- ") => {
+                    format!("ccm:\n resources:\n {}", block.replace('\n', "\n "))
+                }
+                _ => continue,
+            };
+            folder.file("m.yaml", manifest);
+            let ended = ccm(&folder, &["apply", "--render", "m.yaml"]);
+            assert_eq!(ended.code, 0, "{}: {}", path.display(), ended.stderr);
+            checked += 1;
+        }
+    }
+    assert!(checked > 20, "{checked}");
 }
