@@ -31,6 +31,7 @@ struct Manager {
     list: &'static str,
     remove: &'static str,
     /// The command that indexes the packages, if it cannot read the format of Debian's index.
+    /// `FILES` at its end is replaced by the packages.
     index: Option<&'static str>,
     update: &'static str,
     /// It can install another version than the newest.
@@ -141,7 +142,7 @@ const MANAGERS: &[Manager] = &[
         install: "apk add --initdb",
         list: "apk info -L ccm",
         remove: "apk del ccm",
-        index: Some("apk index --output ROOT/source/x86_64/APKINDEX.tar.gz"),
+        index: Some("apk index --output ROOT/source/x86_64/APKINDEX.tar.gz FILES"),
         update: "apk update",
         chooses: true,
     },
@@ -323,7 +324,10 @@ impl Trial<'_> {
         }
         fs::write(source.join("Packages"), index).map_err(text)?;
         if let Some(line) = self.manager.index {
-            self.call(line, &files)?;
+            match line.strip_suffix(" FILES") {
+                Some(line) => self.call(line, &files)?,
+                None => self.call(line, &[])?,
+            };
         }
         self.call(self.manager.update, &[]).map(drop)
     }
