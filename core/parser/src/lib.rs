@@ -215,15 +215,16 @@ enum Expect {
 /// each of them (at a `:` a mapping, its key and its value).
 #[must_use]
 pub fn may_exceed(text: &str, most: usize) -> bool {
-    let begins = |byte: &&u8| {
-        matches!(
-            byte,
-            b'\n' | b'\r' | b':' | b',' | b'-' | b'[' | b'{' | b'?' | b'#'
-        )
-    };
+    // A table is faster than nine comparisons, and this looks at each byte of a large text.
+    let mut begins = [0_u8; 256];
+    for byte in *b"\n\r:,-[{?#" {
+        begins[usize::from(byte)] = 1;
+    }
     let mut count = 1;
     text.as_bytes().chunks(4096).any(|chunk| {
-        count += chunk.iter().filter(begins).count();
+        for byte in chunk {
+            count += usize::from(begins[usize::from(*byte)]);
+        }
         count > most / 3
     })
 }

@@ -72,7 +72,9 @@ pub fn expressions(text: &str) -> Result<Vec<Found>> {
 /// # Errors
 /// As [`expressions`].
 pub fn has_expression(text: &str) -> Result<bool> {
-    Ok((text.contains("{{") || text.contains("${")) && !expressions(text)?.is_empty())
+    // Most texts have no brace, and looking for one character is faster.
+    let has_start = text.contains('{') && (text.contains("{{") || text.contains("${"));
+    Ok(has_start && !expressions(text)?.is_empty())
 }
 
 /// A template whose result is the given text. Text that looks like an expression is quoted, so that
