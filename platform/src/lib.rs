@@ -147,7 +147,7 @@ impl Linux {
         }
     }
 
-    /// For runs that nobody watches. Guards and health checks without a time limit get
+    /// For runs of the agent. Guards and health checks without a time limit get
     /// `question_limit`, and a command gets `last_step` to finish after a request to stop.
     #[must_use]
     pub fn unattended(mut self, question_limit: Duration, last_step: Duration) -> Self {

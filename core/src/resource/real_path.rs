@@ -16,7 +16,7 @@ pub(super) fn of(path: &str, host: &dyn Host) -> Result<String> {
     resolve(path, &|_, _| Ok(()), host)
 }
 
-/// Resolves a path to change what is there.
+/// Resolves a path that is about to be changed.
 ///
 /// # Errors
 /// If another user can change one of the symlinks, and so choose what is changed.

@@ -104,7 +104,7 @@ fn table(roots: &Roots) -> Vec<Mount> {
 }
 
 /// Reads `id parent maj:min root point options … - type device super-options`. Bind mounts of a
-/// directory or file are left out, since they are no additional storage. The subvolumes of btrfs
+/// directory or file are left out, since they do not add any storage. The subvolumes of btrfs
 /// are included.
 fn mountinfo_line(line: &str) -> Option<Mount> {
     let (mount, file_system) = line.split_once(" - ")?;

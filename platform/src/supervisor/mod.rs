@@ -191,7 +191,7 @@ impl Supervisor {
     }
 }
 
-/// Ends this process when the one that started it ends, however that happens. For workers that
+/// Ends this process when its parent ends, however that happens. For workers that
 /// change nothing.
 pub fn end_with_parent() {
     // It only saves work: without it, they end when they next write a result.

@@ -1,7 +1,7 @@
 //! `ccm ensure api piped`: one resource from standard input, and the answer on standard output.
 //!
 //! Programs in other languages use ccm as their library in this way. The answer is the only thing
-//! on standard output, and also has what went wrong: the exit code only tells about mistakes in
+//! on standard output, and also has what went wrong: the exit code only reports mistakes in
 //! flags.
 
 use ccm_core::engine::api::{Reply, Request};
