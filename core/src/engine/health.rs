@@ -12,8 +12,9 @@ use super::{Note, Observer, goss};
 use crate::error::{Error, Result};
 use crate::host::{Command, Host};
 use crate::render::Env;
-use crate::resource::common::Probe;
-use crate::resource::{HealthCheck, exec};
+use crate::resource::HealthCheck;
+use crate::resource::exec;
+use crate::resource::property::common::Probe;
 use crate::text::secret::Secrets;
 
 /// The results of all checks of one resource.

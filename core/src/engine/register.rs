@@ -8,7 +8,7 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::registration::Entry;
 use crate::render::{Env, literal};
-use crate::resource::common::Common;
+use crate::resource::property::common::Common;
 use crate::value::Value;
 
 const PROPERTY: &str = "register_when_stable";

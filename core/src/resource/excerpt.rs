@@ -4,7 +4,7 @@
 //! key above it, is the name of a secret property or contains a word like `password`.
 
 use super::TYPES;
-use super::file::Mode;
+use super::property::Mode;
 use crate::span::Site;
 
 /// Parts of keys in data whose values are secrets.

@@ -10,7 +10,8 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 use core::fmt::Debug;
 
-use super::{Resource, package, service};
+use super::Resource;
+use super::types::{package, service};
 use crate::host::Host;
 use crate::value::Text;
 

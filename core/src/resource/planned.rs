@@ -11,11 +11,12 @@ use alloc::vec::Vec;
 use core::any::Any;
 use core::fmt::{self, Debug};
 
-use super::properties::Block;
 use super::property::Properties;
+use super::property::read::Block;
+use super::types::apply;
 use super::{
     Common, Context, Details, Difference, Done, Fields, Known, Occasion, Provider, Purpose,
-    Reading, Reference, Resource, Type, apply, offer,
+    Reading, Reference, Resource, Type, offer,
 };
 use crate::error::{Error, Result};
 use crate::host::Host;

@@ -13,7 +13,9 @@ use sha2::{Digest, Sha512};
 use super::network;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Special, Stat};
-use crate::resource::{self, Details, exec, processes};
+use crate::resource::exec;
+use crate::resource::system::processes;
+use crate::resource::{self, Details};
 use crate::text::{hex, path};
 use crate::value::{Map, Value};
 

@@ -9,15 +9,22 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Debug;
 
-use super::foreign::suggestion;
-use super::properties::{Block, Input};
+use self::foreign::suggestion;
+use self::read::{Block, Input};
 use crate::error::{Error, Result};
 use crate::render::Env;
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Text, Value};
 
+pub mod common;
+pub(super) mod foreign;
+mod mode;
+pub mod read;
+pub mod regex;
+pub mod tables;
 mod types;
 
+pub use mode::Mode;
 pub use types::{LocalPath, Path, RawText, Size, TextValue, Time};
 
 /// The description of a property.
@@ -216,7 +223,7 @@ macro_rules! properties {
                 }),+];
 
                 fn read(
-                    block: &$crate::resource::properties::Block<'_>,
+                    block: &$crate::resource::property::read::Block<'_>,
                 ) -> $crate::error::Result<Self> {
                     Ok(Self {$(
                         $key: property::read(block, stringify!($key), || {
@@ -427,7 +434,7 @@ macro_rules! keywords {
             const SCHEMA: $crate::resource::property::Schema =
                 $crate::resource::property::Schema::Words(&[$($word),+], None);
             $crate::resource::property::ready!();
-            fn read(at: &$crate::resource::properties::Input<'_>) -> $crate::error::Result<Self> {
+            fn read(at: &$crate::resource::property::read::Input<'_>) -> $crate::error::Result<Self> {
                 match &*at.text()? {
                     $($word => Ok(Self::$variant),)+
                     other => Err($crate::resource::property::no_word(at, other, Self::SCHEMA)),

@@ -4,11 +4,11 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::ops::Deref;
 
+use super::read::{Input, resolving};
 use super::{PropertyType, Purpose, Schema, ready};
 use crate::error::Result;
 use crate::render::{Env, Field, literal, literals};
 use crate::resource::Reference;
-use crate::resource::properties::{Input, resolving};
 use crate::text::secret::Secrets;
 use crate::value::{Map, Text, Value};
 

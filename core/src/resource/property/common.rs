@@ -1,0 +1,348 @@
+//! The properties that all resource types have.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+use core::time::Duration;
+
+use super::read::{Block, Reading};
+use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
+use crate::error::{Error, Result};
+use crate::registration::Entry;
+use crate::render::has_expression;
+use crate::resource::Type;
+use crate::span::Site;
+use crate::text::path;
+use crate::text::secret::hide_credentials;
+use crate::value::{Text, Value};
+use crate::yaml::Node;
+
+/// The properties that all types have.
+#[derive(Clone, Debug)]
+pub struct Common {
+    /// The name: a path, a package, a command or a label.
+    pub name: Text,
+    /// A second name for references and log lines.
+    pub alias: Option<Text>,
+    /// The wanted state as text. Each type has an enum for it.
+    pub ensure: Text,
+    /// The provider to use.
+    pub provider: Option<Text>,
+    /// The health checks, in order.
+    pub health_checks: Vec<HealthCheck>,
+    /// Resources that must not have failed.
+    pub require: Vec<Reference>,
+    /// Resources whose change refreshes this one.
+    pub subscribe: Vec<Reference>,
+    /// Conditions under which the resource is managed.
+    pub control: Option<Control>,
+    /// Service registrations to publish when the resource is stable, as written.
+    pub register_when_stable: Vec<Value>,
+    /// The position in the manifest.
+    pub site: Site,
+    /// The map with the properties, and the map with their defaults.
+    written: [Option<Node>; 2],
+}
+
+impl Common {
+    /// The position of a property, or of the resource if it does not have the property.
+    #[must_use]
+    pub fn place(&self, property: &str) -> Site {
+        let mut maps = self.written.iter().flatten();
+        match maps.find_map(|map| map.get(property)) {
+            Some(value) => self.site.source.at(value.span),
+            None => self.site.clone(),
+        }
+    }
+
+    /// An error about the name, with its position.
+    #[cold]
+    pub(crate) fn name_fault(&self, text: impl Into<String>) -> Error {
+        Error::invalid(text).at(self.place("name"))
+    }
+
+    /// Reads the properties that all types have.
+    ///
+    /// # Errors
+    /// When one of them is not valid.
+    pub(crate) fn read(
+        (name, site): (Option<&Text>, Site),
+        written: [Option<&Node>; 2],
+        kind: &Type,
+        block: &Block<'_>,
+    ) -> Result<Self> {
+        let name = match name {
+            Some(name) => block.key_text(name, &site)?,
+            None => block.text("name")?.unwrap_or_default(),
+        };
+        if name.is_empty() {
+            return Err(Error::invalid("name is required").at(block.site("name")));
+        }
+        let at_home = kind.at_home(&name, &block.reading().env);
+        Ok(Self {
+            name: at_home.map_or(name, Into::into),
+            // The type reads it, because it knows the possible values.
+            ensure: "".into(),
+            alias: block.filled("alias")?,
+            provider: block.filled("provider")?,
+            health_checks: block
+                .items("health_checks")?
+                .iter()
+                .map(|node| HealthCheck::read(node, block.reading()))
+                .collect::<Result<_>>()?,
+            require: block.references("require", false)?,
+            subscribe: if kind.triggered {
+                block.references("subscribe", true)?
+            } else {
+                Vec::new()
+            },
+            control: Control::read(block)?,
+            register_when_stable: read_registrations(block)?,
+            site,
+            written: written.map(Option::<&Node>::cloned),
+        })
+    }
+}
+
+/// Reads the entries as written. Members that contain an expression are checked when the resource
+/// runs, all others now.
+fn read_registrations(block: &Block<'_>) -> Result<Vec<Value>> {
+    let read = |node: &Node| {
+        let entry = Block::open(node, None, &REGISTRATION, block.reading())?;
+        let written = node.to_value();
+        let members = written.as_map().cloned().unwrap_or_default();
+        for property in REGISTRATION {
+            let text = entry.node(property.name).and_then(Node::text);
+            if text.is_none_or(|text| matches!(has_expression(text), Ok(false))) {
+                Entry::check(&members, property.name)
+                    .map_err(|error| error.at(entry.site(property.name)))?;
+            }
+        }
+        Ok(written)
+    };
+    block
+        .items("register_when_stable")?
+        .iter()
+        .map(read)
+        .collect()
+}
+
+/// A reference to a resource, `type#name`, split at the first `#`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Reference {
+    text: Text,
+    hash: usize,
+}
+
+impl Reference {
+    /// Reads `type#name`; `None` if the type, the `#` or the name is missing.
+    #[must_use]
+    pub fn parse(text: impl Into<Text>) -> Option<Self> {
+        let text = text.into();
+        let hash = text.find('#')?;
+        (hash > 0 && hash + 1 < text.len()).then_some(Self { text, hash })
+    }
+
+    /// The reference to another resource of the same type.
+    pub(crate) fn with_name(&self, name: &str) -> Self {
+        Self {
+            text: format!("{}#{name}", self.kind()).into(),
+            hash: self.hash,
+        }
+    }
+
+    /// The type, which may be unknown.
+    #[must_use]
+    pub fn kind(&self) -> &str {
+        self.text.get(..self.hash).unwrap_or("")
+    }
+
+    /// The name or alias.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        self.text.get(self.hash + 1..).unwrap_or("")
+    }
+
+    /// As written.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.text
+    }
+
+    /// The text, without a copy.
+    pub(crate) fn text(&self) -> &Text {
+        &self.text
+    }
+}
+
+impl fmt::Display for Reference {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
+/// The conditions under which a resource is managed. They are evaluated when the resource runs.
+#[derive(Clone, Debug, Default)]
+pub struct Control {
+    /// The property `if`: the resource is only managed if this is true.
+    pub when: Option<Condition>,
+    /// The property `unless`: the resource is not managed if this is true.
+    pub unless: Option<Condition>,
+}
+
+impl Control {
+    fn read(block: &Block<'_>) -> Result<Option<Self>> {
+        let Some(control) = block.block("control", &CONTROL)? else {
+            return Ok(None);
+        };
+        let condition = |key: &str| {
+            let expression = control
+                .literal(key)?
+                .filter(|expression| !expression.is_empty());
+            Ok::<_, Error>(expression.map(|expression| Condition {
+                expression,
+                site: Some(control.site(key)),
+            }))
+        };
+        Ok(Some(Self {
+            when: condition("if")?,
+            unless: condition("unless")?,
+        }))
+    }
+}
+
+/// An expression of [`Control`].
+#[derive(Clone, Debug)]
+pub struct Condition {
+    /// The expression, without braces.
+    pub expression: Text,
+    /// The position in the manifest.
+    pub site: Option<Site>,
+}
+
+/// A check that runs after a resource.
+#[derive(Clone, Debug)]
+pub struct HealthCheck {
+    /// The command or the rules.
+    pub probe: Probe,
+    /// The name for log lines.
+    pub name: Text,
+    /// The maximum number of attempts.
+    pub tries: u32,
+    /// The pause between attempts.
+    pub try_sleep: Duration,
+    /// `try_sleep` and `timeout` as written.
+    pub written: (Option<Text>, Option<Text>),
+    /// The time limit of an attempt.
+    pub timeout: Option<Duration>,
+}
+
+/// What a health check does.
+#[derive(Clone, Debug)]
+pub enum Probe {
+    /// Runs a command. Its exit code is the status, as for Nagios.
+    Nagios {
+        /// The command line. It is split into words like in a shell, but no shell runs it.
+        command: Text,
+    },
+    /// Checks rules in the format of goss.
+    Goss {
+        /// The rules as written.
+        rules: Value,
+    },
+}
+
+impl HealthCheck {
+    fn read(node: &Node, reading: &Reading<'_>) -> Result<Self> {
+        let block = Block::open(node, None, &HEALTH_CHECK, reading)?;
+        let probe = read_probe(&block)?;
+        let name = block.filled("name")?;
+        let (timeout_text, timeout) = block.duration("timeout")?.unzip();
+        let (sleep_text, try_sleep) = block.duration("try_sleep")?.unzip();
+        Ok(Self {
+            name: name.unwrap_or_else(|| Self::label(&probe).into()),
+            probe,
+            tries: read_tries(&block)?,
+            try_sleep: try_sleep.unwrap_or(Duration::from_secs(1)),
+            timeout: timeout.filter(|timeout| !timeout.is_zero()),
+            written: (sleep_text, timeout_text),
+        })
+    }
+
+    /// The value of the property `format`.
+    #[must_use]
+    pub fn format(&self) -> &'static str {
+        match self.probe {
+            Probe::Nagios { .. } => "nagios",
+            Probe::Goss { .. } => "goss",
+        }
+    }
+
+    /// The name of a check without `name`: the part of the command line after the last `/`.
+    #[must_use]
+    pub fn label(probe: &Probe) -> String {
+        match probe {
+            Probe::Nagios { command } => path::name(&hide_credentials(command)).into(),
+            Probe::Goss { .. } => "goss".into(),
+        }
+    }
+}
+
+fn read_probe(block: &Block<'_>) -> Result<Probe> {
+    let command = block
+        .filled("command")?
+        .map(|command| command.trim().into())
+        .filter(|command: &Text| !command.is_empty());
+    let rules = block.node("goss_rules").map(Node::to_value);
+    let probe = match (command, rules) {
+        (Some(command), None) => Probe::Nagios { command },
+        (None, Some(rules)) => Probe::Goss { rules },
+        (Some(_), Some(_)) => {
+            return Err(block.fault(
+                "goss_rules",
+                "command and goss_rules cannot be used together",
+            ));
+        }
+        (None, None) => {
+            return Err(block.fault("command", "a health check needs command or goss_rules"));
+        }
+    };
+    let wanted = match probe {
+        Probe::Nagios { .. } => "nagios",
+        Probe::Goss { .. } => "goss",
+    };
+    match block.filled("format")? {
+        Some(format) if &*format != wanted => Err(block.fault(
+            "format",
+            format!("format must be {wanted} for this check, found {format}"),
+        )),
+        _ => Ok(probe),
+    }
+}
+
+/// Reads `tries`. Zero means one, as in the reference.
+fn read_tries(block: &Block<'_>) -> Result<u32> {
+    let Some(tries) = block.integer("tries")? else {
+        return Ok(1);
+    };
+    match tries.as_u64().and_then(|tries| u32::try_from(tries).ok()) {
+        Some(tries) => Ok(tries.max(1)),
+        None => Err(block.fault("tries", format!("tries must be at least 1, found {tries}"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reference_is_split_at_its_first_hash() {
+        let reference = Reference::parse("exec#/bin/echo a#b").unwrap();
+        assert_eq!(
+            (reference.kind(), reference.name()),
+            ("exec", "/bin/echo a#b")
+        );
+        assert!(Reference::parse("exec").is_none() && Reference::parse("#x").is_none());
+    }
+}

@@ -1,0 +1,44 @@
+//! What all types need to run a command: its environment, and its output for an error.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::host::{Host, Output};
+use crate::text::printed::condensed;
+
+/// How many bytes of each stream an error shows.
+pub(crate) const TAIL: usize = 4096;
+
+/// The environment of all commands. It does not depend on the environment of ccm itself.
+pub fn environment(host: &dyn Host) -> Vec<String> {
+    environment_of(host.current().0, host)
+}
+
+/// The environment of a command that a user runs.
+pub(crate) fn environment_of(uid: u32, host: &dyn Host) -> Vec<String> {
+    let user = host.user_name(uid).unwrap_or_else(|| uid.to_string());
+    let home = host.home(uid).unwrap_or_else(|| "/".to_string());
+    Vec::from([
+        "PATH=/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin".to_string(),
+        "LANG=C".to_string(),
+        "LC_ALL=C".to_string(),
+        format!("HOME={home}"),
+        format!("USER={user}"),
+        format!("LOGNAME={user}"),
+    ])
+}
+
+/// The end of the output of a command, for [`Error::with_output`].
+pub(crate) fn said(output: &Output) -> String {
+    let mut text = String::new();
+    for (name, stream) in [("stderr", &output.stderr), ("stdout", &output.stdout)] {
+        let shown = condensed(&String::from_utf8_lossy(stream));
+        let start = shown.len().saturating_sub(TAIL);
+        let tail = String::from_utf8_lossy(&shown.as_bytes()[start..]);
+        if !tail.is_empty() {
+            text.push_str(&format!("; {name}: {tail}"));
+        }
+    }
+    text
+}

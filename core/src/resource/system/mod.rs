@@ -1,0 +1,14 @@
+//! What several resource types need of a machine: files, accounts, commands and processes.
+
+pub(crate) mod accounts;
+pub(crate) mod command;
+pub mod diff;
+pub(crate) mod download;
+pub(crate) mod entries;
+pub(crate) mod owner;
+pub(crate) mod paths;
+pub(crate) mod processes;
+pub(crate) mod purge;
+pub(crate) mod real_path;
+pub(crate) mod validate;
+pub mod words;

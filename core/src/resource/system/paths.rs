@@ -1,0 +1,60 @@
+//! Rules for the path of a resource, and for the directories above it.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::{Attributes, FileKind, Files, Host};
+use crate::resource::Common;
+use crate::text::path;
+
+/// Requires an absolute path without `.` and `..`.
+pub(crate) fn require_path(common: &Common) -> Result<()> {
+    let name = &*common.name;
+    if !path::is_absolute(name) {
+        let hint = match name {
+            "null" => "; ~ alone means null in YAML, write ~/",
+            _ => "",
+        };
+        return Err(common.name_fault(format!("file path must be absolute, found {name}{hint}")));
+    }
+    if !path::is_clean(name) {
+        let clean = path::clean(name);
+        return Err(common.name_fault(format!("file path must be canonical: {clean}, not {name}")));
+    }
+    Ok(())
+}
+
+/// The directories above a path that do not exist, the nearest first.
+pub(crate) fn missing_parents<'a>(path: &'a str, host: &dyn Files) -> Result<Vec<&'a str>> {
+    let mut missing = Vec::new();
+    let mut rest = path;
+    while let Some((parent, _)) = rest
+        .rsplit_once('/')
+        .filter(|(parent, _)| !parent.is_empty())
+    {
+        match host.stat_target(parent)? {
+            None => missing.push(parent),
+            Some(found) if found.kind == FileKind::Directory => break,
+            Some(_) => return Err(Error::invalid(format!("{parent} is not a directory"))),
+        }
+        rest = parent;
+    }
+    Ok(missing)
+}
+
+/// Makes the missing directories above a path, outermost first. They get the owner and group of
+/// what will be at the path. No other user can write in them.
+pub(crate) fn make_parents(path: &str, attributes: &Attributes, host: &mut dyn Host) -> Result<()> {
+    let attributes = Attributes {
+        mode: attributes.mode.map(|mode| mode & 0o755),
+        ..*attributes
+    };
+    host.make_directories(&path::parent(path), &attributes)
+}
+
+/// The warning about a file that could not be replaced.
+pub(crate) fn written_in_place(path: &str) -> String {
+    format!("{path} was written in place, as it could not be replaced (is it a mount point?)")
+}

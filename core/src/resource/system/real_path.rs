@@ -1,0 +1,74 @@
+//! Resolves the symlinks in a path, as `realpath` does. The path need not exist.
+//!
+//! Paths cannot be compared as text: `/bin/sh` may be `/usr/bin/sh`, and `a/..` depends on where
+//! `a` leads.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Host};
+use crate::text::path;
+
+/// Resolves a path to compare it with another one.
+pub(crate) fn of(path: &str, host: &dyn Host) -> Result<String> {
+    resolve(path, &|_, _| Ok(()), host)
+}
+
+/// Resolves a path that is about to be changed.
+///
+/// # Errors
+/// If another user can change one of the symlinks, and so choose what is changed.
+pub(crate) fn trusted(path: &str, host: &dyn Host) -> Result<String> {
+    resolve(path, &|link, owner| require_trust(link, owner, host), host)
+}
+
+/// Whether a path leads to a directory, or to something below it.
+pub(crate) fn is_within(path: &str, directory: &str, host: &dyn Host) -> Result<bool> {
+    let with_slash = |path| of(path, host).map(|real| format!("{}/", real.trim_end_matches('/')));
+    Ok(with_slash(path)?.starts_with(&with_slash(directory)?))
+}
+
+/// Follows an absolute path name by name. `check` gets each symlink with its owner.
+fn resolve(path: &str, check: &dyn Fn(&str, u32) -> Result<()>, host: &dyn Host) -> Result<String> {
+    let mut left: Vec<String> = path.rsplit('/').map(Into::into).collect();
+    let mut real = String::from("/");
+    let mut links = 0;
+    while let Some(name) = left.pop() {
+        // `real` has no symlinks, so `..` can be resolved as text.
+        let next = path::join(&[&real, &name]);
+        let Some(link) = host.stat(&next)?.filter(|it| it.kind == FileKind::Symlink) else {
+            real = next;
+            continue;
+        };
+        links += 1;
+        if links > MAX_LINKS {
+            let text = format!("{path} leads through more than {MAX_LINKS} symlinks");
+            return Err(Error::invalid(text));
+        }
+        check(&next, link.uid)?;
+        let target = host.read_link(&next)?;
+        if path::is_absolute(&target) {
+            real = "/".into();
+        }
+        left.extend(target.rsplit('/').map(Into::into));
+    }
+    Ok(real)
+}
+
+fn require_trust(link: &str, owner: u32, host: &dyn Host) -> Result<()> {
+    let is_trusted = |uid| uid == 0 || uid == host.current().0;
+    let is_safe = host
+        .stat(&path::parent(link))?
+        .is_some_and(|folder| is_trusted(folder.uid) && folder.mode & 0o022 == 0);
+    if is_trusted(owner) && is_safe {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "the symlink {link} is not followed, since other users can change it: manage the file it leads to"
+    )))
+}
+
+/// Maximum number of symlinks on a path, as in the kernel.
+const MAX_LINKS: usize = 40;

@@ -1,0 +1,135 @@
+//! `validate`: a command that must accept the new file before it replaces the old one.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::command::{environment, said};
+use super::words;
+use crate::error::{Error, Result};
+use crate::host::{Command, Host, Processes};
+use crate::resource::property::read::Input;
+use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::text::secret::Secrets;
+use crate::value::{Text, Value};
+
+/// Maximum time for a validation.
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// A command line in which `%` is the path of the new file.
+#[derive(Clone, Debug)]
+pub struct Validate {
+    line: Text,
+    words: Vec<String>,
+}
+
+impl PropertyType for Validate {
+    const SCHEMA: Schema = Schema::Form("a command with % for the path of the new file");
+    ready!();
+
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let line = at.text()?;
+        let words = words::split(&line).map_err(|error| error.at(at.site()))?;
+        let has_path = words
+            .iter()
+            .any(|word| with_path(word, "") != with_path(word, "/"));
+        if !line.is_empty() && !has_path {
+            let text = "validate needs % for the path of the new file, as in \"visudo -cf %\"";
+            return Err(at.fault(text));
+        }
+        Ok(Self { line, words })
+    }
+
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.line.show(purpose)
+    }
+
+    fn is_empty(&self) -> bool {
+        self.line.is_empty()
+    }
+}
+
+impl Validate {
+    /// The command line as written.
+    pub(crate) fn line(&self) -> &Text {
+        &self.line
+    }
+
+    /// Looks for the program.
+    ///
+    /// # Errors
+    /// The program does not exist.
+    pub(crate) fn require_program(&self, host: &dyn Processes) -> Result<()> {
+        let program = self.words.first().map_or("", String::as_str);
+        if host.find(program).is_some() {
+            return Ok(());
+        }
+        let text = format!("program {program} of validate not found");
+        Err(Error::invalid(text).with_missing(program).about("validate"))
+    }
+
+    /// Runs the command on a new file that is to replace the one at `path`. If the file is private,
+    /// the error does not quote its content.
+    ///
+    /// # Errors
+    /// The command fails, cannot be started or takes too long.
+    pub(crate) fn check(
+        &self,
+        new: &str,
+        path: &str,
+        is_private: bool,
+        host: &dyn Host,
+    ) -> Result<()> {
+        let secrets = if is_private {
+            lines(new, host)
+        } else {
+            Some(Secrets::default())
+        };
+        let is_shown = secrets.is_some();
+        let mut words = self.words.iter().map(|word| with_path(word, new));
+        let command = Command {
+            program: words.next().unwrap_or_default(),
+            arguments: words.collect(),
+            environment: environment(host),
+            timeout: Some(TIMEOUT),
+            secrets: secrets.unwrap_or_default(),
+            ..Command::default()
+        };
+        let output = host.ask(&command).map_err(|error| {
+            error.doing(format!("validating the new {path} with {}", self.line))
+        })?;
+        if output.code == 0 {
+            return Ok(());
+        }
+        let said = if is_shown {
+            // The temporary file is gone when somebody reads the message.
+            said(&output).replace(new, path)
+        } else {
+            "; its output is not shown, since it may quote the private file".into()
+        };
+        let text = format!(
+            "{path} is left as it was, since {} rejects the new content with exit code {}",
+            self.line, output.code
+        );
+        Err(Error::invalid(text).with_output(said).about("validate"))
+    }
+}
+
+/// The lines of a private file, which must not be shown. `None` if the file is too large to search
+/// the output for them.
+fn lines(path: &str, host: &dyn Host) -> Option<Secrets> {
+    let content = host.read_unfollowed(path, 64 * 1024).ok()?;
+    let mut secrets = Secrets::default();
+    secrets.add(&String::from_utf8_lossy(&content));
+    Some(secrets)
+}
+
+/// Replaces `%` by the path, and `%%` by `%`.
+fn with_path(word: &str, path: &str) -> String {
+    let parts: Vec<String> = word
+        .split("%%")
+        .map(|part| part.replace('%', path))
+        .collect();
+    parts.join("%")
+}

@@ -1,0 +1,123 @@
+//! `apply`: runs another manifest as a part of this one.
+//!
+//! This module only has the properties. The engine runs the child manifest.
+
+use alloc::borrow::Cow;
+use core::convert::Infallible;
+
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::property::read::Block;
+use crate::resource::property::{keywords, properties};
+use crate::resource::{Common, Context, Details, Done, Offer, Resource};
+use crate::value::{Map, Text};
+
+properties! {
+    /// Applies another manifest in place of this resource.
+    ///
+    /// ```yaml
+    ///     - apply:
+    ///         - monitoring/manifest.yaml:
+    ///             data: {port: 9100}
+    /// ```
+    pub struct Apply {
+        /// always present
+        ensure: Ensure = Ensure::Present,
+        /// the child runs as a dry run
+        noop: bool = false,
+        /// the child only runs its health checks
+        health_check_only: bool = false,
+        /// the child manifest may have `apply` resources itself
+        allow_apply: bool = true,
+        /// SHA-256 that the child manifest must have
+        checksum: Option<Text>,
+        /// data merged over that of the child manifest: values are replaced, lists are joined
+        data: Option<Map>,
+    }
+}
+
+keywords! {
+    /// The states of a child manifest.
+    pub enum Ensure {
+        /// The manifest is applied.
+        Present = "present",
+    }
+}
+
+/// The result of a child manifest.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct State {
+    /// The number of its resources.
+    pub resources: u64,
+    /// The number of resources that changed.
+    pub changed: u64,
+    /// The number of resources that failed.
+    pub failed: u64,
+}
+
+impl State {
+    /// The details of an event.
+    #[must_use]
+    pub fn details(self) -> Details {
+        Details::Beside(alloc::vec![
+            ("resource_count", self.resources.into()),
+            ("changed_count", self.changed.into()),
+            ("failed_count", self.failed.into()),
+        ])
+    }
+}
+
+impl Resource for Apply {
+    const NAME: &'static str = "apply";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("ccmmanifest")];
+    const IS_PATH: bool = true;
+    const DONE: &'static str = "is applied";
+    type State = State;
+    type Action = Infallible;
+
+    fn check(read: &mut Self, _: &Common, block: &Block<'_>) -> Result<()> {
+        let is_sum =
+            |sum: &Text| sum.len() == 64 && sum.bytes().all(|digit| digit.is_ascii_hexdigit());
+        if read.checksum.as_ref().is_some_and(|sum| !is_sum(sum)) {
+            return Err(block.fault(
+                "checksum",
+                "checksum must be the 64 hex digits of a SHA-256",
+            ));
+        }
+        Ok(())
+    }
+
+    fn child(&self) -> Option<&Self> {
+        Some(self)
+    }
+
+    fn observe(&self, _: &Context<'_, Self>, _: &dyn Host) -> Result<State> {
+        Ok(State::default())
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, _: &State) -> Option<Infallible> {
+        None
+    }
+
+    fn carry_out(
+        &self,
+        _: &Context<'_, Self>,
+        action: &Infallible,
+        _: &mut dyn Host,
+    ) -> Result<Done> {
+        match *action {}
+    }
+
+    fn dry_run_message(action: &Infallible) -> Cow<'static, str> {
+        match *action {}
+    }
+
+    fn state_name(_: &State) -> Text {
+        "present".into()
+    }
+
+    fn details(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        seen.details()
+    }
+}

@@ -1,0 +1,356 @@
+//! `archive`: a tar, tar.gz or zip archive that is downloaded, verified and unpacked.
+//!
+//! An archive is unpacked before it gets its name, so its name is the sign that everything is
+//! there: a run that fails or is killed halfway starts again the next time. With `cleanup` the
+//! archive never gets its name. Then the path in `creates` is the sign, and it appears last.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::{
+    Archive as Source, Attributes, Check, Content, Download, FileKind, Host, Stat, Unpack, Written,
+};
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, Mode, Path, Size, properties};
+use crate::resource::system::{download, owner};
+use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
+use crate::text::path;
+use crate::value::{Map, Text};
+
+mod read;
+
+pub use read::{Digest, Location};
+
+properties! {
+    /// Downloads an archive and unpacks it.
+    ///
+    /// ```yaml
+    ///     - archive:
+    ///         - /opt/app-1.2.tar.gz:
+    ///             ensure: present
+    ///             url: https://example.org/app-1.2.tar.gz
+    ///             checksum: 8c1f8f2c9a4b0f3f4f1d6c0c4a7f5c1c0a3a0f6d2f4e6b8d0c2e4a6f8b0d2c4e
+    ///             owner: root
+    ///             group: root
+    ///             extract_parent: /opt
+    ///             creates: /opt/app-1.2/bin/app
+    /// ```
+    ///
+    /// `owner` and `group` are required. Directories that exist keep their owner and mode. With `cleanup`,
+    /// only `creates` decides whether it is unpacked again, so put the version into that path.
+    pub struct Archive {
+        /// the wanted state
+        ensure: Ensure,
+        /// where it comes from: a web address, `file:` or a path
+        url: Location = Location::default(),
+        /// more headers for the web server
+        #[secret]
+        headers: Map = Map::new(),
+        /// the user for the web server
+        username: Option<Text>,
+        /// the password for the web server
+        #[secret]
+        password: Option<Text>,
+        /// the SHA-256 checksum that it must have
+        checksum: Option<Digest>,
+        /// the largest download that is accepted, as 500M (default: 4G, or less if that would fill
+        /// the disk)
+        max_size: Option<Size>,
+        /// the directory to unpack it into
+        #[flag("extract")]
+        extract_parent: Option<Path>,
+        /// a path that exists once it is unpacked
+        creates: Option<Path>,
+        /// remove the archive after it was unpacked
+        cleanup: bool = false,
+        /// the owner of the archive and of what is in it, by name or number
+        owner: Option<Text>,
+        /// the group, by name or number
+        group: Option<Text>,
+        /// permission bits of the archive, as 0644 (default: 0600 for a new one)
+        mode: Option<Mode>,
+    }
+}
+
+impl Resource for Archive {
+    const NAME: &'static str = "archive";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("http")];
+    const STABLE_WHEN_DONE: bool = true;
+    const IS_PATH: bool = true;
+    const DONE: &'static str = "is unpacked";
+    type State = State;
+    type Action = Vec<Step>;
+
+    fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        read::check(read, &common.name, block)
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let path = &*cx.common.name;
+        let found = host.stat(path)?;
+        let is_file = matches!(&found, Some(found) if found.kind == FileKind::Regular);
+        let digest = match &self.checksum {
+            Some(_) if is_file && self.ensure == Ensure::Present => Some(host.digest(path)?),
+            _ => None,
+        };
+        let creates = self.creates.as_deref().map(|path| host.stat_target(path));
+        let id = |name: &Option<Text>, find: &dyn Fn(&str) -> Result<Option<u32>>| {
+            name.as_deref().map_or(Ok(None), find)
+        };
+        let parent = self
+            .extract_parent
+            .as_deref()
+            .map(|path| host.stat_target(path));
+        Ok(State {
+            has_no_directory: matches!(parent.transpose()?, Some(None)),
+            found,
+            digest,
+            is_created: creates.transpose()?.map(|created| created.is_some()),
+            ids: (
+                id(&self.owner, &|name| host.user(name))?,
+                id(&self.group, &|name| host.group(name))?,
+            ),
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Vec<Step>> {
+        let steps = match self.ensure {
+            Ensure::Absent if seen.found.is_some() => Vec::from([Step::Remove]),
+            Ensure::Absent => Vec::new(),
+            Ensure::Present => self.steps(seen),
+        };
+        (!steps.is_empty()).then_some(steps)
+    }
+
+    fn carry_out(
+        &self,
+        cx: &Context<'_, Self>,
+        steps: &Vec<Step>,
+        host: &mut dyn Host,
+    ) -> Result<Done> {
+        let path = &*cx.common.name;
+        let mut done = Done::default();
+        for step in steps {
+            match step {
+                Step::Remove | Step::CleanUp => host.remove(path)?,
+                Step::Download => self.download(path, steps, host, &mut done)?,
+                // It has been unpacked before it got its name.
+                Step::Extract if steps.contains(&Step::Download) => {}
+                Step::Extract => self.unpack(Source::File(path), host)?,
+                Step::SetAttributes => {
+                    done.had_no_effect = !host.set_attributes(path, &self.attributes(host)?)?;
+                }
+            }
+        }
+        Ok(done)
+    }
+
+    fn verify(&self, cx: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
+        let seen = self.observe(cx, host)?;
+        match (self.creates.as_deref(), seen.is_created) {
+            (Some(creates), Some(false)) if self.ensure == Ensure::Present => {
+                Err(Error::invalid(format!(
+                    "{creates} does not exist, although the archive was unpacked: check creates"
+                )))
+            }
+            _ if done.had_no_effect || self.decide(cx, &seen).is_none() => Ok(seen),
+            _ => Err(Error::invalid(format!(
+                "failed to reach desired state: {}",
+                self.ensure.word()
+            ))),
+        }
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, steps: &Vec<Step>, host: &dyn Host) -> Result<()> {
+        if self.ensure == Ensure::Present {
+            self.attributes(host)?;
+        }
+        let parent = path::parent(&cx.common.name);
+        if steps.contains(&Step::Download) && host.stat_target(&parent)?.is_none() {
+            let text = format!("directory {parent} does not exist");
+            return Err(Error::invalid(text).with_missing(&parent));
+        }
+        let source = self.url.as_str();
+        if steps.contains(&Step::Download)
+            && path::is_absolute(source)
+            && host.stat_target(source)?.is_none()
+        {
+            return Err(Error::invalid(format!("{source} does not exist")).with_missing(source));
+        }
+        Ok(())
+    }
+
+    fn dry_run_message(steps: &Vec<Step>) -> Cow<'static, str> {
+        let words: Vec<&str> = steps.iter().map(|step| step.would()).collect();
+        words.join(". ").into()
+    }
+
+    fn state_name(seen: &State) -> Text {
+        let is_there = seen.found.is_some() || seen.is_created == Some(true);
+        let state = if is_there {
+            Ensure::Present
+        } else {
+            Ensure::Absent
+        };
+        state.word().into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Details {
+        let found = seen.found.as_ref();
+        let digest = || host.digest(&cx.common.name).ok();
+        let owner = |found: &Stat| host.user_name(found.uid).unwrap_or(found.uid.to_string());
+        let group = |found: &Stat| host.group_name(found.gid).unwrap_or(found.gid.to_string());
+        let fields = [
+            member("name", Some(&*cx.common.name)),
+            member(
+                "checksum",
+                found.and_then(|_| seen.digest.clone().or_else(digest)),
+            ),
+            member("archive_exists", Some(found.is_some())),
+            member("creates_exists", Some(seen.is_created == Some(true))),
+            member("owner", found.map(owner)),
+            member("group", found.map(group)),
+            member("mtime", found.map(|found| found.modified.rfc3339())),
+            member("size", found.map(|found| found.size)),
+            member("provider", Some("http")),
+        ];
+        Details::Metadata(fields.into_iter().flatten().collect())
+    }
+}
+
+/// What is on the machine.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    /// The status of the archive.
+    found: Option<Stat>,
+    /// Its SHA-256 digest, if it matters.
+    digest: Option<String>,
+    /// Whether the path in `creates` exists; `None` without that property.
+    is_created: Option<bool>,
+    /// Whether `extract_parent` is given and does not exist.
+    has_no_directory: bool,
+    /// The ids of the wanted owner and group; `None` if the machine does not know them.
+    ids: (Option<u32>, Option<u32>),
+}
+
+/// A part of what is to be done, in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// Remove the archive.
+    Remove,
+    /// Download it.
+    Download,
+    /// Unpack it.
+    Extract,
+    /// Set its owner, group and mode.
+    SetAttributes,
+    /// Remove it after it was unpacked.
+    CleanUp,
+}
+
+impl Step {
+    fn would(self) -> &'static str {
+        match self {
+            Self::Remove => "Would have removed",
+            Self::Download => "Would have downloaded",
+            Self::Extract => "Would have extracted",
+            Self::SetAttributes => "Would have updated attributes",
+            Self::CleanUp => "Would have cleaned up",
+        }
+    }
+}
+
+impl Archive {
+    /// What leads to the archive being there and unpacked.
+    fn steps(&self, seen: &State) -> Vec<Step> {
+        let archive = seen
+            .found
+            .as_ref()
+            .filter(|found| found.kind == FileKind::Regular);
+        let wanted = self.checksum.as_ref().map(|digest| digest.as_str());
+        // Only a checksum can show whether an old archive is the right one.
+        let is_verified = archive.is_some() && wanted.is_some() && wanted == seen.digest.as_deref();
+        let is_wrong = archive.is_some() && wanted.is_some() && !is_verified;
+        let is_missing = archive.is_none() && !self.cleanup;
+        let is_unpacked = seen.is_created.unwrap_or(!seen.has_no_directory);
+        let mut steps = Vec::new();
+        if is_wrong || is_missing || !is_unpacked {
+            let has_to_download = !is_verified || self.extract_parent.is_none();
+            steps.extend(has_to_download.then_some(Step::Download));
+            steps.extend(self.extract_parent.as_ref().map(|_| Step::Extract));
+        }
+        if self.cleanup {
+            let will_exist = archive.is_some() || !steps.is_empty();
+            steps.extend(will_exist.then_some(Step::CleanUp));
+        } else if !steps.contains(&Step::Download)
+            && archive.is_some_and(|archive| self.attributes_differ(archive, seen))
+        {
+            steps.push(Step::SetAttributes);
+        }
+        steps
+    }
+
+    fn attributes_differ(&self, archive: &Stat, seen: &State) -> bool {
+        self.owner.is_some() && seen.ids.0 != Some(archive.uid)
+            || self.group.is_some() && seen.ids.1 != Some(archive.gid)
+            || self.mode.is_some_and(|mode| mode.bits() != archive.mode)
+    }
+
+    fn attributes(&self, host: &dyn Host) -> Result<Attributes> {
+        Ok(Attributes {
+            mode: self.mode.map(Mode::bits),
+            ..owner::attributes(self.owner.as_deref(), self.group.as_deref(), host)?
+        })
+    }
+
+    /// Downloads the archive, and unpacks it if that is one of the steps.
+    fn download(
+        &self,
+        path: &str,
+        steps: &[Step],
+        host: &mut dyn Host,
+        done: &mut Done,
+    ) -> Result<()> {
+        let headers = read::headers(self);
+        let download = Download {
+            address: self.url.as_str(),
+            headers: &headers,
+            digest: self.checksum.as_ref().map(Digest::as_str),
+            limit: download::limit(self.url.as_str(), self.max_size.as_ref(), path, host),
+        };
+        if steps.contains(&Step::CleanUp) {
+            let beside = path;
+            return self.unpack(Source::Download { download, beside }, host);
+        }
+        let unpack = |host: &mut dyn Host, new: &str| self.unpack(Source::File(new), host);
+        let unpack: Option<&Check<'_>> = steps.contains(&Step::Extract).then_some(&unpack);
+        let attributes = self.attributes(host)?;
+        let content = Content::Download(download);
+        if host.write_checked(path, content, &attributes, unpack)? == Written::InPlace {
+            let warning = format!("{path} was written in place, as it could not be replaced");
+            done.warnings.push(warning);
+        }
+        Ok(())
+    }
+
+    fn unpack(&self, archive: Source<'_>, host: &mut dyn Host) -> Result<()> {
+        let Some(into) = &self.extract_parent else {
+            return Ok(());
+        };
+        let Attributes { uid, gid, .. } = self.attributes(host)?;
+        let last = self.creates.as_deref();
+        host.unpack(
+            archive,
+            &Unpack {
+                into,
+                last,
+                uid,
+                gid,
+            },
+        )
+    }
+}

@@ -1,0 +1,233 @@
+//! Rules for the properties of an `archive`.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use base64ct::{Base64, Encoding};
+
+use super::{Archive, Ensure};
+use crate::error::Result;
+use crate::render::Env;
+use crate::resource::property::read::{Block, Input};
+use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::text::path;
+use crate::value::{Text, Value};
+
+pub(super) fn check(read: &Archive, name: &str, block: &Block<'_>) -> Result<()> {
+    let paths = [
+        ("name", Some(name)),
+        ("extract_parent", read.extract_parent.as_deref()),
+        ("creates", read.creates.as_deref()),
+    ];
+    for (key, path) in paths {
+        check_path(key, path, block)?;
+    }
+    if format_of(name).is_none() {
+        let text = format!("name must end in {ENDINGS}, found {name}");
+        return Err(block.fault("name", text));
+    }
+    if read.cleanup && (read.extract_parent.is_none() || read.creates.is_none()) {
+        return Err(block.fault("cleanup", "cleanup needs extract_parent and creates"));
+    }
+    if read.ensure == Ensure::Absent {
+        return Ok(());
+    }
+    for (key, value) in [("owner", &read.owner), ("group", &read.group)] {
+        if value.is_none() {
+            return Err(block.fault(key, format!("{key} cannot be empty")));
+        }
+    }
+    check_address(read.url.as_str(), name, block)?;
+    check_headers(read, block)
+}
+
+fn check_path(key: &str, path: Option<&str>, block: &Block<'_>) -> Result<()> {
+    let Some(path) = path else { return Ok(()) };
+    if !path::is_absolute(path) {
+        return Err(block.fault(key, format!("{key} must be an absolute path, found {path}")));
+    }
+    if !path::is_clean(path) {
+        let text = format!("{key} must be canonical: {}, not {path}", path::clean(path));
+        return Err(block.fault(key, text));
+    }
+    Ok(())
+}
+
+fn check_address(address: &str, name: &str, block: &Block<'_>) -> Result<()> {
+    if address.is_empty() {
+        return Err(block.fault("url", "url is required"));
+    }
+    let file = file_name(address);
+    match format_of(file) {
+        None => {
+            let found = if file.is_empty() { "no file" } else { file };
+            let text = format!("url must name a file that ends in {ENDINGS}, found {found}");
+            Err(block.fault("url", text))
+        }
+        format if format != format_of(name) => {
+            let text = format!("url and name must have the same ending, found {file} and {name}");
+            Err(block.fault("url", text))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Each header has a name and a text, which must fit in a line of a request.
+fn check_headers(read: &Archive, block: &Block<'_>) -> Result<()> {
+    let is_name = |name: &str| {
+        let is_allowed =
+            |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
+        !name.is_empty() && name.bytes().all(is_allowed)
+    };
+    for (name, value) in read.headers.iter() {
+        if !is_name(name) {
+            return Err(block.fault("headers", format!("headers: {name:?} is not a valid name")));
+        }
+        let is_value = match value {
+            Value::Text(text) => {
+                !text.contains(|letter: char| letter.is_control() && letter != '\t')
+            }
+            Value::Int(_) | Value::Float(_) | Value::Bool(_) => true,
+            _ => false,
+        };
+        if !is_value {
+            let text = format!("headers: the value of {name} must be one line of text");
+            return Err(block.fault("headers", text));
+        }
+    }
+    Ok(())
+}
+
+const ENDINGS: &str = ".tar.gz, .tgz, .tar or .zip";
+
+/// The format of an archive by the ending of its name.
+fn format_of(name: &str) -> Option<&'static str> {
+    let name = name.to_ascii_lowercase();
+    let endings = [
+        (".tar.gz", "tar.gz"),
+        (".tgz", "tar.gz"),
+        (".tar", "tar"),
+        (".zip", "zip"),
+    ];
+    let mut endings = endings.into_iter();
+    endings.find_map(|(ending, format)| name.ends_with(ending).then_some(format))
+}
+
+/// The name of the file that an address leads to; empty if it leads to none.
+fn file_name(address: &str) -> &str {
+    let path = match address.split_once("://") {
+        Some((_, rest)) => {
+            let path = rest.split(['?', '#']).next().unwrap_or_default();
+            path.split_once('/').map_or("", |(_, path)| path)
+        }
+        None => address.strip_prefix("file:").unwrap_or(address),
+    };
+    path.rsplit('/').next().unwrap_or_default()
+}
+
+/// The headers of a request. A given `Authorization` is preferred to user and password, of which
+/// both are necessary.
+pub(super) fn headers(of: &Archive) -> Vec<(String, String)> {
+    let given = of.headers.iter();
+    let mut headers: Vec<_> = given
+        .map(|(name, value)| (name.to_string(), value.to_string()))
+        .collect();
+    let has_own = headers
+        .iter()
+        .any(|(name, _)| name.eq_ignore_ascii_case("authorization"));
+    if let (Some(user), Some(password), false) = (&of.username, &of.password, has_own) {
+        let pair = Base64::encode_string(format!("{user}:{password}").as_bytes());
+        headers.push(("Authorization".into(), format!("Basic {pair}")));
+    }
+    headers
+}
+
+/// A path or an address. A path is relative to the directory of the manifest.
+#[derive(Clone, Debug, Default)]
+pub struct Location(Text);
+
+impl Location {
+    /// The path or address as text.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl PropertyType for Location {
+    const SCHEMA: Schema = Schema::Form("an address or a path");
+    type Resolved = Self;
+    fn read(at: &Input<'_>) -> Result<Self> {
+        at.text().map(Self)
+    }
+    fn resolve(&self, _: &'static str, env: &Env<'_>) -> Result<Self> {
+        let is_address = self.0.contains("://") || self.0.starts_with("file:");
+        Ok(if is_address || self.0.is_empty() {
+            self.clone()
+        } else {
+            Self(env.locate(&self.0).into())
+        })
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.0.show(purpose)
+    }
+    fn is_empty(&self) -> bool {
+        str::is_empty(&self.0)
+    }
+}
+
+/// A SHA-256 digest in lower-case hexadecimal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Digest(Text);
+
+impl Digest {
+    /// 64 hexadecimal digits.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl PropertyType for Digest {
+    const SCHEMA: Schema = Schema::Form("64 hexadecimal digits");
+    ready!();
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let text = at.text()?;
+        let is_digest = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+        if is_digest || text.is_empty() {
+            return Ok(Self(text.to_ascii_lowercase().into()));
+        }
+        let text = format!(
+            "{} must be 64 hexadecimal digits (SHA-256), found {text}",
+            at.key
+        );
+        Err(at.fault(text))
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.0.show(purpose)
+    }
+    fn is_empty(&self) -> bool {
+        str::is_empty(&self.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_name_of_a_file_is_found_in_any_address() {
+        for (address, name) in [
+            ("https://host/a/b.tgz?v=1#x", "b.tgz"),
+            ("https://host", ""),
+            ("https://host.zip", ""),
+            ("https://host/", ""),
+            ("file:///srv/b.zip", "b.zip"),
+            ("file:b.zip", "b.zip"),
+            ("/srv/a?b.tar", "a?b.tar"),
+        ] {
+            assert_eq!(file_name(address), name, "{address}");
+        }
+    }
+}

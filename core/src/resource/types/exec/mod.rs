@@ -1,0 +1,444 @@
+//! `exec`: a command.
+//!
+//! The command runs unless `creates`, a guard or `refreshonly` says that it is not necessary. A
+//! refresh runs it in any case. It has succeeded if its exit code is in `returns` and the path of
+//! `creates` exists afterwards.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::{Command, Host, Output};
+use crate::resource::property::read::{Block, Input};
+use crate::resource::property::{
+    self, Path, PropertyType, Purpose, Schema, Time, properties, ready,
+};
+use crate::resource::system::command::{TAIL, environment_of, said};
+use crate::resource::{
+    Common, Context, Details, Done, Occasion, Offer, Provider, Resource, member,
+};
+use crate::text::path;
+use crate::value::{Text, Value};
+
+mod read;
+mod shell;
+
+use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
+
+pub use crate::resource::system::command::environment;
+pub use crate::resource::system::words;
+pub use shell::{SHELLS, Shell};
+
+properties! {
+    /// Runs a command.
+    ///
+    /// ```yaml
+    ///     - exec:
+    ///         - /usr/sbin/update-ca-certificates:
+    ///             refreshonly: true
+    ///             subscribe: ["file#/usr/local/share/ca-certificates/site.crt"]
+    /// ```
+    pub struct Exec<T> {
+        /// always present
+        ensure: Ensure = Ensure("present".into()),
+        /// the command line; by default the name of the resource
+        command: CommandLine<T>,
+        /// the working directory; / by default, or the folder of a manifest that came in a tarball
+        /// or bundle
+        cwd: Directory<T>,
+        /// environment variables, NAME=value
+        #[flag("environment", 'e')]
+        #[secret]
+        environment: Vec<Variable<T>>,
+        /// directories to search for the program
+        path: Option<SearchPath>,
+        /// exit codes that count as success; by default 0
+        returns: Vec<i32>,
+        /// the user who runs it, and its guards, by name or number
+        user: Option<Text>,
+        /// an exit code or a text in the output, as a regular expression, by which the command says
+        /// that it has changed nothing. The last MiB is searched, without the values of environment
+        unchanged_if: Option<Unchanged>,
+        /// the time limit, after which the command and all its processes are ended
+        timeout: Option<Time>,
+        /// do not run the command if this path exists
+        creates: Option<Path<T>>,
+        /// run the command only if this one succeeds
+        #[flag("exec-if")]
+        onlyif: Option<T>,
+        /// do not run the command if this one succeeds
+        #[flag("exec-unless")]
+        unless: Option<T>,
+        /// onlyif and unless change nothing, so that a dry run may run them
+        pure: bool = false,
+        /// run the command only when a resource in subscribe has changed
+        #[flag("refresh-only")]
+        refreshonly: bool = false,
+        /// show the output while the command runs
+        logoutput: bool = false,
+    }
+}
+
+/// `ensure`, which has no effect on a command. Other words than those of the schema are only
+/// refused while the schema is checked.
+#[derive(Clone, Debug)]
+pub struct Ensure(Text);
+
+impl PropertyType for Ensure {
+    const SCHEMA: Schema = Schema::Words(&["present", "absent"], None);
+    ready!();
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let word = at.text()?;
+        if !matches!(&*word, "present" | "absent") {
+            at.break_rule(property::no_word(at, &word, Self::SCHEMA))?;
+        }
+        Ok(Self(word))
+    }
+    fn show(&self, _: Purpose) -> Option<Value> {
+        Some(Value::Text(self.0.clone()))
+    }
+}
+
+impl Provider for &'static dyn Shell {
+    fn offer(&self) -> Offer {
+        Offer {
+            name: self.name(),
+            needs: self.needs(),
+            home: &[],
+        }
+    }
+}
+
+impl Resource for Exec {
+    const NAME: &'static str = "exec";
+    type Provider = &'static dyn Shell;
+    const PROVIDERS: &'static [&'static dyn Shell] = &SHELLS;
+    const TRIGGERED: bool = true;
+    const DONE: &'static str = "has run";
+    type State = State;
+    type Action = Action;
+
+    fn check(read: &mut Self::Read, common: &Common, _: &Block<'_>) -> Result<()> {
+        read::check(read, common)
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        observe(self, *cx.provider, cx.occasion, host)
+    }
+
+    fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        decide(self, seen, cx.occasion)
+    }
+
+    fn carry_out(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &mut dyn Host,
+    ) -> Result<Done> {
+        carry_out(self, &cx.common.name, *action, *cx.provider, host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+        foresee(self, &cx.common.name, *action, *cx.provider, host)
+    }
+
+    fn verify(&self, _: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
+        verify(self, done, host)
+    }
+
+    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+        action.would().into()
+    }
+
+    fn refreshes(action: &Action) -> bool {
+        *action == Action::Run { refresh: true }
+    }
+
+    fn state_name(_: &State) -> Text {
+        "present".into()
+    }
+
+    fn details(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        let satisfied = |yes: bool| yes.then_some(true);
+        let fields = [
+            member("exitcode", seen.exit_code.map(i64::from)),
+            member("creates_satisfied", satisfied(seen.creates)),
+            member("onlyif_satisfied", satisfied(seen.onlyif == Some(true))),
+            member("unless_satisfied", satisfied(seen.unless == Some(true))),
+        ];
+        Details::Beside(fields.into_iter().flatten().collect())
+    }
+}
+
+/// The facts that decide whether the command runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct State {
+    /// The exit code of the command, after it has run.
+    pub exit_code: Option<i32>,
+    /// Whether the path of `creates` exists.
+    pub creates: bool,
+    /// Whether `onlyif` succeeded; `None` if it was not run.
+    pub onlyif: Option<bool>,
+    /// Whether `unless` succeeded; `None` if it was not run.
+    pub unless: Option<bool>,
+}
+
+/// What to run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Run the command.
+    Run {
+        /// Whether the reason is a change of a resource in `subscribe`.
+        refresh: bool,
+    },
+    /// In a dry run: the guard that decides. It does not run, because it could change the machine.
+    AskGuard,
+}
+
+impl Action {
+    /// What a dry run reports.
+    #[must_use]
+    pub fn would(self) -> &'static str {
+        match self {
+            Self::Run { refresh: false } => "Would have executed",
+            Self::Run { refresh: true } => "Would have executed via subscribe",
+            Self::AskGuard => "would run guard",
+        }
+    }
+}
+
+/// Looks for the path of `creates`. Runs the guards if they matter and are allowed to run.
+///
+/// # Errors
+/// When a guard cannot start, is ended by a signal or takes too long.
+fn observe(wanted: &Exec, shell: &dyn Shell, occasion: Occasion, host: &dyn Host) -> Result<State> {
+    let creates = match &wanted.creates {
+        Some(path) => host.stat_target(path)?.is_some(),
+        None => false,
+    };
+    let mut state = State {
+        creates,
+        ..State::default()
+    };
+    let is_decided = occasion.refresh || creates || wanted.refreshonly;
+    let may_run_guards = !occasion.noop || occasion.noop_guards || wanted.pure;
+    if is_decided || !may_run_guards {
+        return Ok(state);
+    }
+    let ask = |guard: &Option<Text>, name: &'static str| match guard {
+        Some(line) => ask(wanted, line, shell, host)
+            .map(Some)
+            .map_err(|error| error.doing(name)),
+        None => Ok(None),
+    };
+    state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
+    if state.onlyif != Some(false) {
+        state.unless = ask(&wanted.unless, "running unless")?;
+    }
+    Ok(state)
+}
+
+fn ask(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Result<bool> {
+    let output = host.ask(&command(wanted, line, shell, host)?)?;
+    match host.stop_requested() {
+        Some(_) => Err(Error::invalid("interrupted")),
+        None => Ok(output.code == 0),
+    }
+}
+
+/// Decides whether the command must run.
+fn decide(wanted: &Exec, seen: &State, occasion: Occasion) -> Option<Action> {
+    if occasion.refresh {
+        return Some(Action::Run { refresh: true });
+    }
+    if seen.creates || wanted.refreshonly || seen.onlyif == Some(false) || seen.unless == Some(true)
+    {
+        return None;
+    }
+    let has_open_guard = (wanted.onlyif.is_some() && seen.onlyif.is_none())
+        || (wanted.unless.is_some() && seen.unless.is_none());
+    Some(if has_open_guard {
+        Action::AskGuard
+    } else {
+        Action::Run { refresh: false }
+    })
+}
+
+/// Runs the command.
+///
+/// # Errors
+/// When the command cannot start, is ended by a signal, takes too long, or its exit code is not in
+/// `returns`. The error has the end of its output.
+fn carry_out(
+    wanted: &Exec,
+    name: &str,
+    action: Action,
+    shell: &dyn Shell,
+    host: &mut dyn Host,
+) -> Result<Done> {
+    if action == Action::AskGuard {
+        return Ok(Done::default());
+    }
+    let line = wanted.command.or(name);
+    let mut command = command(wanted, line, shell, host)?;
+    command.stream = wanted.logoutput;
+    if let Some(Unchanged::Output(_)) = wanted.unchanged_if {
+        command.keep = SEARCHED;
+    }
+    let output = host.run(&command)?;
+    let allowed: &[i32] = if wanted.returns.is_empty() {
+        &[0]
+    } else {
+        &wanted.returns
+    };
+    let had_no_effect = wanted
+        .unchanged_if
+        .as_ref()
+        .is_some_and(|unchanged| unchanged.fits(&output));
+    let is_code = matches!(wanted.unchanged_if, Some(Unchanged::Code(_)));
+    let is_accepted = allowed.contains(&output.code) || had_no_effect && is_code;
+    let for_shell = shell_operator(line, &command);
+    if !is_accepted {
+        let fault = bad_exit(&output, allowed);
+        return Err(match for_shell {
+            Some(hint) => fault.with_hint(&hint),
+            None => fault,
+        });
+    }
+    Ok(Done {
+        warnings: for_shell.into_iter().collect(),
+        exit_code: Some(output.code),
+        had_no_effect,
+        ..Done::default()
+    })
+}
+
+/// Looks for the working directory and the program, in a dry run.
+///
+/// # Errors
+/// When one of them does not exist.
+fn foresee(
+    wanted: &Exec,
+    name: &str,
+    action: Action,
+    shell: &dyn Shell,
+    host: &dyn Host,
+) -> Result<()> {
+    if action == Action::AskGuard {
+        return Ok(());
+    }
+    let command = command(wanted, wanted.command.or(name), shell, host)?;
+    if let Some(directory) = &command.directory
+        && host.stat_target(directory)?.is_none()
+    {
+        let fault = format!("the working directory {directory} does not exist");
+        return Err(Error::invalid(fault).with_missing(directory).about("cwd"));
+    }
+    let program = &*command.program;
+    let is_in = |folder: &str| {
+        let path = path::join(&[folder, program]);
+        host.stat_target(&path).is_ok_and(|found| found.is_some())
+    };
+    let exists = match &command.search {
+        Some(search) if !program.contains('/') => search.split(':').any(is_in),
+        _ => host.find(program).is_some(),
+    };
+    if exists {
+        return Ok(());
+    }
+    let fault = Error::invalid(format!("program {program} not found"));
+    Err(fault.with_missing(program).about("command"))
+}
+
+/// Looks for the path of `creates`.
+///
+/// # Errors
+/// When the command did not create it.
+fn verify(wanted: &Exec, done: &Done, host: &dyn Host) -> Result<State> {
+    let creates = match wanted.creates.as_deref() {
+        Some(path) if host.stat_target(path)?.is_none() => {
+            return Err(Error::invalid(format!(
+                "failed to reach desired state: the command did not create {path}"
+            )));
+        }
+        creates => creates.is_some(),
+    };
+    Ok(State {
+        exit_code: done.exit_code,
+        creates,
+        ..State::default()
+    })
+}
+
+/// How many bytes of each stream are kept for an error. Repeated lines are shown once, so more than the
+/// last ones may fit.
+const KEPT: usize = 16 * TAIL;
+/// Bytes of each stream that `unchanged_if` searches.
+const SEARCHED: usize = 1 << 20;
+
+fn command(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Result<Command> {
+    let mut words = shell.words(line)?.into_iter();
+    let program = words
+        .next()
+        .filter(|program| !program.is_empty())
+        .ok_or_else(|| Error::invalid("the command is empty"))?;
+    if program.starts_with("~/") {
+        let text = format!("program {program}: a command with ~ needs `provider: shell`");
+        return Err(Error::invalid(text).about("command"));
+    }
+    let user = match &wanted.user {
+        None => None,
+        Some(name) => Some(host.user(name)?.ok_or_else(|| {
+            let missing = format!("user {name}");
+            Error::invalid(format!("unknown {missing}")).with_missing(&missing)
+        })?),
+    };
+    let mut environment = environment_of(user.unwrap_or(host.current().0), host);
+    if let Some(path) = wanted.path.as_deref() {
+        environment.push(format!("PATH={path}"));
+    }
+    environment.extend(wanted.environment.iter().map(|entry| entry.0.to_string()));
+    Ok(Command {
+        program,
+        arguments: words.collect(),
+        environment,
+        search: wanted.path.as_deref().map(Into::into),
+        directory: wanted.cwd.path(),
+        user: user.filter(|user| *user != host.current().0),
+        timeout: wanted
+            .timeout
+            .as_ref()
+            .map(|timeout| timeout.time)
+            .filter(|time| !time.is_zero()),
+        keep: KEPT,
+        secrets: property::Properties::secrets(wanted),
+        ..Command::default()
+    })
+}
+
+/// A warning if a command gets as an argument what only a shell understands, as in
+/// `touch a && touch b` or `touch ~/a`.
+fn shell_operator(line: &str, command: &Command) -> Option<String> {
+    const OPERATORS: [&str; 7] = ["&&", "||", "|", ";", ">", ">>", "<"];
+    let is_for_shell = |word: &str| OPERATORS.contains(&word) || word.starts_with("~/");
+    // An operator in quotes is meant as an argument, and here it still has them.
+    let operator = line.split_whitespace().find(|word| {
+        is_for_shell(word) && command.arguments.iter().any(|argument| argument == word)
+    })?;
+    let program = &command.program;
+    Some(format!(
+        "{operator} is an argument of {program}: a command with {operator} needs `provider: shell`"
+    ))
+}
+
+#[cold]
+fn bad_exit(output: &Output, allowed: &[i32]) -> Error {
+    let code = output.code;
+    Error::invalid(format!(
+        "exit code {code} not in allowed returns {allowed:?}"
+    ))
+    .with_output(said(output))
+}

@@ -1,0 +1,240 @@
+//! Rules for the properties of an `exec`.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use core::ops::Deref;
+
+use super::Exec;
+use crate::error::{Error, Result};
+use crate::host::Output;
+use crate::render::{Env, Field};
+use crate::resource::Common;
+use crate::resource::property::read::Input;
+use crate::resource::property::regex::Regex;
+use crate::resource::property::{Path, PropertyType, Purpose, Schema, TextValue, ready};
+use crate::resource::system::words;
+use crate::text::path;
+use crate::text::secret::{REDACTED, Secrets};
+use crate::value::{Text, Value};
+
+pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common) -> Result<()> {
+    // With `command`, the name is only a label, and `don't forget` is a valid one. The provider
+    // `shell` does not split the line.
+    let is_split = !matches!(common.provider.as_deref(), Some("shell"));
+    if exec.command.is_empty() && is_split {
+        words::split(&common.name).map_err(|error| error.at(common.place("name")))?;
+    }
+    Ok(())
+}
+
+/// The command line. If it is empty, the name of the resource is used. Events also have it if it is
+/// empty, as in the reference.
+#[derive(Clone, Debug)]
+pub struct CommandLine<T>(T);
+
+impl CommandLine<Text> {
+    pub(super) fn or<'a>(&'a self, name: &'a str) -> &'a str {
+        if self.0.is_empty() { name } else { &self.0 }
+    }
+}
+
+impl<T: TextValue> PropertyType for CommandLine<T> {
+    const SCHEMA: Schema = Schema::Text;
+    type Resolved = CommandLine<Text>;
+    const OPTIONAL: bool = true;
+    fn read(at: &Input<'_>) -> Result<Self> {
+        T::read(at).map(Self)
+    }
+    fn missing() -> Option<Self> {
+        Some(Self(T::ready("".into())))
+    }
+    fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<CommandLine<Text>> {
+        self.0.resolve(key, env).map(CommandLine)
+    }
+    fn show(&self, _: Purpose) -> Option<Value> {
+        Some(self.0.as_ref().into())
+    }
+    fn is_empty(&self) -> bool {
+        self.0.as_ref().is_empty()
+    }
+}
+
+/// The working directory. For a manifest from a tarball or bundle it is relative to the folder of
+/// the manifest, which may have scripts.
+#[derive(Clone, Debug)]
+pub struct Directory<T> {
+    written: Option<Path<T>>,
+    /// The folder of the manifest, if it came in a tarball or bundle.
+    folder: Option<Text>,
+}
+
+impl Directory<Text> {
+    pub(super) fn path(&self) -> Option<String> {
+        match (&self.folder, self.written.as_deref()) {
+            (Some(folder), Some(path)) => Some(path::resolve(folder, path)),
+            (Some(folder), None) => Some(folder.to_string()),
+            (None, path) => path.map(Into::into),
+        }
+    }
+}
+
+impl<T: TextValue> PropertyType for Directory<T> {
+    const SCHEMA: Schema = Schema::Text;
+    type Resolved = Directory<Text>;
+    const OPTIONAL: bool = true;
+    fn read(at: &Input<'_>) -> Result<Self> {
+        Ok(Self {
+            written: Option::read(at)?,
+            folder: None,
+        })
+    }
+    fn missing() -> Option<Self> {
+        Some(Self {
+            written: None,
+            folder: None,
+        })
+    }
+    fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Directory<Text>> {
+        Ok(Directory {
+            written: self.written.resolve(key, env)?,
+            folder: env.world().unpacked().map(Into::into),
+        })
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.written.show(purpose)
+    }
+    fn is_empty(&self) -> bool {
+        self.written.is_empty()
+    }
+}
+
+/// Directories to search for a program, separated by `:`.
+#[derive(Clone, Debug)]
+pub struct SearchPath(Text);
+
+impl Deref for SearchPath {
+    type Target = str;
+    fn deref(&self) -> &str {
+        &self.0
+    }
+}
+
+impl PropertyType for SearchPath {
+    const SCHEMA: Schema = Schema::Text;
+    ready!();
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let text = at.text()?;
+        let mut all = String::new();
+        for written in text.split(':').filter(|_| !text.is_empty()) {
+            let directory = at.env().at_home(written);
+            let directory = directory.as_deref().unwrap_or(written);
+            if !path::is_absolute(directory) {
+                let text = format!("path: each directory must be absolute, found {written:?}");
+                return Err(at.fault(text));
+            }
+            all.extend([if all.is_empty() { "" } else { ":" }, directory]);
+        }
+        Ok(Self(all.into()))
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.0.show(purpose)
+    }
+    fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+/// How a command says that it has changed nothing.
+#[derive(Clone, Debug)]
+pub enum Unchanged {
+    /// By this exit code.
+    Code(i32),
+    /// By a text in its output.
+    Output(Regex),
+}
+
+impl Unchanged {
+    pub(super) fn fits(&self, output: &Output) -> bool {
+        match self {
+            Self::Code(code) => output.code == *code,
+            Self::Output(Regex(pattern)) => [&output.stdout, &output.stderr]
+                .into_iter()
+                .map(|stream| String::from_utf8_lossy(stream))
+                .any(|text| {
+                    text.lines()
+                        .chain([&*text])
+                        .any(|part| pattern.is_match(part))
+                }),
+        }
+    }
+}
+
+impl PropertyType for Unchanged {
+    const SCHEMA: Schema = Schema::Form("an exit code or a regular expression");
+    ready!();
+    fn read(at: &Input<'_>) -> Result<Self> {
+        match at.text()?.parse() {
+            Ok(code) => Ok(Self::Code(code)),
+            Err(_) => Regex::read(at).map(Self::Output),
+        }
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        match self {
+            Self::Code(code) => code.show(purpose),
+            Self::Output(pattern) => pattern.show(purpose),
+        }
+    }
+    fn is_empty(&self) -> bool {
+        matches!(self, Self::Output(pattern) if pattern.is_empty())
+    }
+}
+
+/// `NAME=value`. The value can be empty. Only the value is a secret.
+#[derive(Clone, Debug)]
+pub struct Variable<T>(pub(super) T);
+
+impl<T: TextValue> PropertyType for Variable<T> {
+    const SCHEMA: Schema = Schema::Form("NAME=value");
+    type Resolved = Variable<Text>;
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let entry = T::read(at)?;
+        // A template is checked when it is evaluated.
+        if let Some(known) = entry.known() {
+            check_entry(known).map_err(|fault| at.fault(fault))?;
+        }
+        Ok(Self(entry))
+    }
+    fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Variable<Text>> {
+        let entry = self.0.resolve(key, env)?;
+        check_entry(&entry).map_err(Error::invalid)?;
+        Ok(Variable(entry))
+    }
+    fn show(&self, _: Purpose) -> Option<Value> {
+        Some(self.0.as_ref().into())
+    }
+    fn redacted(&self) -> Option<Value> {
+        let (name, _) = self.0.as_ref().split_once('=')?;
+        Some(format!("{name}={REDACTED}").into())
+    }
+    fn add_secrets(&self, secrets: &mut Secrets) {
+        if let Some((_, value)) = self.0.as_ref().split_once('=') {
+            secrets.add(value);
+        }
+    }
+}
+
+fn check_entry(entry: &str) -> Result<(), String> {
+    let Some((name, _)) = entry.split_once('=') else {
+        return Err("environment: an entry has no =, it must be NAME=value".into());
+    };
+    let good = |(at, letter): (usize, u8)| {
+        letter == b'_' || letter.is_ascii_alphabetic() || (at > 0 && letter.is_ascii_digit())
+    };
+    match name {
+        "" => Err("environment: an entry has no name before its =".into()),
+        _ if name.bytes().enumerate().all(good) => Ok(()),
+        _ => Err(format!(
+            "environment: {name} is not a valid variable name: use letters, digits and _, not starting with a digit"
+        )),
+    }
+}

@@ -1,0 +1,256 @@
+//! Changing what is at the path.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::block::{self, After};
+use super::look::source_size;
+use super::{Action, Change, Ensure, File, Source, backup, caused_by, tree};
+use crate::error::{Cause, Error, Result};
+use crate::host::{Attributes, Check, Content, Host, Written};
+use crate::resource::property::RawText;
+use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::paths::missing_parents;
+use crate::resource::system::paths::{make_parents, written_in_place};
+use crate::resource::system::{download, owner};
+use crate::resource::{Common, Done};
+
+/// Carries out an action.
+///
+/// # Errors
+/// The operation that failed.
+pub(super) fn carry_out(
+    wanted: &File,
+    common: &Common,
+    action: &Action,
+    host: &mut dyn Host,
+) -> Result<Done> {
+    let path = &*common.name;
+    let attributes = prepare(wanted, path, action, host)?;
+    let mut done = Done::default();
+    if wanted.backup && matches!(action, Action::Write { .. } | Action::RemoveFile) {
+        let copy = backup::keep(path, host).map_err(|error| error.doing("making a backup"))?;
+        done.warnings
+            .extend(copy.map(|copy| format!("the old content is kept in {copy}")));
+    }
+    match action {
+        Action::RemoveFile => host.remove(path)?,
+        Action::RemoveTree => host.remove_directory(path, true)?,
+        Action::RemoveDirectory => {
+            host.remove_directory(path, false)
+                .map_err(|error| match error {
+                    error if caused_by(&error, Cause::NotEmpty) => {
+                        error.doing("set force: true to remove what is in it")
+                    }
+                    error => error,
+                })?
+        }
+        Action::SetAttributes(_) => done.had_no_effect = !host.set_attributes(path, &attributes)?,
+        Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
+        Action::MakeDirectory => {
+            make_parents(path, &attributes, host)?;
+            let mode = tree::copied_mode(wanted, host).or(attributes.mode);
+            host.make_directory(path, &Attributes { mode, ..attributes })?;
+        }
+        Action::Write { .. } => {
+            if wanted.parents {
+                let mode = Some(0o755);
+                make_parents(path, &Attributes { mode, ..attributes }, host)?;
+            }
+            if write(wanted, common, &attributes, host)? == Written::InPlace {
+                done.warnings.push(written_in_place(path));
+            }
+            done.warnings.extend(unevaluated(wanted, host));
+        }
+        Action::Copy(_) => {}
+    }
+    if wanted.is_tree() {
+        tree::copy(wanted, path, &attributes, host)?;
+    }
+    Ok(done)
+}
+
+/// What an action does to the file, or to what is in the directory.
+pub(super) fn difference(
+    wanted: &File,
+    common: &Common,
+    action: &Action,
+    host: &dyn Host,
+) -> Option<Difference> {
+    let path = &*common.name;
+    if wanted.is_tree() {
+        return tree::difference(wanted, path, host).ok();
+    }
+    let old = Side::of(path, host);
+    let new = match action {
+        Action::RemoveFile => Side::Missing,
+        Action::Write { .. } if wanted.into.is_some() => {
+            let found = host.stat(path).ok()?;
+            match block::after(wanted, common, found.as_ref(), host).ok()? {
+                After::Same => return None,
+                After::Bytes(bytes) => Side::Bytes(bytes),
+                After::Gone => Side::Missing,
+            }
+        }
+        Action::Write { .. } => match (&wanted.content, &wanted.source) {
+            (Some(RawText(content)), _) => Side::Bytes(content.as_bytes().to_vec()),
+            (None, Some(source)) => match source.address() {
+                Some(address) => Side::Remote(address.into()),
+                None => Side::of(&source.0, host),
+            },
+            (None, None) => Side::Bytes(Vec::new()),
+        },
+        _ => return None,
+    };
+    let is_private = wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0);
+    Some(FileChange::new(path, old, new, is_private, host).into())
+}
+
+/// The largest source that is searched for expressions.
+const SEARCHED: u64 = 64 << 10;
+
+/// A warning if the source has expressions, which are copied as they are. In a file for ccm itself
+/// that is right.
+fn unevaluated(wanted: &File, host: &dyn Host) -> Option<String> {
+    let path = &*wanted.source.as_ref()?.0;
+    let is_for_ccm = [".yaml", ".yml", ".jet", ".templ"]
+        .iter()
+        .any(|end| path.ends_with(end));
+    if is_for_ccm || path.contains("://") || source_size(path, host).ok()? > SEARCHED {
+        return None;
+    }
+    let text = String::from_utf8(host.read(path, SEARCHED).ok()?).ok()?;
+    let mut starts = ["{{ Data.", "{{ Facts.", "{{ lookup("].into_iter();
+    let found = starts.find(|start| text.contains(start))?;
+    Some(format!(
+        "{path} has {found}…, and source copies it as it is: to evaluate it, write \
+         content: \"{{{{ template(file('{path}')) }}}}\" instead"
+    ))
+}
+
+/// Looks for everything that the action needs: owner and group, the directory, the source, the
+/// program that validates. Returns the attributes to set.
+///
+/// # Errors
+/// Something does not exist. Nothing has been changed then, and a dry run reports the same.
+pub(super) fn prepare(
+    wanted: &File,
+    path: &str,
+    action: &Action,
+    host: &dyn Host,
+) -> Result<Attributes> {
+    let mut attributes = attributes(wanted, host)?;
+    attributes.mode = attributes.mode.or(default_mode(wanted, action));
+    if !matches!(action, Action::MakeDirectory | Action::Write { .. }) {
+        return Ok(attributes);
+    }
+    let missing = missing_parents(path, host)?;
+    let are_made = wanted.parents || wanted.ensure == Ensure::Directory;
+    if let (Some(parent), false) = (missing.first(), are_made) {
+        let text = format!("directory {parent} does not exist: `parents: true` creates it");
+        return Err(Error::invalid(text).with_missing(parent));
+    }
+    let is_local = |source: &&Source<_>| source.address().is_none() && !wanted.is_tree();
+    if let Some(source) = wanted.source.as_ref().filter(is_local) {
+        source_size(&source.0, host)?;
+    }
+    if let Some(validate) = &wanted.validate {
+        validate.require_program(host)?;
+    }
+    Ok(attributes)
+}
+
+/// Asks the server for the source, so that a dry run reports one that does not exist.
+///
+/// # Errors
+/// The server does not have it.
+pub(super) fn find_download(
+    wanted: &File,
+    path: &str,
+    action: &Action,
+    host: &dyn Host,
+) -> Result<()> {
+    match wanted.source.as_ref().and_then(Source::address) {
+        Some(address) if matches!(action, Action::Write { .. }) => {
+            host.is_current(path, address).map(drop)
+        }
+        _ => Ok(()),
+    }
+}
+
+fn write(
+    wanted: &File,
+    common: &Common,
+    attributes: &Attributes,
+    host: &mut dyn Host,
+) -> Result<Written> {
+    let path = &*common.name;
+    let check = |host: &mut dyn Host, new: &str| match &wanted.validate {
+        Some(validate) => validate.check(new, path, wanted.is_private(), host),
+        None => Ok(()),
+    };
+    let check: Option<&Check<'_>> = wanted.validate.as_ref().map(|_| &check as _);
+    if wanted.into.is_some() {
+        return write_block(wanted, common, attributes, check, host);
+    }
+    let content = match (&wanted.content, &wanted.source) {
+        (Some(RawText(content)), _) => Content::Bytes(content.as_bytes()),
+        (None, Some(source)) => {
+            let max_size = wanted.max_size.as_ref();
+            source.content(download::limit(&source.0, max_size, path, host))
+        }
+        (None, None) => Content::Bytes(&[]),
+    };
+    host.write_checked(path, content, attributes, check)
+}
+
+/// Changes a region of the file. The rest is read when the file is written, so that a change made
+/// by somebody else since the comparison is kept.
+fn write_block(
+    wanted: &File,
+    common: &Common,
+    attributes: &Attributes,
+    check: Option<&Check<'_>>,
+    host: &mut dyn Host,
+) -> Result<Written> {
+    let path = &*common.name;
+    let found = host.stat(path)?;
+    if block::after(wanted, common, found.as_ref(), host)? == After::Gone {
+        return host.remove(path).map(|()| Written::Atomically);
+    }
+    let edit = |before: Option<&[u8]>| {
+        Ok(match block::changed(wanted, common, before)? {
+            After::Same => before.unwrap_or_default().to_vec(),
+            After::Bytes(bytes) => bytes,
+            After::Gone => Vec::new(),
+        })
+    };
+    let attributes = Attributes {
+        mode: attributes.mode.or(found.is_none().then_some(0o644)),
+        ..*attributes
+    };
+    host.write_checked(path, Content::Edited(&edit), &attributes, check)
+}
+
+/// The mode of something new without a mode in the manifest.
+fn default_mode(wanted: &File, action: &Action) -> Option<u32> {
+    match action {
+        Action::MakeDirectory | Action::ReplaceLink => Some(0o755),
+        Action::Write { change, .. } if wanted.into.is_none() => match change {
+            Change::Create | Change::CreateEmpty | Change::ReplaceLink => Some(0o644),
+            Change::Change | Change::RemoveBlock => None,
+        },
+        _ => None,
+    }
+}
+
+fn attributes(wanted: &File, host: &dyn Host) -> Result<Attributes> {
+    if wanted.ensure == Ensure::Absent {
+        return Ok(Attributes::default());
+    }
+    Ok(Attributes {
+        mode: wanted.wanted_mode(),
+        ..owner::attributes(wanted.owner.as_deref(), wanted.group.as_deref(), host)?
+    })
+}

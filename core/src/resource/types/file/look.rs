@@ -1,0 +1,186 @@
+//! Reading the state of a path, and comparing the content with the wanted one.
+
+use alloc::format;
+
+use super::block::{self, After};
+use super::{
+    Action, Bytes, Ensure, File, Source, State, attributes_differ, caused_by, difference, number,
+    tree,
+};
+use crate::error::{Cause, Error, Result};
+use crate::host::{FileKind, Files, Host, Stat};
+use crate::resource::Common;
+use crate::resource::property::RawText;
+
+/// Reads the state of the path.
+///
+/// # Errors
+/// When the state cannot be read, or when ccm never makes the change: a directory where a file is
+/// wanted and the reverse, the content of a FIFO or device, the attributes of what a symlink leads
+/// to.
+pub(super) fn observe(wanted: &File, common: &Common, host: &dyn Host) -> Result<State> {
+    let path = &*common.name;
+    let found = match host.stat(path) {
+        // Nothing can be below a file.
+        Err(error) if wanted.ensure == Ensure::Absent && caused_by(&error, Cause::NotDirectory) => {
+            None
+        }
+        stat => stat?,
+    };
+    let target = match &found {
+        Some(Stat {
+            kind: FileKind::Symlink,
+            ..
+        }) => host.stat_target(path).unwrap_or(None),
+        _ => None,
+    };
+    let mut state = State {
+        found,
+        target,
+        content: Bytes::Unmanaged,
+        ids: (None, None),
+        modeless: None,
+        tree: tree::Changes::default(),
+    };
+    if wanted.ensure == Ensure::Absent {
+        if wanted.into.is_some() {
+            state.content = compare(wanted, common, &state, host)?;
+        }
+        return Ok(state);
+    }
+    refuse_kind(wanted, path, &state)?;
+    state.content = compare(wanted, common, &state, host)?;
+    state.ids = (
+        number(wanted.owner.as_deref(), |name| host.user(name))?,
+        number(wanted.group.as_deref(), |name| host.group(name))?,
+    );
+    if state
+        .met()
+        .is_some_and(|met| attributes_differ(wanted, &state, met).is_some())
+    {
+        state.modeless = host.modeless(path);
+    }
+    if wanted.is_tree() {
+        state.tree = tree::compare(wanted, path, host)?;
+    }
+    match difference(wanted, &state) {
+        Some((Action::SetAttributes(_), _)) if state.is_link() => {
+            return Err(Error::invalid(format!(
+                "{path} is a symlink; attributes are not set through it: manage its target"
+            )));
+        }
+        Some((Action::ReplaceLink, differs)) if !wanted.force => {
+            let target = host.read_link(path)?;
+            return Err(Error::invalid(format!(
+                "{path} is a symlink to {target}, where {differs}: manage {target} itself, \
+                 or set force: true to replace the symlink by an empty directory"
+            )));
+        }
+        _ => {}
+    }
+    Ok(state)
+}
+
+/// Refuses a change that would destroy something the manifest does not mention.
+fn refuse_kind(wanted: &File, path: &str, seen: &State) -> Result<()> {
+    let Some(met) = seen.met() else { return Ok(()) };
+    let fault = match (wanted.ensure, met.kind) {
+        (Ensure::Present, FileKind::Directory) => {
+            "exists as a directory; cannot manage it as a file"
+        }
+        (Ensure::Present, FileKind::Special(_)) if wanted.manages_content() && !seen.is_link() => {
+            "is a FIFO, socket or device; cannot manage its content"
+        }
+        (Ensure::Directory, FileKind::Regular | FileKind::Special(_)) if !seen.is_link() => {
+            "exists and is not a directory"
+        }
+        _ => return Ok(()),
+    };
+    Err(Error::invalid(format!("{path} {fault}")))
+}
+
+/// Compares the content. Most differences show in the size, without reading.
+fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Result<Bytes> {
+    let path = &*common.name;
+    if wanted.into.is_some() {
+        return compare_block(wanted, common, seen, host);
+    }
+    let Some(met) = seen.met() else {
+        return Ok(Bytes::Unmanaged);
+    };
+    if wanted.ensure == Ensure::Directory || !wanted.replace {
+        return Ok(Bytes::Unmanaged);
+    }
+    if met.kind != FileKind::Regular {
+        return Ok(if wanted.manages_content() {
+            Bytes::Other
+        } else {
+            Bytes::Unmanaged
+        });
+    }
+    let same = match (&wanted.content, &wanted.source) {
+        // A symlink that cannot be followed is replaced, as one that leads to other content.
+        (Some(RawText(content)), _) => {
+            let bytes = content.as_bytes();
+            met.size == bytes.len() as u64
+                && if seen.is_link() {
+                    host.read(path, met.size).is_ok_and(|found| found == bytes)
+                } else {
+                    host.holds(path, bytes)?
+                }
+        }
+        (None, Some(source)) if source.address().is_some() => {
+            let address = source.address().unwrap_or_default();
+            host.is_current(path, address)?
+        }
+        (None, Some(Source(source))) => {
+            met.size == source_size(source, host)?
+                && if seen.is_link() {
+                    let digest = host.digest(source)?;
+                    host.digest(path).is_ok_and(|found| found == digest)
+                } else {
+                    host.same(path, source)?
+                }
+        }
+        (None, None) => return Ok(Bytes::Unmanaged),
+    };
+    Ok(if same { Bytes::Same } else { Bytes::Other })
+}
+
+fn compare_block(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Result<Bytes> {
+    match &seen.found {
+        Some(found) if matches!(found.kind, FileKind::Regular | FileKind::Symlink) => {
+            let after = block::after(wanted, common, Some(found), host)?;
+            Ok(if after == After::Same {
+                Bytes::Same
+            } else {
+                Bytes::Other
+            })
+        }
+        _ => Ok(Bytes::Unmanaged),
+    }
+}
+
+/// The size of a source, which must be a file.
+pub(super) fn source_size(source: &str, host: &dyn Files) -> Result<u64> {
+    match host.stat_target(source)? {
+        Some(Stat {
+            kind: FileKind::Regular,
+            size,
+            ..
+        }) => Ok(size),
+        Some(Stat {
+            kind: FileKind::Directory,
+            ..
+        }) => {
+            let text =
+                format!("source {source} is a directory: use ensure: directory and recurse: true");
+            Err(Error::invalid(text).about("source"))
+        }
+        Some(_) => Err(Error::invalid(format!("source {source} is not a file")).about("source")),
+        None => {
+            let fault = Error::invalid(format!("source {source} does not exist"));
+            Err(fault.with_missing(source).about("source"))
+        }
+    }
+}

@@ -1,0 +1,551 @@
+//! `file`: a file or directory with its content, owner, group and mode.
+//!
+//! Comparing follows symlinks, so a symlink to a correct file is accepted. Changing never does: a
+//! symlink is replaced by the file, or the resource fails if that could hide data. FIFOs and
+//! devices are never opened.
+//!
+//! - `place` finds the end of a symlink that is to be followed.
+//! - `read` checks the properties of a manifest, `look` compares them with the machine.
+//! - `difference` decides what is to be done, `act` does it.
+//! - `tree` copies a directory with everything in it.
+//! - `backup` keeps the old content.
+//! - `block` changes a region of a file.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+
+use crate::error::{Cause, Error, Kind, Result};
+use crate::host::{FileKind, Host, Modeless, Stat};
+use crate::resource::property::read::Block;
+use crate::resource::property::{RawText, Size, keywords, properties};
+use crate::resource::{Common, Context, Details, Done, Offer, Resource};
+use crate::text::path;
+use crate::value::Text;
+
+mod act;
+mod backup;
+mod block;
+mod look;
+mod metadata;
+mod place;
+mod read;
+mod source;
+mod tree;
+
+pub use crate::resource::property::Mode;
+pub use crate::resource::system::validate::Validate;
+pub use source::Source;
+
+properties! {
+    /// Manages a file or directory.
+    ///
+    /// ```yaml
+    ///     - file:
+    ///         - /etc/motd:
+    ///             ensure: present
+    ///             owner: root
+    ///             group: root
+    ///             mode: "0644"
+    ///             content: "Welcome to {{ Facts.host.info.hostname }}\n"
+    /// ```
+    ///
+    /// Give `owner`, `group` and `mode` together, or only `mode`, or none of them. What is left out
+    /// stays as it is; a new file belongs to the caller and has the mode 0644.
+    ///
+    /// `source` copies a file as it is. To have the `{{ }}` in a file computed, use
+    /// `content: "{{ template('motd.templ') }}"`.
+    pub struct File<T> {
+        /// the wanted state
+        ensure: Ensure,
+        /// the content, a template
+        #[secret(is_private)]
+        content: Option<RawText<T>>,
+        /// a file to copy, on this machine or on a server; with recurse a directory of this machine
+        source: Option<Source<T>>,
+        /// the largest source that is accepted from a server, as 500M (default: 4G, or less if that
+        /// would fill the disk)
+        max_size: Option<Size>,
+        /// a user, by name or number
+        owner: Option<Text>,
+        /// a group, by name or number
+        group: Option<Text>,
+        /// permission bits, as 0644. Directories also get x where they have r or w. With recurse,
+        /// programs get x where they have r; if mode is left out, all modes of the source are kept
+        mode: Option<Mode>,
+        /// copy everything in the source, which is a directory
+        recurse: bool = false,
+        /// remove what the source does not have
+        purge: bool = false,
+        /// what purge leaves alone: names or paths below the directory, in which * stands for any
+        /// text
+        keep: Vec<Text>,
+        /// manage the file or directory that a symlink leads to, not the symlink
+        follow: bool = false,
+        /// let absent remove a directory with everything in it, and directory replace a symlink
+        force: bool = false,
+        /// create missing directories above the path
+        parents: bool = false,
+        /// replace the content of an existing file
+        replace: bool = true,
+        /// manage only a marked region of the file, and leave the rest alone
+        into: Option<Into>,
+        /// the characters that start a comment in the file
+        comment: Text = "#".into(),
+        /// where a new region goes
+        position: Position = Position::End,
+        /// the content is a template
+        template: bool = true,
+        /// checks the new file before it replaces the old one; not in a dry run
+        validate: Option<Validate>,
+        /// keep a copy of the old content in /var/lib/ccm/backups, which holds the latest 16 MiB; a
+        /// larger file is not replaced. Directories are not copied
+        backup: bool = false,
+    }
+}
+
+keywords! {
+    /// The wanted state of a path.
+    pub enum Ensure {
+        /// A regular file.
+        Present = "present",
+        /// The path does not exist.
+        Absent = "absent",
+        /// A directory.
+        Directory = "directory",
+    }
+}
+
+keywords! {
+    /// The part of the file that is managed.
+    pub enum Into {
+        /// A region between marks.
+        Block = "block",
+    }
+}
+
+keywords! {
+    /// Where a new region goes.
+    pub enum Position {
+        /// Before everything else.
+        Start = "start",
+        /// After everything else.
+        End = "end",
+    }
+}
+
+impl Resource for File {
+    const NAME: &'static str = "file";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    const STABLE_WHEN_DONE: bool = true;
+    const IS_PATH: bool = true;
+    const DONE: &'static str = "is created";
+    type State = State;
+    type Action = Action;
+
+    fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
+        read.check(common, block)
+    }
+
+    fn claims(read: &Self::Read) -> Vec<(&'static str, String)> {
+        if read.into.is_some() {
+            return Vec::new();
+        }
+        let content = read.content.as_ref().map(|content| content.0.as_ref());
+        let source = read.source.as_ref().map(|source| source.0.as_ref());
+        let mut claims = Vec::from([("ensure", read.ensure.word().into())]);
+        if read.manages_content() {
+            claims.push(("content", format!("{source:?} {content:?}")));
+        }
+        claims
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let common = place::followed(self, cx.common, host)?;
+        look::observe(self, &common, host)
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        difference(self, seen).map(|(action, _)| action)
+    }
+
+    fn carry_out(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &mut dyn Host,
+    ) -> Result<Done> {
+        let common = place::followed(self, cx.common, host)?;
+        act::carry_out(self, &common, action, host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+        let common = place::followed(self, cx.common, host)?;
+        act::prepare(self, &common.name, action, host)?;
+        act::find_download(self, &common.name, action, host)
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Option<crate::resource::Difference> {
+        let common = place::followed(self, cx.common, host).ok()?;
+        act::difference(self, &common, action, host)
+    }
+
+    fn unseen(&self) -> Cow<'static, str> {
+        let change = match self.ensure {
+            Ensure::Present => "Would have created the file",
+            Ensure::Directory => "Would have created directory",
+            Ensure::Absent => "Would have removed the file",
+        };
+        change.into()
+    }
+
+    /// A file may be a program, or the unit of a service. Its missing parents may be created with
+    /// it.
+    fn may_create(path: &str, missing: &str) -> bool {
+        let name = path::name(path);
+        let unit = name.rsplit_once('.').map_or(name, |(unit, _)| unit);
+        let below = path.strip_prefix(missing);
+        below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            || missing == name
+            || missing == unit
+            || unit.ends_with('@') && missing.starts_with(unit)
+    }
+
+    fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {
+        let common = place::followed(self, cx.common, host)?;
+        verify(self, &common, host)
+    }
+
+    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+        action.would()
+    }
+
+    fn remark(seen: &State) -> Option<String> {
+        let modeless = seen.modeless.filter(|modeless| !modeless.was_reported);
+        modeless.map(|_| {
+            "its file system stores neither owners nor modes (as FAT): they are ignored for all \
+             files there"
+                .into()
+        })
+    }
+
+    fn state_name(seen: &State) -> Text {
+        seen.ensure().word().into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Details {
+        metadata::of(self, &cx.common.name, seen, host)
+    }
+}
+
+impl<T> File<T> {
+    /// Whether the content of the file is managed.
+    #[must_use]
+    pub fn manages_content(&self) -> bool {
+        self.content.is_some() || self.source.is_some()
+    }
+
+    /// Whether some users may not read the file, so that its content is a secret. Also true without
+    /// a mode.
+    fn is_private(&self) -> bool {
+        self.mode.is_none_or(|mode| mode.bits() & 0o004 == 0)
+    }
+
+    /// Whether a directory is copied with everything in it.
+    fn is_tree(&self) -> bool {
+        self.ensure == Ensure::Directory && self.recurse
+    }
+
+    /// The permission bits to set. In a directory, everybody who may read or write may also enter,
+    /// as in the reference.
+    fn wanted_mode(&self) -> Option<u32> {
+        let mode = self.mode?;
+        Some(if self.ensure == Ensure::Directory {
+            mode.of_directory()
+        } else {
+            mode.bits()
+        })
+    }
+}
+
+/// What is at the path.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    /// The status of the path itself; `None` if nothing exists there.
+    found: Option<Stat>,
+    /// The status of what a symlink at the path leads to, if that exists.
+    target: Option<Stat>,
+    /// How the content compares with the wanted one.
+    content: Bytes,
+    /// The ids of the wanted owner and group; `None` if the machine does not know them.
+    ids: (Option<u32>, Option<u32>),
+    /// Set when owner, group or mode differ and the file system cannot store them.
+    modeless: Option<Modeless>,
+    /// What is to be done in a directory that is copied.
+    tree: tree::Changes,
+}
+
+/// How the content compares with the wanted one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Bytes {
+    /// The content is not managed, or does not exist.
+    Unmanaged,
+    Same,
+    Other,
+}
+
+impl State {
+    /// The status that a reader of the path gets. Symlinks are followed.
+    #[must_use]
+    pub fn met(&self) -> Option<&Stat> {
+        match &self.found {
+            Some(Stat {
+                kind: FileKind::Symlink,
+                ..
+            }) => self.target.as_ref(),
+            found => found.as_ref(),
+        }
+    }
+
+    fn is_link(&self) -> bool {
+        matches!(
+            self.found,
+            Some(Stat {
+                kind: FileKind::Symlink,
+                ..
+            })
+        )
+    }
+
+    /// The value of `ensure` that corresponds to the state.
+    #[must_use]
+    pub fn ensure(&self) -> Ensure {
+        match self.met() {
+            None if self.is_link() => Ensure::Present,
+            None => Ensure::Absent,
+            Some(Stat {
+                kind: FileKind::Directory,
+                ..
+            }) => Ensure::Directory,
+            Some(_) => Ensure::Present,
+        }
+    }
+}
+
+/// What is to be done to the path.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Make a directory.
+    MakeDirectory,
+    /// Replace a symlink by an empty directory.
+    ReplaceLink,
+    /// Remove a file, a symlink, a FIFO, a device.
+    RemoveFile,
+    /// Remove a directory that must be empty.
+    RemoveDirectory,
+    /// Remove a directory and everything below it.
+    RemoveTree,
+    /// Set owner, group and mode in place, and change what is in a directory.
+    SetAttributes(tree::Changes),
+    /// Change what is in a directory.
+    Copy(tree::Changes),
+    /// Write the content.
+    Write {
+        /// What a dry run calls it.
+        change: Change,
+        /// The command that must accept the new file.
+        validate: Option<Text>,
+    },
+}
+
+/// What writing the content does to the path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// The file does not exist yet.
+    Create,
+    /// The file does not exist yet, and has no content.
+    CreateEmpty,
+    /// The file gets other content.
+    Change,
+    /// A symlink is replaced by a file.
+    ReplaceLink,
+    /// A region of the file is removed, and the file with it if nothing else is in there.
+    RemoveBlock,
+}
+
+impl Action {
+    fn write(wanted: &File, change: Change) -> Self {
+        let validate = wanted.validate.as_ref();
+        Self::Write {
+            change,
+            validate: validate.map(|validate| validate.line().clone()),
+        }
+    }
+
+    /// What a dry run says.
+    #[must_use]
+    pub fn would(&self) -> Cow<'static, str> {
+        let text = match self {
+            Self::MakeDirectory => "Would have created directory",
+            Self::ReplaceLink => "Would have replaced the symlink by a directory",
+            Self::RemoveFile => "Would have removed the file",
+            Self::RemoveDirectory => "Would have removed the directory",
+            Self::RemoveTree => "Would have recursively removed the directory",
+            Self::SetAttributes(changes) if changes.is_empty() => "Would have updated attributes",
+            Self::SetAttributes(changes) | Self::Copy(changes) => return changes.would().into(),
+            Self::Write { change, validate } => {
+                let text = match change {
+                    // The reference has one text for both, and scripts look for it.
+                    Change::Create | Change::Change => "Would have created the file",
+                    Change::CreateEmpty => {
+                        "Would have created an empty file with requested attributes"
+                    }
+                    Change::ReplaceLink => "Would have replaced the symlink by a file",
+                    Change::RemoveBlock => "Would have removed the block from the file",
+                };
+                return match validate {
+                    Some(line) => format!("{text}, if {line} accepts it").into(),
+                    None => text.into(),
+                };
+            }
+        };
+        text.into()
+    }
+}
+
+/// The necessary action, and the first difference as a reason for it. `None` if nothing differs.
+fn difference(wanted: &File, seen: &State) -> Option<(Action, Difference)> {
+    match wanted.ensure {
+        Ensure::Absent => to_remove(wanted, seen).map(|action| (action, Difference::Exists)),
+        Ensure::Directory => {
+            let differs = match seen.met() {
+                Some(met) if met.kind == FileKind::Directory => {
+                    match attributes_differ(wanted, seen, met) {
+                        Some(differs) => differs,
+                        None if seen.tree.is_empty() => return None,
+                        None => return Some((Action::Copy(seen.tree), Difference::Content)),
+                    }
+                }
+                Some(_) => Difference::NotDirectory,
+                None => Difference::Missing,
+            };
+            let action = match &seen.found {
+                _ if seen.is_link() => Action::ReplaceLink,
+                Some(_) => Action::SetAttributes(seen.tree),
+                None => Action::MakeDirectory,
+            };
+            Some((action, differs))
+        }
+        Ensure::Present => {
+            let write = |change| Action::write(wanted, change);
+            let change = if seen.is_link() {
+                Change::ReplaceLink
+            } else {
+                Change::Change
+            };
+            let Some(met) = seen.met() else {
+                let change = match wanted.manages_content() {
+                    _ if seen.is_link() => Change::ReplaceLink,
+                    true => Change::Create,
+                    false => Change::CreateEmpty,
+                };
+                return Some((write(change), Difference::Missing));
+            };
+            if seen.content == Bytes::Other {
+                return Some((write(change), Difference::Content));
+            }
+            let differs = attributes_differ(wanted, seen, met)?;
+            let action = if seen.is_link() && seen.content == Bytes::Same {
+                write(change)
+            } else {
+                Action::SetAttributes(seen.tree)
+            };
+            Some((action, differs))
+        }
+    }
+}
+
+fn to_remove(wanted: &File, seen: &State) -> Option<Action> {
+    if wanted.into.is_some() {
+        return (seen.content == Bytes::Other).then(|| Action::write(wanted, Change::RemoveBlock));
+    }
+    Some(match seen.found.as_ref()?.kind {
+        FileKind::Directory if wanted.force => Action::RemoveTree,
+        FileKind::Directory => Action::RemoveDirectory,
+        FileKind::Regular | FileKind::Symlink | FileKind::Special(_) => Action::RemoveFile,
+    })
+}
+
+/// A difference between the state and the wanted state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Difference {
+    Missing,
+    NotDirectory,
+    Exists,
+    Content,
+    Owner(u32),
+    Group(u32),
+    Mode(u32, u32),
+}
+
+fn attributes_differ(wanted: &File, seen: &State, met: &Stat) -> Option<Difference> {
+    if seen.modeless.is_some() {
+        return None;
+    }
+    if wanted.owner.is_some() && seen.ids.0 != Some(met.uid) {
+        return Some(Difference::Owner(met.uid));
+    }
+    if wanted.group.is_some() && seen.ids.1 != Some(met.gid) {
+        return Some(Difference::Group(met.gid));
+    }
+    let mode = wanted.wanted_mode()?;
+    (mode != met.mode).then_some(Difference::Mode(met.mode, mode))
+}
+
+impl fmt::Display for Difference {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Missing => f.write_str("nothing exists"),
+            Self::NotDirectory => f.write_str("a file exists"),
+            Self::Exists => f.write_str("it still exists"),
+            Self::Content => f.write_str("the content differs"),
+            Self::Owner(seen) => write!(f, "the owner is {seen}"),
+            Self::Group(seen) => write!(f, "the group is {seen}"),
+            Self::Mode(seen, wanted) => write!(f, "the mode is {seen:04o}, not {wanted:04o}"),
+        }
+    }
+}
+
+/// Reads the state again after a change.
+///
+/// # Errors
+/// The path is still not in the wanted state. The error names the first difference.
+fn verify(wanted: &File, common: &Common, host: &dyn Host) -> Result<State> {
+    let state = look::observe(wanted, common, host)?;
+    match difference(wanted, &state) {
+        None => Ok(state),
+        Some((_, differs)) => {
+            let text: String = format!(
+                "failed to reach desired state: {}: {differs}",
+                wanted.ensure.word()
+            );
+            Err(Error::invalid(text))
+        }
+    }
+}
+
+fn number(name: Option<&str>, find: impl Fn(&str) -> Result<Option<u32>>) -> Result<Option<u32>> {
+    name.map_or(Ok(None), find)
+}
+
+fn caused_by(error: &Error, cause: Cause) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == cause)
+}

@@ -1,0 +1,146 @@
+//! Rules for the properties of a `file`.
+
+use alloc::format;
+
+use super::{Ensure, File};
+use crate::error::Result;
+use crate::render::{Field, has_expression};
+use crate::resource::Common;
+use crate::resource::property::read::{Block, Input};
+use crate::resource::property::{Mode, PropertyType, Purpose, RawText, Schema, ready};
+use crate::resource::system::paths::require_path;
+use crate::value::{Text, Value};
+
+impl File<Field<Text>> {
+    pub(super) fn check(&mut self, common: &Common, block: &Block<'_>) -> Result<()> {
+        require_path(common)?;
+        if !self.template {
+            self.content = block
+                .literal("content")?
+                .map(|text| RawText(Field::Ready(text)));
+        }
+        if self.backup && self.ensure == Ensure::Directory {
+            return Err(block.fault("backup", "backup is only for single files"));
+        }
+        if self.comment.trim().is_empty() || self.comment.contains(['\n', '\r']) {
+            return Err(block.fault(
+                "comment",
+                "comment must start a comment in the file, as \"#\" or \";\" does",
+            ));
+        }
+        if self.content.is_some() && self.source.is_some() {
+            return Err(block.fault("source", "content and source cannot be used together"));
+        }
+        // As in the reference, a file that is given to somebody needs all three.
+        let is_given = self.owner.is_some() || self.group.is_some();
+        if self.ensure != Ensure::Absent && self.into.is_none() && is_given {
+            let missing = |key: &str| {
+                let text = format!(
+                    "{key} is missing: give owner, group and mode, or only mode, or none of them"
+                );
+                Err(block.fault(key, text))
+            };
+            match self {
+                Self { owner: None, .. } => return missing("owner"),
+                Self { group: None, .. } => return missing("group"),
+                // What is copied has the modes of the source.
+                Self {
+                    mode: None,
+                    recurse: false,
+                    ..
+                } => return missing("mode"),
+                _ => {}
+            }
+        }
+        self.check_tree(block)?;
+        if self.force && self.ensure == Ensure::Present {
+            let text = "force is only for ensure: absent and ensure: directory";
+            return Err(block.fault("force", text));
+        }
+        let writes = self.ensure == Ensure::Present || self.into.is_some();
+        if self.validate.is_some() && !writes {
+            let text = "validate is only for the content of a file";
+            return Err(block.fault("validate", text));
+        }
+        if self.force && &*common.name == "/" {
+            return Err(block.fault("force", "force cannot be used on /"));
+        }
+        for key in ["comment", "position"] {
+            if self.into.is_none() && block.node(key).is_some() {
+                return Err(block.fault(key, format!("{key} is only for into: block")));
+            }
+        }
+        if self.into.is_some() && (self.ensure == Ensure::Directory || self.source.is_some()) {
+            return Err(block.fault("into", "into: block is only for the content of a file"));
+        }
+        if self.into.is_some() && self.ensure == Ensure::Present && self.content.is_none() {
+            return Err(block.fault("into", "into: block needs content"));
+        }
+        let has_no_effect = self.content.is_some() || self.source.is_some() && !self.recurse;
+        if self.ensure == Ensure::Directory && has_no_effect {
+            let key = if self.content.is_some() {
+                "content"
+            } else {
+                "source"
+            };
+            block
+                .reading()
+                .warn(block.fault(key, format!("{key} has no effect on a directory")));
+        }
+        Ok(())
+    }
+
+    /// Checks the properties of a directory that is copied.
+    fn check_tree(&self, block: &Block<'_>) -> Result<()> {
+        let fault = |key: &str, text: &str| Err(block.fault(key, text));
+        if self.recurse && (self.ensure != Ensure::Directory || self.source.is_none()) {
+            return fault("recurse", "recurse needs ensure: directory and a source");
+        }
+        if self.purge && !self.recurse {
+            return fault("purge", "purge needs recurse: true");
+        }
+        if !self.keep.is_empty() && !self.purge {
+            return fault("keep", "keep needs purge: true");
+        }
+        Ok(())
+    }
+}
+
+/// The mode is read from the text of the manifest, in which `0644` and `644` mean the same. An
+/// integer from data is refused: its octal digits are lost.
+impl PropertyType for Mode {
+    const SCHEMA: Schema = Schema::Form("three or four octal digits");
+    ready!();
+
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let text = mode_text(at)?;
+        Self::parse(&text).ok_or_else(|| {
+            at.fault(format!(
+                "mode must be three or four octal digits, as \"0644\", found {text}"
+            ))
+        })
+    }
+
+    fn show(&self, _: Purpose) -> Option<Value> {
+        Some(format!("{self}").into())
+    }
+}
+
+fn mode_text(at: &Input<'_>) -> Result<Text> {
+    let written = at.literal()?;
+    if !has_expression(&written).map_err(|error| error.at(at.site()))? {
+        return Ok(written);
+    }
+    match at.typed(&written)? {
+        Value::Text(text) => Ok(text),
+        Value::Null => {
+            Err(at
+                .fault("mode resolves to nothing: give a default with ?? or lookup(key, default)"))
+        }
+        number @ Value::Int(_) => Err(at.fault(format!(
+            "mode resolves to an {}, whose octal digits are lost: quote it in data, as \"0644\"",
+            number.kind()
+        ))),
+        other => Err(at.fault(format!("mode must be octal digits, found {}", other.kind()))),
+    }
+}

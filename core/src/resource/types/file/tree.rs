@@ -1,0 +1,371 @@
+//! `recurse: true`: a directory with everything in it, copied from another one.
+//!
+//! Owners and modes come from the properties. A file keeps the right to be executed that it has in
+//! the source. Without a mode, everything has that of the source.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{File, Source};
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, FileKind, Host, Stat};
+use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::{purge, real_path};
+use crate::text::path;
+
+/// Maximum levels of directories.
+const DEPTH: usize = 100;
+
+/// How much is to be changed in a directory.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Changes {
+    written: usize,
+    removed: usize,
+}
+
+impl Changes {
+    pub(super) fn is_empty(self) -> bool {
+        self == Self::default()
+    }
+
+    /// What a dry run reports.
+    pub(super) fn would(self) -> String {
+        let Self { written, removed } = self;
+        match removed {
+            0 => format!("Would have updated {written} paths in the directory"),
+            _ => {
+                format!("Would have updated {written} and removed {removed} paths in the directory")
+            }
+        }
+    }
+}
+
+/// A change of one path.
+enum Step {
+    MakeDirectory,
+    /// Copy a file, given its path in the source.
+    Copy(String),
+    /// Make a symlink with this target.
+    Link(String),
+    SetAttributes,
+    Remove,
+    RemoveTree,
+}
+
+/// Counts the differences between the source and the directory.
+pub(super) fn compare(wanted: &File, top: &str, host: &dyn Host) -> Result<Changes> {
+    let (removed, written) = changes(wanted, top, host)?;
+    Ok(Changes {
+        written: written.len(),
+        removed: removed.len(),
+    })
+}
+
+/// Shows the differences between the source and the directory.
+pub(super) fn difference(wanted: &File, top: &str, host: &dyn Host) -> Result<Difference> {
+    let (removed, written) = changes(wanted, top, host)?;
+    let show = |(path, step, attributes): &(String, Step, Attributes)| match step {
+        Step::Copy(source) => {
+            let is_private = attributes.mode.is_some_and(|mode| mode & 0o004 == 0);
+            let (old, new) = (Side::of(path, host), Side::of(source, host));
+            FileChange::new(path, old, new, is_private, host).into()
+        }
+        Step::MakeDirectory => Difference::of_path("create", path),
+        _ => Difference::of_path("change", path),
+    };
+    Ok(Difference::in_directory(&removed, &written, show))
+}
+
+/// The paths to remove, and the steps that create or change something.
+fn changes(wanted: &File, top: &str, host: &dyn Host) -> Result<(Vec<String>, Steps)> {
+    let ids = (
+        super::number(wanted.owner.as_deref(), |name| host.user(name))?,
+        super::number(wanted.group.as_deref(), |name| host.group(name))?,
+    );
+    let owner = Attributes {
+        uid: ids.0,
+        gid: ids.1,
+        mode: None,
+    };
+    let (mut removed, mut written) = (Vec::new(), Vec::new());
+    for (path, step, attributes) in steps(wanted, top, &owner, host)? {
+        match step {
+            Step::Remove | Step::RemoveTree => removed.push(path),
+            Step::MakeDirectory | Step::Copy(_) | Step::Link(_) | Step::SetAttributes => {
+                written.push((path, step, attributes));
+            }
+        }
+    }
+    Ok((removed, written))
+}
+
+/// Makes the directory like the source.
+pub(super) fn copy(
+    wanted: &File,
+    top: &str,
+    owner: &Attributes,
+    host: &mut dyn Host,
+) -> Result<()> {
+    for (path, step, attributes) in steps(wanted, top, owner, host)? {
+        match step {
+            Step::MakeDirectory => host.make_directory(&path, &attributes)?,
+            Step::Copy(source) => {
+                host.write(&path, Content::CopyOf(&source), &attributes)?;
+            }
+            Step::Link(target) => host.make_link(&path, &target)?,
+            Step::SetAttributes => {
+                host.set_attributes(&path, &attributes)?;
+            }
+            Step::Remove => host.remove(&path)?,
+            Step::RemoveTree => host.remove_directory(&path, true)?,
+        }
+    }
+    Ok(())
+}
+
+/// The mode that a new directory takes from its source. A private directory stays private.
+pub(super) fn copied_mode(wanted: &File, host: &dyn Host) -> Option<u32> {
+    let is_copied = wanted.is_tree() && wanted.mode.is_none();
+    let Source(source) = wanted.source.as_ref().filter(|_| is_copied)?;
+    Some(host.stat_target(source).ok()??.mode & 0o755)
+}
+
+type Steps = Vec<(String, Step, Attributes)>;
+
+fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Result<Steps> {
+    let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
+    match host.stat_target(source)? {
+        Some(found) if found.kind == FileKind::Directory => {}
+        Some(_) => {
+            return Err(Error::invalid(format!(
+                "source {source} is not a directory"
+            )));
+        }
+        None => {
+            let text = format!("source {source} does not exist");
+            return Err(Error::invalid(text).with_missing(source));
+        }
+    }
+    if wanted.purge {
+        purge::require_outside(source, top, host)?;
+    }
+    if real_path::is_within(&path::parent(top), source, host)? {
+        let text = format!("{source} cannot be copied into itself");
+        return Err(Error::invalid(text).about("source"));
+    }
+    let mut walk = Walk {
+        keep: wanted.keep.iter().map(|it| relative(it, top)).collect(),
+        wanted,
+        owner,
+        host,
+        steps: Vec::new(),
+    };
+    walk.directory(Some(source), top, "", DEPTH)?;
+    Ok(walk.steps)
+}
+
+/// One spelling for a pattern of `keep`: `data/`, `./data`, `/data` and the full path are `data`.
+fn relative(pattern: &str, top: &str) -> String {
+    let pattern = path::clean(pattern);
+    let below = pattern.strip_prefix(&format!("{top}/")).unwrap_or(&pattern);
+    below.trim_start_matches('/').into()
+}
+
+struct Walk<'a> {
+    keep: Vec<String>,
+    wanted: &'a File,
+    owner: &'a Attributes,
+    host: &'a dyn Host,
+    steps: Steps,
+}
+
+impl Walk<'_> {
+    /// Compares a directory with its source. Without a source, everything that is not kept is
+    /// removed. `below` is the path from the top with a `/` at its end.
+    fn directory(
+        &mut self,
+        source: Option<&str>,
+        top: &str,
+        below: &str,
+        depth: usize,
+    ) -> Result<()> {
+        if depth == 0 {
+            let text = format!("{top} has more than {DEPTH} levels of directories");
+            return Err(Error::limit(text));
+        }
+        let here = path::join(&[top, below]);
+        let names = source.map_or(Ok(Vec::new()), |source| self.host.list(source))?;
+        for name in &names {
+            let from = path::join(&[source.unwrap_or_default(), name]);
+            let below = format!("{below}{name}");
+            self.entry(&from, top, &below, depth)?;
+        }
+        let is_there = self.host.stat(&here)?.is_some();
+        if !self.wanted.purge || !is_there {
+            return Ok(());
+        }
+        for name in self.host.list(&here)? {
+            let below = format!("{below}{name}");
+            if names.binary_search(&name).is_err() && !self.is_kept(&below) {
+                self.surplus(top, &below, depth)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn entry(&mut self, from: &str, top: &str, below: &str, depth: usize) -> Result<()> {
+        let path = path::join(&[top, below]);
+        let Some(source) = purge::stat_listed(from, self.host)? else {
+            return Ok(());
+        };
+        let found = self.host.stat(&path)?;
+        let is_directory = |stat: &Stat| stat.kind == FileKind::Directory;
+        if found
+            .as_ref()
+            .is_some_and(|found| is_directory(found) != is_directory(&source))
+        {
+            let text = format!("{path} and {from}: one is a directory, the other is not");
+            return Err(Error::invalid(text));
+        }
+        let attributes = self.attributes(&source);
+        let step = match (source.kind, &found) {
+            (FileKind::Special(_), _) => {
+                let text = format!("{from} is a FIFO, socket or device, which is not copied");
+                return Err(Error::invalid(text));
+            }
+            (FileKind::Symlink, found) => {
+                let target = self.host.read_link(from)?;
+                let is_link = found
+                    .as_ref()
+                    .is_some_and(|found| found.kind == FileKind::Symlink);
+                let is_same = is_link && self.host.read_link(&path)? == target;
+                (!is_same).then_some(Step::Link(target))
+            }
+            (FileKind::Directory, None) => Some(Step::MakeDirectory),
+            (FileKind::Regular, Some(found)) if self.is_copy(&path, found, from, &source)? => {
+                self.differs(&path, found, &attributes)
+            }
+            (FileKind::Regular, _) => Some(Step::Copy(from.into())),
+            (FileKind::Directory, Some(found)) => self.differs(&path, found, &attributes),
+        };
+        if let Some(step) = step {
+            self.steps.push((path, step, attributes));
+        }
+        if is_directory(&source) {
+            self.directory(Some(from), top, &format!("{below}/"), depth - 1)?;
+        }
+        Ok(())
+    }
+
+    fn is_copy(&self, path: &str, found: &Stat, from: &str, source: &Stat) -> Result<bool> {
+        let may_be = found.kind == FileKind::Regular && found.size == source.size;
+        Ok(may_be && self.host.same(path, from)?)
+    }
+
+    fn differs(&self, path: &str, found: &Stat, wanted: &Attributes) -> Option<Step> {
+        let differs = |wanted: Option<u32>, found| wanted.is_some_and(|wanted| wanted != found);
+        let is_wrong = differs(wanted.uid, found.uid)
+            || differs(wanted.gid, found.gid)
+            || differs(wanted.mode, found.mode);
+        (is_wrong && self.host.modeless(path).is_none()).then_some(Step::SetAttributes)
+    }
+
+    fn attributes(&self, source: &Stat) -> Attributes {
+        let mode = match (self.wanted.mode, source.kind) {
+            (None, _) => source.mode & 0o777,
+            (Some(mode), FileKind::Directory) => mode.of_directory(),
+            (Some(mode), _) if source.mode & 0o111 != 0 => mode.bits() | (mode.bits() & 0o444) >> 2,
+            (Some(mode), _) => mode.bits(),
+        };
+        Attributes {
+            mode: Some(mode),
+            ..*self.owner
+        }
+    }
+
+    /// Removes something that the source does not have, except for what is kept in it.
+    fn surplus(&mut self, top: &str, below: &str, depth: usize) -> Result<()> {
+        let path = path::join(&[top, below]);
+        let found = purge::stat_listed(&path, self.host)?;
+        let is_directory = found.is_some_and(|found| found.kind == FileKind::Directory);
+        if is_directory && !self.keep.is_empty() {
+            purge::require_unmounted(&path, self.host)?;
+            let before = self.steps.len();
+            self.directory(None, top, &format!("{below}/"), depth - 1)?;
+            if !self.is_emptied(&path, before)? {
+                return Ok(());
+            }
+            self.steps.truncate(before);
+        }
+        let step = if is_directory {
+            Step::RemoveTree
+        } else {
+            Step::Remove
+        };
+        self.steps.push((path, step, Attributes::default()));
+        Ok(())
+    }
+
+    /// Whether the steps since `before` remove everything in a directory.
+    fn is_emptied(&self, path: &str, before: usize) -> Result<bool> {
+        let steps = self.steps.get(before..).unwrap_or_default();
+        let removed = steps.iter().filter(|(it, ..)| path::parent(it) == path);
+        Ok(removed.count() == self.host.list(path)?.len())
+    }
+
+    /// Whether `keep` has the name or the path of an entry, or of a directory above it.
+    fn is_kept(&self, below: &str) -> bool {
+        let above = below
+            .match_indices('/')
+            .filter_map(|(end, _)| below.get(..end));
+        above.chain([below]).any(|path| {
+            let mut patterns = self.keep.iter();
+            patterns.any(|pattern| fits(pattern, path) || fits(pattern, path::name(path)))
+        })
+    }
+}
+
+/// Whether a text matches a pattern in which `*` stands for any text.
+fn fits(pattern: &str, text: &str) -> bool {
+    let Some((first, rest)) = pattern.split_once('*') else {
+        return pattern == text;
+    };
+    let Some(mut left) = text.strip_prefix(first) else {
+        return false;
+    };
+    let mut pieces: Vec<&str> = rest.split('*').collect();
+    let last = pieces.pop().unwrap_or_default();
+    for piece in pieces {
+        match left.split_once(piece) {
+            Some((_, after)) => left = after,
+            None => return false,
+        }
+    }
+    left.ends_with(last)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::fits;
+
+    #[test]
+    fn an_asterisk_stands_for_any_text() {
+        for (pattern, text) in [
+            ("a", "a"),
+            ("*.conf", "x.conf"),
+            ("a*b*c", "a1b2c"),
+            ("*", ""),
+        ] {
+            assert!(fits(pattern, text), "{pattern} {text}");
+        }
+        for (pattern, text) in [
+            ("a", "ab"),
+            ("*.conf", "x.con"),
+            ("a*b*c", "acb"),
+            ("ab*ba", "aba"),
+        ] {
+            assert!(!fits(pattern, text), "{pattern} {text}");
+        }
+    }
+}

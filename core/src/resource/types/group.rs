@@ -1,0 +1,197 @@
+//! `group`: a group of users, written to `/etc/group` and `/etc/gshadow` without a helper program.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, properties};
+use crate::resource::system::accounts::{Action, File, Tables, check_name};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::value::Text;
+
+properties! {
+    /// Manages a group of users.
+    ///
+    /// ```yaml
+    ///     - group:
+    ///         - media: {gid: 2000, members: [ann]}
+    /// ```
+    pub struct Group {
+        /// the wanted state
+        ensure: Ensure = Ensure::Present,
+        /// the number; by default the next free one. If it changes, files keep the old number
+        gid: Option<i32>,
+        /// users that are members; others stay as they are
+        members: Vec<Text>,
+        /// take the number of a new group from those for services, below 1000
+        system: bool = false,
+    }
+}
+
+/// The account files, as they are and as they must be.
+#[derive(Debug, PartialEq)]
+pub struct State {
+    found: Tables,
+    wanted: Tables,
+    exists: bool,
+}
+
+impl Resource for Group {
+    const NAME: &'static str = "group";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    const DONE: &'static str = "is created";
+    type State = State;
+    type Action = Action;
+
+    fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        // Members need not be in /etc/passwd: they can come later, or from a directory service.
+        let is_separator = |letter: char| letter.is_control() || ":, ".contains(letter);
+        if let Some(name) = read
+            .members
+            .iter()
+            .find(|name| name.is_empty() || name.contains(is_separator))
+        {
+            return Err(block.fault(
+                "members",
+                format!("{:?} is not the name of a user", &**name),
+            ));
+        }
+        check_name(&common.name).map_err(|text| common.name_fault(text))
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let name = &*cx.common.name;
+        let found = Tables::read(host)?;
+        let mut wanted = found.clone();
+        self.change(name, &mut wanted)?;
+        let exists = found.entry(File::Group, name).is_some();
+        Ok(State {
+            found,
+            wanted,
+            exists,
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        (seen.found != seen.wanted).then_some(match (self.ensure, seen.exists) {
+            (Ensure::Absent, _) => Action::Remove,
+            (Ensure::Present, true) => Action::Change,
+            (Ensure::Present, false) => Action::Create,
+        })
+    }
+
+    fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {
+        let _lock = host.lock_accounts()?;
+        let State { found, wanted, .. } = self.observe(cx, host)?;
+        // The group comes last, so that the next run finds its old number after an interruption.
+        wanted.write(&[File::Passwd, File::Gshadow, File::Group], &found, host)?;
+        Ok(Done::default())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Action,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let state = self.observe(cx, host).ok()?;
+        Some(state.wanted.difference(&state.found, host))
+    }
+
+    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+        let text = match action {
+            Action::Create => "Would have created the group",
+            Action::Change => "Would have changed the group",
+            Action::Remove => "Would have removed the group",
+        };
+        text.into()
+    }
+
+    fn may_create(name: &str, missing: &str) -> bool {
+        missing.strip_prefix("group ") == Some(name)
+    }
+
+    fn state_name(seen: &State) -> Text {
+        if seen.exists { "present" } else { "absent" }.into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        let name = &*cx.common.name;
+        let entry = seen.found.entry(File::Group, name).unwrap_or_default();
+        let fields = [
+            member("name", Some(name)),
+            member("gid", entry.get(2).map(|gid| &**gid)),
+            member("members", entry.get(3).map(|members| &**members)),
+        ];
+        Details::Metadata(fields.into_iter().flatten().collect())
+    }
+}
+
+impl Group {
+    fn change(&self, name: &str, tables: &mut Tables) -> Result<()> {
+        let entry = tables.entry(File::Group, name);
+        if self.ensure == Ensure::Absent {
+            let gid = entry.and_then(|entry| entry.get(2)?.parse().ok());
+            if let Some(user) = gid.and_then(|gid: u32| tables.user_of_group(gid)) {
+                let text = format!("group {name} is the primary group of user {user}");
+                return Err(Error::invalid(text));
+            }
+            tables.remove(File::Group, name);
+            tables.remove(File::Gshadow, name);
+            return Ok(());
+        }
+        let mut entry = match entry {
+            Some(entry) => entry,
+            None => new_group(name, self.gid, self.system, tables)?,
+        };
+        if let (Some(gid), Some(field)) = (self.gid, entry.get_mut(2))
+            && *field != gid.to_string()
+        {
+            move_users(field, tables.require_free(File::Group, gid)?, tables);
+            *field = gid.to_string();
+        }
+        tables.set(File::Group, &entry);
+        for user in &self.members {
+            tables.join(name, user, true);
+        }
+        Ok(())
+    }
+}
+
+/// Gives users the new number of their primary group.
+fn move_users(old: &str, new: u32, tables: &mut Tables) {
+    for mut user in tables.select(File::Passwd, 3, old).collect::<Vec<_>>() {
+        user.splice(3..4, [new.to_string()]);
+        tables.set(File::Passwd, &user);
+    }
+}
+
+/// The fields of a new group. Adds it to the file of passwords.
+///
+/// # Errors
+/// When another group has the number.
+pub(super) fn new_group(
+    name: &str,
+    gid: Option<i32>,
+    is_system: bool,
+    tables: &mut Tables,
+) -> Result<Vec<String>> {
+    let gid = match gid {
+        Some(gid) => tables.require_free(File::Group, gid)?,
+        None => tables.free_id(is_system)?,
+    };
+    let secret = ["!", "", ""].map(ToString::to_string);
+    let secret: Vec<String> = [name.to_string()].into_iter().chain(secret).collect();
+    tables.set(File::Gshadow, &secret);
+    Ok(Vec::from([
+        name.to_string(),
+        "x".to_string(),
+        gid.to_string(),
+        String::new(),
+    ]))
+}

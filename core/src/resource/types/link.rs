@@ -1,0 +1,189 @@
+//! `link`: a symbolic link.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+
+use crate::error::{Error, Result};
+use crate::host::{Attributes, FileKind, Host};
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, Path, properties};
+use crate::resource::system::paths::{make_parents, missing_parents, require_path};
+use crate::resource::system::real_path;
+use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
+use crate::text::path;
+use crate::value::Text;
+
+properties! {
+    /// Manages a symbolic link.
+    ///
+    /// ```yaml
+    ///     - link:
+    ///         - /etc/resolv.conf: {target: /run/resolv.conf}
+    ///         - /etc/old: {ensure: absent}
+    /// ```
+    pub struct Link<T> {
+        /// the wanted state
+        ensure: Ensure = Ensure::Present,
+        /// where the link leads; a relative path starts from the directory of the link
+        target: Option<Path<T>>,
+        /// replace a file; a directory is never replaced
+        force: bool = false,
+        /// create missing directories above the path
+        parents: bool = false,
+    }
+}
+
+/// What is at the path.
+#[derive(Debug, PartialEq, Eq)]
+pub enum State {
+    /// Nothing.
+    Missing,
+    /// A symlink to this target.
+    Link(String),
+    /// Something else than a symlink.
+    Other,
+}
+
+/// What is to be done.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Make the link.
+    Create,
+    /// Let it lead to the wanted target.
+    Change,
+    /// Put it in the place of a file.
+    Replace,
+    /// Remove it.
+    Remove,
+}
+
+impl Resource for Link {
+    const NAME: &'static str = "link";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    const DONE: &'static str = "is created";
+    const IS_PATH: bool = true;
+    type State = State;
+    type Action = Action;
+
+    fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
+        require_path(common)?;
+        match (read.ensure, &read.target) {
+            (Ensure::Present, None) => {
+                Err(block.fault("target", "target is required: where the link leads"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn claims(read: &Self::Read) -> alloc::vec::Vec<(&'static str, String)> {
+        let target = read.target.as_deref();
+        let target = target.map(|target| ("target", target.into()));
+        target.into_iter().collect()
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let path = &*cx.common.name;
+        let refuse = |why| Err(Error::invalid(format!("{path} {why}")));
+        match host.stat(path)?.map(|found| found.kind) {
+            None => Ok(State::Missing),
+            Some(FileKind::Symlink) => host.read_link(path).map(State::Link),
+            Some(_) if self.ensure == Ensure::Absent => Ok(State::Other),
+            Some(FileKind::Directory) => refuse("is a directory, which a link does not replace"),
+            Some(_) if !self.force => {
+                refuse("is not a symlink: set force: true to replace it by one")
+            }
+            Some(_) => Ok(State::Other),
+        }
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        match (self.ensure, seen) {
+            (Ensure::Absent, State::Link(_)) => Some(Action::Remove),
+            (Ensure::Absent, State::Missing | State::Other) => None,
+            (Ensure::Present, State::Missing) => Some(Action::Create),
+            (Ensure::Present, State::Other) => Some(Action::Replace),
+            (Ensure::Present, State::Link(target)) => {
+                (self.target.as_deref() != Some(target)).then_some(Action::Change)
+            }
+        }
+    }
+
+    fn carry_out(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &mut dyn Host,
+    ) -> Result<Done> {
+        let path = &*cx.common.name;
+        if *action == Action::Remove {
+            host.remove(path)?;
+            return Ok(Done::default());
+        }
+        self.foresee(cx, action, host)?;
+        let attributes = Attributes::of_mode(0o755);
+        make_parents(path, &attributes, host)?;
+        host.make_link(path, self.target.as_deref().unwrap_or_default())?;
+        Ok(Done::default())
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+        if *action == Action::Replace {
+            self.require_other_target(&cx.common.name, host)?;
+        }
+        match missing_parents(&cx.common.name, host)?.first() {
+            Some(parent) if !self.parents => {
+                let text = format!("directory {parent} does not exist: `parents: true` creates it");
+                Err(Error::invalid(text).with_missing(parent))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+        let text = match action {
+            Action::Create => "Would have created the link",
+            Action::Change => "Would have changed the target of the link",
+            Action::Replace => "Would have replaced the file by a link",
+            Action::Remove => "Would have removed the link",
+        };
+        text.into()
+    }
+
+    fn may_create(path: &str, missing: &str) -> bool {
+        path == missing || path::name(path) == missing
+    }
+
+    fn state_name(seen: &State) -> Text {
+        let is_link = matches!(seen, State::Link(_));
+        if is_link { "present" } else { "absent" }.into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        let target = match seen {
+            State::Link(target) => Some(&**target),
+            State::Missing | State::Other => None,
+        };
+        let fields = [
+            member("name", Some(&*cx.common.name)),
+            member("target", target),
+        ];
+        Details::Metadata(fields.into_iter().flatten().collect())
+    }
+}
+
+impl Link {
+    /// Refuses to replace the file that the link would lead to: `/bin/x` may be `/usr/bin/x`.
+    fn require_other_target(&self, path: &str, host: &dyn Host) -> Result<()> {
+        let target = match self.target.as_deref().unwrap_or_default() {
+            absolute if path::is_absolute(absolute) => absolute.into(),
+            relative => format!("{}/{relative}", path::parent(path)),
+        };
+        if real_path::is_within(&target, path, host)? {
+            let text = format!("{target} is the file {path} itself, which the link would destroy");
+            return Err(Error::invalid(text).about("target"));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,298 @@
+//! `scaffold`: a directory of files that are rendered from a directory of templates.
+//!
+//! - `tree` renders all templates when the resource's turn comes, before anything is compared.
+//! - `post` has commands change new files before they appear.
+//! - `record` remembers the files, so that they can be removed when the templates are gone, and
+//!   what a command has made of each.
+
+use alloc::borrow::Cow;
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, FileKind, Host};
+use crate::render::Env;
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, keywords, properties};
+use crate::resource::system::diff::{FileChange, Side};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::text::path;
+use crate::value::{Map, Text, Value};
+
+mod post;
+mod record;
+mod target;
+mod tree;
+
+pub use post::Post;
+pub use tree::Templates;
+
+use post::Processed;
+use record::Record;
+use target::Found;
+
+properties! {
+    /// Renders a directory of templates into a directory.
+    ///
+    /// ```yaml
+    ///     - scaffold:
+    ///         - /etc/nginx/sites:
+    ///             ensure: present
+    ///             source: templates/sites
+    ///             purge: true
+    /// ```
+    ///
+    /// Each file of the source is a template. Directories named `_partials` hold templates that others
+    /// use: `[[ render("_partials/head", .) ]]`. A template can also write more files:
+    /// `[[ write("b.conf", "text") ]]`.
+    ///
+    /// New files have the mode 0644; `post` can change it with `chmod`. A file that is no longer rendered
+    /// stays, unless `purge` is set.
+    pub struct Scaffold {
+        /// the wanted state
+        ensure: Ensure,
+        /// the directory of the templates, relative to the manifest
+        source: Templates = Templates::default(),
+        /// the language of the templates
+        engine: Engine = Engine::Jet,
+        /// leave out files that are blank
+        #[flag("skip-empty")]
+        skip_empty: bool = false,
+        /// what starts an action in a template (default: [[ for jet, {{ for go)
+        #[flag("left-delimiter")]
+        left_delimiter: Option<Text>,
+        /// what ends an action in a template
+        #[flag("right-delimiter")]
+        right_delimiter: Option<Text>,
+        /// data for the templates, instead of that of the manifest
+        data: Option<Map>,
+        /// remove all other files in the directory
+        purge: bool = false,
+        /// commands that change new files, such as a formatter. The pattern is for the name without
+        /// its directory; {} is the path
+        post: Vec<Post>,
+    }
+}
+
+keywords! {
+    /// The language of the templates.
+    pub enum Engine {
+        /// Jet.
+        Jet = "jet",
+        /// Go's `text/template`, with the functions of sprig.
+        Go = "go",
+    }
+}
+
+impl Resource for Scaffold {
+    const NAME: &'static str = "scaffold";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("choria")];
+    const STABLE_WHEN_DONE: bool = true;
+    const IS_PATH: bool = true;
+    const DONE: &'static str = "is rendered";
+    type State = State;
+    type Action = Action;
+
+    fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        let name = &*common.name;
+        if !path::is_absolute(name) || !path::is_clean(name) || name == "/" {
+            let text =
+                format!("name must be an absolute, canonical path of a directory, found {name}");
+            return Err(block.fault("name", text));
+        }
+        if read.source.is_missing() && read.ensure == Ensure::Present {
+            return Err(block.fault("source", "source is required"));
+        }
+        Ok(())
+    }
+
+    fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
+        tree::render(self, &common.name, env)
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let target = &*cx.common.name;
+        let record = Record::read(target, host)?;
+        target::find(self, target, &record, host).map(State)
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        let Found {
+            wrong,
+            foreign,
+            missing_directories,
+            ..
+        } = &seen.0;
+        match self.ensure {
+            Ensure::Present => {
+                let is_stable =
+                    wrong.is_empty() && foreign.is_empty() && missing_directories.is_empty();
+                (!is_stable).then(|| Action::Render(wrong.len() + foreign.len()))
+            }
+            Ensure::Absent => {
+                let count = seen.0.existing.len();
+                (count > 0 || seen.0.has_empty_target).then_some(Action::Remove(count))
+            }
+        }
+    }
+
+    fn carry_out(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &mut dyn Host,
+    ) -> Result<Done> {
+        let target = &*cx.common.name;
+        // The state is read again: an action holds no files.
+        let record = Record::read(target, host)?;
+        let found = target::find(self, target, &record, host)?;
+        match action {
+            Action::Render(_) => self.write(target, &found, record, host)?,
+            Action::Remove(_) => {
+                target::remove(target, &found.existing, None, host)?;
+                Record::remove(target, host)?;
+            }
+        }
+        Ok(Done::default())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let target = &*cx.common.name;
+        let record = Record::read(target, host).ok()?;
+        let found = target::find(self, target, &record, host).ok()?;
+        let (removed, written) = match action {
+            Action::Render(_) => (found.foreign, found.wrong),
+            Action::Remove(_) => (found.existing, Vec::new()),
+        };
+        let removed: Vec<String> = removed
+            .iter()
+            .map(|name| path::join(&[target, name]))
+            .collect();
+        let show = |name: &String| {
+            let path = path::join(&[target, name]);
+            let old = Side::of(&path, host);
+            if post::applies(&self.post, name) {
+                // What the commands will make of it is not known yet.
+                let is_new = matches!(old, Side::Missing);
+                return Difference::of_path(if is_new { "create" } else { "change" }, &path);
+            }
+            let rendered = self.source.files().get(name).cloned();
+            let new = Side::Bytes(rendered.unwrap_or_default());
+            FileChange::new(&path, old, new, false, host).into()
+        };
+        Some(Difference::in_directory(&removed, &written, show))
+    }
+
+    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+        match action {
+            Action::Render(count) => format!("Would have changed {count} scaffold files"),
+            Action::Remove(count) => format!("Would have removed {count} scaffold files"),
+        }
+        .into()
+    }
+
+    fn state_name(seen: &State) -> Text {
+        let is_there = !seen.0.existing.is_empty();
+        let state = if is_there {
+            Ensure::Present
+        } else {
+            Ensure::Absent
+        };
+        state.word().into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Details {
+        let target = &*cx.common.name;
+        let paths = |names: &[String]| {
+            let paths = names.iter().map(|name| path::join(&[target, name]).into());
+            Value::list(paths.collect())
+        };
+        let exists = host.stat_target(target).is_ok_and(|found| found.is_some());
+        let fields = [
+            member("name", Some(target)),
+            member("provider", Some("choria")),
+            member("target_exists", Some(exists)),
+            member("changed", Some(paths(&seen.0.wrong))),
+            member("purged", Some(paths(&seen.0.foreign))),
+            member("stable", Some(paths(&seen.0.stable))),
+            member("engine", Some(self.engine.word())),
+        ];
+        Details::Metadata(fields.into_iter().flatten().collect())
+    }
+}
+
+/// What is in the target directory.
+#[derive(Debug, PartialEq)]
+pub struct State(Found);
+
+/// What is to be done, and to how many files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Write rendered files, and remove others with `purge`.
+    Render(usize),
+    /// Remove the rendered files.
+    Remove(usize),
+}
+
+impl Scaffold {
+    /// Writes files that are missing or wrong, then removes those of others.
+    fn write(&self, target: &str, found: &Found, old: Record, host: &mut dyn Host) -> Result<()> {
+        // Commands come first, so that nothing has changed if one fails.
+        let rendered = self.source.files();
+        let mut changed = Vec::new();
+        for name in &found.wrong {
+            let text = rendered.get(name).map_or(&b""[..], Vec::as_slice);
+            changed.push((name, post::process(&self.post, name, text, host)?));
+        }
+        let mut record = Record::of(self, old);
+        for (name, processed) in &changed {
+            if post::applies(&self.post, name) {
+                record.set_processed(self, name, processed);
+            }
+        }
+        record.write(target, host)?;
+        let directory = Attributes::of_mode(0o755);
+        for path in &found.missing_directories {
+            host.make_directory(path, &directory)?;
+        }
+        for (name, Processed { text, mode }) in changed {
+            let path = path::join(&[target, name]);
+            // The mode of an existing file stays as it is, unless a command changes it.
+            let is_new = !matches!(host.stat(&path)?, Some(old) if old.kind == FileKind::Regular);
+            let attributes = Attributes {
+                mode: mode.or(is_new.then_some(post::MODE)),
+                ..Attributes::default()
+            };
+            host.write(&path, Content::Bytes(&text), &attributes)?;
+        }
+        target::remove(target, &found.foreign, Some(&self.directories()), host)
+    }
+
+    /// The names of all directories that the files need, outermost first.
+    fn directories(&self) -> BTreeSet<String> {
+        let mut directories = self.source.directories().clone();
+        for name in self.source.files().keys() {
+            let mut rest = name.as_str();
+            while let Some((parent, _)) = rest.rsplit_once('/') {
+                directories.insert(parent.to_string());
+                rest = parent;
+            }
+        }
+        directories
+    }
+}
+
+/// The error for a link or file where a directory must be.
+fn not_a_directory(path: &str) -> Error {
+    Error::invalid(format!(
+        "{path} is not a directory: a symlink there is not followed, remove it first"
+    ))
+}

@@ -1,0 +1,139 @@
+//! `post`: commands that change new files, such as a formatter.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+use core::cell::Cell;
+use core::time::Duration;
+
+use crate::error::{Error, Result};
+use crate::host::{Command, Host};
+use crate::resource::property::read::Input;
+use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::resource::system::command::{environment, said};
+use crate::resource::system::words;
+use crate::text::{glob, path};
+use crate::value::{Map, Text, Value};
+
+/// Maximum time for a command.
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// A command for the files whose names match a pattern.
+#[derive(Clone, Debug)]
+pub struct Post {
+    pattern: Text,
+    pub(super) command: Text,
+}
+
+/// `"*.go": gofmt -w {}` in a manifest, `*.go=gofmt -w {}` as a flag.
+impl PropertyType for Post {
+    const SCHEMA: Schema = Schema::Map;
+    ready!();
+
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let (pattern, command) = match at.literal() {
+            Ok(text) => {
+                let (pattern, command) = text
+                    .split_once('=')
+                    .ok_or_else(|| at.fault("post must have the form PATTERN=COMMAND"))?;
+                (pattern.into(), command.into())
+            }
+            Err(_) => {
+                let entries: Vec<_> = at.entries()?.collect();
+                let [(pattern, command)] = entries.as_slice() else {
+                    return Err(at.fault("post: each item must be one pattern with its command"));
+                };
+                (Text::from(*pattern), command.text()?)
+            }
+        };
+        if pattern.is_empty() || command.trim().is_empty() {
+            return Err(at.fault("post: neither the pattern nor the command can be empty"));
+        }
+        words::split(&command).map_err(|error| error.at(at.site()))?;
+        Ok(Self { pattern, command })
+    }
+
+    fn show(&self, _: Purpose) -> Option<Value> {
+        let entry = (self.pattern.clone(), Value::Text(self.command.clone()));
+        Some(Value::Map([entry].into_iter().collect::<Map>()))
+    }
+}
+
+/// Whether a command changes the file with this name.
+pub(super) fn applies(all: &[Post], name: &str) -> bool {
+    matching(all, name).next().is_some()
+}
+
+/// The commands for the file with this name.
+pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = &'a Post> {
+    all.iter()
+        .filter(move |post| glob::matches(&post.pattern, path::name(name)))
+}
+
+/// The mode of rendered files, and of the private copies that commands change.
+pub(super) const MODE: u32 = 0o644;
+
+/// A file as the commands have left it.
+pub(super) struct Processed<'t> {
+    /// The content; borrowed if no command is given for this file.
+    pub(super) text: Cow<'t, [u8]>,
+    /// The mode, if a command such as `chmod +x` has changed it.
+    pub(super) mode: Option<u32>,
+}
+
+/// Has all commands for a file change a private copy of it.
+///
+/// # Errors
+/// If a command fails.
+pub(super) fn process<'t>(
+    all: &[Post],
+    name: &str,
+    text: &'t [u8],
+    host: &mut dyn Host,
+) -> Result<Processed<'t>> {
+    if !applies(all, name) {
+        let text = Cow::Borrowed(text);
+        return Ok(Processed { text, mode: None });
+    }
+    let base = path::name(name);
+    let mode = Cell::new(MODE);
+    let run = |host: &mut dyn Host, path: &str| {
+        matching(all, name)
+            .try_for_each(|post| post.run(path, host))
+            .map_err(|error| error.doing(format!("in post for {name}")))?;
+        mode.set(host.stat(path)?.map_or(MODE, |file| file.mode));
+        Ok(())
+    };
+    let text = host.process(base, text, &run).map(Cow::Owned)?;
+    let mode = Some(mode.get()).filter(|mode| *mode != MODE);
+    Ok(Processed { text, mode })
+}
+
+impl Post {
+    fn run(&self, path: &str, host: &mut dyn Host) -> Result<()> {
+        let mut words = words::split(&self.command)?;
+        let has_place = words.iter().skip(1).any(|word| word.contains("{}"));
+        if !has_place {
+            words.push("{}".to_string());
+        }
+        let mut words = words.into_iter();
+        let program = words.next().unwrap_or_default();
+        let arguments: Vec<String> = words.map(|word| word.replace("{}", path)).collect();
+        let output = host.run(&Command {
+            program,
+            arguments,
+            environment: environment(host),
+            timeout: Some(TIMEOUT),
+            ..Command::default()
+        })?;
+        match output.code {
+            0 => Ok(()),
+            code => Err(Error::invalid(format!(
+                "{} failed with exit code {code}{}",
+                self.command,
+                said(&output)
+            ))),
+        }
+    }
+}

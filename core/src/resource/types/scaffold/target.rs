@@ -1,0 +1,220 @@
+//! The target directory of a scaffold: comparing its files, and removing them.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::record::Record;
+use super::{Ensure, Scaffold, not_a_directory, post};
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Files, Host};
+use crate::resource::system::purge;
+use crate::text::path;
+
+/// What is in the target directory. Names are relative to it.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Found {
+    /// Rendered files that are missing or have other content.
+    pub(super) wrong: Vec<String>,
+    /// Files that have the rendered content.
+    pub(super) stable: Vec<String>,
+    /// Files of this scaffold that exist.
+    pub(super) existing: Vec<String>,
+    /// With `purge`: files that are not rendered.
+    pub(super) foreign: Vec<String>,
+    /// The paths of directories to make, outermost first.
+    pub(super) missing_directories: Vec<String>,
+    /// The target directory is empty and is to be removed.
+    pub(super) has_empty_target: bool,
+}
+
+/// Compares the target directory with the rendered files.
+///
+/// # Errors
+/// If a file cannot be read, or a directory of the scaffold is a symlink or a file.
+pub(super) fn find(
+    scaffold: &Scaffold,
+    target: &str,
+    record: &Record,
+    host: &dyn Host,
+) -> Result<Found> {
+    let mut found = Found::default();
+    if scaffold.ensure == Ensure::Absent {
+        let names: BTreeSet<&String> = record
+            .names()
+            .chain(scaffold.source.files().keys())
+            .collect();
+        for name in names {
+            if is_reachable(target, name, host)?
+                && host.stat(&path::join(&[target, name]))?.is_some()
+            {
+                found.existing.push(name.clone());
+            }
+        }
+        let is_ours = record.names().next().is_some();
+        found.has_empty_target = is_ours
+            && matches!(host.stat(target)?, Some(stat) if stat.kind == FileKind::Directory)
+            && host.list(target)?.is_empty();
+        return Ok(found);
+    }
+    let directories = scaffold.directories();
+    missing_directories(target, &directories, &mut found, host)?;
+    for (name, rendered) in scaffold.source.files() {
+        let path = path::join(&[target, name]);
+        let is_same = match host.stat(&path)?.map(|found| (found.kind, found.mode)) {
+            Some((FileKind::Regular, mode)) => {
+                found.existing.push(name.clone());
+                if post::applies(&scaffold.post, name) && host.state_directory().is_some() {
+                    record.is_processed(scaffold, name, &host.digest(&path)?, mode)
+                } else {
+                    host.holds(&path, rendered)?
+                }
+            }
+            Some((FileKind::Directory, _)) => {
+                let text = format!("{path} is a directory, but the scaffold has a file there");
+                return Err(Error::invalid(text));
+            }
+            Some((FileKind::Symlink | FileKind::Special(_), _)) | None => false,
+        };
+        let list = if is_same {
+            &mut found.stable
+        } else {
+            &mut found.wrong
+        };
+        list.push(name.clone());
+    }
+    if scaffold.purge {
+        purge::require_outside(scaffold.source.directory(), target, host)?;
+        foreign(target, "", scaffold, &mut found.foreign, host)?;
+    }
+    Ok(found)
+}
+
+/// Finds the directories that do not exist: those above the target, the target itself and those in
+/// it.
+fn missing_directories(
+    target: &str,
+    directories: &BTreeSet<String>,
+    found: &mut Found,
+    host: &dyn Host,
+) -> Result<()> {
+    let mut above = Vec::new();
+    let mut rest = target.to_string();
+    while rest != "/" {
+        match host.stat_target(&rest)?.map(|found| found.kind) {
+            Some(FileKind::Directory) => break,
+            Some(_) => return Err(not_a_directory(&rest)),
+            None => above.push(rest.clone()),
+        }
+        rest = path::parent(&rest);
+    }
+    found.missing_directories.extend(above.into_iter().rev());
+    for name in directories {
+        let path = path::join(&[target, name]);
+        match host.stat(&path)?.map(|found| found.kind) {
+            Some(FileKind::Directory) => {}
+            Some(_) => return Err(not_a_directory(&path)),
+            None => found.missing_directories.push(path),
+        }
+    }
+    Ok(())
+}
+
+/// Whether only real directories are on the way to a file in the target.
+fn is_reachable(target: &str, name: &str, host: &dyn Files) -> Result<bool> {
+    for (slash, _) in name.match_indices('/') {
+        let parent = path::join(&[target, name.get(..slash).unwrap_or("")]);
+        match host.stat(&parent)? {
+            Some(found) if found.kind == FileKind::Directory => {}
+            _ => return Ok(false),
+        }
+    }
+    Ok(true)
+}
+
+/// Files in the target that `purge` may remove.
+const MOST: usize = 100_000;
+
+/// Lists the files that are not rendered, and directories that are empty and not in the source.
+fn foreign(
+    target: &str,
+    name: &str,
+    scaffold: &Scaffold,
+    found: &mut Vec<String>,
+    host: &dyn Host,
+) -> Result<()> {
+    let directory = path::join(&[target, name]);
+    if host.stat(&directory)?.is_none() {
+        return Ok(());
+    }
+    if found.len() > MOST || name.matches('/').count() > 100 {
+        let text =
+            format!("{target} holds too many other files to purge: is it the right directory?");
+        return Err(Error::limit(text));
+    }
+    let entries = host.list(&directory)?;
+    if entries.is_empty() && !name.is_empty() && !scaffold.source.directories().contains(name) {
+        found.push(name.into());
+    }
+    for entry in entries {
+        let inner = match name {
+            "" => entry,
+            name => format!("{name}/{entry}"),
+        };
+        let path = path::join(&[target, &inner]);
+        if purge::stat_listed(&path, host)?.is_some_and(|it| it.kind == FileKind::Directory) {
+            if !scaffold.source.directories().contains(&inner) {
+                purge::require_unmounted(&path, host)?;
+            }
+            foreign(target, &inner, scaffold, found, host)?;
+        } else if !scaffold.source.files().contains_key(&inner) {
+            found.push(inner);
+        }
+    }
+    Ok(())
+}
+
+/// Removes files, then the directories that are empty after that: all but those to keep, or without
+/// such a list the target too.
+///
+/// # Errors
+/// The operation that failed.
+pub(super) fn remove(
+    target: &str,
+    names: &[String],
+    kept: Option<&BTreeSet<String>>,
+    host: &mut dyn Host,
+) -> Result<()> {
+    for name in names {
+        let path = path::join(&[target, name]);
+        match host.stat(&path)? {
+            Some(found) if found.kind == FileKind::Directory => {
+                host.remove_directory(&path, false)?;
+            }
+            _ => host.remove(&path)?,
+        }
+    }
+    for name in names {
+        let mut rest = name.as_str();
+        while let Some((parent, _)) = rest.rsplit_once('/') {
+            if !kept.is_some_and(|kept| kept.contains(parent)) {
+                remove_if_empty(&path::join(&[target, parent]), host)?;
+            }
+            rest = parent;
+        }
+    }
+    match kept {
+        Some(_) => Ok(()),
+        None => remove_if_empty(target, host),
+    }
+}
+
+fn remove_if_empty(directory: &str, host: &mut dyn Host) -> Result<()> {
+    let is_directory =
+        matches!(host.stat(directory)?, Some(found) if found.kind == FileKind::Directory);
+    if is_directory && host.list(directory)?.is_empty() {
+        host.remove_directory(directory, false)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,205 @@
+//! Rendering all templates of a directory.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::record::Record;
+use super::{Engine, Ensure, Scaffold};
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Files};
+use crate::render::{Env, FileTemplates, Language};
+use crate::resource::property::read::Input;
+use crate::resource::property::{PropertyType, Purpose, Schema};
+use crate::text::path;
+use crate::value::{Text, Value};
+
+/// The directory of the templates, and what they gave.
+#[derive(Clone, Debug, Default)]
+pub struct Templates {
+    directory: Text,
+    /// The rendered files by their names in the target directory.
+    files: BTreeMap<String, Vec<u8>>,
+    directories: BTreeSet<String>,
+}
+
+impl Templates {
+    pub(super) fn is_missing(&self) -> bool {
+        self.directory.is_empty()
+    }
+
+    pub(super) fn directory(&self) -> &str {
+        &self.directory
+    }
+
+    pub(super) fn files(&self) -> &BTreeMap<String, Vec<u8>> {
+        &self.files
+    }
+
+    pub(super) fn directories(&self) -> &BTreeSet<String> {
+        &self.directories
+    }
+}
+
+impl PropertyType for Templates {
+    const SCHEMA: Schema = Schema::Form("a path");
+    type Resolved = Self;
+    fn read(at: &Input<'_>) -> Result<Self> {
+        Ok(Self {
+            directory: at.text()?,
+            ..Self::default()
+        })
+    }
+    fn resolve(&self, _: &'static str, env: &Env<'_>) -> Result<Self> {
+        let directory = match &*self.directory {
+            "" => "".into(),
+            near => env.locate(near).into(),
+        };
+        Ok(Self {
+            directory,
+            ..Self::default()
+        })
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.directory.show(purpose)
+    }
+    fn is_empty(&self) -> bool {
+        self.is_missing()
+    }
+}
+
+/// Limits of a scaffold: files, bytes of all of them together, levels of directories.
+const MOST_FILES: usize = 10_000;
+const MOST_BYTES: usize = 64 << 20;
+const MOST_LEVELS: usize = 32;
+
+/// Renders the templates of a scaffold. To remove its files, a record of them is enough.
+///
+/// # Errors
+/// The error of a template with its position; if the source holds a symlink or special file.
+pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Result<()> {
+    let Some(files) = env.files() else {
+        return Ok(());
+    };
+    if scaffold.ensure == Ensure::Absent
+        && (scaffold.source.is_missing() || Record::exists(target, files))
+    {
+        return Ok(());
+    }
+    let directory = scaffold.source.directory.clone();
+    match files.stat_target(&directory)? {
+        Some(found) if found.kind == FileKind::Directory => {}
+        Some(_) => {
+            return Err(Error::invalid(format!(
+                "source {directory} is not a directory"
+            )));
+        }
+        None => {
+            let text = format!("source {directory} does not exist");
+            return Err(Error::invalid(text).with_missing(&directory));
+        }
+    }
+    let own;
+    let env = match &scaffold.data {
+        Some(data) => {
+            own = env.world().with_data(Value::Map(data.clone()));
+            env.in_world(&own)
+        }
+        None => *env,
+    };
+    let language = match scaffold.engine {
+        Engine::Jet => Language::Jet,
+        Engine::Go => Language::Go,
+    };
+    let delimiter = |given: &Option<Text>| given.clone().unwrap_or_default();
+    let (left, right) = (
+        delimiter(&scaffold.left_delimiter),
+        delimiter(&scaffold.right_delimiter),
+    );
+    let mut rendering = Rendering {
+        templates: FileTemplates::new(&env, language, (&left, &right), &directory),
+        files,
+        source: &directory,
+        skip_empty: scaffold.skip_empty,
+        size: 0,
+        made: Templates::default(),
+    };
+    rendering.directory("", MOST_LEVELS)?;
+    let Templates {
+        files, directories, ..
+    } = rendering.made;
+    (scaffold.source.files, scaffold.source.directories) = (files, directories);
+    Ok(())
+}
+
+struct Rendering<'a> {
+    templates: FileTemplates<'a>,
+    files: &'a dyn Files,
+    source: &'a str,
+    skip_empty: bool,
+    /// Bytes of all rendered files.
+    size: usize,
+    made: Templates,
+}
+
+impl Rendering<'_> {
+    /// Renders everything in a directory of the source. Its name is relative to the source.
+    fn directory(&mut self, name: &str, levels: usize) -> Result<()> {
+        if levels == 0 {
+            let text = format!("source {} has more than {MOST_LEVELS} levels", self.source);
+            return Err(Error::limit(text));
+        }
+        for entry in self.files.list(&path::join(&[self.source, name]))? {
+            if entry == "_partials" {
+                continue;
+            }
+            let inner = match name {
+                "" => entry,
+                name => format!("{name}/{entry}"),
+            };
+            let full = path::join(&[self.source, &inner]);
+            match self.files.stat(&full)?.map(|found| found.kind) {
+                Some(FileKind::Directory) => {
+                    self.directory(&inner, levels - 1)?;
+                    self.made.directories.insert(inner);
+                }
+                Some(FileKind::Regular) => self.file(inner, &full)?,
+                Some(FileKind::Symlink | FileKind::Special(_)) => {
+                    let text = format!("{full} is neither a file nor a directory");
+                    return Err(Error::invalid(text));
+                }
+                None => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn file(&mut self, name: String, full: &str) -> Result<()> {
+        let bytes = self.files.read(full, MOST_BYTES as u64)?;
+        // A binary file is not a template.
+        let rendered = match String::from_utf8(bytes) {
+            Ok(text) => self.templates.render(full, &text)?.into_bytes(),
+            Err(binary) => binary.into_bytes(),
+        };
+        for (name, text) in self.templates.take_written() {
+            self.add(name, text.into_bytes())?;
+        }
+        if self.skip_empty && rendered.trim_ascii().is_empty() {
+            return Ok(());
+        }
+        self.add(name, rendered)
+    }
+
+    fn add(&mut self, name: String, content: Vec<u8>) -> Result<()> {
+        self.size = self.size.saturating_add(content.len());
+        self.made.files.insert(name, content);
+        if self.made.files.len() > MOST_FILES || self.size > MOST_BYTES {
+            return Err(Error::limit(format!(
+                "the scaffold has more than {MOST_FILES} files or {} MiB",
+                MOST_BYTES >> 20
+            )));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,201 @@
+//! Asking an init system for the state of all services of a manifest with one call.
+//!
+//! A service that the answer does not describe without doubt is asked for alone.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::init::{Boots, Init, Report, SCRIPTS};
+use super::unit::{ASK_TIMEOUT, MAX_SCRIPT};
+use crate::host::{Command, Host, Output};
+use crate::resource::{known, system::command};
+use crate::value::{Map, Text, Value, json};
+
+/// The state of services by name.
+#[derive(Debug, Default)]
+pub struct Known(known::Memo<BTreeMap<Text, Reported>>);
+
+/// What was reported of a service. `None` if it must be asked for alone.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Reported {
+    pub(super) runs: Option<Report>,
+    pub(super) boots: Option<Report>,
+}
+
+/// A command that reports the state of many services.
+#[derive(Debug)]
+pub(super) struct Overview {
+    /// `<names>` stands for all names. Without it, all services of the machine are reported.
+    pub(super) line: &'static str,
+    pub(super) layout: Layout,
+}
+
+/// How the services follow each other in the output of an [`Overview`].
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Layout {
+    /// `systemctl show`: for each name a paragraph of properties, in the order of the names.
+    Paragraphs,
+    /// `sv status`: for each name the line that is also printed for it alone.
+    Lines,
+    /// `rc-status`: lines such as `web  [  started  ]`.
+    Table,
+    /// `ubus`: an object with a member for each service that was started.
+    Object,
+}
+
+/// The reported state of a service.
+pub(super) fn reported(
+    name: &Text,
+    init: &'static Init,
+    known: &known::Known,
+    host: &dyn Host,
+) -> Reported {
+    let Some(overview) = &init.all else {
+        return Reported::default();
+    };
+    let names = known.names("service");
+    // A single service is asked for as usual.
+    if names.len() < 2 {
+        return Reported::default();
+    }
+    let read = || read(overview, &names, init, host);
+    let states = known.services.0.get(init.offer.name, host, read);
+    states.get(name).copied().unwrap_or_default()
+}
+
+fn read(
+    overview: &Overview,
+    names: &[Text],
+    init: &Init,
+    host: &dyn Host,
+) -> BTreeMap<Text, Reported> {
+    let output = ask(overview.line, names, host);
+    let text = String::from_utf8_lossy(&output.stdout);
+    let mut states = match overview.layout {
+        _ if output.truncated => BTreeMap::new(),
+        Layout::Paragraphs => paragraphs(&text, names, init),
+        Layout::Lines => lines(&text, names, init),
+        Layout::Table => table(&text, names, init, host),
+        Layout::Object => object(&text, names, init),
+    };
+    if let Boots::Asked(question) = &init.boots
+        && !question.line.contains("<name>")
+    {
+        let output = ask(question.line, names, host);
+        for (name, state) in &mut states {
+            state.boots = question.answer(name, &output);
+        }
+    }
+    states
+}
+
+/// The output of a command; empty if it failed.
+fn ask(line: &str, names: &[Text], host: &dyn Host) -> Output {
+    let mut words = line.split(' ').flat_map(|word| match word {
+        "<names>" => names.iter().map(ToString::to_string).collect(),
+        word => Vec::from([word.to_string()]),
+    });
+    let command = Command {
+        program: words.next().unwrap_or_default(),
+        arguments: words.collect(),
+        environment: command::environment(host),
+        timeout: Some(ASK_TIMEOUT),
+        ..Command::default()
+    };
+    host.ask(&command).unwrap_or_default()
+}
+
+/// A unit that was not found, or whose files have changed, is asked for alone.
+fn paragraphs(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
+    let paragraphs: Vec<&str> = text.trim().split("\n\n").collect();
+    if paragraphs.len() != names.len() {
+        return BTreeMap::new();
+    }
+    let report = |paragraph: &str| {
+        let value = |key: &str| {
+            let mut lines = paragraph.lines().filter_map(|line| line.split_once('='));
+            lines.find(|(name, _)| *name == key).map(|(_, value)| value)
+        };
+        if value("LoadState") != Some("loaded") || value("NeedDaemonReload") != Some("no") {
+            return Reported::default();
+        }
+        let boots = match &init.boots {
+            Boots::Asked(question) => value("UnitFileState").and_then(|word| question.named(word)),
+            Boots::Linked(_) | Boots::Watched => None,
+        };
+        let runs = value("ActiveState").and_then(|word| init.runs.named(word));
+        Reported { runs, boots }
+    };
+    let states = paragraphs.into_iter().map(report);
+    names.iter().cloned().zip(states).collect()
+}
+
+fn lines(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
+    let report = |name: &Text| {
+        let is_about_it = |line: &&str| line.split(' ').nth(1) == Some(&*format!("{name}:"));
+        let output = Output {
+            stdout: text.lines().find(is_about_it)?.into(),
+            ..Output::default()
+        };
+        init.runs.answer(name, &output)
+    };
+    each(names, report)
+}
+
+/// OpenRC knows the state of a service only if it runs the script, and the script has no `status`
+/// of its own. Before OpenRC has booted, nothing is known.
+fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> BTreeMap<Text, Reported> {
+    if !matches!(host.stat_target("/run/openrc/softlevel"), Ok(Some(_))) {
+        return BTreeMap::new();
+    }
+    let report = |name: &Text| {
+        let is_about_it = |line: &&str| line.split_whitespace().next() == Some(&**name);
+        let (_, state) = text.lines().find(is_about_it)?.rsplit_once('[')?;
+        let script = host.read(&format!("{SCRIPTS}/{name}"), MAX_SCRIPT).ok()?;
+        let script = String::from_utf8_lossy(&script);
+        let is_usual =
+            script.lines().next()?.ends_with("openrc-run") && !script.contains("status(");
+        let state = state.split_whitespace().next().filter(|_| is_usual)?;
+        init.runs.named(state)
+    };
+    each(names, report)
+}
+
+fn object(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
+    let Ok(Value::Map(services)) = json::parse(text) else {
+        return BTreeMap::new();
+    };
+    each(names, |name| {
+        init.runs.named(procd_state(services.get(name)))
+    })
+}
+
+/// The name of the state of a service of procd, as in its question.
+fn procd_state(service: Option<&Value>) -> &'static str {
+    let Some(service) = service else {
+        return "inactive";
+    };
+    let instances = service
+        .as_map()
+        .and_then(|map| map.get("instances")?.as_map());
+    let instances = instances.into_iter().flat_map(Map::iter);
+    let running: Vec<&Value> = instances
+        .filter_map(|(_, instance)| instance.as_map()?.get("running"))
+        .collect();
+    match running.contains(&&Value::Bool(true)) {
+        true => "running",
+        false if running.is_empty() => "active",
+        false => "ended",
+    }
+}
+
+fn each(names: &[Text], runs: impl Fn(&Text) -> Option<Report>) -> BTreeMap<Text, Reported> {
+    let state = |name: &Text| {
+        let boots = None;
+        let runs = runs(name);
+        (name.clone(), Reported { runs, boots })
+    };
+    names.iter().map(state).collect()
+}
