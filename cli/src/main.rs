@@ -2,34 +2,27 @@
 //!
 //! [`args`] reads the command line into a struct of [`command`], whose method `run` carries it out
 //! and returns an exit code. [`syntax`] describes all commands; [`help`] makes usage, manual page
-//! and completions of that. [`output`] and [`logger`] write the two streams, [`problem`] shows
-//! errors, and [`fault`] shows panics. [`activity`] shows what takes long, and [`trace`] logs what
-//! happens on the machine. Nothing here decides about a machine: `ccm_core` does.
+//! and completions of that. [`run`] loads and applies a manifest, for commands and the [`agent`].
+//! [`console`] writes the two streams, and [`fault`] shows panics.
+//! Nothing here decides about a machine: `ccm_core` does.
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
-mod activity;
 mod agent;
 mod args;
 mod command;
-mod environment;
+mod console;
 mod exit;
 mod fault;
-mod guard;
+mod flag;
 mod help;
-mod load;
-mod logger;
-mod options;
-mod output;
-mod problem;
-mod register;
-mod report;
+mod run;
 mod syntax;
-mod trace;
 
 use std::process::ExitCode;
 
 use crate::args::Request;
-use crate::logger::{Console, Verbosity};
+use crate::console::logger::{Console, Verbosity};
+use crate::console::problem;
 
 /// Runs before the standard library starts.
 #[ctor::ctor]

@@ -6,16 +6,10 @@
 
 use std::sync::LazyLock;
 
-use argh::{ArgsInfo, CommandInfoWithArgs, FlagInfo, FlagInfoKind, Optionality, PositionalInfo};
+use argh::{ArgsInfo, FlagInfoKind, Optionality};
 
 use crate::command::{Ccm, ensure};
-
-/// A command: its flags, its arguments, and the commands below it.
-pub(crate) type Command = CommandInfoWithArgs;
-/// A flag. Its long name includes the two dashes.
-pub(crate) type Flag = FlagInfo<'static>;
-/// An argument that is not a flag.
-pub(crate) type Argument = PositionalInfo<'static>;
+use crate::flag::{Argument, Command, Flag};
 
 /// `ccm` itself, with all commands below it.
 pub(crate) static CCM: LazyLock<Command> = LazyLock::new(|| {

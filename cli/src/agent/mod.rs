@@ -30,11 +30,10 @@ use ccm_platform::{Linux, cache, source};
 pub(crate) use order::Settings;
 pub(crate) use work::work;
 
-use crate::environment::absolute;
+use crate::console::logger::{Console, Level};
 use crate::exit;
-use crate::load;
-use crate::logger::{Console, Level};
-use crate::register;
+use crate::run::environment::absolute;
+use crate::run::{load, register};
 use service::{End, Service};
 
 /// How long a new agent waits for an old one to end.

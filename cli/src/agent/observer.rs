@@ -6,8 +6,8 @@ use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 
 use super::metrics::Metrics;
-use crate::logger::{Console, Level, shown};
-use crate::report::{Reporter, describe_plan, word};
+use crate::console::logger::{Console, Level, shown};
+use crate::run::report::{Reporter, describe_plan, word};
 
 /// Logs events with the name of their manifest, and collects samples.
 pub(super) struct Recorder<'a> {

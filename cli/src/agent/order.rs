@@ -9,7 +9,7 @@ use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::{Linux, environment, source, trusted};
 
-use crate::logger::Level;
+use crate::console::logger::Level;
 
 /// The configuration as it was read, and the flags that win over it. Workers get all of it, so that
 /// they see the same.

@@ -9,8 +9,8 @@ use ccm_platform::supervisor;
 
 use super::order::Settings;
 use super::socket;
+use crate::console::logger::Console;
 use crate::exit;
-use crate::logger::Console;
 
 /// The path of the answer on the socket.
 pub(super) const PATH: &str = "/status";

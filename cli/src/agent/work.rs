@@ -18,13 +18,13 @@ use super::metrics::Metrics;
 use super::observer::Recorder;
 use super::order::{Job, Order, Report};
 use super::{is_remote, problem_line};
-use crate::command::run::Setup;
+use crate::console::logger::{Console, Level};
 use crate::exit;
-use crate::guard::Guard;
-use crate::load::{self, Loader};
-use crate::logger::{Console, Level};
-use crate::options::{Data, Options};
-use crate::register::Destination;
+use crate::run::Setup;
+use crate::run::guard::Guard;
+use crate::run::load::{self, Loader};
+use crate::run::options::{Data, Options};
+use crate::run::register::Destination;
 
 /// A guard or health check that hangs must not stop all later runs.
 const QUESTION_LIMIT: Duration = Duration::from_secs(120);

@@ -6,7 +6,7 @@ use ccm_core::{Error, Result};
 use ccm_platform::environment;
 
 use crate::agent::{self, Settings};
-use crate::logger::{Console, Verbosity};
+use crate::console::logger::{Console, Verbosity};
 
 /// Applies manifests at an interval and when they change, and repairs what health checks find.
 #[derive(FromArgs, ArgsInfo)]

@@ -4,19 +4,19 @@ use ccm_core::engine::{Loaded, Plan, Rendered};
 use ccm_core::{Error, Result, yaml};
 use ccm_platform::environment;
 
-use super::run::{Setup, Shown};
+use crate::console::logger::Console;
 use crate::exit;
-use crate::guard::Guard;
-use crate::load::Loader;
-use crate::logger::Console;
-use crate::options::{Data, Options};
-use crate::register::destination;
+use crate::run::guard::Guard;
+use crate::run::load::Loader;
+use crate::run::options::{Data, Options};
+use crate::run::register::destination;
+use crate::run::{Setup, Shown};
 
-/// Declares a command that applies a manifest and reports on it, as [`crate::options::run_command`]
+/// Declares a command that applies a manifest and reports on it, as [`crate::run::options::run_command`]
 /// does for every run.
 macro_rules! apply_command {
     ($(#[$attribute:meta])* pub(crate) struct $name:ident { $($own:tt)* }) => {
-        $crate::options::run_command! {
+        $crate::run::options::run_command! {
             $(#[$attribute])*
             pub(crate) struct $name {
                 /// data merged over the manifest's, lists are joined (CCM_HIERA_DATA)
@@ -36,7 +36,7 @@ macro_rules! apply_command {
                 registration: Option<String>,
                 /// publish the entries of register_when_stable: nats or jetstream
                 #[argh(option, from_str_fn(destination), arg_name = "HOW")]
-                registration_destination: Option<$crate::register::Destination>,
+                registration_destination: Option<$crate::run::register::Destination>,
                 $($own)*
             }
         }
@@ -44,7 +44,7 @@ macro_rules! apply_command {
         impl $name {
             fn request(&self) -> $crate::command::apply::Request {
                 $crate::command::apply::Request {
-                    options: $crate::options::Options {
+                    options: $crate::run::options::Options {
                         monitor_only: self.monitor_only,
                         registration: self.registration.clone(),
                         destination: self.registration_destination,

@@ -5,9 +5,9 @@ use ccm_core::{Error, Result};
 use ccm_platform::bundle::{self, NewBundle, Seal, SecretKey, Trust, key_text};
 use ccm_platform::{Linux, source};
 
-use crate::args::whole_number;
+use crate::console::logger::Console;
 use crate::exit;
-use crate::logger::Console;
+use crate::flag::whole_number;
 
 /// Creates and verifies signed bundles, which `ccm apply` accepts like a manifest.
 #[derive(FromArgs, ArgsInfo)]

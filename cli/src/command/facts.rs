@@ -5,9 +5,9 @@ use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Value, lookup};
 use ccm_core::{Error, Result, yaml};
 
+use crate::console::logger::Console;
 use crate::exit;
-use crate::load;
-use crate::logger::Console;
+use crate::run::load;
 
 /// Prints the facts of this machine, or the fact at a path.
 #[derive(FromArgs, ArgsInfo)]

@@ -10,10 +10,12 @@ use ccm_core::value::{Map, Value, lookup, merge, show};
 use ccm_core::{Error, Result, yaml};
 use ccm_platform::{Linux, environment, source};
 
-use crate::environment::absolute;
-use crate::logger::Console;
-use crate::report::describe_levels;
-use crate::{exit, load, problem};
+use crate::console::logger::Console;
+use crate::console::problem;
+use crate::exit;
+use crate::run::environment::absolute;
+use crate::run::load;
+use crate::run::report::describe_levels;
 
 /// Resolves hierarchical data.
 #[derive(FromArgs, ArgsInfo)]

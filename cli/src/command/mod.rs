@@ -15,14 +15,13 @@ mod hiera;
 mod mesh;
 #[cfg(feature = "nats")]
 mod registration;
-pub(crate) mod run;
 mod session;
 mod status;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::Result;
 
-use crate::logger::{Console, Level, Verbosity};
+use crate::console::logger::{Console, Level, Verbosity};
 
 /// Brings this machine to the state that a manifest describes.
 #[derive(FromArgs, ArgsInfo)]

@@ -13,9 +13,11 @@ use ccm_core::{Error, Result, yaml};
 use ccm_platform::Linux;
 use ccm_platform::registry::{Delivery, Event};
 
-use crate::args::whole_number;
-use crate::logger::{Console, Level};
-use crate::{exit, load, problem};
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
+use crate::exit;
+use crate::flag::whole_number;
+use crate::run::load;
 
 /// Shows and changes the registry in which machines announce their services.
 #[derive(FromArgs, ArgsInfo)]

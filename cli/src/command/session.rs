@@ -7,10 +7,10 @@ use ccm_core::text::{hex, path};
 use ccm_core::{Error, Result};
 use ccm_platform::{Linux, environment};
 
-use crate::environment::absolute;
+use crate::console::logger::Console;
+use crate::console::problem;
 use crate::exit;
-use crate::logger::Console;
-use crate::problem;
+use crate::run::environment::absolute;
 
 /// Keeps a record of several `ccm ensure` calls.
 #[derive(FromArgs, ArgsInfo)]

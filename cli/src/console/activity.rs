@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use ccm_core::resource::Planned;
 use ccm_platform::Progress;
 
-use crate::logger::{Console, Level, shown};
+use super::logger::{Console, Level, shown};
 
 /// The tasks that have begun and not ended, the outermost first: an `apply`, and a resource of its
 /// manifest.

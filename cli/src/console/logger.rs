@@ -6,7 +6,7 @@
 //! - Standard error has warnings, and what `--info` and `--debug` add: `ccm: warning: …`, with the
 //!   line of the manifest. A log file has logfmt with the time.
 //!
-//! The error that ends a call has the form for people in both cases: see [`crate::problem`].
+//! The error that ends a call has the form for people in both cases: see [`crate::console::problem`].
 
 use std::fmt::Write;
 use std::rc::Rc;
@@ -18,8 +18,8 @@ use ccm_core::text::time::{Timestamp, duration};
 use ccm_core::value::json;
 use ccm_platform::{Linux, environment};
 
-use crate::activity::{self, Activity, Work};
-use crate::output::Output;
+use super::activity::{self, Activity, Work};
+use super::output::Output;
 
 /// How important an entry is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

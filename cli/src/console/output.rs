@@ -11,7 +11,7 @@ use ccm_core::text::secret::hide_credentials;
 use ccm_platform::stream::Stream;
 use ccm_platform::{Linux, environment};
 
-use crate::logger::escape;
+use super::logger::escape;
 
 /// Standard output, which is buffered, and standard error, which is not. It is used through shared
 /// references, because a run writes, and so do the commands that it runs.

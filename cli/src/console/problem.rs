@@ -13,8 +13,8 @@ use ccm_core::resource::excerpt::secret_from;
 use ccm_core::span::Site;
 use ccm_core::text::secret::REDACTED;
 
+use super::logger::{Console, Level, escape};
 use crate::exit;
-use crate::logger::{Console, Level, escape};
 
 /// Shows the error that ends a call, and returns the exit code.
 pub(crate) fn show(console: &Console, error: &Error) -> u8 {

@@ -3,7 +3,8 @@
 //! files otherwise.
 
 use super::{Position, TOPICS};
-use crate::syntax::{self, Flag};
+use crate::flag::Flag;
+use crate::syntax;
 
 /// For bash, without the package bash-completion. Bash takes `=` as a word of its own.
 pub(super) fn bash(positions: &[Position]) -> String {

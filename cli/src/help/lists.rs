@@ -8,7 +8,8 @@ use ccm_platform::facts::FACTS;
 
 use super::{schema, usage};
 use crate::exit;
-use crate::syntax::{self, CCM, Command};
+use crate::flag::Command;
+use crate::syntax::{self, CCM};
 
 /// A name and its meaning, which may have `code`.
 pub(super) type Row = (String, &'static str);

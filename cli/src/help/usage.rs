@@ -1,6 +1,7 @@
 //! The usage of commands.
 
-use crate::syntax::{self, Command, Flag, HELP, VERSION};
+use crate::flag::{Command, Flag};
+use crate::syntax::{self, HELP, VERSION};
 
 /// Line width in columns.
 const WIDTH: usize = 80;

@@ -17,9 +17,9 @@ use ccm_core::{Error, Result};
 use ccm_platform::bundle::{Seal, Trust};
 use ccm_platform::{Linux, state, trusted};
 
-use crate::environment;
-use crate::logger::Console;
-use crate::problem;
+use super::environment;
+use crate::console::logger::Console;
+use crate::console::problem;
 
 /// Decides which manifests are accepted.
 #[derive(Default)]

@@ -19,11 +19,11 @@ use ccm_platform::lock::{self, RunLock};
 use ccm_platform::source::{self, dotenv};
 use ccm_platform::unpack::{self, Unpacked};
 
-use crate::environment::absolute;
-use crate::guard::Guard;
-use crate::logger::{Console, Level, shown};
-use crate::options::{Data, Options};
-use crate::problem;
+use super::environment::absolute;
+use super::guard::Guard;
+use super::options::{Data, Options};
+use crate::console::logger::{Console, Level, shown};
+use crate::console::problem;
 
 /// Loads manifests, and keeps their unpacked files until the run ends.
 #[derive(Default)]

@@ -1,6 +1,14 @@
 //! Runs a manifest, from the flags to the exit code. `ccm apply`, `ccm ensure` and `ccm mesh apply`
 //! use it.
 
+pub(crate) mod environment;
+pub(crate) mod guard;
+pub(crate) mod load;
+pub(crate) mod options;
+pub(crate) mod register;
+pub(crate) mod report;
+pub(crate) mod trace;
+
 use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,15 +19,15 @@ use ccm_core::manifest::{Document, Inputs, Manifest, Unknown};
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::RunLock;
-use ccm_platform::{Linux, environment, trusted};
+use ccm_platform::{Linux, trusted};
 
-use crate::load::{self, Loader};
-use crate::logger::{Console, Level};
-use crate::options::Options;
-use crate::problem;
-use crate::register::Registrar;
-use crate::report::{Reporter, announce, describe_levels, describe_plan};
-use crate::trace::Traced;
+use self::load::Loader;
+use self::options::Options;
+use self::register::Registrar;
+use self::report::{Reporter, announce, describe_levels, describe_plan};
+use self::trace::Traced;
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
 
 /// What is printed besides the lines of the resources.
 #[derive(Clone, Copy)]
@@ -109,7 +117,10 @@ impl<'a> Setup<'a> {
             facts,
             environ,
             overlay: overlay.map(Arc::new),
-            unknown: match environment::NO_SCHEMA_VALIDATION.value().as_deref() {
+            unknown: match ccm_platform::environment::NO_SCHEMA_VALIDATION
+                .value()
+                .as_deref()
+            {
                 Some("1") => Unknown::Warn,
                 _ => Unknown::Refuse,
             },

@@ -2,7 +2,7 @@
 
 use ccm_core::value::Map;
 
-use crate::register::Destination;
+use super::register::Destination;
 
 /// The flags of a run.
 #[derive(Default)]
@@ -102,8 +102,8 @@ macro_rules! run_command {
 
         impl $name {
             /// The flags that every run has.
-            fn options(&self) -> $crate::options::Options {
-                $crate::options::Options {
+            fn options(&self) -> $crate::run::options::Options {
+                $crate::run::options::Options {
                     noop: self.noop,
                     noop_guards: self.noop_guards,
                     monitor_only: false,
@@ -111,7 +111,7 @@ macro_rules! run_command {
                     fact: self.fact.clone(),
                     flat_facts: self.flat_facts,
                     facts: self.facts.clone(),
-                    hiera: $crate::options::Data::None,
+                    hiera: $crate::run::options::Data::None,
                     lock_timeout: self.lock_timeout.clone(),
                     diff: self.diff,
                     sync: !self.no_sync,

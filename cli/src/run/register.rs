@@ -6,7 +6,7 @@ use ccm_core::Result;
 use ccm_core::registration::Entry;
 use ccm_platform::Linux;
 
-use crate::logger::{Console, Level};
+use crate::console::logger::{Console, Level};
 
 /// How entries are published.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,9 +5,9 @@ use ccm_core::engine::{Event, Note, Observer, Outcome, Plan, Tally};
 use ccm_core::hiera::UsedLevel;
 use ccm_core::resource::{Planned, Ready};
 
-use crate::activity::Work;
-use crate::logger::{Console, Level, Line, shown};
-use crate::problem;
+use crate::console::activity::Work;
+use crate::console::logger::{Console, Level, Line, shown};
+use crate::console::problem;
 
 /// Shows a run on a console.
 pub(crate) struct Reporter<'a> {

@@ -19,7 +19,7 @@ use ccm_core::host::{
 use ccm_core::value::Value;
 use ccm_platform::Linux;
 
-use crate::logger::{Console, Level, shown};
+use crate::console::logger::{Console, Level, shown};
 
 /// A machine that logs what happens on it.
 pub(crate) struct Traced<'a> {
@@ -501,8 +501,8 @@ mod tests {
             lines.filter_map(|line| line.split('(').next())
         };
         let ours: Vec<&str> = names(include_str!("trace.rs")).chain(composed).collect();
-        let mut all = names(include_str!("../../core/src/host/mod.rs"))
-            .chain(names(include_str!("../../core/src/host/probes.rs")));
+        let mut all = names(include_str!("../../../core/src/host/mod.rs"))
+            .chain(names(include_str!("../../../core/src/host/probes.rs")));
         assert_eq!(all.find(|name| !ours.contains(name)), None);
     }
 

@@ -20,7 +20,7 @@ use super::metrics::Metrics;
 use super::order::{Job, Order, Settings};
 use super::view::{self, View};
 use super::{is_remote, prepare, problem_line, socket};
-use crate::logger::{Console, Level, Pairs};
+use crate::console::logger::{Console, Level, Pairs};
 
 mod reports;
 

@@ -15,7 +15,7 @@ use ccm_platform::{now, random_number};
 use super::{Manifest, Service, Work, Worker};
 use crate::agent::order::Report;
 use crate::agent::{is_remote, problem_line, view};
-use crate::logger::{Level, shown};
+use crate::console::logger::{Level, shown};
 
 impl Service<'_> {
     pub(super) fn ended(&mut self, id: WorkerId, ended: &Ended) {

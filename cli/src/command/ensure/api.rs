@@ -12,11 +12,11 @@ use ccm_platform::source;
 
 use super::flags::GivenFlags;
 use super::{Ensure, manifest};
-use crate::command::run::Setup;
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
 use crate::exit;
-use crate::logger::{Console, Level};
-use crate::options::{Data, Options};
-use crate::problem;
+use crate::run::Setup;
+use crate::run::options::{Data, Options};
 
 impl Ensure {
     pub(super) fn api(&self, console: &Console) -> Result<u8> {

@@ -10,8 +10,7 @@ use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 
 use super::exclusive;
-use crate::args::whole_number;
-use crate::syntax::{Argument, Command, Flag};
+use crate::flag::{Argument, Command, Flag, whole_number};
 
 /// The flags of the properties that all types have.
 pub(crate) fn common_flags() -> &'static [Flag] {

@@ -15,11 +15,11 @@ use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::environment;
 
-use super::run::Setup;
-use crate::environment::absolute;
-use crate::logger::Console;
-use crate::options::{Data, Options, run_command};
-use crate::report::Reporter;
+use crate::console::logger::Console;
+use crate::run::Setup;
+use crate::run::environment::absolute;
+use crate::run::options::{Data, Options, run_command};
+use crate::run::report::Reporter;
 use flags::GivenFlags;
 
 pub(crate) use flags::{common_flags, states, types, values};

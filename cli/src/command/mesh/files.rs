@@ -10,8 +10,9 @@ use ccm_core::{Error, Result};
 use ccm_platform::source::{self, LARGEST};
 use ccm_platform::{Linux, facts, trusted};
 
-use crate::logger::{Console, Level};
-use crate::{load, problem};
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
+use crate::run::load;
 
 pub(super) struct MeshFiles {
     /// The path of the record.

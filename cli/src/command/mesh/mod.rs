@@ -14,10 +14,11 @@ use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 
 use super::apply::apply_command;
-use crate::guard::Guard;
-use crate::logger::{Console, Level};
-use crate::register::destination;
-use crate::{environment, exit};
+use crate::console::logger::{Console, Level};
+use crate::exit;
+use crate::run::environment;
+use crate::run::guard::Guard;
+use crate::run::register::destination;
 use files::MeshFiles;
 
 /// Composes manifests for the machines of a mesh.

@@ -6,8 +6,8 @@ use ccm_platform::Linux;
 use ccm_platform::bundle::{self, SecretKey, key_text};
 
 use super::files::MeshFiles;
+use crate::console::logger::{Console, Level};
 use crate::exit;
-use crate::logger::{Console, Level};
 
 /// Composes for every machine, and stores the manifests in an object bucket of a NATS server.
 #[derive(FromArgs, ArgsInfo)]

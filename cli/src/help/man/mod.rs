@@ -6,7 +6,8 @@ use ccm_core::resource::tables::{COMMON, CONTROL, HEALTH_CHECK, REGISTRATION, SU
 use ccm_core::resource::{Property, TYPES};
 
 use super::{AGENT, EXPRESSIONS, FACTS, MANIFEST, lists, reference, schema};
-use crate::syntax::{self, CCM, Command, Flag, VERSION};
+use crate::flag::{Command, Flag};
+use crate::syntax::{self, CCM, VERSION};
 use roff::{Page, bold, italic};
 
 /// All pages: file names and texts.

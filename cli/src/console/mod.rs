@@ -1,0 +1,7 @@
+//! What the user sees. [`output`] and [`logger`] write the two streams, [`problem`] shows errors,
+//! and [`activity`] shows what takes long.
+
+pub(crate) mod activity;
+pub(crate) mod logger;
+pub(crate) mod output;
+pub(crate) mod problem;

@@ -1,0 +1,18 @@
+//! What commands need to describe and read their flags. It knows no command.
+
+use std::str::FromStr;
+
+use argh::{CommandInfoWithArgs, FlagInfo, PositionalInfo};
+
+/// A command: its flags, its arguments, and the commands below it.
+pub(crate) type Command = CommandInfoWithArgs;
+/// A flag. Its long name includes the two dashes.
+pub(crate) type Flag = FlagInfo<'static>;
+/// An argument that is not a flag.
+pub(crate) type Argument = PositionalInfo<'static>;
+
+/// Reads a number, for `#[argh(from_str_fn(whole_number))]`.
+pub(crate) fn whole_number<N: FromStr>(text: &str) -> Result<N, String> {
+    let number = text.parse();
+    number.map_err(|_| "it must be a whole number, and not too large".into())
+}
