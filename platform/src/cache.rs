@@ -17,7 +17,7 @@ use ccm_core::{Error, Result};
 use rustix::fs::{FlockOperation, flock, syncfs};
 use sha2::{Digest, Sha256};
 
-use crate::errno::io_fault;
+use crate::os::errno::io_fault;
 use crate::source::Loaded;
 use crate::trusted;
 use crate::unpack::{Unpacked, discard};

@@ -26,36 +26,20 @@ use std::io::Read;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-mod account_lock;
 mod accounts;
 pub mod bundle;
 pub mod cache;
-mod clock;
-#[cfg(feature = "http")]
-mod dns;
-#[cfg(feature = "tls")]
-mod download;
 pub mod environment;
-mod errno;
 pub mod facts;
 mod files;
-#[cfg(feature = "http")]
-mod http;
 pub mod lock;
-mod mounts;
-#[cfg(feature = "nats")]
-mod nats;
-mod newer;
+mod net;
 mod open;
-mod probes;
+mod os;
 mod process;
-mod signals;
 pub mod source;
 pub mod state;
-pub mod stream;
 pub mod supervisor;
-#[cfg(feature = "tls")]
-pub mod tls;
 pub mod trusted;
 pub mod unpack;
 
@@ -64,10 +48,13 @@ pub mod unpack;
 #[allow(dead_code, unreachable_pub)]
 mod support;
 
-pub use clock::{now, random_number};
 #[cfg(feature = "nats")]
-pub use nats::registry;
-pub use signals::{Progress, Signals};
+pub use net::nats::registry;
+#[cfg(feature = "tls")]
+pub use net::tls;
+pub use os::clock::{now, random_number};
+pub use os::signals::{Progress, Signals};
+pub use os::stream;
 pub use std::process::id as process_id;
 
 /// Reads to the end, but at most up to a limit. It is not generic, so that the program has it only
@@ -82,9 +69,9 @@ pub struct Linux {
     sync: bool,
     learned: files::Learned,
     accounts: accounts::Accounts,
-    signals: Rc<signals::Signals>,
-    mounts: mounts::Mounts,
-    dice: RefCell<clock::Dice>,
+    signals: Rc<os::signals::Signals>,
+    mounts: files::mounts::Mounts,
+    dice: RefCell<os::clock::Dice>,
     started: Instant,
     /// How many commands were started that may have changed the machine.
     runs: u64,
@@ -101,7 +88,7 @@ pub struct Linux {
     servers: Rc<source::copy::Servers>,
     /// The NATS server of this run.
     #[cfg(feature = "nats")]
-    nats: std::sync::Arc<nats::Nats>,
+    nats: std::sync::Arc<net::nats::Nats>,
 }
 
 /// Takes the lines of a command that is streamed.
@@ -119,7 +106,7 @@ impl Linux {
             learned: files::Learned::default(),
             accounts: accounts::Accounts::default(),
             signals: Rc::default(),
-            mounts: mounts::Mounts::default(),
+            mounts: files::mounts::Mounts::default(),
             dice: RefCell::default(),
             started: Instant::now(),
             runs: 0,
@@ -202,7 +189,7 @@ impl Linux {
     /// # Errors
     /// When the kernel refuses a descriptor for signals.
     pub fn watch_signals(&mut self) -> ccm_core::Result<()> {
-        self.signals = Rc::new(signals::Signals::watch()?);
+        self.signals = Rc::new(os::signals::Signals::watch()?);
         #[cfg(feature = "nats")]
         {
             let stop = self.signals.pending().map(ccm_nats::CancelCheck::new);
@@ -219,7 +206,7 @@ impl Linux {
 
     /// The signals that end a wait, for whatever else has to wait in this process.
     #[must_use]
-    pub fn signals(&self) -> &Rc<signals::Signals> {
+    pub fn signals(&self) -> &Rc<os::signals::Signals> {
         &self.signals
     }
 }

@@ -18,9 +18,8 @@ use nix::libc::O_NOFOLLOW;
 use nix::unistd::{geteuid, getpid, getppid};
 use rustix::fs::{FlockOperation, flock};
 
-use crate::Linux;
-use crate::environment;
-use crate::errno::refusal;
+use crate::os::errno::refusal;
+use crate::{Linux, environment};
 
 /// The result of [`acquire`].
 pub enum RunLock {

@@ -13,9 +13,8 @@ use nix::sys::stat::SFlag;
 use nix::unistd::geteuid;
 
 use crate::environment::{self, Variable};
-use crate::errno::{fault, io_fault, is_missing};
-use crate::open::open_directory;
-use crate::open::{Found, Links};
+use crate::open::{Found, Links, open_directory};
+use crate::os::errno::{fault, io_fault, is_missing};
 use crate::read_up_to;
 
 /// The configuration directories with keys and the policy: that of the system, then that of a user

@@ -16,7 +16,7 @@ use rustix::fs::{FlockOperation, fcntl_lock};
 use rustix::io::Errno;
 
 use crate::Linux;
-use crate::errno::{io_fault, refusal};
+use crate::os::errno::{io_fault, refusal};
 
 const LOCK: &str = "/etc/.pwd.lock";
 const FILES: [&str; 4] = [

@@ -4,6 +4,8 @@
 //! written, since nothing else in a run can change it on purpose. On a system that has no such file
 //! the name `root` is still 0.
 
+pub(crate) mod lock;
+
 use std::cell::{Cell, RefCell};
 use std::os::unix::fs::MetadataExt;
 
@@ -11,8 +13,8 @@ use ccm_core::Result;
 use ccm_core::host::AccountLock;
 use nix::unistd::{getegid, geteuid};
 
-use crate::errno::io_fault;
-use crate::{Linux, account_lock};
+use crate::Linux;
+use crate::os::errno::io_fault;
 
 /// The two files as last seen.
 pub(crate) struct Accounts {
@@ -81,7 +83,7 @@ impl ccm_core::host::Accounts for Linux {
     }
 
     fn lock_accounts(&mut self) -> Result<AccountLock> {
-        Ok(Box::new(account_lock::take(self)?))
+        Ok(Box::new(lock::take(self)?))
     }
 }
 

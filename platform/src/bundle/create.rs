@@ -13,8 +13,8 @@ use super::ignore::{self, Ignored};
 use super::index::{Entry, Index, MANIFEST};
 use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, header, verify};
 use crate::Linux;
-use crate::errno::{io_fault, is_missing};
 use crate::open::open_regular;
+use crate::os::errno::{io_fault, is_missing};
 use crate::unpack::{PrivateFolder, remove_abandoned};
 
 /// A bundle to create.
@@ -245,8 +245,8 @@ fn pad(out: &mut impl Write, size: u64) -> std::io::Result<()> {
 /// If a file cannot be created, or if the kernel has no secure random numbers yet.
 pub fn generate(secret: &str, public: &str) -> Result<super::KeyId> {
     let mut random = [0; 40];
-    crate::clock::secret(&mut random)
-        .map_err(|errno| crate::errno::fault("draw a key from", "the kernel", errno))?;
+    crate::os::clock::secret(&mut random)
+        .map_err(|errno| crate::os::errno::fault("draw a key from", "the kernel", errno))?;
     let (mut seed, mut id) = ([0; 32], [0; 8]);
     seed.copy_from_slice(&random[..32]);
     id.copy_from_slice(&random[32..]);

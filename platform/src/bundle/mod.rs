@@ -21,7 +21,7 @@ use tar::Header;
 
 use self::index::{Entry, Index};
 use self::minisign::Signature;
-use crate::errno::io_fault;
+use crate::os::errno::io_fault;
 use crate::unpack::Unpacked;
 use crate::{Linux, read_up_to, trusted};
 

@@ -15,10 +15,9 @@ use nix::errno::Errno;
 use nix::fcntl::{OFlag, openat};
 use nix::sys::stat::Mode;
 
-use crate::environment;
-use crate::errno::{fault, is_missing};
 use crate::open::open_directory;
-use crate::trusted;
+use crate::os::errno::{fault, is_missing};
+use crate::{environment, trusted};
 
 /// Maximum size of a file of facts in bytes.
 const LARGEST: u64 = 16 << 20;

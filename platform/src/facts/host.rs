@@ -87,7 +87,7 @@ fn uptime(roots: &Roots) -> u64 {
 
 /// When the kernel started, or the container if this is one.
 fn boot_time(roots: &Roots, guest_of: &str, uptime: u64) -> u64 {
-    let now = u64::try_from(crate::clock::now().seconds).unwrap_or(0);
+    let now = u64::try_from(crate::os::clock::now().seconds).unwrap_or(0);
     let stat = if matches!(guest_of, "lxc" | "docker") {
         None
     } else {

@@ -16,8 +16,8 @@ use rustix::io::Errno as XattrErrno;
 use super::target::Target;
 use super::temporary::Temporary;
 use super::{kind, mode};
-use crate::errno::{fault, refusal};
 use crate::open::refuse_foreign_hard_link;
+use crate::os::errno::{fault, refusal};
 
 /// Owner, group and mode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

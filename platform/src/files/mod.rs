@@ -33,13 +33,13 @@ use nix::sys::statvfs::statvfs;
 use rustix::fs::OFlags;
 use sha2::{Digest, Sha256};
 
-use crate::errno::{fault, io_fault};
-use crate::open;
-use crate::unpack::PrivateFolder;
-use crate::{Linux, read_up_to, trusted, unpack};
+use crate::os::errno::{fault, io_fault};
+use crate::unpack::{self, PrivateFolder};
+use crate::{Linux, open, read_up_to, trusted};
 
 mod attributes;
 mod learned;
+pub(crate) mod mounts;
 mod overwrite;
 mod remove;
 mod replace;

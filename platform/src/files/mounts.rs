@@ -16,8 +16,8 @@ use nix::poll::{PollFd, PollFlags};
 use nix::sys::statfs::statfs;
 
 use crate::Linux;
-use crate::errno::{fault, io_fault, refusal};
-use crate::signals::Woken;
+use crate::os::errno::{fault, io_fault, refusal};
+use crate::os::signals::Woken;
 
 /// The mounts that may not answer, and those that have not answered.
 #[derive(Default)]

@@ -16,7 +16,7 @@ use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::unfinished::{self, Version};
 use super::{MAX_KEPT, contents, kind, too_large};
-use crate::errno::{fault, io_fault, is_missing, refusal};
+use crate::os::errno::{fault, io_fault, is_missing, refusal};
 use crate::{Linux, read_up_to};
 
 /// Overwrites the file at a target.

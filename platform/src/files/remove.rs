@@ -22,9 +22,9 @@ use rustix::fs::{AtFlags, FlockOperation, StatxFlags, flock};
 
 use super::target::Target;
 use super::{staging, temporary};
-use crate::errno::{fault, is_missing, refusal};
-use crate::newer::statx;
 use crate::open::kind;
+use crate::os::errno::{fault, is_missing, refusal};
+use crate::os::newer::statx;
 
 /// Maximum levels of directories in a tree. Each level holds a descriptor open, of which a process
 /// has 1,024.

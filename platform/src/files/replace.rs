@@ -17,9 +17,9 @@ use super::target::Target;
 use super::temporary::{self, Temporary};
 use super::{MAX_KEPT, contents, kind, overwrite, unfinished};
 use crate::Linux;
-use crate::errno::{fault, io_fault, refusal};
-use crate::newer::renameat_with;
 use crate::open::open_regular;
+use crate::os::errno::{fault, io_fault, refusal};
+use crate::os::newer::renameat_with;
 use crate::source::copy;
 
 /// Puts a regular file at a target, in place of anything but a directory.

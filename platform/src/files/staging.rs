@@ -21,7 +21,7 @@ use super::target::Target;
 use super::temporary::Temporary;
 use super::{kind, remove, replace, unfinished};
 use crate::Linux;
-use crate::errno::{fault, refusal};
+use crate::os::errno::{fault, refusal};
 use crate::unpack::member::{Link, Tree, member_name};
 
 /// The tree.
@@ -164,7 +164,7 @@ impl Staging<'_> {
     fn set_rights(&self, file: impl AsFd, mode: u32) -> Result<()> {
         let file = file.as_fd().try_clone_to_owned().map(File::from);
         let file =
-            file.map_err(|error| crate::errno::io_fault("open", self.target.path, &error))?;
+            file.map_err(|error| crate::os::errno::io_fault("open", self.target.path, &error))?;
         let inode = Inode::open(self.target, &file);
         let goal = Rights::of(&inode.status()?).with(&Attributes {
             mode: Some(mode),
@@ -227,7 +227,8 @@ impl Tree for Staging<'_> {
             return Ok(());
         }
         let directory = directory.try_clone();
-        let directory = directory.map_err(|error| crate::errno::io_fault("open", name, &error))?;
+        let directory =
+            directory.map_err(|error| crate::os::errno::io_fault("open", name, &error))?;
         self.set_rights(&directory, mode & 0o3777 | 0o700)
     }
 
@@ -272,7 +273,7 @@ impl Tree for Staging<'_> {
                 let parent = self
                     .open(parent)?
                     .try_clone()
-                    .map_err(|error| crate::errno::io_fault("open", &*target, &error))?;
+                    .map_err(|error| crate::os::errno::io_fault("open", &*target, &error))?;
                 let found = fstatat(&parent, target_name, AtFlags::AT_SYMLINK_NOFOLLOW);
                 if kind(&found.map_err(fail)?) != FileKind::Regular {
                     return Err(fail(Errno::EPERM));

@@ -12,8 +12,8 @@ use nix::fcntl::{AtFlags, OFlag, openat};
 use nix::sys::stat::{FileStat, Mode, fstatat};
 use nix::sys::statfs::fstatfs;
 
-use crate::errno::fault;
 use crate::open::{open_directory, open_regular_in, split};
+use crate::os::errno::fault;
 
 pub(super) struct Target<'a> {
     pub(super) directory: OwnedFd,

@@ -12,7 +12,7 @@ use nix::unistd::{UnlinkatFlags, symlinkat, unlinkat};
 
 use super::remove;
 use super::target::Target;
-use crate::errno::{fault, io_fault};
+use crate::os::errno::{fault, io_fault};
 
 /// A temporary file or directory, removed again unless it is kept.
 pub(super) struct Temporary<'a> {
@@ -133,7 +133,7 @@ fn with_unused_name<T>(
     }
     for _ in 0..32 {
         let mut random = [0; 4];
-        crate::clock::random(&mut random);
+        crate::os::clock::random(&mut random);
         let candidate = format!(".{kept}.{:08x}{SUFFIX}", u32::from_le_bytes(random));
         match make(&candidate) {
             Err(Errno::EEXIST) => {}

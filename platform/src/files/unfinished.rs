@@ -9,7 +9,7 @@ use ccm_core::{Error, Result};
 use super::attributes::Rights;
 use super::target::Target;
 use super::{MAX_KEPT, overwrite, remove};
-use crate::errno::is_missing;
+use crate::os::errno::is_missing;
 use crate::{Linux, state, trusted};
 
 /// A version of a file.

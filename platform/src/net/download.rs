@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::{Error, Result};
 
-use crate::errno::{fault, io_fault};
+use crate::os::errno::{fault, io_fault};
 use crate::source::Answer;
 
 /// A download under way.

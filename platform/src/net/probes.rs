@@ -14,10 +14,9 @@ use ccm_core::{Error, Result};
 use nix::poll::{PollFd, PollFlags};
 use nix::sys::socket::{self, AddressFamily, SockFlag, SockType, SockaddrStorage};
 
-use crate::Linux;
-use crate::errno::{io_fault, refusal};
-use crate::facts;
-use crate::signals::Woken;
+use crate::os::errno::{io_fault, refusal};
+use crate::os::signals::Woken;
+use crate::{Linux, facts};
 
 impl Probes for Linux {
     fn connect(&self, place: &str, local: Option<IpAddr>, timeout: Duration) -> Result<()> {
@@ -56,7 +55,7 @@ impl Probes for Linux {
 
     #[cfg(feature = "http")]
     fn records(&self, question: &DnsQuestion<'_>) -> Result<Vec<String>> {
-        let ask = crate::dns::prepare(question)?;
+        let ask = crate::net::dns::prepare(question)?;
         self.in_time("ask", question.server, question.timeout, ask)
     }
 
@@ -66,7 +65,7 @@ impl Probes for Linux {
 
     #[cfg(feature = "http")]
     fn request(&self, request: &HttpRequest<'_>) -> Result<HttpAnswer> {
-        let send = crate::http::prepare(request)?;
+        let send = crate::net::http::prepare(request)?;
         self.in_time("request", request.address, request.timeout, send)
     }
 }

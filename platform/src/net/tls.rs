@@ -16,7 +16,8 @@ use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::time_provider::TimeProvider;
 use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme};
 
-use crate::{clock, environment, state};
+use crate::os::clock;
+use crate::{environment, state};
 
 /// Files of one connection. What is not given comes from the environment and the system.
 #[derive(Clone, Debug, Default)]

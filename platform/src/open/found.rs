@@ -15,7 +15,7 @@ use nix::fcntl::{AT_FDCWD, AtFlags, OFlag, openat, readlinkat};
 use nix::sys::stat::{FileStat, Mode, SFlag, fstat, fstatat};
 
 use super::{is_shared, is_trusted};
-use crate::errno::{fault, refusal};
+use crate::os::errno::{fault, refusal};
 
 /// Opens a file that the user named: a regular file, or a FIFO or character device, whose data may
 /// come late.

@@ -22,7 +22,7 @@ use nix::fcntl::{AT_FDCWD, OFlag, OpenHow, ResolveFlag, openat, openat2};
 use nix::sys::stat::{FileStat, Mode, SFlag, fstat, stat};
 use nix::unistd::geteuid;
 
-use crate::errno::{fault, refusal};
+use crate::os::errno::{fault, refusal};
 use walk::walk;
 
 mod found;

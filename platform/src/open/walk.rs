@@ -10,7 +10,7 @@ use nix::fcntl::{OFlag, open, openat, readlinkat};
 use nix::sys::stat::{FileStat, Mode, fstat};
 
 use super::{ENTERABLE, is_trusted, kind};
-use crate::errno::{fault, refusal};
+use crate::os::errno::{fault, refusal};
 
 /// Where a path leads when its symlinks are followed.
 pub(super) struct End {

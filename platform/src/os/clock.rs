@@ -12,8 +12,8 @@ use nix::sys::time::TimeSpec;
 use nix::time::{ClockId, clock_gettime};
 use rustix::rand::GetRandomFlags;
 
+use super::newer::getrandom;
 use crate::Linux;
-use crate::newer::getrandom;
 
 impl Clock for Linux {
     fn now(&self) -> Timestamp {

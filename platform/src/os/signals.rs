@@ -16,7 +16,7 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
 
-use crate::errno::fault;
+use super::errno::fault;
 
 /// The signals that have asked this process to stop.
 #[derive(Default)]

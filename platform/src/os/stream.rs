@@ -15,7 +15,7 @@ use nix::fcntl::{OFlag, open};
 use nix::poll::{PollFd, PollFlags};
 use nix::sys::stat::Mode;
 
-use crate::signals::{Signals, Woken};
+use super::signals::{Signals, Woken};
 
 /// A standard stream of this process.
 pub struct Stream {

@@ -11,7 +11,7 @@ use nix::unistd::getegid;
 use rustix::process::{Gid, Uid};
 use rustix::thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid};
 
-use crate::errno::{fault, io_fault};
+use crate::os::errno::{fault, io_fault};
 
 /// A user with its groups.
 pub(super) struct Identity {

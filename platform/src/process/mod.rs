@@ -16,9 +16,8 @@ use nix::errno::Errno;
 use nix::sys::signal::Signal;
 use nix::unistd::{AccessFlags, access};
 
-use crate::Linux;
-use crate::environment;
-use crate::errno::refusal;
+use crate::os::errno::refusal;
+use crate::{Linux, environment};
 pub(crate) use tail::Sink;
 use watch::{End, Watch};
 

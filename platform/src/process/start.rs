@@ -22,9 +22,9 @@ use nix::unistd::{Pid, chdir, fchdir};
 
 use super::family::Family;
 use super::identity::Identity;
-use crate::errno::{fault, io_fault, refusal};
+use crate::os::errno::{fault, io_fault, refusal};
+use crate::os::signals::BLOCKED;
 use crate::read_up_to;
-use crate::signals::BLOCKED;
 
 /// A running command, with the ends of its pipes that belong to this process.
 pub(super) struct Started {

@@ -16,8 +16,8 @@ use nix::sys::signalfd::{SfdFlags, SignalFd};
 use super::family::Family;
 use super::start::Started;
 use super::tail::{Lines, Sink, Tail};
-use crate::errno::fault;
-use crate::signals::Signals;
+use crate::os::errno::fault;
+use crate::os::signals::Signals;
 
 /// How a command ended.
 pub(super) enum End {

@@ -3,9 +3,9 @@
 use ccm_core::{Error, Result};
 
 #[cfg(feature = "http")]
-use crate::http::Url;
+use crate::net::http::Url;
 #[cfg(feature = "nats")]
-use crate::nats::Item;
+use crate::net::nats::Item;
 
 /// Where a source is.
 pub(super) enum Address {

@@ -17,8 +17,8 @@ use sha2::{Digest, Sha256};
 
 use super::address::Address;
 use super::input::Input;
-use crate::errno::{io_fault, is_missing};
 use crate::open::open_regular;
+use crate::os::errno::{io_fault, is_missing};
 use crate::{Linux, state};
 
 /// What the servers of a run have said.
@@ -101,7 +101,7 @@ impl Linux {
     pub fn remember_servers(&mut self) -> Result<()> {
         #[cfg(feature = "tls")]
         if self.servers.had_certificate.take() {
-            crate::tls::remember_time(self)?;
+            crate::net::tls::remember_time(self)?;
         }
         let Some(copies) = self.servers.copies.take() else {
             return Ok(());

@@ -14,10 +14,10 @@ use sha2::{Digest, Sha256};
 
 use crate::Linux;
 #[cfg(feature = "tls")]
-use crate::download::Download;
-use crate::errno::{io_fault, is_missing, refusal};
+use crate::net::download::Download;
 use crate::open::{open_named, open_regular};
-use crate::signals::{Progress, Woken};
+use crate::os::errno::{io_fault, is_missing, refusal};
+use crate::os::signals::{Progress, Woken};
 
 use super::Answer;
 use super::address::Address;
@@ -66,13 +66,13 @@ impl<'a> Input<'a> {
             #[cfg(feature = "http")]
             Address::Http(url) => {
                 let (name, file_name) = (url.to_string(), url.file_name().to_owned());
-                let started = crate::http::download(url, known)?;
+                let started = crate::net::http::download(url, known)?;
                 Ok(Self::of_download(
                     machine,
                     started,
                     name,
                     file_name,
-                    crate::http::PATIENCE,
+                    crate::net::http::PATIENCE,
                 ))
             }
             #[cfg(feature = "nats")]
@@ -133,7 +133,7 @@ impl<'a> Input<'a> {
     #[cfg(feature = "nats")]
     pub(super) fn of_item(
         machine: &'a Linux,
-        item: crate::nats::Item,
+        item: crate::net::nats::Item,
         known: Option<String>,
     ) -> ccm_core::Result<Self> {
         let (name, file_name) = (item.to_string(), item.name().to_owned());

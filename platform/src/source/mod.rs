@@ -15,7 +15,7 @@ use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 
 use crate::bundle::{self, Seal, Trust};
-use crate::errno::is_missing;
+use crate::os::errno::is_missing;
 use crate::unpack::gzip::Gunzip;
 use crate::unpack::{Limits, Unpacked, unpack};
 use crate::{Linux, read_up_to, trusted};
@@ -34,7 +34,7 @@ use input::{Input, Summed};
 pub use remote::{Remote, load_newer};
 
 #[cfg(feature = "nats")]
-pub use crate::nats::{News, watch_objects};
+pub use crate::net::nats::{News, watch_objects};
 
 /// The text of a source and the folder that it came from.
 #[derive(Debug, Default)]
@@ -229,7 +229,7 @@ fn all(input: &mut Input<'_>, mut bytes: Vec<u8>) -> Result<Vec<u8>> {
 impl Network for Linux {
     #[cfg(feature = "nats")]
     fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>> {
-        let item = crate::nats::Item::Key(bucket.to_owned(), key.to_owned());
+        let item = crate::net::nats::Item::Key(bucket.to_owned(), key.to_owned());
         all(&mut Input::of_item(self, item, None)?, Vec::new())
     }
 

@@ -7,7 +7,7 @@ use super::input::Input;
 use super::{Loaded, load_input};
 use crate::Linux;
 use crate::bundle::Trust;
-use crate::errno::is_missing;
+use crate::os::errno::is_missing;
 
 /// The answer of a server.
 #[derive(Debug)]

@@ -15,8 +15,8 @@ use nix::poll::{PollFd, PollFlags};
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
 
-use crate::errno::fault;
-use crate::signals::{BLOCKED, Signals};
+use crate::os::errno::fault;
+use crate::os::signals::{BLOCKED, Signals};
 
 pub mod notify;
 mod server;

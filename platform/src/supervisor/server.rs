@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::{Error, Result};
 
-use crate::errno::io_fault;
+use crate::os::errno::io_fault;
 
 /// A place where requests arrive.
 pub struct Listener {

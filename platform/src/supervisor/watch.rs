@@ -14,7 +14,7 @@ use nix::sys::inotify::{
     AddWatchFlags as Flags, InitFlags, Inotify, InotifyEvent, WatchDescriptor,
 };
 
-use crate::errno::fault;
+use crate::os::errno::fault;
 
 pub(super) struct Watch {
     inotify: Inotify,

@@ -12,7 +12,7 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 
-use crate::errno::{fault, io_fault};
+use crate::os::errno::{fault, io_fault};
 
 /// The number of a worker. No two workers of a process have the same.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

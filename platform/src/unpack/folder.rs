@@ -17,9 +17,9 @@ use nix::unistd::geteuid;
 use rustix::fs::{FlockOperation, flock};
 
 use crate::environment;
-use crate::errno::{io_fault, refusal};
 use crate::files::remove_directory;
 use crate::open::is_trusted;
+use crate::os::errno::{io_fault, refusal};
 
 /// A folder that only this user can enter. Dropping it removes it with everything in it.
 #[derive(Debug)]
@@ -58,7 +58,7 @@ impl PrivateFolder {
     fn create_in(parent: &Path) -> Result<Self> {
         for _ in 0..ATTEMPTS {
             let mut random = [0; 8];
-            crate::clock::random(&mut random);
+            crate::os::clock::random(&mut random);
             let path = parent.join(format!("{PREFIX}{:016x}", u64::from_le_bytes(random)));
             DirBuilder::new()
                 .mode(0o700)
@@ -120,7 +120,7 @@ fn remove_abandoned_in(parent: &Path) {
 /// if this process is killed.
 pub(crate) fn discard(path: &Path) -> std::io::Result<()> {
     let mut random = [0; 8];
-    crate::clock::random(&mut random);
+    crate::os::clock::random(&mut random);
     let name = format!("{PREFIX}{:016x}", u64::from_le_bytes(random));
     let discarded = path.with_file_name(name);
     fs::rename(path, &discarded)?;

@@ -7,7 +7,7 @@ use ccm_core::host::Processes;
 use ccm_core::{Error, Result};
 
 use crate::Linux;
-use crate::errno::io_fault;
+use crate::os::errno::io_fault;
 
 /// How much an archive may hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

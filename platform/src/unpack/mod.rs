@@ -13,8 +13,8 @@ use std::path::{Path, PathBuf};
 use ccm_core::host::Unpack;
 use ccm_core::{Error, Result};
 
-use crate::errno::io_fault;
 use crate::files::Staging;
+use crate::os::errno::io_fault;
 use crate::{Linux, read_up_to};
 
 mod extended;

@@ -15,10 +15,10 @@ use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::{ConnectProxyConnector, Connector, TcpConnector};
 use ureq::{Agent, Body, ResponseExt};
 
-use crate::download::{Download, Pipe};
-use crate::errno::refusal;
+use super::download::{Download, Pipe};
+use super::tls;
+use crate::os::errno::refusal;
 use crate::source::Answer;
-use crate::tls;
 
 mod connector;
 mod names;

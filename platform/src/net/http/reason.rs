@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 
 use ureq::{Error, Timeout};
 
-use crate::tls;
+use crate::net::tls;
 
 /// The reason, to be read after "HTTP request to … failed:".
 pub(super) fn of(error: &Error) -> String {

@@ -10,7 +10,7 @@ use ureq::http::{Method, Request, Response, StatusCode};
 use ureq::{Agent, Body, Proxy};
 
 use super::{Url, location, names, proxy, reason};
-use crate::tls;
+use crate::net::tls;
 
 /// Most of a content that is read.
 const LARGEST: u64 = 4 << 20;

@@ -11,10 +11,10 @@ use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
 use ccm_nats::{CancelCheck, Client, ConnectError, Deadline, Error as NatsError};
 
-use crate::download::Download;
-use crate::errno::refusal;
+use super::download::Download;
+use super::tls;
+use crate::os::errno::refusal;
 use crate::source::Answer;
-use crate::tls;
 
 mod context;
 mod objects;
