@@ -1,7 +1,8 @@
 //! `cargo xtask fuzz`: a million damaged inputs for each parser and language, on a stack of 256
 //! KiB.
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 pub fn run(arguments: &[String]) -> Outcome {
     let mut command = shell::cargo();

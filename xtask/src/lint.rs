@@ -1,6 +1,7 @@
 //! `cargo xtask lint`: formatting, structure, clippy, documentation, and `core` without std.
 
-use crate::{Outcome, shell, tidy};
+use crate::support::shell;
+use crate::{Outcome, tidy};
 
 /// A target without std. `ccm-core` must compile for it.
 const BARE: &str = "x86_64-unknown-none";

@@ -4,34 +4,19 @@
 //! built binary.
 
 mod bench;
-mod chart;
-mod compare;
-mod debian;
 mod dist;
-mod emulate;
-mod fleet;
+mod docs;
 mod fuzz;
-mod initramfs;
-mod inits;
-mod linear;
 mod lint;
-mod machine;
-mod network;
-mod packages;
-mod pictures;
 mod powercut;
-mod reference;
-mod rust_src;
 mod scenarios;
-mod shell;
 #[path = "../../tests/support/signals.rs"]
 mod signals;
-mod site;
+mod support;
+mod system;
 mod test;
 mod tidy;
-mod tools;
 mod vectors;
-mod vm;
 
 use std::process::ExitCode;
 
@@ -82,25 +67,25 @@ fn main() -> ExitCode {
     };
     let outcome = match task {
         "bench" => bench::run(rest),
-        "compare" => compare::run(rest),
+        "compare" => bench::compare::run(rest),
         "dist" => dist::run(rest),
-        "emulate" => emulate::run(rest),
-        "fleet" => fleet::run(rest),
+        "emulate" => system::emulate::run(rest),
+        "fleet" => bench::fleet::run(rest),
         "fuzz" => fuzz::run(rest),
-        "initramfs" => initramfs::run(rest),
-        "inits" => inits::run(rest),
+        "initramfs" => system::initramfs::run(rest),
+        "inits" => system::inits::run(rest),
         "lint" => lint::run(),
         "tidy" => tidy::run(),
-        "packages" => packages::run(),
+        "packages" => system::packages::run(),
         "powercut" => powercut::run(rest),
-        "pictures" => pictures::run(),
-        "reference" => reference::run(),
+        "pictures" => docs::pictures::run(),
+        "reference" => docs::reference::run(),
         "release" => dist::release::run(rest),
-        "rust-src" => rust_src::run(),
+        "rust-src" => support::rust_src::run(),
         "test" => test::run(rest),
         "vectors" => vectors::run(rest),
         "scenarios" => scenarios::run(rest),
-        "vm" => vm::run(rest),
+        "vm" => system::vm::run(rest),
         "help" | "--help" | "-h" => {
             println!("{USAGE}");
             Ok(())

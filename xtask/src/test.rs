@@ -1,8 +1,9 @@
 //! `cargo xtask test`: all tests, after getting what they need.
 
-use crate::{
-    Outcome, fleet, initramfs, inits, linear, packages, powercut, scenarios, shell, tools, vm,
-};
+use crate::bench::{fleet, linear};
+use crate::support::{shell, tools};
+use crate::system::{initramfs, inits, packages, vm};
+use crate::{Outcome, powercut, scenarios};
 
 /// Compares our NATS client with another one.
 const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";

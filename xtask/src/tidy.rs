@@ -9,7 +9,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 /// Maximum number of lines of a source file.
 const CEILING: usize = 1_000;

@@ -2,7 +2,8 @@
 
 use std::path::Path;
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 pub fn run(arguments: &[String]) -> Outcome {
     let mut command = shell::cargo();

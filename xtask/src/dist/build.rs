@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use super::{Edition, Target, commit_time};
-use crate::{rust_src, shell};
+use crate::support::{rust_src, shell};
 
 /// Builds an edition of `ccm` as it is released. The next build of this target replaces the file.
 pub fn build(target: &Target, edition: &Edition) -> Result<PathBuf, String> {

@@ -19,7 +19,9 @@ use sha2::{Digest, Sha256};
 pub use build::{build, cargo};
 pub use package::Package;
 
-use crate::{Outcome, reference, shell};
+use crate::Outcome;
+use crate::docs::reference;
+use crate::support::shell;
 
 /// The targets. `cross/config.toml` has the flags that they are built with.
 #[rustfmt::skip]

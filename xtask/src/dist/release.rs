@@ -5,7 +5,8 @@
 use std::fs;
 use std::process::Command;
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 /// Heads the changes since the last release.
 const UNRELEASED: &str = "Unreleased";

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value as Json, json};
 
 use super::Release;
-use crate::shell;
+use crate::support::shell;
 
 /// Lists the packages that cargo links into `ccm`.
 pub fn cyclonedx(release: &Release) -> Result<String, String> {

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use super::EDITIONS;
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 /// A binary may grow by a fiftieth.
 const SLACK: u64 = 50;

@@ -48,7 +48,8 @@ use disk::Disk;
 use machine::Machine;
 use play::{Depth, Event, Report, play};
 
-use crate::{Outcome, scenarios, shell};
+use crate::support::shell;
+use crate::{Outcome, scenarios};
 
 const USAGE: &str = "usage: powercut [--ccm BIN] [--quick] [CASE]…";
 

@@ -22,7 +22,8 @@ use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 pub use process::have_namespaces;
 

@@ -24,7 +24,7 @@ use super::format::{self, Many, Map, Short};
 use super::running::{Ended, Running};
 use super::text::Tokens;
 use super::{Options, Verdict, http, process};
-use crate::shell;
+use crate::support::shell;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]

@@ -16,7 +16,7 @@ use serde_json::{Value as Json, json};
 
 use super::super::process;
 use super::text;
-use crate::tools;
+use crate::support::tools;
 
 /// How clients log in, or what is wrong with the server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]

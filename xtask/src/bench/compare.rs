@@ -10,8 +10,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
+use crate::Outcome;
 use crate::bench::{self, Figure};
-use crate::{Outcome, shell};
+use crate::support::shell;
 
 const FILES: usize = 100;
 

@@ -4,6 +4,12 @@
 //! Machines are shared and noisy. So each figure is the median of several runs, and the goals are
 //! ratios between two programs that run in turn.
 
+pub mod compare;
+pub mod fleet;
+pub mod linear;
+mod network;
+mod site;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -12,7 +18,8 @@ use std::time::{Duration, Instant};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 
-use crate::{Outcome, linear, network, shell, site};
+use crate::Outcome;
+use crate::support::shell;
 
 /// Measurements of a process and its children.
 #[derive(Clone, Copy, Default)]

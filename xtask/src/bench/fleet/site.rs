@@ -14,8 +14,9 @@ use nix::mount::{MntFlags, umount2};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getgid, getuid};
 
+use crate::Outcome;
 use crate::scenarios::net::nats::{Mode, Server};
-use crate::{Outcome, shell};
+use crate::support::shell;
 
 /// The directory with everything, and the server.
 pub struct Site {

@@ -7,15 +7,16 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use crate::Outcome;
 use crate::bench::{self, Figure};
-use crate::{Outcome, shell, tools};
+use crate::support::{shell, tools};
 
 mod faults;
 mod nats;
-#[path = "../../../platform/nats/tests/support/peer.rs"]
+#[path = "../../../../platform/nats/tests/support/peer.rs"]
 #[allow(dead_code, reason = "the tests use more of it")]
 mod peer;
-#[path = "../../../platform/nats/tests/support/proxy.rs"]
+#[path = "../../../../platform/nats/tests/support/proxy.rs"]
 mod proxy;
 mod web;
 

@@ -12,8 +12,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::machine::{self, Machine, wait_until};
-use crate::{Outcome, dist, packages, shell};
+use super::packages;
+use crate::support::machine::{self, Machine, wait_until};
+use crate::support::shell;
+use crate::{Outcome, dist};
 
 /// An init system. All command lines are for a shell in the machine.
 struct Init {

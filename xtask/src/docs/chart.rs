@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
-use crate::compare::{Entry, Run};
-use crate::pictures::{BACKGROUND, PROMPT, TEXT, escaped};
+use super::pictures::{BACKGROUND, PROMPT, TEXT, escaped};
+use crate::bench::compare::{Entry, Run};
 
 /// The bars of ccm, and those of the others.
 const OURS: &str = "#7ee787";

@@ -10,9 +10,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::debian::Suite;
 use crate::dist::archive::{Entry, Style, gzip, tar};
-use crate::{Outcome, dist, shell};
+use crate::support::debian::Suite;
+use crate::support::shell;
+use crate::{Outcome, dist};
 
 /// A kind of machine that qemu emulates.
 pub struct Machine {

@@ -8,8 +8,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::debian::Suite;
-use crate::{Outcome, shell};
+use super::debian::Suite;
+use super::shell;
+use crate::Outcome;
 
 /// Debian suites that may have this version, the likeliest first.
 const SUITES: &[&str] = &[

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::shell;
+use super::shell;
 
 /// One suite for one architecture, with its package lists.
 pub struct Suite {

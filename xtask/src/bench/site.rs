@@ -13,8 +13,9 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::bench::{self, Figure};
-use crate::machine::{self, Machine};
-use crate::{Outcome, dist, shell};
+use crate::support::machine::{self, Machine};
+use crate::support::shell;
+use crate::{Outcome, dist};
 
 /// The programs that are compared, as command lines in the machine.
 const PROGRAMS: [(&str, &str); 2] = [

@@ -3,7 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 /// Comes before the file name of each page, as in `cli/src/help/mod.rs`.
 const PAGE: char = '\u{c}';

@@ -10,8 +10,9 @@ use std::process::Command;
 
 use sha2::{Digest, Sha256};
 
-use crate::dist::{Package, Release};
-use crate::{Outcome, dist, shell};
+use crate::Outcome;
+use crate::dist::{self, Package, Release};
+use crate::support::shell;
 
 /// A package manager. `ROOT` is replaced by the directory that it installs into.
 struct Manager {

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::{Outcome, shell};
+use super::shell;
+use crate::Outcome;
 
 /// The programs that a machine needs, and their Debian packages.
 const PROGRAMS: &[(&str, &str)] = &[

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::shell;
+use super::shell;
 
 /// A program written in Go, which comes as source through the proxy of Go modules.
 pub struct Tool {

@@ -13,8 +13,9 @@ use super::faults::Expected::{self, Either, Failure, Success};
 use super::faults::Fault;
 use super::peer::{GREETING, Peer, Request};
 use super::proxy;
+use crate::Outcome;
 use crate::scenarios::net::nats::{Mode, Server};
-use crate::{Outcome, shell};
+use crate::support::shell;
 
 /// Serves one connection.
 type Serve = fn(TcpStream) -> io::Result<()>;

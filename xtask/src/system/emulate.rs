@@ -10,7 +10,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::dist::{Target, WHOLE, build, cargo, targets, write};
-use crate::{Outcome, scenarios, shell, tools};
+use crate::support::{shell, tools};
+use crate::{Outcome, scenarios};
 
 /// The test suites, in the order in which they run.
 const SUITES: &[&str] = &["units", "vectors", "scenarios", "network"];

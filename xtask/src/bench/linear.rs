@@ -5,7 +5,8 @@
 
 use std::fs;
 
-use crate::{Outcome, shell};
+use crate::Outcome;
+use crate::support::shell;
 
 /// How much twice the input may cost. Sorting costs a little more than twice.
 const MOST: f64 = 2.2;

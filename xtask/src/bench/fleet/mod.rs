@@ -12,7 +12,8 @@ use std::time::{Duration, Instant, SystemTime};
 
 use nix::sys::signal::Signal;
 
-use crate::{Outcome, bench, shell};
+use crate::support::shell;
+use crate::{Outcome, bench};
 use site::{Agent, Site};
 
 /// What the command line says.

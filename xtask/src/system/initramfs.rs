@@ -9,8 +9,9 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
-use crate::vm::{Guest, PC, folder, init, kernel};
-use crate::{Outcome, dist, shell};
+use super::vm::{Guest, PC, folder, init, kernel};
+use crate::support::shell;
+use crate::{Outcome, dist};
 
 /// A tool that builds an initramfs.
 struct Tool {

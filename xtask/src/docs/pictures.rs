@@ -4,7 +4,10 @@
 use std::fmt::Write as _;
 use std::process::Command;
 
-use crate::{Outcome, chart, compare, shell};
+use super::chart;
+use crate::Outcome;
+use crate::bench::compare;
+use crate::support::shell;
 
 const MANIFEST: &str = "examples/first/manifest.yaml";
 

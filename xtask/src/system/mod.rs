@@ -1,0 +1,7 @@
+//! Tests on real systems: init systems, package managers, virtual machines and other processors.
+
+pub mod emulate;
+pub mod initramfs;
+pub mod inits;
+pub mod packages;
+pub mod vm;
