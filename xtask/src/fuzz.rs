@@ -4,7 +4,21 @@
 use crate::Outcome;
 use crate::support::shell;
 
-pub fn run(arguments: &[String]) -> Outcome {
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option, default = "1_000_000")]
+    inputs: u64,
+    #[argh(option, default = "256 << 10")]
+    stack: u64,
+    #[argh(option)]
+    seed: Option<String>,
+    #[argh(option)]
+    from: Option<String>,
+    #[argh(positional)]
+    targets: Vec<String>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
     let mut command = shell::cargo();
     command.args([
         "test",
@@ -17,9 +31,10 @@ pub fn run(arguments: &[String]) -> Outcome {
         "fuzz",
         "--",
     ]);
-    if !arguments.iter().any(|word| word == "--inputs") {
-        command.args(["--inputs", "1000000"]);
-    }
-    command.args(["--stack", "262144"]).args(arguments);
+    command.args(["--inputs", &flags.inputs.to_string()]);
+    command.args(["--stack", &flags.stack.to_string()]);
+    command.args(flags.seed.iter().flat_map(|seed| ["--seed", seed]));
+    command.args(flags.from.iter().flat_map(|from| ["--from", from]));
+    command.args(flags.targets);
     shell::run(&mut command)
 }

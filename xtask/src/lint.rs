@@ -1,5 +1,7 @@
 //! `cargo xtask lint`: formatting, structure, clippy, documentation, and `core` without std.
 
+use anyhow::ensure;
+
 use crate::support::shell;
 use crate::{Outcome, tidy};
 
@@ -46,12 +48,11 @@ fn bare() -> Outcome {
         BARE,
     ]);
     if !lib.join(BARE).exists() {
-        if !lib.join("src/rust/library").exists() {
-            return Err(format!(
-                "core on a bare target: neither the target nor rust-src is installed; `rustup target add {BARE}` or \
+        ensure!(
+            lib.join("src/rust/library").exists(),
+            "core on a bare target: neither the target nor rust-src is installed; `rustup target add {BARE}` or \
                  `cargo xtask rust-src` gets it"
-            ));
-        }
+        );
         command
             .env("RUSTC_BOOTSTRAP", "1")
             .args(["-Z", "build-std=core,alloc"]);

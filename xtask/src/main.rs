@@ -20,14 +20,18 @@ mod vectors;
 
 use std::process::ExitCode;
 
-/// The result of a task. The error is a sentence.
-type Outcome = Result<(), String>;
+use anyhow::bail;
+
+use crate::support::flags;
+
+/// The result of a task.
+type Outcome = anyhow::Result<()>;
 
 const USAGE: &str = "usage: cargo xtask TASK
   lint                     formatting, structure, clippy, documentation, core without std
   tidy                     the structure alone: order of modules, sizes of files
   test [--system]          all tests; with --system also those that need minutes or virtual machines
-  bench [--ccm BIN | --count | --linear | --network [--ccm BIN] | --site [--ccm BIN]]
+  bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN]]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script
   compare [--ccm BIN] [--reference BIN]
@@ -47,56 +51,60 @@ const USAGE: &str = "usage: cargo xtask TASK
   inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
                            services and the agent under real init systems
   packages                 installs, upgrades and removes our packages with the real package managers
-  fuzz [--inputs N] [--seed S] [TARGET…]
+  fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [TARGET…]
                            damaged input, a million of each kind
   pictures                 draws the pictures of the README: real output, and the figures of `compare`
   reference                writes docs/reference and docs/schemas
   release VERSION [--target T]… [--edition E]…
-                           the same, if version, changelog and checkout are ready for a release
+                           as `dist`, if version, changelog and checkout are ready for a release
   rust-src                 installs the source of the standard library, which dist compiles
   vectors [DIR]            test vectors (default tests/vectors)
-  scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--jobs N] [--keep] [-v] [--slow F]
+  scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
                            black-box scenarios (default tests/scenarios)";
 
 fn main() -> ExitCode {
     signals::heed();
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let (task, rest) = match arguments.split_first() {
-        Some((task, rest)) => (task.as_str(), rest),
-        None => ("help", &[][..]),
-    };
-    let outcome = match task {
-        "bench" => bench::run(rest),
-        "compare" => bench::compare::run(rest),
-        "dist" => dist::run(rest),
-        "emulate" => system::emulate::run(rest),
-        "fleet" => bench::fleet::run(rest),
-        "fuzz" => fuzz::run(rest),
-        "initramfs" => system::initramfs::run(rest),
-        "inits" => system::inits::run(rest),
-        "lint" => lint::run(),
-        "tidy" => tidy::run(),
-        "packages" => system::packages::run(),
-        "powercut" => powercut::run(rest),
-        "pictures" => docs::pictures::run(),
-        "reference" => docs::reference::run(),
-        "release" => dist::release::run(rest),
-        "rust-src" => support::rust_src::run(),
-        "test" => test::run(rest),
-        "vectors" => vectors::run(rest),
-        "scenarios" => scenarios::run(rest),
-        "vm" => system::vm::run(rest),
-        "help" | "--help" | "-h" => {
+    let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    let (task, rest) = match words[..] {
+        [] | ["help" | "--help" | "-h", ..] | [_, "help" | "--help" | "-h"] => {
             println!("{USAGE}");
-            Ok(())
+            return ExitCode::SUCCESS;
         }
-        other => Err(format!("unknown task {other}\n{USAGE}")),
+        [task, ref rest @ ..] => (task, rest),
     };
-    match outcome {
+    match run(task, rest) {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
-            eprintln!("xtask {task}: {reason}");
+            eprintln!("xtask {task}: {reason:#}");
             ExitCode::FAILURE
         }
+    }
+}
+
+fn run(task: &str, rest: &[&str]) -> Outcome {
+    match task {
+        "bench" => bench::run(flags::read(rest)?),
+        "compare" => bench::compare::run(flags::read(rest)?),
+        "dist" => dist::run(flags::read(rest)?),
+        "emulate" => system::emulate::run(flags::read(rest)?),
+        "fleet" => bench::fleet::run(flags::read(rest)?),
+        "fuzz" => fuzz::run(flags::read(rest)?),
+        "initramfs" => system::initramfs::run(flags::read(rest)?),
+        "inits" => system::inits::run(flags::read(rest)?),
+        "lint" => flags::none(rest).and_then(|()| lint::run()),
+        "tidy" => flags::none(rest).and_then(|()| tidy::run()),
+        bench::MEASURE => bench::measure_child(rest),
+        "packages" => flags::none(rest).and_then(|()| system::packages::run()),
+        "powercut" => powercut::run(flags::read(rest)?),
+        "pictures" => flags::none(rest).and_then(|()| docs::pictures::run()),
+        "reference" => flags::none(rest).and_then(|()| docs::reference::run()),
+        "release" => dist::release::run(flags::read(rest)?),
+        "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
+        "test" => test::run(flags::read(rest)?),
+        "vectors" => vectors::run(flags::read(rest)?),
+        "scenarios" => scenarios::run(flags::read(rest)?),
+        "vm" => system::vm::run(flags::read(rest)?),
+        _ => bail!("unknown task\n{USAGE}"),
     }
 }

@@ -1,27 +1,35 @@
 //! `cargo xtask test`: all tests, after getting what they need.
 
+use anyhow::bail;
+
 use crate::bench::{fleet, linear};
-use crate::support::{shell, tools};
+use crate::support::{flags, shell, tools};
 use crate::system::{initramfs, inits, packages, vm};
 use crate::{Outcome, powercut, scenarios};
 
 /// Compares our NATS client with another one.
 const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";
 
-pub fn run(arguments: &[String]) -> Outcome {
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(switch)]
+    system: bool,
+}
+
+pub fn run(flags: Flags) -> Outcome {
     let server = tools::NATS_SERVER.get()?;
     let mut tests = shell::cargo();
     tests.args(["test", "--quiet", "--profile", "fast", "--workspace"]);
     shell::run(tests.env("NATS_SERVER", &server))?;
     // The limits of time are those of the released program on an idle machine.
-    scenarios::run(&["--slow".to_owned(), "3".to_owned()])?;
+    scenarios::run(flags::read(&["--slow", "3"])?)?;
     powercut::quick()?;
     if shell::have("valgrind") {
         linear::run()?;
     } else {
         eprintln!("valgrind is missing: quadratic code is not searched for");
     }
-    if arguments.iter().any(|word| word == "--system") {
+    if flags.system {
         // Not a member of the workspace: it says why.
         let mut comparison = shell::cargo();
         comparison.args([
@@ -43,12 +51,12 @@ type Part = (&'static str, fn() -> Outcome);
 
 /// The parts that need real systems.
 const SYSTEM: &[Part] = &[
-    ("powercut", || powercut::run(&[])),
-    ("fleet --faults", || fleet::run(&["--faults".to_owned()])),
+    ("powercut", || powercut::run(flags::read(&[])?)),
+    ("fleet --faults", || fleet::run(flags::read(&["--faults"])?)),
     ("packages", packages::run),
-    ("inits", || inits::run(&[])),
-    ("vm", || vm::run(&[])),
-    ("initramfs", || initramfs::run(&[])),
+    ("inits", || inits::run(flags::read(&[])?)),
+    ("vm", || vm::run(flags::read(&[])?)),
+    ("initramfs", || initramfs::run(flags::read(&[])?)),
 ];
 
 /// Runs all parts, also after one has failed. The last lines say how they ended.
@@ -60,12 +68,12 @@ fn system() -> Outcome {
             Ok(()) => println!("{name}: passed"),
             Err(reason) => {
                 failed += 1;
-                println!("{name}: {reason}");
+                println!("{name}: {reason:#}");
             }
         }
     }
     match failed {
         0 => Ok(()),
-        _ => Err(format!("{failed} parts failed")),
+        _ => bail!("{failed} parts failed"),
     }
 }

@@ -2,10 +2,18 @@
 
 use std::path::Path;
 
+use anyhow::{Context, ensure};
+
 use crate::Outcome;
 use crate::support::shell;
 
-pub fn run(arguments: &[String]) -> Outcome {
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(positional)]
+    folder: Option<String>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
     let mut command = shell::cargo();
     command.args([
         "test",
@@ -18,15 +26,12 @@ pub fn run(arguments: &[String]) -> Outcome {
         "conformance",
         "--",
     ]);
-    if let Some(folder) = arguments.first() {
+    if let Some(folder) = &flags.folder {
         let folder = Path::new(folder)
             .canonicalize()
-            .map_err(|error| format!("{folder}: {error}"))?;
+            .with_context(|| folder.to_string())?;
         command.arg(folder);
     }
-    match command.status() {
-        Ok(status) if status.success() => Ok(()),
-        Ok(_) => Err("some vectors fail".to_owned()),
-        Err(error) => Err(error.to_string()),
-    }
+    ensure!(command.status()?.success(), "some vectors fail");
+    Ok(())
 }

@@ -10,6 +10,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
+use anyhow::{Context, Result, anyhow, bail, ensure};
+
 use crate::Outcome;
 use crate::bench::{self, Figure};
 use crate::support::shell;
@@ -76,24 +78,23 @@ struct Tool {
     call: Vec<String>,
 }
 
-pub fn run(arguments: &[String]) -> Outcome {
-    if !nix::unistd::geteuid().is_root() {
-        return Err("needs root, because the files belong to root".to_owned());
-    }
-    if !shell::have("time") {
-        return Err("needs GNU time: apt-get install time".to_owned());
-    }
-    let (mut ccm, mut reference) = (None, None);
-    for pair in arguments.chunks(2) {
-        match pair {
-            [flag, path] if flag == "--ccm" => ccm = Some(PathBuf::from(path)),
-            [flag, path] if flag == "--reference" => reference = Some(PathBuf::from(path)),
-            _ => return Err("usage: compare [--ccm BINARY] [--reference BINARY]".to_owned()),
-        }
-    }
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    reference: Option<PathBuf>,
+}
+
+pub fn run(Flags { ccm, reference }: Flags) -> Outcome {
+    ensure!(
+        nix::unistd::geteuid().is_root(),
+        "needs root, because the files belong to root"
+    );
+    ensure!(shell::have("time"), "needs GNU time: apt-get install time");
     let ccm = ccm.map_or_else(bench::release, Ok)?;
     let folder = shell::target().join("compare");
-    fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
+    fs::create_dir_all(&folder)?;
     let managed = folder.join("files");
     let tools = tools(&managed, &ccm, reference.as_deref());
     let mut figures = vec![[Vec::new(), Vec::new()]; tools.len()];
@@ -118,14 +119,14 @@ pub fn run(arguments: &[String]) -> Outcome {
     }
     print!("{record}");
     let path = shell::root().join(RECORD);
-    fs::write(&path, record).map_err(|error| format!("{}: {error}", path.display()))
+    fs::write(&path, record).with_context(|| path.display().to_string())
 }
 
 /// Reads the record.
-pub fn recorded() -> Result<Vec<Entry>, String> {
+pub fn recorded() -> Result<Vec<Entry>> {
     let path = shell::root().join(RECORD);
-    let text = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
-    entries(&text).ok_or_else(|| format!("{}: a line is damaged", path.display()))
+    let text = fs::read_to_string(&path).with_context(|| path.display().to_string())?;
+    entries(&text).with_context(|| format!("{}: a line is damaged", path.display()))
 }
 
 fn entries(record: &str) -> Option<Vec<Entry>> {
@@ -147,14 +148,13 @@ fn entries(record: &str) -> Option<Vec<Entry>> {
 }
 
 /// Lets a tool do the job. Before the first run, what it made is removed.
-fn apply(tool: &Tool, folder: &Path, managed: &Path, run: Run) -> Result<Figure, String> {
-    let text = |error: std::io::Error| error.to_string();
+fn apply(tool: &Tool, folder: &Path, managed: &Path, run: Run) -> Result<Figure> {
     if run == Run::First {
         let _missing = fs::remove_dir_all(managed);
-        fs::create_dir_all(managed).map_err(text)?;
+        fs::create_dir_all(managed)?;
     }
     let source = folder.join("source");
-    fs::write(&source, &tool.source).map_err(text)?;
+    fs::write(&source, &tool.source)?;
     // The kernel counts the memory of the parent for a new process until it runs its own program.
     // So a small program, `time`, starts the tool.
     let peak = folder.join("peak");
@@ -164,11 +164,11 @@ fn apply(tool: &Tool, folder: &Path, managed: &Path, run: Run) -> Result<Figure,
         .arg(&peak);
     command.args(&tool.call).arg(&source);
     let mut figure = bench::measure(command.env("ANSIBLE_PIPELINING", "1"))?;
-    let peak = fs::read_to_string(&peak).map_err(text)?;
-    figure.peak = peak.trim().parse().map_err(|_| format!("time: {peak}"))?;
-    match fs::read_dir(managed).map_err(text)?.count() {
+    let peak = fs::read_to_string(&peak)?;
+    figure.peak = peak.trim().parse().map_err(|_| anyhow!("time: {peak}"))?;
+    match fs::read_dir(managed)?.count() {
         FILES => Ok(figure),
-        other => Err(format!("{} made {other} files of {FILES}", tool.name)),
+        other => bail!("{} made {other} files of {FILES}", tool.name),
     }
 }
 

@@ -5,6 +5,8 @@
 
 use std::fs;
 
+use anyhow::{Context, Result, bail, ensure};
+
 use crate::Outcome;
 use crate::support::shell;
 
@@ -17,12 +19,13 @@ const LEAST: f64 = 1.5;
 const CONTROL: &str = "control: ";
 
 pub fn run() -> Outcome {
-    if !shell::have("valgrind") {
-        return Err("needs valgrind: apt-get install valgrind".to_owned());
-    }
+    ensure!(
+        shell::have("valgrind"),
+        "needs valgrind: apt-get install valgrind"
+    );
     let folder = shell::target().join("linear");
     let _absent = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
+    fs::create_dir_all(&folder)?;
     let counts = folder.join("counts");
     // callgrind writes a file each time the function returns: counts.1, counts.2 and so on.
     let runner = format!(
@@ -45,13 +48,13 @@ pub fn run() -> Outcome {
     test.args(["--config", &runner])
         .env("GLIBC_TUNABLES", "glibc.malloc.mxfast=0");
     let names = shell::output(&mut test)?;
-    let total = |at: usize| -> Result<f64, String> {
+    let total = |at: usize| -> Result<f64> {
         let path = format!("{}.{at}", counts.display());
-        let text = fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))?;
+        let text = fs::read_to_string(&path).with_context(|| path.to_string())?;
         let total = text
             .lines()
             .find_map(|line| line.strip_prefix("totals: ")?.trim().parse().ok());
-        total.ok_or_else(|| format!("{path}: no total"))
+        total.with_context(|| format!("{path}: no total"))
     };
     let mut worse = Vec::new();
     let mut ratios = Vec::new();
@@ -59,7 +62,7 @@ pub fn run() -> Outcome {
         let ratio = total(2 * at + 2)? / total(2 * at + 1)?;
         match name.starts_with(CONTROL) {
             true if ratio < 3.0 => {
-                return Err(format!("{name}: {ratio:.2}; quadratic code is not found"));
+                bail!("{name}: {ratio:.2}; quadratic code is not found");
             }
             false if !(LEAST..=MOST).contains(&ratio) => {
                 worse.push(format!("  {ratio:.2} times  {name}"))
@@ -68,16 +71,15 @@ pub fn run() -> Outcome {
             false => ratios.push((ratio, name)),
         }
     }
-    if !worse.is_empty() {
-        return Err(format!(
-            "twice the input takes less than {LEAST} or more than {MOST} times\n{}",
-            worse.join("\n")
-        ));
-    }
+    ensure!(
+        worse.is_empty(),
+        "twice the input takes less than {LEAST} or more than {MOST} times\n{}",
+        worse.join("\n")
+    );
     ratios.sort_by(|a, b| a.0.total_cmp(&b.0));
     // The extremes are shown, so that a test that comes near a limit is noticed.
     let (Some((least, low)), Some((most, high))) = (ratios.first(), ratios.last()) else {
-        return Err("no tests".to_owned());
+        bail!("no tests");
     };
     let (median, _) = ratios[ratios.len() / 2];
     println!(
@@ -85,5 +87,5 @@ pub fn run() -> Outcome {
          from {least:.2} ({low}) to {most:.2} ({high})",
         ratios.len()
     );
-    fs::remove_dir_all(&folder).map_err(|error| error.to_string())
+    Ok(fs::remove_dir_all(&folder)?)
 }

@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 
@@ -37,31 +38,38 @@ pub struct Ended {
     pub stderr: String,
 }
 
-pub fn run(arguments: &[String]) -> Outcome {
-    if let [flag, rest @ ..] = arguments
-        && flag == "--measure"
-    {
-        return measure_child(rest);
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(switch)]
+    count: bool,
+    #[argh(switch)]
+    linear: bool,
+    #[argh(switch)]
+    network: bool,
+    #[argh(switch)]
+    faults: bool,
+    #[argh(switch)]
+    site: bool,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    ensure!(flags.network || !flags.faults, "--faults needs --network");
+    let ccm = || flags.ccm.map_or_else(release, Ok);
+    match (flags.count, flags.linear, flags.network, flags.site) {
+        (false, false, false, false) => beside_floor(ccm()?),
+        (true, false, false, false) => count(),
+        (false, true, false, false) => linear::run(),
+        (false, false, true, false) => network::run(&ccm()?, flags.faults),
+        (false, false, false, true) => site::run(ccm()?),
+        _ => bail!("--count, --linear, --network and --site cannot be used together"),
     }
-    match arguments {
-        [flag] if flag == "--count" => return count(),
-        [flag] if flag == "--linear" => return linear::run(),
-        [flag, rest @ ..] if flag == "--network" => return network::run(rest),
-        [flag, rest @ ..] if flag == "--site" => return site::run(rest),
-        _ => {}
-    }
-    let ccm = match arguments {
-        [flag, path] if flag == "--ccm" => PathBuf::from(path),
-        [] => release()?,
-        _ => {
-            return Err(
-                "usage: bench [--count | --linear | --network [--faults] [--ccm BINARY] | --site [--ccm BINARY] | --ccm BINARY]"
-                    .to_owned(),
-            );
-        }
-    };
+}
+
+fn beside_floor(ccm: PathBuf) -> Outcome {
     let folder = shell::root().join("target/bench");
-    fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
+    fs::create_dir_all(&folder)?;
     let floor = folder.join("floor");
     let source = shell::root().join("tests/bench/floor.c");
     shell::run(
@@ -130,9 +138,10 @@ const COUNTED: &[(&str, u64, u64)] = &[
 /// Instructions of one run of each benchmark. Those of N runs are subtracted from those of 2N, so
 /// that the preparation does not count.
 fn count() -> Outcome {
-    if !shell::have("valgrind") {
-        return Err("needs valgrind: apt-get install valgrind".to_owned());
-    }
+    ensure!(
+        shell::have("valgrind"),
+        "needs valgrind: apt-get install valgrind"
+    );
     for (name, uses, parts) in COUNTED {
         let [once, twice] = [instructions(name, *uses)?, instructions(name, uses * 2)?];
         println!(
@@ -143,7 +152,7 @@ fn count() -> Outcome {
     Ok(())
 }
 
-fn instructions(name: &str, uses: u64) -> Result<u64, String> {
+fn instructions(name: &str, uses: u64) -> Result<u64> {
     let mut bench = shell::cargo();
     let runner =
         "target.'cfg(all())'.runner='valgrind --tool=callgrind --callgrind-out-file=/dev/null'";
@@ -160,7 +169,7 @@ fn instructions(name: &str, uses: u64) -> Result<u64, String> {
         name,
     ]);
     bench.arg(uses.to_string());
-    let ended = bench.output().map_err(|error| error.to_string())?;
+    let ended = bench.output()?;
     let told = String::from_utf8_lossy(&ended.stderr);
     let line = told.lines().find_map(|line| line.split_once("refs:"));
     let digits: String = line
@@ -168,19 +177,18 @@ fn instructions(name: &str, uses: u64) -> Result<u64, String> {
         .unwrap_or_default();
     digits
         .parse()
-        .map_err(|_| format!("{name}: no count from callgrind"))
+        .map_err(|_| anyhow!("{name}: no count from callgrind"))
 }
 
 /// The release binary.
-pub fn release() -> Result<PathBuf, String> {
+pub fn release() -> Result<PathBuf> {
     shell::run(shell::cargo().args(["build", "--release", "--quiet", "--package", "ccm"]))?;
     Ok(shell::root().join("target/release/ccm"))
 }
 
 /// Measures `n` files: created first, then applied again and again. Returns the figures of `ccm`
 /// and of the C program.
-fn files(ccm: &Path, floor: &Path, folder: &Path, n: usize) -> Result<(Figure, Figure), String> {
-    let text = |error: std::io::Error| error.to_string();
+fn files(ccm: &Path, floor: &Path, folder: &Path, n: usize) -> Result<(Figure, Figure)> {
     let (uid, gid) = (
         nix::unistd::getuid().as_raw(),
         nix::unistd::getgid().as_raw(),
@@ -194,7 +202,7 @@ fn files(ccm: &Path, floor: &Path, folder: &Path, n: usize) -> Result<(Figure, F
     );
     for place in [&ours, &theirs] {
         let _absent = fs::remove_dir_all(place);
-        fs::create_dir_all(place).map_err(text)?;
+        fs::create_dir_all(place)?;
     }
     for index in 1..=n {
         let mode = if index % 10 == 0 { "0600" } else { "0644" };
@@ -226,8 +234,8 @@ fn files(ccm: &Path, floor: &Path, folder: &Path, n: usize) -> Result<(Figure, F
         folder.join(format!("{n}.yaml")),
         folder.join(format!("{n}.list")),
     );
-    fs::write(&manifest_path, manifest).map_err(text)?;
-    fs::write(&list_path, list).map_err(text)?;
+    fs::write(&manifest_path, manifest)?;
+    fs::write(&list_path, list)?;
     let apply = |extra: &[&str]| {
         let mut command = Command::new(ccm);
         command.arg("apply").args(extra).arg(&manifest_path);
@@ -265,7 +273,7 @@ fn show(name: &str, figure: Figure) {
 }
 
 /// Runs two commands in turn and returns the medians of each.
-fn paired(commands: [&dyn Fn() -> Command; 2], runs: usize) -> Result<[Figure; 2], String> {
+fn paired(commands: [&dyn Fn() -> Command; 2], runs: usize) -> Result<[Figure; 2]> {
     let mut all = [Vec::new(), Vec::new()];
     for round in 0..=runs {
         for (figures, command) in all.iter_mut().zip(commands) {
@@ -287,36 +295,33 @@ fn paired(commands: [&dyn Fn() -> Command; 2], runs: usize) -> Result<[Figure; 2
 }
 
 /// Measures a command, which must succeed.
-pub fn measure(command: &mut Command) -> Result<Figure, String> {
+pub fn measure(command: &mut Command) -> Result<Figure> {
     let ended = watch(command)?;
     if ended.code != 0 {
         let program = command.get_program().to_string_lossy().into_owned();
-        return Err(format!(
-            "{program}: exit code {}: {}",
-            ended.code, ended.stderr
-        ));
+        bail!("{program}: exit code {}: {}", ended.code, ended.stderr);
     }
     Ok(ended.figure)
 }
 
 /// Measures a command in a process of its own, because the kernel adds up the resources of all
 /// children.
-pub fn watch(command: &mut Command) -> Result<Ended, String> {
-    let own = std::env::current_exe().map_err(|error| error.to_string())?;
+pub fn watch(command: &mut Command) -> Result<Ended> {
+    let own = std::env::current_exe()?;
     let mut wrapped = Command::new(own);
     wrapped
-        .args(["bench", "--measure"])
+        .arg(MEASURE)
         .arg(command.get_program())
         .args(command.get_args());
     for (name, value) in command.get_envs() {
         wrapped.env(name, value.unwrap_or_default());
     }
-    let output = wrapped.output().map_err(|error| error.to_string())?;
+    let output = wrapped.output()?;
     let printed = String::from_utf8_lossy(&output.stdout);
     let mut numbers = printed
         .split_whitespace()
         .filter_map(|word| word.parse::<u64>().ok());
-    let mut next = || numbers.next().ok_or("no figures");
+    let mut next = || numbers.next().context("no figures");
     Ok(Ended {
         figure: Figure {
             cpu: Duration::from_nanos(next()?),
@@ -328,17 +333,20 @@ pub fn watch(command: &mut Command) -> Result<Ended, String> {
     })
 }
 
-fn measure_child(words: &[String]) -> Outcome {
-    let (program, arguments) = words.split_first().ok_or("nothing to measure")?;
+/// The task with which [`watch`] calls [`measure_child`].
+pub const MEASURE: &str = "measure";
+
+pub fn measure_child(words: &[&str]) -> Outcome {
+    let (program, arguments) = words.split_first().context("nothing to measure")?;
     let started = Instant::now();
     let status = Command::new(program)
         .args(arguments)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .status()
-        .map_err(|error| format!("{program}: {error}"))?;
+        .with_context(|| program.to_string())?;
     let wall = started.elapsed();
-    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).map_err(|error| error.to_string())?;
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN)?;
     let cpu = (usage.user_time() + usage.system_time()).num_microseconds() * 1000;
     let code = status.code().unwrap_or(255);
     println!("{cpu} {} {} {code}", wall.as_nanos(), usage.max_rss());

@@ -9,6 +9,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result, bail};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -31,14 +32,9 @@ const SYSTEM: [&str; 2] = ["--variant=apt", "--include=sysvinit-core,cron"];
 /// What both programs must write in the same way.
 const COMPARED: [&str; 3] = ["srv", "etc/default", "etc/ssh"];
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let ccm = match arguments {
-        [flag, path] if flag == "--ccm" => PathBuf::from(path),
-        [] => bench::release()?,
-        _ => return Err("usage: bench --site [--ccm BINARY]".to_owned()),
-    };
+pub fn run(ccm: PathBuf) -> Outcome {
     let folder = shell::target().join("site");
-    fs::create_dir_all(&folder).map_err(text)?;
+    fs::create_dir_all(&folder)?;
     let system = folder.join("system.tar");
     machine::system(&system, &SYSTEM)?;
     repository(&ccm, &folder)?;
@@ -60,9 +56,7 @@ pub fn run(arguments: &[String]) -> Outcome {
                 started[at] = machine.processes(&words(line))?;
                 let count = started[at].lines().count();
                 if count == 0 && PROGRAMS[at].0 == "site.sh" {
-                    return Err(
-                        "strace shows no programs, although the script starts some".to_owned()
-                    );
+                    bail!("strace shows no programs, although the script starts some");
                 }
                 println!("{:<8} converged  starts {count} programs", PROGRAMS[at].0);
             }
@@ -111,16 +105,16 @@ fn median(figures: &mut [Figure]) -> Figure {
 fn repository(ccm: &Path, folder: &Path) -> Outcome {
     let manifest = shell::root().join("examples/site/manifest.yaml");
     let data = shell::output(Command::new(ccm).args(["hiera", "parse"]).arg(manifest))?;
-    let data: Value = serde_json::from_str(&data).map_err(|error| error.to_string())?;
+    let data: Value = serde_json::from_str(&data)?;
     let services = data["services"]
         .as_object()
-        .ok_or("the example has no services")?;
+        .context("the example has no services")?;
     let packages = data["packages"]
         .as_array()
-        .ok_or("the example has no packages")?;
+        .context("the example has no packages")?;
     let place = folder.join("packages");
     let _nothing_there = fs::remove_dir_all(&place);
-    fs::create_dir_all(&place).map_err(text)?;
+    fs::create_dir_all(&place)?;
     let mut index = String::new();
     for name in packages.iter().filter_map(Value::as_str) {
         // `ssh` is in `openssh-server`, `mariadb` in `mariadb-server`.
@@ -134,11 +128,11 @@ fn repository(ccm: &Path, folder: &Path) -> Outcome {
         let (size, sum) = (data.len(), dist::hex(&Sha256::digest(&data)));
         index += &format!("{fields}Filename: ./{name}.deb\nSize: {size}\nSHA256: {sum}\n\n");
     }
-    fs::write(place.join("Packages"), index).map_err(text)
+    Ok(fs::write(place.join("Packages"), index)?)
 }
 
 /// Builds a package, with a service if one is named. Returns its fields and its bytes.
-fn package(name: &str, service: Option<&str>, place: &Path) -> Result<(String, Vec<u8>), String> {
+fn package(name: &str, service: Option<&str>, place: &Path) -> Result<(String, Vec<u8>)> {
     let tree = place.join("tree");
     let fields = format!(
         "Package: {name}\nVersion: 99:1.0-1\nArchitecture: all\nMaintainer: ccm <ccm@example.org>\n\
@@ -167,15 +161,15 @@ fn package(name: &str, service: Option<&str>, place: &Path) -> Result<(String, V
     let mut build = Command::new("dpkg-deb");
     build.args(["--root-owner-group", "--build"]);
     shell::output(build.arg(&tree).arg(&package))?;
-    fs::remove_dir_all(&tree).map_err(text)?;
-    Ok((fields, fs::read(package).map_err(text)?))
+    fs::remove_dir_all(&tree)?;
+    Ok((fields, fs::read(package)?))
 }
 
 fn write(path: &Path, content: &str, mode: u32) -> Outcome {
     let parent = path.parent().unwrap_or(path);
-    fs::create_dir_all(parent).map_err(text)?;
-    fs::write(path, content).map_err(text)?;
-    fs::set_permissions(path, fs::Permissions::from_mode(mode)).map_err(text)
+    fs::create_dir_all(parent)?;
+    fs::write(path, content)?;
+    Ok(fs::set_permissions(path, fs::Permissions::from_mode(mode))?)
 }
 
 /// An init script as Debian's packages have it. The daemon is `sleep` under another name.
@@ -220,14 +214,14 @@ fi
 const INITTAB: &str = "id:2:initdefault:\nl2:2:wait:/etc/init.d/rc 2\n";
 
 /// A fresh machine with the example, the packages and `ccm`.
-fn boot(system: &Path, ccm: &Path, root: &Path) -> Result<Machine, String> {
+fn boot(system: &Path, ccm: &Path, root: &Path) -> Result<Machine> {
     machine::unpack(system, root)?;
     let example = shell::root().join("examples/site");
     let packages = root.with_file_name("packages");
     for (from, to) in [(example, "site"), (packages, "packages")] {
         shell::output(Command::new("cp").arg("-r").arg(from).arg(root.join(to)))?;
     }
-    fs::copy(ccm, root.join("site/ccm")).map_err(text)?;
+    fs::copy(ccm, root.join("site/ccm"))?;
     let source = "deb [trusted=yes] file:/packages ./\n";
     write(&root.join("etc/apt/sources.list"), source, 0o644)?;
     write(&root.join("etc/inittab"), INITTAB, 0o644)?;
@@ -240,10 +234,6 @@ fn words(line: &str) -> Vec<&str> {
     line.split(' ').collect()
 }
 
-fn measure(machine: &Machine, line: &str) -> Result<Figure, String> {
+fn measure(machine: &Machine, line: &str) -> Result<Figure> {
     bench::measure(&mut machine.enter(&words(line)))
-}
-
-fn text(error: std::io::Error) -> String {
-    error.to_string()
 }

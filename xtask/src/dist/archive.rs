@@ -1,6 +1,12 @@
 //! The archive formats of packages: tar, gzip and ar. Fields that could differ between two builds
 //! have fixed values.
 
+use std::collections::BTreeSet;
+
+use anyhow::{Context, Result};
+use sha1::{Digest, Sha1};
+use tar::{Builder, EntryType, Header};
+
 /// A file of a package.
 #[derive(Clone)]
 pub struct Entry {
@@ -11,90 +17,73 @@ pub struct Entry {
 }
 
 /// The variants of tar that package managers need.
-#[derive(Clone, Copy)]
-pub struct Style {
-    /// Names begin with `./`, as in the packages of Debian and OpenWrt.
-    pub dotted: bool,
-    /// Each file has a pax header with the SHA-1 of its data, as in the packages of Alpine.
-    pub alpine_sums: bool,
-    /// The archive ends with two empty blocks.
-    pub ends: bool,
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Style {
+    Plain,
+    /// Names begin with `./`, as in the packages of dpkg and opkg.
+    Dotted,
+    /// The first part of an `.apk`: without the two empty blocks at the end.
+    ApkControl,
+    /// The second part: each file has a pax header with the SHA-1 of its data.
+    ApkData,
 }
 
 /// A tar archive of files and their parent directories, in path order, owned by root.
-pub fn tar(entries: &[Entry], time: u64, style: Style) -> Vec<u8> {
+pub fn tar(entries: &[Entry], time: u64, style: Style) -> Result<Vec<u8>> {
     let mut sorted: Vec<&Entry> = entries.iter().collect();
-    sorted.sort_by(|a, b| a.path.cmp(&b.path));
-    let prefix = if style.dotted { "./" } else { "" };
-    let mut out = Vec::new();
-    let mut made: Vec<&str> = Vec::new();
-    for entry in sorted {
-        for (at, _) in entry.path.match_indices('/') {
-            let folder = &entry.path[..at];
-            if !made.contains(&folder) {
-                made.push(folder);
-                header(
-                    &mut out,
-                    &format!("{prefix}{folder}/"),
-                    b'5',
-                    0o755,
-                    0,
-                    time,
-                );
-            }
+    sorted.sort_by_key(|entry| &entry.path);
+    let mut out = Builder::new(Vec::new());
+    let mut folders = BTreeSet::new();
+    for Entry { path, mode, data } in sorted {
+        let parents = path.match_indices('/').map(|(at, _)| &path[..=at]);
+        for folder in parents.filter(|folder| folders.insert(*folder)) {
+            let header = header(EntryType::Directory, 0o755, time)?;
+            append(&mut out, header, folder, &[], style)?;
         }
-        if style.alpine_sums {
-            use sha1::Digest;
-            let sum = super::hex(&sha1::Sha1::digest(&entry.data));
-            let record = pax_record("APK-TOOLS.checksum.SHA1", &sum);
-            header(&mut out, &entry.path, b'x', 0o644, record.len(), time);
-            padded(&mut out, record.as_bytes());
+        if style == Style::ApkData {
+            let sum = super::hex(&Sha1::digest(data));
+            out.append_pax_extensions([("APK-TOOLS.checksum.SHA1", sum.as_bytes())])?;
         }
-        header(
-            &mut out,
-            &format!("{prefix}{}", entry.path),
-            b'0',
-            entry.mode,
-            entry.data.len(),
-            time,
-        );
-        padded(&mut out, &entry.data);
+        let header = header(EntryType::Regular, *mode, time)?;
+        append(&mut out, header, path, data, style)?;
     }
-    if style.ends {
-        out.resize(out.len() + 1024, 0);
+    if style == Style::ApkControl {
+        return Ok(out.get_ref().clone());
     }
-    out
+    Ok(out.into_inner()?)
 }
 
-fn pax_record(key: &str, value: &str) -> String {
-    let body = format!(" {key}={value}\n");
-    let mut length = body.len();
-    while length.to_string().len() + body.len() != length {
-        length = length.to_string().len() + body.len();
+fn header(kind: EntryType, mode: u32, time: u64) -> Result<Header> {
+    let mut header = Header::new_ustar();
+    header.set_entry_type(kind);
+    header.set_mode(mode);
+    header.set_mtime(time);
+    header.set_uid(0);
+    header.set_gid(0);
+    header.set_username("root")?;
+    header.set_groupname("root")?;
+    Ok(header)
+}
+
+fn append(
+    out: &mut Builder<Vec<u8>>,
+    mut header: Header,
+    path: &str,
+    data: &[u8],
+    style: Style,
+) -> Result<()> {
+    header.set_size(data.len() as u64);
+    if style != Style::Dotted {
+        return Ok(out.append_data(&mut header, path, data)?);
     }
-    format!("{length}{body}")
-}
-
-fn padded(out: &mut Vec<u8>, data: &[u8]) {
-    out.extend_from_slice(data);
-    out.resize(out.len().next_multiple_of(512), 0);
-}
-
-fn header(out: &mut Vec<u8>, name: &str, kind: u8, mode: u32, size: usize, time: u64) {
-    let mut block = [0_u8; 512];
-    let mut put = |at: usize, text: &[u8]| block[at..at + text.len()].copy_from_slice(text);
-    put(0, &name.as_bytes()[..name.len().min(100)]);
-    put(100, format!("{mode:07o}\0").as_bytes());
-    put(108, b"0000000\x000000000\0");
-    put(124, format!("{size:011o}\0").as_bytes());
-    put(136, format!("{time:011o}\0").as_bytes());
-    put(148, b"        ");
-    put(156, &[kind]);
-    put(257, b"ustar\x0000root");
-    put(297, b"root");
-    let sum: u32 = block.iter().map(|&byte| u32::from(byte)).sum();
-    block[148..156].copy_from_slice(format!("{sum:06o}\0 ").as_bytes());
-    out.extend_from_slice(&block);
+    // The builder would remove the `./`, which opkg looks for.
+    let name = format!("./{path}");
+    let field = header.as_old_mut().name.get_mut(..name.len());
+    let field =
+        field.with_context(|| format!("{name}: a name in this package has at most 100 bytes"))?;
+    field.copy_from_slice(name.as_bytes());
+    header.set_cksum();
+    Ok(out.append(&header, data)?)
 }
 
 /// Gzip without a name or time.
@@ -126,4 +115,24 @@ pub fn ar(members: &[(&str, Vec<u8>)], time: u64) -> Vec<u8> {
         }
     }
     out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_name_is_kept_or_refused_but_never_cut() {
+        let path = "n".repeat(120);
+        let entries = [Entry {
+            path: path.clone(),
+            mode: 0o644,
+            data: Vec::new(),
+        }];
+        let bytes = tar(&entries, 0, Style::Plain).unwrap();
+        let mut archive = tar::Archive::new(&bytes[..]);
+        let first = archive.entries().unwrap().next().unwrap().unwrap();
+        assert_eq!(first.path_bytes(), path.as_bytes());
+        assert!(tar(&entries, 0, Style::Dotted).is_err());
+    }
 }

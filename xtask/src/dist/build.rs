@@ -3,11 +3,13 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use anyhow::{Result, ensure};
+
 use super::{Edition, Target, commit_time};
 use crate::support::{rust_src, shell};
 
 /// Builds an edition of `ccm` as it is released. The next build of this target replaces the file.
-pub fn build(target: &Target, edition: &Edition) -> Result<PathBuf, String> {
+pub fn build(target: &Target, edition: &Edition) -> Result<PathBuf> {
     let folder = shell::target().join("dist");
     let mut cargo = cargo("build", target)?;
     cargo
@@ -21,11 +23,12 @@ pub fn build(target: &Target, edition: &Edition) -> Result<PathBuf, String> {
 
 /// A task of cargo for a target. zig compiles and links C, so packages with C code can be built for
 /// every target.
-pub fn cargo(task: &str, target: &Target) -> Result<Command, String> {
+pub fn cargo(task: &str, target: &Target) -> Result<Command> {
     rust_src::run()?;
-    if !shell::have("cargo-zigbuild") {
-        return Err("needs zig: pip install ziglang cargo-zigbuild".to_owned());
-    }
+    ensure!(
+        shell::have("cargo-zigbuild"),
+        "needs zig: pip install ziglang cargo-zigbuild"
+    );
     let mut command = Command::new("cargo-zigbuild");
     command
         .current_dir(shell::root())

@@ -14,6 +14,7 @@ mod sizes;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result};
 use sha2::{Digest, Sha256};
 
 pub use build::{build, cargo};
@@ -21,6 +22,7 @@ pub use package::Package;
 
 use crate::Outcome;
 use crate::docs::reference;
+use crate::support::flags::choose;
 use crate::support::shell;
 
 /// The targets. `cross/config.toml` has the flags that they are built with.
@@ -86,25 +88,26 @@ pub struct Release {
     pub extras: Vec<archive::Entry>,
 }
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let (mut wanted, mut names, mut record) = (Vec::new(), Vec::new(), false);
-    let mut words = arguments.iter();
-    while let Some(word) = words.next() {
-        match word.as_str() {
-            "--target" => wanted.push(words.next().ok_or("--target needs a target")?.clone()),
-            "--edition" => names.push(words.next().ok_or("--edition needs a name")?.clone()),
-            "--record" => record = true,
-            _ => return Err("usage: dist [--target T]… [--edition E]… [--record]".to_owned()),
-        }
-    }
-    let (targets, editions) = (targets(&wanted)?, editions(&names)?);
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    target: Vec<String>,
+    #[argh(option)]
+    edition: Vec<String>,
+    #[argh(switch)]
+    record: bool,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let targets = targets(&flags.target)?;
+    let editions = choose(&EDITIONS, |edition| edition.name, &flags.edition)?;
     let release = release()?;
     let out = shell::root().join("dist").join(&release.version);
-    fs::create_dir_all(&out).map_err(|error| format!("{}: {error}", out.display()))?;
+    fs::create_dir_all(&out).with_context(|| out.display().to_string())?;
     let mut sizes = sizes::Sizes::new();
     for target in targets {
         for edition in &editions {
-            let binary = fs::read(build(target, edition)?).map_err(|error| error.to_string())?;
+            let binary = fs::read(build(target, edition)?)?;
             let name = format!("{}-{}-{}", edition.name, release.version, target.triple);
             write(&out.join(name), &binary, 0o755)?;
             let package = Package {
@@ -125,49 +128,21 @@ pub fn run(arguments: &[String]) -> Outcome {
     write(&out.join("NOTES.md"), notes.as_bytes(), 0o644)?;
     checksums(&out)?;
     println!("{}", out.display());
-    sizes::check(&sizes, record)
-}
-
-/// The editions of these names; all when there are none.
-fn editions(names: &[String]) -> Result<Vec<&'static Edition>, String> {
-    if let Some(unknown) = names
-        .iter()
-        .find(|name| EDITIONS.iter().all(|edition| edition.name != **name))
-    {
-        return Err(format!(
-            "unknown edition {unknown}; known are ccm and ccm-mini"
-        ));
-    }
-    let is_wanted =
-        |edition: &&Edition| names.is_empty() || names.iter().any(|n| n == edition.name);
-    Ok(EDITIONS.into_iter().filter(is_wanted).collect())
+    sizes::check(&sizes, flags.record)
 }
 
 /// The targets of these names; all when there are none.
-pub fn targets(names: &[String]) -> Result<Vec<&'static Target>, String> {
-    if names.is_empty() {
-        return Ok(TARGETS.iter().collect());
-    }
-    names.iter().map(|name| target(name)).collect()
+pub fn targets(names: &[String]) -> Result<Vec<&'static Target>> {
+    choose(TARGETS, |target| target.triple, names)
 }
 
 /// The target of this name.
-pub fn target(name: &str) -> Result<&'static Target, String> {
-    let known = || {
-        TARGETS
-            .iter()
-            .map(|target| target.triple)
-            .collect::<Vec<_>>()
-            .join(", ")
-    };
-    TARGETS
-        .iter()
-        .find(|target| target.triple == name)
-        .ok_or_else(|| format!("unknown target {name}; known are {}", known()))
+pub fn target(name: &str) -> Result<&'static Target> {
+    Ok(targets(&[name.to_owned()])?[0])
 }
 
 /// The release of this commit.
-pub fn release() -> Result<Release, String> {
+pub fn release() -> Result<Release> {
     Ok(Release {
         version: version()?,
         time: commit_time(),
@@ -175,13 +150,12 @@ pub fn release() -> Result<Release, String> {
     })
 }
 
-fn version() -> Result<String, String> {
-    let manifest =
-        fs::read_to_string(shell::root().join("Cargo.toml")).map_err(|error| error.to_string())?;
+fn version() -> Result<String> {
+    let manifest = fs::read_to_string(shell::root().join("Cargo.toml"))?;
     let line = manifest
         .lines()
         .find_map(|line| line.strip_prefix("version = \""))
-        .ok_or("no version in Cargo.toml")?;
+        .context("no version in Cargo.toml")?;
     Ok(line.trim_end_matches('"').to_owned())
 }
 
@@ -197,11 +171,10 @@ fn commit_time() -> u64 {
 }
 
 /// The files besides the binary. The program itself prints its manual pages and its completions.
-fn extras() -> Result<Vec<archive::Entry>, String> {
+fn extras() -> Result<Vec<archive::Entry>> {
     let ccm = shell::build_ccm()?;
     let printed = |flag: &str| shell::output(std::process::Command::new(&ccm).arg(flag));
-    let file =
-        |name: &str| fs::read(shell::root().join(name)).map_err(|error| format!("{name}: {error}"));
+    let file = |name: &str| fs::read(shell::root().join(name)).with_context(|| name.to_string());
     let entry = |path: &str, data: Vec<u8>| archive::Entry {
         path: path.to_owned(),
         mode: 0o644,
@@ -236,14 +209,13 @@ fn extras() -> Result<Vec<archive::Entry>, String> {
 /// Writes one file of the release.
 pub fn write(path: &Path, bytes: &[u8], mode: u32) -> Outcome {
     use std::os::unix::fs::PermissionsExt;
-    let text = |error: std::io::Error| format!("{}: {error}", path.display());
-    fs::write(path, bytes).map_err(text)?;
-    fs::set_permissions(path, fs::Permissions::from_mode(mode)).map_err(text)
+    let name = || path.display().to_string();
+    fs::write(path, bytes).with_context(name)?;
+    fs::set_permissions(path, fs::Permissions::from_mode(mode)).with_context(name)
 }
 
 fn checksums(out: &Path) -> Outcome {
-    let mut files: Vec<PathBuf> = fs::read_dir(out)
-        .map_err(|error| error.to_string())?
+    let mut files: Vec<PathBuf> = fs::read_dir(out)?
         .flatten()
         .map(|entry| entry.path())
         .filter(|path| path.is_file() && path.file_name().is_some_and(|name| name != "SHA256SUMS"))
@@ -251,7 +223,7 @@ fn checksums(out: &Path) -> Outcome {
     files.sort();
     let mut sums = String::new();
     for path in files {
-        let bytes = fs::read(&path).map_err(|error| error.to_string())?;
+        let bytes = fs::read(&path)?;
         let name = path
             .file_name()
             .map(|name| name.to_string_lossy().into_owned())

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use anyhow::Result;
 use sha2::{Digest, Sha256};
 
 use super::archive::{Entry, Style, ar, gzip, tar};
@@ -9,11 +10,6 @@ use super::{Edition, Release, Target, WHOLE, hex, write};
 use crate::Outcome;
 
 const MAINTAINER: &str = "ccm developers <ccm@localhost>";
-const DEBIAN: Style = Style {
-    dotted: true,
-    alpine_sums: false,
-    ends: true,
-};
 
 /// An edition for a target, to be packed.
 pub struct Package<'a> {
@@ -43,19 +39,19 @@ impl Package<'_> {
         let files = [
             (
                 format!("{name}-{version}-{}.tar.gz", target.triple),
-                self.tarball(),
+                self.tarball()?,
             ),
             (
                 format!("{name}_{version}_{}.deb", target.debian),
-                self.deb(),
+                self.deb()?,
             ),
             (
                 format!("{name}_{version}_{}.ipk", target.openwrt),
-                self.ipk(),
+                self.ipk()?,
             ),
             (
                 format!("{name}-{version}-r0.{}.apk", target.alpine),
-                self.apk(),
+                self.apk()?,
             ),
         ];
         files
@@ -89,7 +85,7 @@ impl Package<'_> {
     }
 
     /// A tarball with one directory, for machines without a package manager.
-    fn tarball(&self) -> Vec<u8> {
+    fn tarball(&self) -> Result<Vec<u8>> {
         let top = format!(
             "{}-{}-{}",
             self.edition.name, self.release.version, self.target.triple
@@ -111,15 +107,10 @@ impl Package<'_> {
             };
             entry.path = format!("{top}/{name}");
         }
-        let style = Style {
-            dotted: false,
-            alpine_sums: false,
-            ends: true,
-        };
-        gzip(&tar(&entries, self.release.time, style))
+        Ok(gzip(&tar(&entries, self.release.time, Style::Plain)?))
     }
 
-    fn deb(&self) -> Vec<u8> {
+    fn deb(&self) -> Result<Vec<u8>> {
         let mut entries = self.entries();
         entries.push(service(
             "usr/lib/systemd/system/ccm-agent.service",
@@ -142,15 +133,15 @@ impl Package<'_> {
         let time = self.release.time;
         let members = [
             ("debian-binary", b"2.0\n".to_vec()),
-            ("control.tar.gz", gzip(&tar(&control, time, DEBIAN))),
-            ("data.tar.gz", gzip(&tar(&entries, time, DEBIAN))),
+            ("control.tar.gz", gzip(&tar(&control, time, Style::Dotted)?)),
+            ("data.tar.gz", gzip(&tar(&entries, time, Style::Dotted)?)),
         ];
-        ar(&members, time)
+        Ok(ar(&members, time))
     }
 
     /// OpenWrt: like Debian's, but a tarball instead of an ar archive, and only with the binary
     /// and its service, because flash is small.
-    fn ipk(&self) -> Vec<u8> {
+    fn ipk(&self) -> Result<Vec<u8>> {
         let control = format!(
             "Package: {}\nVersion: {}\nDepends:\n{}Source: ccm\nLicense: Apache-2.0\nSection: admin\n\
              Architecture: {}\nMaintainer: {MAINTAINER}\nInstalled-Size: {}\nDescription: {}\n",
@@ -162,7 +153,7 @@ impl Package<'_> {
             self.edition.summary,
         );
         let time = self.release.time;
-        let packed = |entries: &[Entry]| gzip(&tar(entries, time, DEBIAN));
+        let packed = |entries: &[Entry]| tar(entries, time, Style::Dotted).map(|tar| gzip(&tar));
         let member = |path: &str, data: Vec<u8>| Entry {
             path: path.into(),
             mode: 0o644,
@@ -170,30 +161,25 @@ impl Package<'_> {
         };
         let members = [
             member("debian-binary", b"2.0\n".to_vec()),
-            member("control.tar.gz", packed(&[text("control", control)])),
+            member("control.tar.gz", packed(&[text("control", control)])?),
             member(
                 "data.tar.gz",
                 packed(&[
                     self.program(),
                     service("etc/init.d/ccm-agent", 0o755, PROCD),
-                ]),
+                ])?,
             ),
         ];
-        gzip(&tar(&members, time, DEBIAN))
+        Ok(gzip(&tar(&members, time, Style::Dotted)?))
     }
 
     /// Alpine: two gzip streams, one after the other. It is not signed, so `apk` needs
     /// `--allow-untrusted`.
-    fn apk(&self) -> Vec<u8> {
+    fn apk(&self) -> Result<Vec<u8>> {
         let mut entries = self.entries();
         entries.push(service("etc/init.d/ccm-agent", 0o755, OPENRC));
-        let style = |alpine_sums, ends| Style {
-            dotted: false,
-            alpine_sums,
-            ends,
-        };
         let Release { version, time, .. } = self.release;
-        let data = gzip(&tar(&entries, *time, style(true, true)));
+        let data = gzip(&tar(&entries, *time, Style::ApkData)?);
         let info = format!(
             "pkgname = {}\npkgver = {version}-r0\npkgdesc = {}\nbuilddate = {time}\n\
              packager = {MAINTAINER}\nsize = {}\narch = {}\norigin = ccm\n{}\
@@ -207,9 +193,9 @@ impl Package<'_> {
             )),
             hex(&Sha256::digest(&data))
         );
-        let mut out = gzip(&tar(&[text(".PKGINFO", info)], *time, style(false, false)));
+        let mut out = gzip(&tar(&[text(".PKGINFO", info)], *time, Style::ApkControl)?);
         out.extend(data);
-        out
+        Ok(out)
     }
 }
 

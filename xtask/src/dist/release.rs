@@ -5,60 +5,67 @@
 use std::fs;
 use std::process::Command;
 
+use anyhow::{Context, Result, bail, ensure};
+
 use crate::Outcome;
 use crate::support::shell;
 
 /// Heads the changes since the last release.
 const UNRELEASED: &str = "Unreleased";
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let Some((name, flags)) = arguments
-        .split_first()
-        .filter(|(name, _)| !name.starts_with('-'))
-    else {
-        return Err("usage: release VERSION [--target T]… [--edition E]…".to_owned());
-    };
-    let version = name.strip_prefix('v').unwrap_or(name);
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(positional)]
+    version: String,
+    #[argh(option)]
+    target: Vec<String>,
+    #[argh(option)]
+    edition: Vec<String>,
+    #[argh(switch)]
+    record: bool,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let version = flags.version.strip_prefix('v').unwrap_or(&flags.version);
     check(version, &super::version()?, &changelog()?)?;
     let mut git = Command::new("git");
     git.args(["status", "--porcelain"])
         .current_dir(shell::root());
     let changed = shell::output(&mut git)?;
-    if !changed.is_empty() {
-        return Err(format!(
-            "commit these changes first, or undo them:\n{changed}"
-        ));
-    }
-    super::run(flags)
+    ensure!(
+        changed.is_empty(),
+        "commit these changes first, or undo them:\n{changed}"
+    );
+    super::run(super::Flags {
+        target: flags.target,
+        edition: flags.edition,
+        record: flags.record,
+    })
 }
 
 /// Checks that this is the version of `Cargo.toml`, and that the changelog describes it.
 fn check(version: &str, current: &str, changelog: &str) -> Outcome {
     if version != current {
-        return Err(format!(
-            "Cargo.toml has version {current}: change it to {version}, or release {current}"
-        ));
+        bail!("Cargo.toml has version {current}: change it to {version}, or release {current}");
     }
     if section(changelog, version).is_none() {
-        return Err(format!(
-            "CHANGELOG.md has no section {version}: rename the section {UNRELEASED}"
-        ));
+        bail!("CHANGELOG.md has no section {version}: rename the section {UNRELEASED}");
     }
     Ok(())
 }
 
 /// The notes of a release: its section of the changelog, or that of the changes that are not
 /// released yet.
-pub fn notes(version: &str) -> Result<String, String> {
+pub fn notes(version: &str) -> Result<String> {
     let changelog = changelog()?;
     let section = section(&changelog, version).or_else(|| section(&changelog, UNRELEASED));
-    let section = section.ok_or_else(|| format!("CHANGELOG.md has no section {version}"))?;
+    let section = section.with_context(|| format!("CHANGELOG.md has no section {version}"))?;
     Ok(format!("{}\n", section.trim()))
 }
 
-fn changelog() -> Result<String, String> {
+fn changelog() -> Result<String> {
     let path = shell::root().join("CHANGELOG.md");
-    fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))
+    fs::read_to_string(&path).with_context(|| path.display().to_string())
 }
 
 /// The text below `## NAME` or `## NAME (DATE)`.
@@ -86,10 +93,10 @@ mod tests {
 
     #[test]
     fn a_release_needs_its_version_and_its_section() {
-        assert_eq!(check("0.2.0", "0.2.0", CHANGELOG), Ok(()));
-        let other = check("0.3.0", "0.2.0", CHANGELOG).unwrap_err();
+        check("0.2.0", "0.2.0", CHANGELOG).unwrap();
+        let other = check("0.3.0", "0.2.0", CHANGELOG).unwrap_err().to_string();
         assert!(other.starts_with("Cargo.toml has version 0.2.0"), "{other}");
-        let missing = check("0.3.0", "0.3.0", CHANGELOG).unwrap_err();
+        let missing = check("0.3.0", "0.3.0", CHANGELOG).unwrap_err().to_string();
         assert!(
             missing.starts_with("CHANGELOG.md has no section 0.3.0"),
             "{missing}"

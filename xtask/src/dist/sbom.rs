@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use anyhow::{Context, Result};
 use serde_json::{Value as Json, json};
 
 use super::Release;
 use crate::support::shell;
 
 /// Lists the packages that cargo links into `ccm`.
-pub fn cyclonedx(release: &Release) -> Result<String, String> {
+pub fn cyclonedx(release: &Release) -> Result<String> {
     let mut cargo = shell::cargo();
     cargo.args([
         "metadata",
@@ -18,18 +19,17 @@ pub fn cyclonedx(release: &Release) -> Result<String, String> {
         "--filter-platform",
         "x86_64-unknown-linux-musl",
     ]);
-    let metadata: Json =
-        serde_json::from_str(&shell::output(&mut cargo)?).map_err(|error| error.to_string())?;
+    let metadata: Json = serde_json::from_str(&shell::output(&mut cargo)?)?;
     let packages = metadata["packages"]
         .as_array()
-        .ok_or("cargo metadata lists no packages")?;
+        .context("cargo metadata lists no packages")?;
     let nodes = metadata["resolve"]["nodes"]
         .as_array()
-        .ok_or("cargo metadata resolves nothing")?;
+        .context("cargo metadata resolves nothing")?;
     let root = packages
         .iter()
         .find(|package| package["name"] == "ccm")
-        .ok_or("no package ccm")?;
+        .context("no package ccm")?;
     let mut linked = BTreeSet::new();
     let mut todo = vec![root["id"].as_str().unwrap_or_default()];
     while let Some(id) = todo.pop() {
@@ -72,9 +72,7 @@ pub fn cyclonedx(release: &Release) -> Result<String, String> {
         "metadata": { "component": { "type": "application", "name": "ccm", "version": release.version } },
         "components": components,
     });
-    serde_json::to_string_pretty(&document)
-        .map(|text| text + "\n")
-        .map_err(|error| error.to_string())
+    Ok(serde_json::to_string_pretty(&document).map(|text| text + "\n")?)
 }
 
 fn text(json: &Json) -> String {

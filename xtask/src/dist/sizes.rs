@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use anyhow::bail;
+
 use super::EDITIONS;
 use crate::Outcome;
 use crate::support::shell;
@@ -27,7 +29,7 @@ pub fn check(sizes: &Sizes, record: bool) -> Outcome {
         let lines = recorded
             .iter()
             .map(|((edition, target), size)| format!("{edition}\t{target}\t{size}\n"));
-        return fs::write(&path, lines.collect::<String>()).map_err(|error| error.to_string());
+        return Ok(fs::write(&path, lines.collect::<String>())?);
     }
     let grown = sizes.iter().filter_map(|(name, size)| {
         // A size that was never recorded cannot have grown.
@@ -39,10 +41,10 @@ pub fn check(sizes: &Sizes, record: bool) -> Outcome {
     if grown.is_empty() {
         return Ok(());
     }
-    Err(format!(
+    bail!(
         "binaries have grown; `cargo bloat` shows why, and `dist --record` accepts it\n{}",
         grown.join("\n")
-    ))
+    )
 }
 
 /// Reads a line of the record.

@@ -4,6 +4,8 @@
 use std::fmt::Write as _;
 use std::process::Command;
 
+use anyhow::Context;
+
 use super::chart;
 use crate::Outcome;
 use crate::bench::compare;
@@ -48,7 +50,7 @@ pub fn run() -> Outcome {
 
 fn write(name: &str, svg: &str) -> Outcome {
     let path = shell::root().join("docs/pictures").join(name);
-    std::fs::write(&path, svg).map_err(|error| format!("{}: {error}", path.display()))
+    std::fs::write(&path, svg).with_context(|| path.display().to_string())
 }
 
 /// The pieces of a line of a terminal, each with its colour.

@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
+use anyhow::{Context, Result};
+
 use crate::Outcome;
 use crate::support::shell;
 
@@ -24,7 +26,7 @@ pub fn run() -> Outcome {
 }
 
 /// The pages that a program prints for a flag: file names and texts.
-pub fn pages(program: &Path, flag: &str) -> Result<Vec<(String, String)>, String> {
+pub fn pages(program: &Path, flag: &str) -> Result<Vec<(String, String)>> {
     let printed = shell::output(Command::new(program).arg(flag))?;
     let page = |page: &str| {
         let (name, text) = page.split_once('\n').unwrap_or((page, ""));
@@ -38,5 +40,5 @@ fn write(path: &Path, text: &str) -> Outcome {
         .parent()
         .map_or(Ok(()), std::fs::create_dir_all)
         .and_then(|()| std::fs::write(path, text));
-    written.map_err(|error| format!("{}: {error}", path.display()))
+    written.with_context(|| path.display().to_string())
 }

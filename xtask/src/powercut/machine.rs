@@ -11,11 +11,13 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
+use anyhow::{Context, Result, bail};
 use nix::mount::{MsFlags, mount, umount};
 use nix::sched::{CloneFlags, unshare};
 use nix::unistd::{gethostname, sethostname};
 
 use super::disk::{Disk, empty};
+use crate::Outcome;
 
 /// Directories with programs and what they need, as far as a system has them.
 const PROGRAMS: &[&str] = &["bin", "lib", "lib32", "lib64", "libx32", "sbin", "usr"];
@@ -32,14 +34,14 @@ pub struct Machine {
 
 impl Machine {
     /// Sets the machine up for the calling thread, below an empty directory. Only root may.
-    pub fn new(root: PathBuf, ccm: &Path) -> Result<Self, String> {
+    pub fn new(root: PathBuf, ccm: &Path) -> Result<Self> {
         unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS)
-            .map_err(|errno| format!("no mount namespace of its own: {errno}"))?;
+            .context("no mount namespace of its own")?;
         let mounted = Cell::new(None);
         let machine = Self { root, mounted };
         machine
             .mount_all(ccm)
-            .map_err(|error| format!("cannot set up {}: {error}", machine.root.display()))?;
+            .with_context(|| format!("cannot set up {}", machine.root.display()))?;
         Ok(machine)
     }
 
@@ -84,18 +86,18 @@ impl Machine {
         self.root.join(name.trim_start_matches('/'))
     }
 
-    pub fn write(&self, name: &str, text: &str) -> Result<(), String> {
-        fs::write(self.path(name), text).map_err(|error| format!("{name}: {error}"))
+    pub fn write(&self, name: &str, text: &str) -> Outcome {
+        fs::write(self.path(name), text).with_context(|| name.to_string())
     }
 
-    pub fn disk(&self) -> Result<Disk, String> {
-        Disk::read(&self.root).map_err(|error| format!("cannot read the disk: {error}"))
+    pub fn disk(&self) -> Result<Disk> {
+        Disk::read(&self.root).context("cannot read the disk")
     }
 
     /// Starts the machine anew with this disk, and with a file mounted over itself.
-    pub fn boot(&self, disk: &Disk, mount_point: Option<&'static str>) -> Result<(), String> {
+    pub fn boot(&self, disk: &Disk, mount_point: Option<&'static str>) -> Outcome {
         self.try_boot(disk, mount_point)
-            .map_err(|error| format!("cannot write the disk: {error}"))
+            .context("cannot write the disk")
     }
 
     fn try_boot(&self, disk: &Disk, mount_point: Option<&'static str>) -> io::Result<()> {
@@ -117,8 +119,8 @@ impl Machine {
     }
 
     /// What a run can find that is not on the disk: the host name, and how much is in `/tmp`.
-    pub fn volatile(&self) -> Result<String, String> {
-        let name = gethostname().map_err(|errno| errno.to_string())?;
+    pub fn volatile(&self) -> Result<String> {
+        let name = gethostname()?;
         Ok(format!(
             "{} {}",
             name.to_string_lossy(),
@@ -138,7 +140,7 @@ impl Machine {
     }
 
     /// Runs a shell script, which must succeed.
-    pub fn script(&self, script: &str) -> Result<(), String> {
+    pub fn script(&self, script: &str) -> Outcome {
         let output = self.output(
             Command::new("chroot")
                 .arg(&self.root)
@@ -146,17 +148,17 @@ impl Machine {
         )?;
         match output.status.success() {
             true => Ok(()),
-            false => Err(format!("{script}: {}: {}", output.status, said(&output))),
+            false => bail!("{script}: {}: {}", output.status, said(&output)),
         }
     }
 
     /// Runs a command line.
-    pub fn run(&self, line: &str) -> Result<Output, String> {
+    pub fn run(&self, line: &str) -> Result<Output> {
         self.output(Command::new("chroot").arg(&self.root).args(line.split(' ')))
     }
 
     /// Runs a command line under strace, and gives what strace wrote too.
-    pub fn trace(&self, line: &str, flags: &[&str]) -> Result<(Output, String), String> {
+    pub fn trace(&self, line: &str, flags: &[&str]) -> Result<(Output, String)> {
         let file = self.root.with_extension("trace");
         let mut strace = Command::new("strace");
         strace
@@ -165,15 +167,14 @@ impl Machine {
             .arg("--output")
             .arg(&file);
         let output = self.output(strace.arg("chroot").arg(&self.root).args(line.split(' ')))?;
-        let trace =
-            fs::read_to_string(&file).map_err(|error| format!("{}: {error}", file.display()))?;
+        let trace = fs::read_to_string(&file).with_context(|| file.display().to_string())?;
         Ok((output, trace))
     }
 
-    fn output(&self, command: &mut Command) -> Result<Output, String> {
+    fn output(&self, command: &mut Command) -> Result<Output> {
         let name = command.get_program().to_string_lossy().into_owned();
         let command = command.env_clear().env("PATH", PATH).stdin(Stdio::null());
-        command.output().map_err(|error| format!("{name}: {error}"))
+        command.output().with_context(|| name.to_string())
     }
 }
 

@@ -43,48 +43,44 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Mutex;
 
+use anyhow::{Context, Result, anyhow, bail, ensure};
+
 use cases::{CASES, Case};
 use disk::Disk;
 use machine::Machine;
 use play::{Depth, Event, Report, play};
 
-use crate::support::shell;
+use crate::support::{flags, shell};
 use crate::{Outcome, scenarios};
-
-const USAGE: &str = "usage: powercut [--ccm BIN] [--quick] [CASE]…";
 
 /// The replays alone, where this machine allows them.
 pub fn quick() -> Outcome {
     if scenarios::have_namespaces() && shell::have("strace") {
-        run(&["--quick".to_owned()])
+        run(flags::read(&["--quick"])?)
     } else {
         eprintln!("power cuts are not tried: that needs root, mount namespaces and strace");
         Ok(())
     }
 }
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let (mut ccm, mut depth, mut cases) = (None, Depth::Full, Vec::new());
-    let mut words = arguments.iter();
-    while let Some(word) = words.next() {
-        match word.as_str() {
-            "--ccm" => ccm = Some(PathBuf::from(words.next().ok_or(USAGE)?)),
-            "--quick" => depth = Depth::Quick,
-            name => cases.push(CASES.iter().find(|case| case.name == name).ok_or(USAGE)?),
-        }
-    }
-    if cases.is_empty() {
-        cases.extend(CASES);
-    }
-    let ccm = match ccm {
-        Some(path) => path
-            .canonicalize()
-            .map_err(|error| format!("{}: {error}", path.display()))?,
-        None => shell::build_ccm()?,
-    };
-    if !shell::have("strace") {
-        return Err("needs strace: apt-get install strace".to_owned());
-    }
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(switch)]
+    quick: bool,
+    #[argh(positional)]
+    cases: Vec<String>,
+}
+
+pub fn run(Flags { ccm, quick, cases }: Flags) -> Outcome {
+    let depth = if quick { Depth::Quick } else { Depth::Full };
+    let cases = flags::choose(CASES, |case| case.name, &cases)?;
+    let ccm = shell::ccm(ccm)?;
+    ensure!(
+        shell::have("strace"),
+        "needs strace: apt-get install strace"
+    );
     every_type_has_a_case(&ccm)?;
     play_all(&ccm, &cases, depth)
 }
@@ -101,7 +97,7 @@ fn every_type_has_a_case(ccm: &Path) -> Outcome {
         .map(|(name, _)| name)
         .collect();
     if !types.contains(&"file") {
-        return Err("`ccm --help-reference` does not list the types of resources".to_owned());
+        bail!("`ccm --help-reference` does not list the types of resources");
     }
     let untried = types
         .iter()
@@ -110,22 +106,25 @@ fn every_type_has_a_case(ccm: &Path) -> Outcome {
     if untried.is_empty() {
         return Ok(());
     }
-    Err(format!(
+    bail!(
         "no case in xtask/src/powercut/cases.rs tries {}",
         untried.join(", ")
-    ))
+    )
 }
 
 /// Plays cases, as many at a time as there are processors.
 fn play_all(ccm: &Path, cases: &[&Case], depth: Depth) -> Outcome {
     let (queue, gaps) = (Mutex::new(cases.iter()), known_gaps()?);
-    let work = |number: usize| -> Result<usize, String> {
+    let work = |number: usize| -> Result<usize> {
         let machine = Machine::new(shell::target().join(format!("powercut/{number}")), ccm)?;
         let base = machine.disk()?;
         finds_missing_flushes(&machine, &base)?;
         let mut failed = 0;
         loop {
-            let next = queue.lock().map_err(|error| error.to_string())?.next();
+            let next = queue
+                .lock()
+                .map_err(|_| anyhow!("a worker panicked"))?
+                .next();
             let Some(case) = next else {
                 return Ok(failed);
             };
@@ -148,32 +147,32 @@ fn play_all(ccm: &Path, cases: &[&Case], depth: Depth) -> Outcome {
         let workers: Vec<_> = (0..workers).map(start).collect();
         let ended = workers.into_iter().map(|worker| worker.join());
         ended
-            .map(|failed| failed.map_err(|_| "a worker panicked".to_owned())?)
+            .map(|failed| failed.map_err(|_| anyhow!("a worker panicked"))?)
             .sum::<Result<_, _>>()
     })?;
     if failed == 0 {
         println!("powercut: {} cases hold", cases.len());
         Ok(())
     } else {
-        Err(format!("{failed} of {} cases do not hold", cases.len()))
+        bail!("{failed} of {} cases do not hold", cases.len())
     }
 }
 
 /// A run that flushes nothing must be found broken, or else the replay would show nothing.
 fn finds_missing_flushes(machine: &Machine, base: &Disk) -> Outcome {
     let case = CASES.iter().find(|case| case.name == "replace");
-    let case = case.ok_or("the case `replace` is missing")?;
+    let case = case.context("the case `replace` is missing")?;
     let report = play(machine, base, case, " --no-sync", Depth::Quick);
     match report.broken(Event::Cut).is_empty() {
-        true => Err("a run with --no-sync passes, so the replay finds nothing".to_owned()),
+        true => bail!("a run with --no-sync passes, so the replay finds nothing"),
         false => Ok(()),
     }
 }
 
 /// Lines of a case, the event that breaks it, and the reason.
-fn known_gaps() -> Result<String, String> {
+fn known_gaps() -> Result<String> {
     let path = shell::root().join("tests/known/powercut.txt");
-    std::fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))
+    std::fs::read_to_string(&path).with_context(|| path.display().to_string())
 }
 
 /// What is broken and not a known gap, and known gaps that are closed.

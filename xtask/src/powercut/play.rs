@@ -6,6 +6,8 @@ use std::fmt;
 use std::os::unix::process::ExitStatusExt;
 use std::process::Output;
 
+use anyhow::{Result, bail, ensure};
+
 use super::cases::{Case, Writes};
 use super::disk::{Disk, Inode, Listing};
 use super::machine::{Machine, said};
@@ -118,7 +120,7 @@ pub fn play(machine: &Machine, base: &Disk, case: &Case, flags: &str, depth: Dep
     let played =
         Run::record(machine, base, case, flags).and_then(|run| run.interrupt(depth, &mut report));
     if let Err(reason) = played {
-        report.add(Event::Run, reason, "at once");
+        report.add(Event::Run, format!("{reason:#}"), "at once");
     }
     report
 }
@@ -140,12 +142,7 @@ struct Run<'a> {
 type State = (Vec<(String, Inode)>, String);
 
 impl<'a> Run<'a> {
-    fn record(
-        machine: &'a Machine,
-        base: &Disk,
-        case: &'a Case,
-        flags: &str,
-    ) -> Result<Self, String> {
+    fn record(machine: &'a Machine, base: &Disk, case: &'a Case, flags: &str) -> Result<Self> {
         machine.boot(base, None)?;
         machine.write("etc/site.yaml", &case.site())?;
         for script in case.before {
@@ -155,27 +152,26 @@ impl<'a> Run<'a> {
         machine.boot(&start, case.mount_point)?;
         let line = format!("{}{flags}", case.run);
         let (output, trace) = machine.trace(&line, trace::FLAGS)?;
-        if !output.status.success() {
-            return Err(format!("{line}: {}: {}", output.status, said(&output)));
-        }
+        ensure!(
+            output.status.success(),
+            "{line}: {}: {}",
+            output.status,
+            said(&output)
+        );
         let recording = Recording::new(start.clone(), &trace::parse(&trace)?)?;
         let (before, after) = (start.listing(), machine.disk()?.listing());
         let replayed = recording.disk.listing();
         if let Some(path) = differing(&replayed, &after).next() {
             let [replayed, real] = [&replayed, &after].map(|disk| shown(disk.get(path)));
-            return Err(format!(
-                "the replay is wrong: {path} is {real}, not {replayed}"
-            ));
+            bail!("the replay is wrong: {path} is {real}, not {replayed}");
         }
         let changed = differing(&before, &after).next();
         match (&case.writes, changed) {
             (Writes::Nothing, Some(path)) => {
-                return Err(format!(
-                    "{path} was written, though the case says that nothing is"
-                ));
+                bail!("{path} was written, though the case says that nothing is");
             }
             (Writes::Nothing, None) | (_, Some(_)) => {}
-            (_, None) => return Err("the run writes nothing, so the case shows nothing".to_owned()),
+            (_, None) => bail!("the run writes nothing, so the case shows nothing"),
         }
         let mount_point = case.mount_point;
         Ok(Self {
@@ -214,7 +210,7 @@ impl<'a> Run<'a> {
             self.kill(point, report)?;
         }
         match report.missed * 20 > report.runs {
-            true => Err(format!("{} system calls were not reached", report.missed)),
+            true => bail!("{} system calls were not reached", report.missed),
             false => Ok(()),
         }
     }
@@ -299,12 +295,7 @@ impl<'a> Run<'a> {
     ///
     /// Calls are found by their number, which differs from run to run if ccm waits for other
     /// programs. So it may be a neighbour that is hit, or none: `None`.
-    fn tamper(
-        &self,
-        point: &Point,
-        how: &str,
-        report: &mut Report,
-    ) -> Result<Option<Output>, String> {
+    fn tamper(&self, point: &Point, how: &str, report: &mut Report) -> Result<Option<Output>> {
         let Point { name, count, .. } = point;
         let (trace, inject) = (
             format!("--trace={name}"),
@@ -341,7 +332,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    fn state(&self) -> Result<State, String> {
+    fn state(&self) -> Result<State> {
         let name = |path: String| match path.strip_suffix(".ccm") {
             Some(temporary) => temporary
                 .trim_end_matches(|c: char| c.is_ascii_hexdigit())
@@ -354,7 +345,7 @@ impl<'a> Run<'a> {
     }
 
     /// What is wrong after another run.
-    fn run_again(&self) -> Result<Vec<String>, String> {
+    fn run_again(&self) -> Result<Vec<String>> {
         let output = self.machine.run(&self.line)?;
         if !output.status.success() {
             return Ok(vec![format!("the next run fails: {}", said(&output))]);

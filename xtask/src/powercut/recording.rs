@@ -8,6 +8,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use anyhow::{Context, Result, bail};
+
 use super::disk::{Content, Disk, Edit, Found, Inode, Number, Part, TOP};
 use super::processes::{Open, Process, Processes};
 use super::trace::Call;
@@ -67,7 +69,7 @@ const HARMLESS: &[&str] = &[
 impl Recording {
     /// Follows the calls of a run that found this disk as its root. The first process is `chroot`,
     /// which becomes `ccm` by its last `execve`.
-    pub fn new(disk: Disk, calls: &[Call]) -> Result<Self, String> {
+    pub fn new(disk: Disk, calls: &[Call]) -> Result<Self> {
         let mut recording = Self {
             disk,
             log: Vec::new(),
@@ -80,7 +82,7 @@ impl Recording {
         let start = calls
             .iter()
             .rposition(becomes_ccm)
-            .ok_or("nothing was run")?;
+            .context("nothing was run")?;
         for (at, call) in calls.iter().enumerate() {
             let count = counts.entry(&call.name).or_default();
             *count += usize::from(is_ccm(call));
@@ -171,7 +173,7 @@ impl Recording {
             }
             "syncfs" => self.log.extend(self.disk.numbers().map(Entry::Flush)),
             name if HARMLESS.contains(&name) || !self.concerns(process, call) => {}
-            name => return Err(format!("the system call {name} is not known to the replay")),
+            name => bail!("the system call {name} is not known to the replay"),
         }
         Ok(())
     }
@@ -267,7 +269,7 @@ impl Recording {
     }
 
     fn write(&mut self, inode: Number, at: usize, call: &Call) -> Outcome {
-        let mut bytes = call.bytes(1).ok_or("strace has cut a text short")?;
+        let mut bytes = call.bytes(1).context("strace has cut a text short")?;
         bytes.truncate(call.result as usize);
         let text = format!("write {} bytes to {}", bytes.len(), self.disk.name(inode));
         self.change(text, vec![Edit::Write(inode, at, bytes)]);

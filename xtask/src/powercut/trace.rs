@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use anyhow::{Context, Result};
+
 /// The words that make strace write what [`parse`] reads: texts in hexadecimal, whole, and one file
 /// for all processes.
 pub const FLAGS: &[&str] = &[
@@ -102,21 +104,21 @@ const NEWER: &[(&str, &str, &Words)] = &[
 const EMPTY: &str = "\"\"";
 
 /// Reads a whole trace. A call that was interrupted by another process's stands where it returned.
-pub fn parse(text: &str) -> Result<Vec<Call>, String> {
+pub fn parse(text: &str) -> Result<Vec<Call>> {
     let mut unfinished: BTreeMap<u32, String> = BTreeMap::new();
     let mut calls = Vec::new();
     for line in text.lines() {
         let wrong = || format!("strace wrote a line that is not understood: {line:.200}");
-        let (process, rest) = line.split_once(' ').ok_or_else(wrong)?;
-        let (process, rest) = (process.parse().map_err(|_| wrong())?, rest.trim_start());
+        let (process, rest) = line.split_once(' ').with_context(wrong)?;
+        let (process, rest) = (process.parse().ok().with_context(wrong)?, rest.trim_start());
         if let Some(begun) = rest.strip_suffix("<unfinished ...>") {
             unfinished.insert(process, begun.trim_end().to_owned());
             continue;
         }
         let whole = match rest.strip_prefix("<... ") {
             Some(resumed) => {
-                let (_, end) = resumed.split_once(" resumed>").ok_or_else(wrong)?;
-                unfinished.remove(&process).ok_or_else(wrong)? + end
+                let (_, end) = resumed.split_once(" resumed>").with_context(wrong)?;
+                unfinished.remove(&process).with_context(wrong)? + end
             }
             None => rest.to_owned(),
         };
@@ -131,7 +133,7 @@ pub fn parse(text: &str) -> Result<Vec<Call>, String> {
             .trim_end()
             .strip_suffix(')')
             .and_then(|call| call.split_once('('))
-            .ok_or_else(wrong)?;
+            .with_context(wrong)?;
         calls.push(Call {
             process,
             name: name.to_owned(),

@@ -1,7 +1,6 @@
 //! `cargo xtask scenarios [DIR] [--ccm BIN]`: what a `ccm` binary must do, seen from outside.
 //!
-//! Every `*.jsonl` of the folder whose name is known runs; `tests/scenarios/README.md` describes
-//! the format. What a scenario `uses` beyond what the program has is left out, and counted. A
+//! Every `*.jsonl` of the folder runs; `tests/scenarios/README.md` describes the formats. A
 //! scenario that still fails is listed in `tests/known/scenarios.txt` with its reason; a listed
 //! scenario that passes is a failure.
 
@@ -10,7 +9,7 @@ mod fake;
 mod format;
 mod http;
 mod look;
-pub mod net;
+mod net;
 mod prestate;
 mod process;
 mod running;
@@ -22,64 +21,40 @@ use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use anyhow::{Context, Result, anyhow, ensure};
+
 use crate::Outcome;
-use crate::support::shell;
+use crate::support::{flags, shell};
 
 pub use process::have_namespaces;
 
-/// The files of the first format that the program can answer today.
-const FILES: &[&str] = &[
-    "api",
-    "apply",
-    "archive",
-    "cron",
-    "engine",
-    "ensure",
-    "env_files",
-    "exec",
-    "facts",
-    "file",
-    "group",
-    "hiera_cli",
-    "hostname",
-    "line",
-    "link",
-    "manifest",
-    "module",
-    "mount",
-    "package",
-    "scaffold",
-    "service",
-    "session",
-    "sysctl",
-    "template_cli",
-    "timezone",
-    "uci",
-    "user",
-];
-/// The files of the second format.
-const NET_FILES: &[&str] = &["agent", "nats_sources", "net_facts", "registration"];
-/// What scenarios may use beyond `file`, `exec` and local data.
-const HAVE: &[&str] = &[
-    "api",
-    "apply",
-    "archive",
-    "block",
-    "goss",
-    "hostname",
-    "http",
-    "jet",
-    "kv",
-    "package",
-    "registration",
-    "scaffold",
-    "service",
-];
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(positional)]
+    folder: Option<PathBuf>,
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    have: Option<String>,
+    #[argh(option)]
+    filter: Option<regex::Regex>,
+    #[argh(option, default = "4")]
+    jobs: usize,
+    #[argh(option, default = "1.0")]
+    slow: f64,
+    #[argh(option, default = "std::env::temp_dir()")]
+    tmp: PathBuf,
+    #[argh(switch)]
+    keep: bool,
+    #[argh(switch, short = 'v')]
+    verbose: bool,
+}
 
 /// The choices of one run.
 pub struct Options {
     pub ccm: PathBuf,
-    pub have: BTreeSet<String>,
+    /// The features of the program, separated by commas, if it does not have all.
+    pub have: Option<String>,
     pub filter: Option<regex::Regex>,
     pub jobs: usize,
     pub keep: bool,
@@ -108,22 +83,20 @@ pub struct Tally {
     pub left_out: usize,
 }
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let (folder, options) = options(arguments)?;
+pub fn run(flags: Flags) -> Outcome {
+    let (folder, options) = options(flags)?;
     let tally = all(&folder, &options, &known("scenarios.txt"))?;
-    if tally.failed == 0 {
-        Ok(())
-    } else {
-        Err("some scenarios do not hold".to_owned())
-    }
+    ensure!(tally.failed == 0, "some scenarios do not hold");
+    Ok(())
 }
 
 /// All scenarios through a program that runs another machine's `ccm`; `more` stand for gaps of the
 /// emulation.
-pub fn emulated(ccm: &Path, arguments: &[String], more: &[String]) -> Result<Tally, String> {
-    let mut words = vec!["--ccm".to_owned(), ccm.display().to_string()];
-    words.extend_from_slice(arguments);
-    let (folder, options) = options(&words)?;
+pub fn emulated(ccm: &Path, arguments: &[&str], more: &[String]) -> Result<Tally> {
+    let (folder, options) = options(Flags {
+        ccm: Some(ccm.to_owned()),
+        ..flags::read(arguments)?
+    })?;
     let mut known = known("scenarios.txt");
     known.extend(more.iter().cloned());
     all(&folder, &options, &known)
@@ -153,41 +126,42 @@ impl Scenario {
     }
 }
 
-/// Reads the scenarios of a file of the folder. A missing file has none.
-fn read(folder: &Path, name: &str, is_net: bool) -> Result<Vec<Scenario>, String> {
-    let path = folder.join(format!("{name}.jsonl"));
-    let text = std::fs::read_to_string(&path).unwrap_or_default();
-    let lines = text
-        .lines()
-        .enumerate()
-        .filter(|(_, line)| !line.trim().is_empty());
-    let parse = |(number, line): (usize, &str)| {
-        let scenario = if is_net {
-            serde_json::from_str(line).map(Scenario::Net)
-        } else {
-            serde_json::from_str(line).map(Scenario::Plain)
-        };
-        scenario.map_err(|error| format!("{}:{}: {error}", path.display(), number + 1))
-    };
-    lines.map(parse).collect()
+/// Reads the scenarios of all files of a folder.
+fn read(folder: &Path) -> Result<Vec<Scenario>> {
+    let mut scenarios = Vec::new();
+    for path in shell::files(folder, "jsonl")? {
+        for (number, line) in (1..).zip(std::fs::read_to_string(&path)?.lines()) {
+            if !line.trim().is_empty() {
+                scenarios
+                    .push(parse(line).with_context(|| format!("{}:{number}", path.display()))?);
+            }
+        }
+    }
+    ensure!(
+        !scenarios.is_empty(),
+        "{} has no scenarios",
+        folder.display()
+    );
+    Ok(scenarios)
 }
 
-fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tally, String> {
-    let mut scenarios = Vec::new();
-    for name in FILES {
-        scenarios.extend(read(folder, name, false)?);
-    }
-    for name in NET_FILES {
-        scenarios.extend(read(folder, name, true)?);
-    }
+/// Reads a line. Each format refuses the steps of the other one.
+fn parse(line: &str) -> Result<Scenario> {
+    let plain = serde_json::from_str(line).map(Scenario::Plain);
+    plain.or_else(|plain| {
+        let net = serde_json::from_str(line).map(Scenario::Net);
+        net.map_err(|net| anyhow!("{plain}; in the format with servers: {net}"))
+    })
+}
+
+fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tally> {
+    let mut scenarios = read(folder)?;
     scenarios.retain(|scenario| options.wants(scenario));
     let wanted = scenarios.len();
-    scenarios.retain(|scenario| {
-        scenario
-            .uses()
-            .iter()
-            .all(|used| options.have.contains(used))
-    });
+    if let Some(have) = &options.have {
+        let has = |used: &String| have.split(',').any(|name| name == used);
+        scenarios.retain(|scenario| scenario.uses().iter().all(has));
+    }
     let mut tally = Tally {
         left_out: wanted - scenarios.len(),
         ..Tally::default()
@@ -212,7 +186,7 @@ fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tal
         }
     }
     println!(
-        "{} left out (they use what is not built yet), {} known gaps, {} skipped",
+        "{} left out by --have, {} known gaps, {} skipped",
         tally.left_out, tally.gaps, tally.skipped
     );
     println!("{} passed, {} failed", tally.passed, tally.failed);
@@ -220,7 +194,7 @@ fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tal
 }
 
 /// Runs scenarios, several at a time, and gives their verdicts in the same order.
-fn play(scenarios: &[Scenario], options: &Options) -> Result<Vec<Verdict>, String> {
+fn play(scenarios: &[Scenario], options: &Options) -> Result<Vec<Verdict>> {
     let tools = process::Tools::new(&options.temporary)?;
     let next = AtomicUsize::new(0);
     let run = |scenario: &Scenario| match scenario {
@@ -258,66 +232,24 @@ impl Options {
     }
 }
 
-fn options(arguments: &[String]) -> Result<(PathBuf, Options), String> {
-    let mut folder = shell::root().join("tests/scenarios");
-    let mut ccm = None;
-    let mut options = Options {
-        ccm: PathBuf::new(),
-        have: HAVE.iter().map(|name| (*name).to_owned()).collect(),
-        filter: None,
-        jobs: 4,
-        keep: false,
-        verbose: false,
-        slow: 1.0,
-        have_namespaces: process::have_namespaces(),
-        private_run: false,
-        temporary: std::env::temp_dir(),
+fn options(flags: Flags) -> Result<(PathBuf, Options)> {
+    ensure!(flags.jobs > 0, "--jobs must be at least 1");
+    let have_namespaces = have_namespaces();
+    let options = Options {
+        ccm: shell::ccm(flags.ccm)?,
+        have: flags.have,
+        filter: flags.filter,
+        jobs: if flags.verbose { 1 } else { flags.jobs },
+        keep: flags.keep,
+        verbose: flags.verbose,
+        slow: flags.slow,
+        have_namespaces,
+        private_run: have_namespaces && Path::new("/usr/bin/setpriv").exists(),
+        temporary: flags.tmp,
     };
-    let mut words = arguments.iter();
-    while let Some(word) = words.next() {
-        let mut value = || {
-            words
-                .next()
-                .cloned()
-                .ok_or_else(|| format!("{word} needs a value"))
-        };
-        match word.as_str() {
-            "--ccm" => ccm = Some(PathBuf::from(value()?)),
-            "--have" => options.have = value()?.split(',').map(str::to_owned).collect(),
-            "--filter" => {
-                options.filter =
-                    Some(regex::Regex::new(&value()?).map_err(|error| error.to_string())?)
-            }
-            "--jobs" => {
-                options.jobs = value()?
-                    .parse()
-                    .map_err(|_| "--jobs takes a number".to_owned())?
-            }
-            "--slow" => {
-                options.slow = value()?
-                    .parse()
-                    .map_err(|_| "--slow takes a number".to_owned())?
-            }
-            "--tmp" => options.temporary = PathBuf::from(value()?),
-            "--keep" => options.keep = true,
-            "-v" => {
-                options.verbose = true;
-                options.jobs = 1;
-            }
-            other if !other.starts_with('-') => folder = PathBuf::from(other),
-            other => return Err(format!("unknown flag {other}")),
-        }
-    }
-    let ccm = match ccm {
-        Some(path) => path,
-        None => shell::build_ccm()?,
-    };
-    options.ccm = ccm
-        .canonicalize()
-        .map_err(|error| format!("{}: {error}", ccm.display()))?;
-    options.private_run = options.have_namespaces && Path::new("/usr/bin/setpriv").exists();
     process::adopt_orphans();
-    Ok((folder, options))
+    let ours = shell::root().join("tests/scenarios");
+    Ok((flags.folder.unwrap_or(ours), options))
 }
 
 fn known(name: &str) -> BTreeSet<String> {

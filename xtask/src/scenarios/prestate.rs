@@ -4,11 +4,13 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::Path;
 
+use anyhow::Context;
 use nix::unistd::{Gid, Group, Uid, User};
 
 use super::archive;
 use super::format::{File, Files, Repeat};
 use super::text::Tokens;
+use crate::Outcome;
 
 /// The bytes of a file.
 pub fn body(file: &File, tokens: &Tokens) -> Vec<u8> {
@@ -39,11 +41,10 @@ pub fn body(file: &File, tokens: &Tokens) -> Vec<u8> {
 }
 
 /// Makes files below a root.
-pub fn put(root: &Path, files: &Files, tokens: &Tokens) -> Result<(), String> {
+pub fn put(root: &Path, files: &Files, tokens: &Tokens) -> Outcome {
     for (relative, file) in files {
         let path = root.join(tokens.fill(relative));
-        put_one(root, &path, &file.0, tokens)
-            .map_err(|error| format!("{}: {error}", path.display()))?;
+        put_one(root, &path, &file.0, tokens).with_context(|| path.display().to_string())?;
     }
     Ok(())
 }

@@ -8,6 +8,7 @@ use std::process::{Command, Stdio};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use anyhow::Result;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
@@ -23,9 +24,9 @@ pub struct Tools {
 }
 
 impl Tools {
-    pub fn new(temporary: &Path) -> Result<Self, String> {
+    pub fn new(temporary: &Path) -> Result<Self> {
         Ok(Self {
-            top: folder(temporary, "ccmfarm").map_err(|error| error.to_string())?,
+            top: folder(temporary, "ccmfarm")?,
             made: Mutex::default(),
         })
     }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
+use anyhow::{Context, Result};
 use nix::unistd::{Group, User, getgid, getuid};
 
 use super::fake::{self, quote};
@@ -17,6 +18,7 @@ use super::process::{self, Tools};
 use super::running::{Ended, Running};
 use super::text::{self, Tokens, regex};
 use super::{Options, Verdict};
+use crate::Outcome;
 
 /// The directories of one scenario below `base`, with its server and tokens.
 struct Sandbox<'a> {
@@ -48,7 +50,7 @@ pub fn run(scenario: &Scenario, options: &Options, tools: &Tools) -> Verdict {
     }
     let sandbox = match Sandbox::new(scenario, options, tools) {
         Ok(sandbox) => sandbox,
-        Err(reason) => return Verdict::Failed(vec![format!("runner: {reason}")]),
+        Err(reason) => return Verdict::Failed(vec![format!("runner: {reason:#}")]),
     };
     let mut bad = sandbox.steps(scenario);
     if bad.is_empty() {
@@ -63,20 +65,19 @@ pub fn run(scenario: &Scenario, options: &Options, tools: &Tools) -> Verdict {
 }
 
 impl<'a> Sandbox<'a> {
-    fn new(scenario: &Scenario, options: &'a Options, tools: &Tools) -> Result<Self, String> {
-        let text = |error: std::io::Error| error.to_string();
-        let base = process::folder(&options.temporary, "ccmscn").map_err(text)?;
+    fn new(scenario: &Scenario, options: &'a Options, tools: &Tools) -> Result<Self> {
+        let base = process::folder(&options.temporary, "ccmscn")?;
         for (name, mode) in DIRECTORIES {
             let path = base.join(name);
-            fs::create_dir(&path).map_err(text)?;
-            fs::set_permissions(&path, fs::Permissions::from_mode(*mode)).map_err(text)?;
+            fs::create_dir(&path)?;
+            fs::set_permissions(&path, fs::Permissions::from_mode(*mode))?;
         }
         let mut tokens = tokens(&base, &options.ccm);
         let server = match scenario.http.is_empty() {
             true => None,
-            false => Some(serve(scenario, &mut tokens).map_err(text)?),
+            false => Some(serve(scenario, &mut tokens)?),
         };
-        let tools = tools.without(&scenario.hide).map_err(text)?;
+        let tools = tools.without(&scenario.hide)?;
         let path = format!("{}:{}", base.join("bin").display(), tools.display());
         let sandbox = Self {
             options,
@@ -87,7 +88,7 @@ impl<'a> Sandbox<'a> {
             tokens,
         };
         put(&sandbox.root, &scenario.files, &sandbox.tokens)?;
-        sandbox.stand_ins(scenario).map_err(text)?;
+        sandbox.stand_ins(scenario)?;
         Ok(sandbox)
     }
 
@@ -110,7 +111,7 @@ impl<'a> Sandbox<'a> {
         for (index, step) in scenario.steps.iter().enumerate() {
             let mut bad = Vec::new();
             if let Err(reason) = self.step(step, &mut bad) {
-                bad.push(format!("runner: {reason}"));
+                bad.push(format!("runner: {reason:#}"));
             }
             if !bad.is_empty() {
                 let bad = bad.into_iter();
@@ -122,8 +123,7 @@ impl<'a> Sandbox<'a> {
         Vec::new()
     }
 
-    fn step(&self, step: &Step, bad: &mut Vec<String>) -> Result<(), String> {
-        let text = |error: std::io::Error| error.to_string();
+    fn step(&self, step: &Step, bad: &mut Vec<String>) -> Outcome {
         put(&self.root, &step.before, &self.tokens)?;
         std::thread::sleep(Duration::from_millis(step.sleep_ms));
         if step.argv.is_none() && step.sh.is_none() {
@@ -131,18 +131,18 @@ impl<'a> Sandbox<'a> {
             return Ok(());
         }
         let log = self.base.join("fake.log");
-        fs::write(&log, "").map_err(text)?;
-        fs::set_permissions(&log, fs::Permissions::from_mode(0o666)).map_err(text)?;
+        fs::write(&log, "")?;
+        fs::set_permissions(&log, fs::Permissions::from_mode(0o666))?;
         let earlier = self.server.as_ref().map_or(0, |server| server.hits().len());
         let before = look::snapshot(&self.root);
         let input = match (&step.stdin, &step.stdin_b64) {
             (Some(input), _) => Some(body(&input.0, &self.tokens)),
             (None, input) => input.as_deref().map(base64),
         };
-        let running = Running::start(self.command(step)?, input, &self.base).map_err(text)?;
-        let ended = running.wait(step, self.options.slow).map_err(text)?;
+        let running = Running::start(self.command(step)?, input, &self.base)?;
+        let ended = running.wait(step, self.options.slow)?;
         if let Some(name) = &step.save_stdout {
-            fs::write(self.root.join(name), &ended.stdout).map_err(text)?;
+            fs::write(self.root.join(name), &ended.stdout)?;
         }
         let (out, err) = (text::plain(&ended.stdout), text::plain(&ended.stderr));
         if self.options.verbose {
@@ -166,7 +166,7 @@ impl<'a> Sandbox<'a> {
     }
 
     /// The command of a step, wrapped in what gives it its limits, mounts and user.
-    fn command(&self, step: &Step) -> Result<Command, String> {
+    fn command(&self, step: &Step) -> Result<Command> {
         let mut argv = match (&step.sh, &step.argv) {
             (Some(script), _) => vec!["/bin/sh".into(), "-c".into(), self.tokens.fill(script)],
             (None, arguments) => {
@@ -207,7 +207,7 @@ impl<'a> Sandbox<'a> {
             wrap(&[&["/usr/bin/prlimit"], &limits[..]].concat());
         }
         wrap(&["/usr/bin/setsid"]);
-        let (program, arguments) = argv.split_first().ok_or("an empty command")?;
+        let (program, arguments) = argv.split_first().context("an empty command")?;
         let mut command = Command::new(program);
         command.args(arguments).env_clear();
         self.environment(&mut command, step);

@@ -5,6 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result};
+
 use super::shell;
 
 /// One suite for one architecture, with its package lists.
@@ -16,10 +18,9 @@ pub struct Suite {
 impl Suite {
     /// Fetches the lists from the archive that this machine's apt uses. The default architecture is
     /// this machine's.
-    pub fn open(folder: &Path, suite: &str, architecture: Option<&str>) -> Result<Self, String> {
-        let text = |error: std::io::Error| error.to_string();
+    pub fn open(folder: &Path, suite: &str, architecture: Option<&str>) -> Result<Self> {
         for name in ["lists/partial", "cache/archives/partial"] {
-            fs::create_dir_all(folder.join(name)).map_err(text)?;
+            fs::create_dir_all(folder.join(name))?;
         }
         let addresses = shell::output(Command::new("apt-get").args([
             "indextargets",
@@ -29,15 +30,14 @@ impl Suite {
         let address = addresses
             .lines()
             .find(|line| line.trim_end_matches('/').ends_with("/debian"))
-            .ok_or("apt has no Debian archive in its sources; run apt-get update first")?;
+            .context("apt has no Debian archive in its sources; run apt-get update first")?;
         let key = "/usr/share/keyrings/debian-archive-keyring.gpg";
         let place = |name: &str| folder.join(name).display().to_string();
         fs::write(
             place("sources.list"),
             format!("deb [signed-by={key}] {address} {suite} main\n"),
-        )
-        .map_err(text)?;
-        fs::write(place("status"), "").map_err(text)?;
+        )?;
+        fs::write(place("status"), "")?;
         let mut options = vec![
             format!("Dir::Etc::sourcelist={}", place("sources.list")),
             "Dir::Etc::sourceparts=-".to_owned(),
@@ -59,7 +59,7 @@ impl Suite {
     }
 
     /// Runs one of apt's programs and returns its output.
-    pub fn apt(&self, program: &str, arguments: &[&str]) -> Result<String, String> {
+    pub fn apt(&self, program: &str, arguments: &[&str]) -> Result<String> {
         let mut command = Command::new(program);
         for option in &self.options {
             command.arg("-o").arg(option);
@@ -68,14 +68,13 @@ impl Suite {
     }
 
     /// Unpacks a package, `NAME` or `NAME=VERSION`, and returns the directory.
-    pub fn unpack(&self, package: &str) -> Result<PathBuf, String> {
+    pub fn unpack(&self, package: &str) -> Result<PathBuf> {
         self.apt("apt-get", &["download", "-qq", package])?;
-        let package = fs::read_dir(&self.folder)
-            .map_err(|error| error.to_string())?
+        let package = fs::read_dir(&self.folder)?
             .flatten()
             .map(|entry| entry.path())
             .find(|path| path.extension().is_some_and(|extension| extension == "deb"))
-            .ok_or("apt-get download did not get the package")?;
+            .context("apt-get download did not get the package")?;
         let out = self.folder.join("out");
         shell::run(Command::new("dpkg-deb").arg("-x").arg(&package).arg(&out))?;
         Ok(out)

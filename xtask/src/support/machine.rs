@@ -7,6 +7,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use anyhow::{Result, bail, ensure};
+
 use super::shell;
 use crate::Outcome;
 
@@ -25,7 +27,7 @@ const BOOT_LIMIT: Duration = Duration::from_secs(60);
 /// A tarball of a Debian system, made once. The options are those of mmdebstrap.
 pub fn system(tarball: &Path, options: &[&str]) -> Outcome {
     if let Some((program, package)) = PROGRAMS.iter().find(|(program, _)| !shell::have(program)) {
-        return Err(format!("needs {program}: apt-get install {package}"));
+        bail!("needs {program}: apt-get install {package}");
     }
     if tarball.exists() {
         return Ok(());
@@ -34,13 +36,13 @@ pub fn system(tarball: &Path, options: &[&str]) -> Outcome {
     let mut make = Command::new("mmdebstrap");
     make.arg("--quiet").args(options).arg(SUITE);
     shell::run(make.arg(&partial))?;
-    fs::rename(partial, tarball).map_err(text)
+    Ok(fs::rename(partial, tarball)?)
 }
 
 /// Replaces a directory by the system in a tarball.
 pub fn unpack(tarball: &Path, root: &Path) -> Outcome {
     let _nothing_there = fs::remove_dir_all(root);
-    fs::create_dir_all(root).map_err(text)?;
+    fs::create_dir_all(root)?;
     let mut tar = Command::new("tar");
     shell::output(tar.arg("-xf").arg(tarball).arg("-C").arg(root)).map(drop)
 }
@@ -54,7 +56,7 @@ pub struct Machine {
 
 impl Machine {
     /// Boots the system in a directory. The shell command `ready` succeeds when it has booted.
-    pub fn boot(root: &Path, ready: &str) -> Result<Self, String> {
+    pub fn boot(root: &Path, ready: &str) -> Result<Self> {
         let script: PathBuf = shell::root().join("tests/vm/machine.sh");
         // The machine also ends if this task is killed.
         let unshare = Command::new("setpriv")
@@ -65,8 +67,7 @@ impl Machine {
             .arg(root)
             .stdin(Stdio::null())
             .stdout(Stdio::null())
-            .spawn()
-            .map_err(text)?;
+            .spawn()?;
         let children = format!("/proc/{0}/task/{0}/children", unshare.id());
         let mut machine = Self { unshare, init: 0 };
         let has_booted = || {
@@ -76,11 +77,12 @@ impl Machine {
             let is_inside = is_same(&format!("/proc/{}/root/", machine.init), root);
             is_inside && machine.run(ready).is_ok()
         };
-        if wait_until(BOOT_LIMIT, has_booted) {
-            Ok(machine)
-        } else {
-            Err(format!("the machine in {} does not start", root.display()))
-        }
+        ensure!(
+            wait_until(BOOT_LIMIT, has_booted),
+            "the machine in {} does not start",
+            root.display()
+        );
+        Ok(machine)
     }
 
     /// A command inside of the machine.
@@ -98,18 +100,18 @@ impl Machine {
     }
 
     /// Runs a shell script in the machine and returns its output.
-    pub fn run(&self, script: &str) -> Result<String, String> {
+    pub fn run(&self, script: &str) -> Result<String> {
         shell::output(&mut self.enter(&["/bin/sh", "-c", script]))
     }
 
     /// The programs that a command starts, one on each line, without itself.
-    pub fn processes(&self, words: &[&str]) -> Result<String, String> {
+    pub fn processes(&self, words: &[&str]) -> Result<String> {
         let inner = self.enter(words);
         let mut strace = Command::new("strace");
         strace.args(["-f", "-qq", "-e", "trace=execve", "-e", "signal=none"]);
         strace.args(["-o", "/dev/stderr"]);
         strace.arg(inner.get_program()).args(inner.get_args());
-        let output = strace.stdout(Stdio::null()).output().map_err(text)?;
+        let output = strace.stdout(Stdio::null()).output()?;
         let log = String::from_utf8_lossy(&output.stderr);
         let started = log
             .lines()
@@ -147,8 +149,4 @@ pub fn wait_until(limit: Duration, mut is_true: impl FnMut() -> bool) -> bool {
         }
         std::thread::sleep(Duration::from_millis(100));
     }
-}
-
-fn text(error: std::io::Error) -> String {
-    error.to_string()
 }

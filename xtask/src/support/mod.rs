@@ -1,7 +1,9 @@
 //! What several tasks use: other programs, tools, servers and machines.
 
 pub mod debian;
+pub mod flags;
 pub mod machine;
 pub mod rust_src;
+pub mod servers;
 pub mod shell;
 pub mod tools;

@@ -8,6 +8,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result, bail, ensure};
+
 use super::debian::Suite;
 use super::shell;
 use crate::Outcome;
@@ -35,14 +37,14 @@ pub fn run() -> Outcome {
     let version = version
         .split_whitespace()
         .nth(1)
-        .ok_or("rustc does not print its version")?
+        .context("rustc does not print its version")?
         .to_owned();
     let scratch = shell::root().join("target/rust-src");
     for suite in SUITES {
         match debian(suite, &version, &scratch) {
             Ok(library) => {
-                let parent = place.parent().ok_or("no parent")?;
-                fs::create_dir_all(parent).map_err(|error| error.to_string())?;
+                let parent = place.parent().context("no parent")?;
+                fs::create_dir_all(parent)?;
                 shell::run(Command::new("cp").arg("-a").arg(&library).arg(&place))?;
                 println!(
                     "rust-src {version} from Debian {suite}: {}",
@@ -50,22 +52,22 @@ pub fn run() -> Outcome {
                 );
                 return Ok(());
             }
-            Err(reason) => eprintln!("{suite}: {reason}"),
+            Err(reason) => eprintln!("{suite}: {reason:#}"),
         }
     }
-    Err(format!(
+    bail!(
         "no source of rust-src {version}: `rustup component add rust-src` on a machine with a network gets it"
-    ))
+    )
 }
 
 /// Where the compiler looks for the source.
-fn place() -> Result<PathBuf, String> {
+fn place() -> Result<PathBuf> {
     let sysroot = shell::output(Command::new("rustc").args(["--print", "sysroot"]))?;
     Ok(Path::new(sysroot.trim()).join("lib/rustlib/src/rust/library"))
 }
 
 /// Unpacks Debian's package and returns its directory `library`.
-fn debian(suite: &str, version: &str, scratch: &Path) -> Result<PathBuf, String> {
+fn debian(suite: &str, version: &str, scratch: &Path) -> Result<PathBuf> {
     let suite = Suite::open(&scratch.join(suite), suite, None)?;
     let offered = suite.apt("apt-cache", &["madison", "rust-src"])?;
     let found = offered
@@ -77,13 +79,14 @@ fn debian(suite: &str, version: &str, scratch: &Path) -> Result<PathBuf, String>
                 .strip_prefix(version)
                 .is_some_and(|rest| rest.starts_with('+') || rest.starts_with('-'))
         })
-        .ok_or_else(|| format!("it has no rust-src {version}"))?;
+        .with_context(|| format!("it has no rust-src {version}"))?;
     let library = suite
         .unpack(&format!("rust-src={found}"))?
         .join(format!("usr/src/rustc-{version}/library"));
-    if library.exists() {
-        Ok(library)
-    } else {
-        Err(format!("{} is not in the package", library.display()))
-    }
+    ensure!(
+        library.exists(),
+        "{} is not in the package",
+        library.display()
+    );
+    Ok(library)
 }

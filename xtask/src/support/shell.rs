@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result, bail, ensure};
+
 use crate::Outcome;
 
 /// The root of the project.
@@ -29,24 +31,21 @@ pub fn run(command: &mut Command) -> Outcome {
     eprintln!("+ {words}");
     match command.status() {
         Ok(status) if status.success() => Ok(()),
-        Ok(status) => Err(format!("{words}: {status}")),
-        Err(error) => Err(format!("{words}: {error}")),
+        Ok(status) => bail!("{words}: {status}"),
+        Err(error) => bail!("{words}: {error}"),
     }
 }
 
 /// Runs a command, which must succeed, and returns its output.
-pub fn output(command: &mut Command) -> Result<String, String> {
+pub fn output(command: &mut Command) -> Result<String> {
     let name = command.get_program().to_string_lossy().into_owned();
-    let output = command
-        .output()
-        .map_err(|error| format!("{name}: {error}"))?;
-    if !output.status.success() {
-        return Err(format!(
-            "{name}: {}: {}",
-            output.status,
-            String::from_utf8_lossy(&output.stderr)
-        ));
-    }
+    let output = command.output().with_context(|| name.to_string())?;
+    ensure!(
+        output.status.success(),
+        "{name}: {}: {}",
+        output.status,
+        String::from_utf8_lossy(&output.stderr)
+    );
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
@@ -63,7 +62,7 @@ pub fn find(program: &str) -> Option<PathBuf> {
 }
 
 /// Builds the `ccm` that tests use: quick to build, and with checks for overflow.
-pub fn build_ccm() -> Result<PathBuf, String> {
+pub fn build_ccm() -> Result<PathBuf> {
     run(cargo().args(["build", "--quiet", "--profile", "fast", "--package", "ccm"]))?;
     Ok(target().join("fast/ccm"))
 }
@@ -71,4 +70,29 @@ pub fn build_ccm() -> Result<PathBuf, String> {
 /// The directory that cargo builds in.
 pub fn target() -> PathBuf {
     std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), PathBuf::from)
+}
+
+/// The whole path of the binary that `--ccm` names. Without the flag, the binary is built.
+pub fn ccm(named: Option<PathBuf>) -> Result<PathBuf> {
+    let path = named.map_or_else(build_ccm, Ok)?;
+    path.canonicalize()
+        .with_context(|| path.display().to_string())
+}
+
+/// The files with this extension in a folder and below it, sorted.
+pub fn files(folder: &Path, extension: &str) -> Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    for entry in folder
+        .read_dir()
+        .with_context(|| folder.display().to_string())?
+    {
+        let (kind, path) = entry.and_then(|entry| Ok((entry.file_type()?, entry.path())))?;
+        if kind.is_dir() {
+            found.extend(files(&path, extension)?);
+        } else if path.extension().is_some_and(|own| own == extension) {
+            found.push(path);
+        }
+    }
+    found.sort();
+    Ok(found)
 }

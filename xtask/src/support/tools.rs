@@ -2,6 +2,9 @@
 
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::Mutex;
+
+use anyhow::{Result, anyhow};
 
 use super::shell;
 
@@ -35,10 +38,13 @@ impl Tool {
     ///
     /// # Errors
     /// When it cannot be built.
-    pub fn get(&self) -> Result<PathBuf, String> {
+    pub fn get(&self) -> Result<PathBuf> {
         if let Some(path) = std::env::var_os(self.variable) {
             return Ok(path.into());
         }
+        // Scenarios ask from several threads.
+        static BUILDING: Mutex<()> = Mutex::new(());
+        let _alone = BUILDING.lock();
         let folder = shell::target().join("tools");
         let path = folder.join(self.name);
         let found = shell::output(Command::new(&path).arg("--version"));
@@ -53,8 +59,8 @@ impl Tool {
         )
         .map_err(|reason| {
             let (name, variable) = (self.name, self.variable);
-            format!(
-                "{reason}; install Go, or name {name} {} in {variable}",
+            anyhow!(
+                "{reason:#}; install Go, or name {name} {} in {variable}",
                 self.version
             )
         })?;

@@ -9,7 +9,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result, bail, ensure};
+
 use crate::dist::{Target, WHOLE, build, cargo, targets, write};
+use crate::support::flags::choose;
 use crate::support::{shell, tools};
 use crate::{Outcome, scenarios};
 
@@ -29,45 +32,29 @@ const SLOW: &str = "2";
 /// A suite that was not selected, in the table of results.
 const NOT_RUN: &str = "not run";
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let (mut wanted, mut suites, mut filter) = (Vec::new(), Vec::new(), Vec::new());
-    let mut words = arguments.iter();
-    while let Some(word) = words.next() {
-        let value = words
-            .next()
-            .cloned()
-            .ok_or_else(|| format!("{word} needs a value"))?;
-        match word.as_str() {
-            "--target" => wanted.push(value),
-            "--only" => suites.push(value),
-            "--filter" => filter = vec!["--filter".to_owned(), value],
-            other => {
-                return Err(format!(
-                    "unknown flag {other}; emulate [--target T]… [--only SUITE]… [--filter RE]"
-                ));
-            }
-        }
-    }
-    if let Some(unknown) = suites
-        .iter()
-        .find(|suite| !SUITES.contains(&suite.as_str()))
-    {
-        return Err(format!(
-            "unknown suite {unknown}; known are {}",
-            SUITES.join(", ")
-        ));
-    }
-    let chosen = |suite: &str| suites.is_empty() || suites.iter().any(|name| name == suite);
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    target: Vec<String>,
+    #[argh(option)]
+    only: Vec<String>,
+    #[argh(option)]
+    filter: Option<String>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let suites = choose(SUITES, |name| name, &flags.only)?;
+    let chosen = |suite: &str| suites.iter().any(|name| **name == suite);
     let (mut table, mut failed) = (Vec::new(), Vec::new());
-    for target in targets(&wanted)? {
-        match machine(target, &chosen, &filter) {
+    for target in targets(&flags.target)? {
+        match machine(target, &chosen, flags.filter.as_deref()) {
             Ok((line, good)) => {
                 println!("{line}");
                 table.push(line);
                 failed.extend((!good).then_some(target.triple));
             }
             Err(reason) => {
-                table.push(format!("| {} | {reason} |", target.triple));
+                table.push(format!("| {} | {reason:#} |", target.triple));
                 failed.push(target.triple);
             }
         }
@@ -76,19 +63,16 @@ pub fn run(arguments: &[String]) -> Outcome {
         "\n| target | tests | vectors | scenarios | network |\n|---|---|---|---|---|\n{}",
         table.join("\n")
     );
-    if failed.is_empty() {
-        Ok(())
-    } else {
-        Err(format!("failed: {}", failed.join(", ")))
-    }
+    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
+    Ok(())
 }
 
 /// Runs the suites of a target. Returns its line in the table, and whether all tests passed.
 fn machine(
     target: &Target,
     chosen: &dyn Fn(&str) -> bool,
-    filter: &[String],
-) -> Result<(String, bool), String> {
+    filter: Option<&str>,
+) -> Result<(String, bool)> {
     let (mut cells, mut good) = (Vec::new(), true);
     for (suite, tests) in TESTS {
         if !chosen(suite) {
@@ -101,9 +85,8 @@ fn machine(
     }
     if chosen("scenarios") {
         let ccm = wrapper(target, &build(target, &WHOLE)?)?;
-        let mut arguments: Vec<String> =
-            ["--slow", SLOW, "--jobs", "3"].map(str::to_owned).to_vec();
-        arguments.extend_from_slice(filter);
+        let mut arguments = vec!["--slow", SLOW, "--jobs", "3"];
+        arguments.extend(filter.into_iter().flat_map(|filter| ["--filter", filter]));
         let tally = scenarios::emulated(&ccm, &arguments, &known(target)?)?;
         good &= tally.failed == 0;
         cells.push(format!(
@@ -128,7 +111,7 @@ fn machine(
 }
 
 /// Runs tests of the crates, and returns how many passed and failed.
-fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64), String> {
+fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
     let mut command = cargo("test", target)?;
     command.args([
         "--profile",
@@ -150,7 +133,7 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64), String> {
 
 /// Runs the tests of HTTPS and NATS, except the known ones. Only `ccm` is emulated, not the
 /// servers.
-fn network(ccm: &Path, known: &[String]) -> Result<(u64, u64), String> {
+fn network(ccm: &Path, known: &[String]) -> Result<(u64, u64)> {
     let mut command = shell::cargo();
     command.args(["test", "--quiet", "--profile", "fast", "--package", "ccm"]);
     command.args(["--test", "cli", "--no-fail-fast", "--", "web::", "nats::"]);
@@ -162,8 +145,8 @@ fn network(ccm: &Path, known: &[String]) -> Result<(u64, u64), String> {
 }
 
 /// Runs a test command, and returns how many tests passed and failed.
-fn count(command: &mut Command) -> Result<(u64, u64), String> {
-    let output = command.output().map_err(|error| error.to_string())?;
+fn count(command: &mut Command) -> Result<(u64, u64)> {
+    let output = command.output()?;
     let said = String::from_utf8_lossy(&output.stdout);
     let (mut passed, mut failed) = (0, 0);
     for line in said.lines() {
@@ -191,26 +174,26 @@ fn count(command: &mut Command) -> Result<(u64, u64), String> {
         }
     }
     if !output.status.success() && failed == 0 {
-        return Err(format!(
+        bail!(
             "tests do not run: {}",
             String::from_utf8_lossy(&output.stderr)
-        ));
+        );
     }
     Ok((passed, failed))
 }
 
 /// The emulator of a target with its whole path, since scenarios change the search path.
-fn emulator(target: &Target) -> Result<String, String> {
+fn emulator(target: &Target) -> Result<String> {
     let (program, flags) = target
         .emulator
         .split_once(' ')
         .unwrap_or((target.emulator, ""));
-    let path = shell::find(program).ok_or("needs qemu: apt-get install qemu-user-static")?;
+    let path = shell::find(program).context("needs qemu: apt-get install qemu-user-static")?;
     Ok([path.to_string_lossy().as_ref(), flags].join(" "))
 }
 
 /// Writes a script that runs the binary in the emulator.
-fn wrapper(target: &Target, binary: &Path) -> Result<PathBuf, String> {
+fn wrapper(target: &Target, binary: &Path) -> Result<PathBuf> {
     let path = binary.with_file_name("ccm-emulated");
     let script = format!(
         "#!/bin/sh\nexec {} {} \"$@\"\n",
@@ -224,9 +207,9 @@ fn wrapper(target: &Target, binary: &Path) -> Result<PathBuf, String> {
 
 /// Scenarios and tests that fail because of the emulator. Each line of the file has a target or
 /// `*`, the id and the reason.
-fn known(target: &Target) -> Result<Vec<String>, String> {
+fn known(target: &Target) -> Result<Vec<String>> {
     let path = shell::root().join("tests/known/emulated.txt");
-    let text = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+    let text = fs::read_to_string(&path).with_context(|| path.display().to_string())?;
     let rows = text
         .lines()
         .filter(|line| !line.starts_with('#'))

@@ -9,7 +9,10 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
+use anyhow::{Context, Result, bail, ensure};
+
 use super::vm::{Guest, PC, folder, init, kernel};
+use crate::support::flags::choose;
 use crate::support::shell;
 use crate::{Outcome, dist};
 
@@ -55,28 +58,23 @@ const SHOWS: &[&str] = &[
 /// The exit code of `tests/vm/initramfs.sh` if it is not allowed to mount.
 const NOT_ALLOWED: i32 = 77;
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let mut only = Vec::new();
-    for pair in arguments.chunks(2) {
-        match pair {
-            [flag, name] if flag == "--only" && TOOLS.iter().any(|tool| tool.name == name) => {
-                only.push(name.as_str())
-            }
-            _ => return Err("usage: initramfs [--only initramfs-tools|dracut]…".to_owned()),
-        }
-    }
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    only: Vec<String>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let tools = choose(TOOLS, |tool| tool.name, &flags.only)?;
     if let Some((program, package)) = PROGRAMS.iter().find(|(program, _)| !shell::have(program)) {
-        return Err(format!("needs {program}: apt-get install {package}"));
+        bail!("needs {program}: apt-get install {package}");
     }
     let folder = folder(PC)?;
     let kernel = kernel(&folder, PC)?;
     let ccm = dist::build(dist::target(PC.triple)?, &dist::WHOLE)?;
     let disk = disk(&folder)?;
     let (mut passed, mut failed, mut skipped) = (0, 0, 0);
-    for tool in TOOLS
-        .iter()
-        .filter(|tool| only.is_empty() || only.contains(&tool.name))
-    {
+    for tool in tools {
         if !shell::have(tool.program) {
             println!(
                 "{}: skipped, {} is missing: {}",
@@ -101,8 +99,7 @@ pub fn run(arguments: &[String]) -> Outcome {
             initramfs: &image,
         };
         let console = guest.boot("root=/dev/vda ro", &["-drive", &drive])?;
-        fs::write(folder.join(format!("{}.log", tool.name)), &console)
-            .map_err(|error| error.to_string())?;
+        fs::write(folder.join(format!("{}.log", tool.name)), &console)?;
         let lacking: Vec<&&str> = SHOWS
             .iter()
             .filter(|text| !console.contains(**text))
@@ -121,15 +118,12 @@ pub fn run(arguments: &[String]) -> Outcome {
         }
     }
     println!("{passed} passed, {failed} failed, {skipped} skipped");
-    if failed == 0 {
-        Ok(())
-    } else {
-        Err("some systems did not boot correctly".to_owned())
-    }
+    ensure!(failed == 0, "some systems did not boot correctly");
+    Ok(())
 }
 
 /// Makes a tool build its image. False if it was not allowed to mount.
-fn made(tool: &Tool, ccm: &Path, kernel: &Path, image: &Path) -> Result<bool, String> {
+fn made(tool: &Tool, ccm: &Path, kernel: &Path, image: &Path) -> Result<bool> {
     let root = shell::root();
     let mut command = Command::new("unshare");
     command
@@ -142,29 +136,24 @@ fn made(tool: &Tool, ccm: &Path, kernel: &Path, image: &Path) -> Result<bool, St
         .arg(kernel)
         .arg(image)
         .output();
-    let output = output.map_err(|error| format!("unshare: {error}"))?;
+    let output = output.context("unshare")?;
     match output.status.code() {
         Some(0) => Ok(true),
         Some(NOT_ALLOWED) => Ok(false),
         // unshare was not allowed.
         Some(1) if output.stderr.starts_with(b"unshare:") => Ok(false),
-        _ => Err(format!(
-            "{}: {}",
-            tool.name,
-            String::from_utf8_lossy(&output.stderr)
-        )),
+        _ => bail!("{}: {}", tool.name, String::from_utf8_lossy(&output.stderr)),
     }
 }
 
 /// Creates a disk with an init, and a file for `ccm` to replace.
-fn disk(folder: &Path) -> Result<std::path::PathBuf, String> {
-    let text = |error: std::io::Error| error.to_string();
+fn disk(folder: &Path) -> Result<std::path::PathBuf> {
     let (root, disk) = (folder.join("disk"), folder.join("disk.img"));
     for name in ["dev", "proc", "sys", "run", "tmp", "etc", "sbin"] {
-        fs::create_dir_all(root.join(name)).map_err(text)?;
+        fs::create_dir_all(root.join(name))?;
     }
-    fs::copy(init(folder, PC)?, root.join("sbin/init")).map_err(text)?;
-    fs::write(root.join("etc/motd"), "Not prepared.\n").map_err(text)?;
+    fs::copy(init(folder, PC)?, root.join("sbin/init"))?;
+    fs::write(root.join("etc/motd"), "Not prepared.\n")?;
     let _none = fs::remove_file(&disk);
     shell::output(
         Command::new("mke2fs")

@@ -10,9 +10,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
 use super::packages;
+use crate::support::flags::choose;
 use crate::support::machine::{self, Machine, wait_until};
 use crate::support::shell;
 use crate::{Outcome, dist};
@@ -109,24 +111,18 @@ const INITS: &[Init] = &[
     },
 ];
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let (mut only, mut ccm, mut openwrt) = (Vec::new(), None, None);
-    for pair in arguments.chunks(2) {
-        match pair {
-            [flag, path] if flag == "--ccm" => ccm = Some(PathBuf::from(path)),
-            [flag, path] if flag == "--openwrt" => openwrt = Some(Path::new(path)),
-            [flag, name] if flag == "--only" && INITS.iter().any(|init| init.name == name) => {
-                only.push(name.as_str());
-            }
-            _ => {
-                let known: Vec<&str> = INITS.iter().map(|init| init.name).collect();
-                let known = known.join(", ");
-                return Err(format!(
-                    "usage: inits [--only INIT]… [--ccm BIN] [--openwrt TAR]; init systems are {known}"
-                ));
-            }
-        }
-    }
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    only: Vec<String>,
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    openwrt: Option<PathBuf>,
+}
+
+pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
+    let inits = choose(INITS, |init| init.name, &only)?;
     let ccm = ccm.map_or_else(packages::build, Ok)?;
     let folder = shell::target().join("inits");
     let ours = folder.join("ccm");
@@ -134,12 +130,9 @@ pub fn run(arguments: &[String]) -> Outcome {
     packages::write(&dist::release()?, &ccm, &ours)?;
     copy(&shell::root().join("examples/agent"), &ours.join("agent"))?;
     let mut failed = 0;
-    for init in INITS {
-        if !only.is_empty() && !only.contains(&init.name) {
-            continue;
-        }
+    for init in inits {
         let began = Instant::now();
-        let real = openwrt.filter(|_| init.name == "procd");
+        let real = openwrt.as_deref().filter(|_| init.name == "procd");
         let note = if real.is_some() { "" } else { init.note };
         match test(init, real, &folder) {
             Ok(()) => println!(
@@ -150,15 +143,12 @@ pub fn run(arguments: &[String]) -> Outcome {
             ),
             Err(reason) => {
                 failed += 1;
-                println!("{}{}: {reason}", init.name, note);
+                println!("{}{}: {reason:#}", init.name, note);
             }
         }
     }
-    if failed == 0 {
-        Ok(())
-    } else {
-        Err(format!("{failed} init systems failed"))
-    }
+    ensure!(failed == 0, "{failed} init systems failed");
+    Ok(())
 }
 
 /// Tests an init system. `real` is a tarball with files that replace the stand-ins.
@@ -218,7 +208,7 @@ const CHANGES: [&str; 10] = [
 const AGENT: &str = "/etc/choria/ccm/agent.yaml";
 
 impl<'a> Trial<'a> {
-    fn boot(init: &'a Init, root: PathBuf) -> Result<Self, String> {
+    fn boot(init: &'a Init, root: PathBuf) -> Result<Self> {
         let machine = Machine::boot(&root, init.ready)?;
         Ok(Self {
             machine,
@@ -228,7 +218,7 @@ impl<'a> Trial<'a> {
     }
 
     /// As if the power had failed.
-    fn reboot(self) -> Result<Self, String> {
+    fn reboot(self) -> Result<Self> {
         drop(self.machine);
         Self::boot(self.init, self.root)
     }
@@ -245,22 +235,23 @@ impl<'a> Trial<'a> {
             .iter()
             .find(|word| started.contains(&format!("\"{word}\"")))
         {
-            return Err(format!("a converged run calls {word}:\n{started}"));
+            bail!("a converged run calls {word}:\n{started}");
         }
         self.apply("one", "running", true, 0)?;
         if self.process("beacon")? != first {
-            return Err("a converged run restarts the service".to_owned());
+            bail!("a converged run restarts the service");
         }
         self.apply("two", "running", true, 2)?;
         if !wait_until(START_LIMIT, || {
             self.process("beacon").is_ok_and(|now| now != first)
         }) {
-            return Err("a change of its file does not restart the service".to_owned());
+            bail!("a change of its file does not restart the service");
         }
         let missing = self.ccm("ensure service missing running", 4)?;
-        if !missing.contains("not found") {
-            return Err(format!("a service that does not exist: {missing}"));
-        }
+        ensure!(
+            missing.contains("not found"),
+            "a service that does not exist: {missing}"
+        );
         self.ccm("ensure service missing stopped", 0).map(drop)
     }
 
@@ -299,16 +290,16 @@ impl<'a> Trial<'a> {
         let began = Instant::now();
         self.machine.run(self.init.stop)?;
         let has_ended = || self.machine.run(&format!("kill -0 {process}")).is_err();
-        if wait_until(STOP_LIMIT.saturating_sub(began.elapsed()), has_ended) {
-            Ok(())
-        } else {
-            Err("the agent does not end within 5 seconds".to_owned())
-        }
+        ensure!(
+            wait_until(STOP_LIMIT.saturating_sub(began.elapsed()), has_ended),
+            "the agent does not end within 5 seconds"
+        );
+        Ok(())
     }
 
     /// Waits for an agent that is not the process `old` and has written a file. Returns its
     /// process.
-    fn agent(&self, file: &str, old: u64) -> Result<u64, String> {
+    fn agent(&self, file: &str, old: u64) -> Result<u64> {
         let mut process = 0;
         let is_there = || {
             let status = self
@@ -325,7 +316,7 @@ impl<'a> Trial<'a> {
             let log = self
                 .machine
                 .run("ccm agent status 2>&1; cat /var/log/ccm-agent.log");
-            Err(format!("no agent has written {file}: {log:?}"))
+            bail!("no agent has written {file}: {log:?}")
         }
     }
 
@@ -345,35 +336,36 @@ impl<'a> Trial<'a> {
     }
 
     /// Runs ccm, which must exit with this code, and returns what it printed.
-    fn ccm(&self, words: &str, code: i32) -> Result<String, String> {
+    fn ccm(&self, words: &str, code: i32) -> Result<String> {
         let script = format!("ccm {words} --detailed-exitcodes 2>&1; echo \"exit $?\"");
         let printed = self.machine.run(&script)?;
         if printed.ends_with(&format!("exit {code}\n")) {
             Ok(printed)
         } else {
-            Err(format!("ccm {words}: wanted exit {code}\n{printed}"))
+            bail!("ccm {words}: wanted exit {code}\n{printed}")
         }
     }
 
     /// The process of a daemon.
-    fn process(&self, name: &str) -> Result<String, String> {
+    fn process(&self, name: &str) -> Result<String> {
         self.machine
             .run(&format!("grep -lx {name} /proc/[0-9]*/comm"))
     }
 
     fn expect(&self, name: &str, runs: bool) -> Outcome {
-        if wait_until(START_LIMIT, || self.process(name).is_ok() == runs) {
-            Ok(())
-        } else {
-            Err(format!("{name} runs: {}, wanted {runs}", !runs))
-        }
+        ensure!(
+            wait_until(START_LIMIT, || self.process(name).is_ok() == runs),
+            "{name} runs: {}, wanted {runs}",
+            !runs
+        );
+        Ok(())
     }
 
     fn write(&self, path: &str, content: &str) -> Outcome {
         let path = self.root.join(path.trim_start_matches('/'));
-        let text = |error: std::io::Error| format!("{}: {error}", path.display());
-        fs::create_dir_all(path.parent().unwrap_or(&path)).map_err(text)?;
-        fs::write(&path, content).map_err(text)
+        let name = || path.display().to_string();
+        fs::create_dir_all(path.parent().unwrap_or(&path)).with_context(name)?;
+        fs::write(&path, content).with_context(name)
     }
 }
 

@@ -8,6 +8,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Context, Result, bail, ensure};
 use sha2::{Digest, Sha256};
 
 use crate::Outcome;
@@ -197,31 +198,31 @@ pub fn run() -> Outcome {
             }
             Err(reason) => {
                 failed += 1;
-                println!("{}: {reason}", manager.name);
+                println!("{}: {reason:#}", manager.name);
             }
         }
     }
     println!("{passed} passed, {failed} failed");
     match (failed, missing.is_empty()) {
         (0, true) => Ok(()),
-        (0, false) => Err(format!("skipped, missing: {}", missing.join("; "))),
-        _ => Err("a package manager does not work with our package".to_owned()),
+        (0, false) => bail!("skipped, missing: {}", missing.join("; ")),
+        _ => bail!("a package manager does not work with our package"),
     }
 }
 
 /// Builds `ccm` as the packages contain it.
-pub fn build() -> Result<PathBuf, String> {
+pub fn build() -> Result<PathBuf> {
     dist::build(dist::target(TARGET)?, &dist::WHOLE)
 }
 
 /// Writes the packages of a release to a directory.
 pub fn write(release: &Release, ccm: &Path, out: &Path) -> Outcome {
-    fs::create_dir_all(out).map_err(text)?;
+    fs::create_dir_all(out)?;
     let package = Package {
         release,
         edition: &dist::WHOLE,
         target: dist::target(TARGET)?,
-        binary: &fs::read(ccm).map_err(text)?,
+        binary: &fs::read(ccm)?,
     };
     package.write_all(out)
 }
@@ -235,7 +236,7 @@ fn write_rpm(release: &Release, ccm: &Path, out: &Path) -> Outcome {
         release.version,
         ccm.display()
     );
-    fs::write(&spec, content).map_err(text)?;
+    fs::write(&spec, content)?;
     let mut build = Command::new("rpmbuild");
     build.args(["-bb", "--quiet", "--target", "x86_64"]);
     for value in [
@@ -266,21 +267,21 @@ impl Trial<'_> {
     fn prepare(&self) -> Outcome {
         let _nothing_there = fs::remove_dir_all(&self.root);
         for folder in ["bin", "source"].iter().chain(self.manager.folders) {
-            fs::create_dir_all(self.root.join(folder)).map_err(text)?;
+            fs::create_dir_all(self.root.join(folder))?;
         }
         for (name, content) in self.manager.files {
-            fs::write(self.root.join(name), self.rooted(content)).map_err(text)?;
+            fs::write(self.root.join(name), self.rooted(content))?;
         }
         for (program, options) in self.manager.programs {
-            let real = shell::find(program).ok_or_else(|| format!("{program} is missing"))?;
+            let real = shell::find(program).with_context(|| format!("{program} is missing"))?;
             let script = self.root.join("bin").join(program);
             let line = format!(
                 "#!/bin/sh\nexec {} {} \"$@\"\n",
                 real.display(),
                 self.rooted(options)
             );
-            fs::write(&script, line).map_err(text)?;
-            fs::set_permissions(&script, fs::Permissions::from_mode(0o755)).map_err(text)?;
+            fs::write(&script, line)?;
+            fs::set_permissions(&script, fs::Permissions::from_mode(0o755))?;
         }
         Ok(())
     }
@@ -289,7 +290,7 @@ impl Trial<'_> {
         text.replace("ROOT", &self.root.to_string_lossy())
     }
 
-    fn call(&self, line: &str, files: &[PathBuf]) -> Result<String, String> {
+    fn call(&self, line: &str, files: &[PathBuf]) -> Result<String> {
         let line = self.rooted(line);
         let (program, words) = line.split_once(' ').unwrap_or((&line, ""));
         shell::output(
@@ -308,10 +309,10 @@ impl Trial<'_> {
             ..
         } = self.manager;
         let source = self.root.join("source");
-        fs::create_dir_all(source.join(arch)).map_err(text)?;
+        fs::create_dir_all(source.join(arch))?;
         let (mut index, mut files) = (String::new(), Vec::new());
         for Release { version, .. } in releases {
-            let data = fs::read(self.made(version)?).map_err(text)?;
+            let data = fs::read(self.made(version)?)?;
             let name = format!("{arch}/ccm-{version}{revision}{ending}");
             let (size, sum) = (data.len(), dist::hex(&Sha256::digest(&data)));
             // opkg calls the checksum SHA256sum.
@@ -320,10 +321,10 @@ impl Trial<'_> {
                  SHA256: {sum}\nSHA256sum: {sum}\n\n"
             );
             let file = source.join(name);
-            fs::write(&file, data).map_err(text)?;
+            fs::write(&file, data)?;
             files.push(file);
         }
-        fs::write(source.join("Packages"), index).map_err(text)?;
+        fs::write(source.join("Packages"), index)?;
         if let Some(line) = self.manager.index {
             match line.strip_suffix(" FILES") {
                 Some(line) => self.call(line, &files)?,
@@ -334,14 +335,14 @@ impl Trial<'_> {
     }
 
     /// The path of the package of a version.
-    fn made(&self, version: &str) -> Result<PathBuf, String> {
+    fn made(&self, version: &str) -> Result<PathBuf> {
         let ending = self.manager.ending;
-        let entries = fs::read_dir(self.folder.join(version)).map_err(text)?;
+        let entries = fs::read_dir(self.folder.join(version))?;
         let found = entries
             .flatten()
             .map(|entry| entry.path())
             .find(|path| path.to_string_lossy().ends_with(ending));
-        found.ok_or_else(|| format!("there is no {ending}"))
+        found.with_context(|| format!("there is no {ending}"))
     }
 
     /// Installs, upgrades and removes with the manager itself.
@@ -351,15 +352,14 @@ impl Trial<'_> {
             self.call(self.manager.install, &[self.made(&release.version)?])?;
             shell::output(Command::new(&ccm).arg("--version"))?;
             let listed = self.call(self.manager.list, &[])?;
-            if !listed.contains("usr/bin/ccm") {
-                return Err(format!(
-                    "it does not list the files of the package: {listed}"
-                ));
-            }
+            ensure!(
+                listed.contains("usr/bin/ccm"),
+                "it does not list the files of the package: {listed}"
+            );
         }
         self.call(self.manager.remove, &[])?;
         if ccm.exists() {
-            Err("the program is still there".to_owned())
+            bail!("the program is still there")
         } else {
             Ok(())
         }
@@ -372,9 +372,8 @@ impl Trial<'_> {
             let output = Command::new(ccm)
                 .args(words)
                 .env("PATH", self.root.join("bin"))
-                .output()
-                .map_err(text)?;
-            Ok::<_, String>((
+                .output()?;
+            anyhow::Ok((
                 output.status.code(),
                 String::from_utf8_lossy(&output.stdout).into_owned(),
             ))
@@ -398,20 +397,14 @@ impl Trial<'_> {
                 let (code, said) =
                     call(&["ensure", "package", "ccm", ensure, "--detailed-exitcodes"])?;
                 if code != Some(wanted) {
-                    return Err(format!("{ensure}: exit {code:?}, wanted {wanted}\n{said}"));
+                    bail!("{ensure}: exit {code:?}, wanted {wanted}\n{said}");
                 }
             }
             let (_, said) = call(&["status", "package", "ccm"])?;
             if !said.contains(&format!("version: {there}\n")) {
-                return Err(format!(
-                    "{ensure}: wanted {there}, but the status says\n{said}"
-                ));
+                bail!("{ensure}: wanted {there}, but the status says\n{said}");
             }
         }
         Ok(())
     }
-}
-
-fn text(error: std::io::Error) -> String {
-    error.to_string()
 }

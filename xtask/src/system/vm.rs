@@ -10,8 +10,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use anyhow::{Context, Result, anyhow, bail};
+
 use crate::dist::archive::{Entry, Style, gzip, tar};
 use crate::support::debian::Suite;
+use crate::support::flags::choose;
 use crate::support::shell;
 use crate::{Outcome, dist};
 
@@ -216,31 +219,18 @@ ccm:
         - beacon: {ensure: running, enable: true, subscribe: ["file#/etc/app/app.conf"]}
 "#;
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let mut only = Vec::new();
-    for pair in arguments.chunks(2) {
-        match pair {
-            [flag, name] if flag == "--only" && CASES.iter().any(|case| case.name == name) => {
-                only.push(name.as_str())
-            }
-            _ => {
-                let known: Vec<&str> = CASES.iter().map(|case| case.name).collect();
-                return Err(format!(
-                    "usage: vm [--only CASE]…; cases are {}",
-                    known.join(", ")
-                ));
-            }
-        }
-    }
-    let text = |error: std::io::Error| error.to_string();
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    only: Vec<String>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let chosen = choose(CASES, |case| case.name, &flags.only)?;
     let (mut passed, mut failed, mut missing) = (0, 0, Vec::new());
     for machine in [PC, MALTA, ARM] {
         let here = |case: &&Case| case.machine.triple == machine.triple;
-        let cases: Vec<&Case> = CASES
-            .iter()
-            .filter(here)
-            .filter(|case| only.is_empty() || only.contains(&case.name))
-            .collect();
+        let cases: Vec<&Case> = chosen.iter().copied().filter(here).collect();
         if cases.is_empty() {
             continue;
         }
@@ -263,7 +253,7 @@ pub fn run(arguments: &[String]) -> Outcome {
                 initramfs: &initramfs,
             };
             let console = guest.boot(&format!("CASE={}", case.name), case.extra)?;
-            fs::write(folder.join(format!("{}.log", case.name)), &console).map_err(text)?;
+            fs::write(folder.join(format!("{}.log", case.name)), &console)?;
             let lacking: Vec<&&str> = case
                 .shows
                 .iter()
@@ -286,8 +276,8 @@ pub fn run(arguments: &[String]) -> Outcome {
     println!("{passed} passed, {failed} failed");
     match (failed, missing.is_empty()) {
         (0, true) => Ok(()),
-        (0, false) => Err(format!("skipped, missing: {}", missing.join("; "))),
-        _ => Err("some machines failed".to_owned()),
+        (0, false) => bail!("skipped, missing: {}", missing.join("; ")),
+        _ => bail!("some machines failed"),
     }
 }
 
@@ -301,14 +291,14 @@ fn peaks(console: &str) -> String {
 }
 
 /// The directory for the files of a machine.
-pub fn folder(machine: &Machine) -> Result<PathBuf, String> {
+pub fn folder(machine: &Machine) -> Result<PathBuf> {
     let folder = shell::root().join("target/vm").join(machine.architecture);
-    fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
     Ok(folder)
 }
 
 /// Debian's kernel for a machine. It needs no module for an initramfs and a serial console.
-pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
+pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf> {
     let found = || {
         let entries = fs::read_dir(folder.join("out/boot"))
             .into_iter()
@@ -330,14 +320,13 @@ pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
                 .strip_prefix("Depends: ")
                 .filter(|name| name.starts_with("linux-image"))
         })
-        .ok_or_else(|| format!("{SUITE} has no {}", machine.kernel))?;
+        .with_context(|| format!("{SUITE} has no {}", machine.kernel))?;
     suite.unpack(package)?;
-    found().ok_or_else(|| "there is no kernel in the package".to_owned())
+    found().context("there is no kernel in the package")
 }
 
 /// An initramfs with init, `ccm` and manifests. It has no shell and no libraries.
-fn initramfs(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
-    let text = |error: std::io::Error| error.to_string();
+fn initramfs(folder: &Path, machine: &Machine) -> Result<PathBuf> {
     let ccm = dist::build(dist::target(machine.triple)?, &dist::WHOLE)?;
     let init = init(folder, machine)?;
     let file = |path: &str, data: &[u8]| Entry {
@@ -370,7 +359,7 @@ fn initramfs(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
         "init",
         0o100_755,
         (0, 0),
-        &fs::read(init).map_err(text)?,
+        &fs::read(init)?,
     );
     // Init scripts as BusyBox has them. The service `beacon` is a link to init.
     newc(
@@ -395,7 +384,7 @@ fn initramfs(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
         "ccm",
         0o100_755,
         (0, 0),
-        &fs::read(ccm).map_err(text)?,
+        &fs::read(ccm)?,
     );
     for (name, entries) in [
         ("site.tar.gz", &site[..]),
@@ -408,20 +397,12 @@ fn initramfs(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
             &[file("manifest.yaml", many(1000).as_bytes())],
         ),
     ] {
-        let data = gzip(&tar(
-            entries,
-            0,
-            Style {
-                dotted: false,
-                alpine_sums: false,
-                ends: true,
-            },
-        ));
+        let data = gzip(&tar(entries, 0, Style::Plain)?);
         newc(&mut out, &mut inode, name, 0o100_644, (0, 0), &data);
     }
     newc(&mut out, &mut inode, "TRAILER!!!", 0, (0, 0), &[]);
     let path = folder.join("initramfs.cpio.gz");
-    fs::write(&path, gzip(&out)).map_err(text)?;
+    fs::write(&path, gzip(&out))?;
     Ok(path)
 }
 
@@ -437,7 +418,7 @@ fn many(count: usize) -> String {
 }
 
 /// Compiles the init of a machine, if its source has changed.
-pub fn init(folder: &Path, machine: &Machine) -> Result<PathBuf, String> {
+pub fn init(folder: &Path, machine: &Machine) -> Result<PathBuf> {
     let (source, init) = (shell::root().join("tests/vm/init.c"), folder.join("init"));
     let time = |path: &Path| fs::metadata(path).and_then(|meta| meta.modified()).ok();
     if time(&init) > time(&source) {
@@ -500,7 +481,7 @@ pub struct Guest<'a> {
 impl Guest<'_> {
     /// Boots, and returns the console output when the machine is off. `words` are added to the
     /// kernel's command line.
-    pub fn boot(&self, words: &str, options: &[&str]) -> Result<String, String> {
+    pub fn boot(&self, words: &str, options: &[&str]) -> Result<String> {
         let mut command = Command::new(self.machine.qemu);
         command.args(self.machine.options);
         command.args([
@@ -528,25 +509,20 @@ impl Guest<'_> {
 }
 
 /// Runs qemu until the machine is off or the time limit is over, and returns the console output.
-fn console(command: &mut Command) -> Result<String, String> {
+fn console(command: &mut Command) -> Result<String> {
     let mut child = command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::inherit())
-        .spawn()
-        .map_err(|error| error.to_string())?;
-    let mut pipe = child.stdout.take().ok_or("no console")?;
+        .spawn()?;
+    let mut pipe = child.stdout.take().context("no console")?;
     let reader = std::thread::spawn(move || {
         let mut bytes = Vec::new();
         let _short = pipe.read_to_end(&mut bytes);
         String::from_utf8_lossy(&bytes).replace('\r', "")
     });
     let started = Instant::now();
-    while child
-        .try_wait()
-        .map_err(|error| error.to_string())?
-        .is_none()
-    {
+    while child.try_wait()?.is_none() {
         if started.elapsed() > LIMIT {
             let _ended = child.kill();
             let _reaped = child.wait();
@@ -556,5 +532,5 @@ fn console(command: &mut Command) -> Result<String, String> {
     }
     reader
         .join()
-        .map_err(|_| "the console reader panicked".to_owned())
+        .map_err(|_| anyhow!("the console reader panicked"))
 }

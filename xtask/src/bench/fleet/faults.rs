@@ -11,6 +11,7 @@ use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+use anyhow::{Context, Result, bail};
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
 use nix::sys::signal::{Signal, kill};
@@ -90,11 +91,11 @@ struct Machine {
 }
 
 impl Trial {
-    fn new(ccm: &Path, seed: u64) -> Result<Self, String> {
+    fn new(ccm: &Path, seed: u64) -> Result<Self> {
         let mut site = Site::new(ccm, LINES)?;
         // The file system disappears with this process.
         let none = None::<&str>;
-        fs::create_dir(site.disk()).map_err(|error| error.to_string())?;
+        fs::create_dir(site.disk())?;
         unshare(CloneFlags::CLONE_NEWNS)
             .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
             .and_then(|()| {
@@ -107,7 +108,7 @@ impl Trial {
                     Some(DISK),
                 )
             })
-            .map_err(|error| format!("mounting a small disk, which needs root: {error}"))?;
+            .context("mounting a small disk, which needs root")?;
         site.publish()?;
         let machine = |_| Machine {
             agents: Vec::new(),
@@ -203,7 +204,7 @@ impl Trial {
 
     fn free_disk(&mut self) -> Outcome {
         match fs::remove_file(self.filler()) {
-            Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.to_string()),
+            Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),
             _ => Ok(()),
         }
     }
@@ -214,8 +215,8 @@ impl Trial {
         loop {
             self.count.looks += 1;
             for (number, machine) in self.machines.iter_mut().enumerate() {
-                let fault = |text| format!("machine {number}: {text}");
-                machine.look(self.site.revision).map_err(fault)?;
+                let fault = || format!("machine {number}");
+                machine.look(self.site.revision).with_context(fault)?;
             }
             if began.elapsed() > time {
                 return Ok(());
@@ -247,10 +248,10 @@ impl Trial {
             if began.elapsed() > PATIENCE {
                 let known = self.machines.iter().map(|machine| machine.revision);
                 let known: Vec<u32> = known.collect();
-                return Err(format!(
+                bail!(
                     "revision {latest} is lost: the machines have {known:?}{}",
                     self.logs()
-                ));
+                );
             }
         }
         self.count.slowest = self.count.slowest.max(began.elapsed());
@@ -275,13 +276,11 @@ impl Trial {
         self.recover()?;
         for number in 0..MACHINES {
             let cache = self.site.disk().join(format!("{number}/cache"));
-            let names = fs::read_dir(cache).map_err(|error| error.to_string())?;
+            let names = fs::read_dir(cache)?;
             let names: Vec<_> = names.flatten().map(|entry| entry.file_name()).collect();
             // The version in use, and perhaps the next one.
             if names.len() > 2 {
-                return Err(format!(
-                    "machine {number}: {names:?} were left in the cache"
-                ));
+                bail!("machine {number}: {names:?} were left in the cache");
             }
         }
         Ok(())
@@ -303,7 +302,7 @@ impl Machine {
             .filter_map(|agent| works(agent).then_some(()));
         let working = working.count();
         if working > 1 {
-            return Err(format!("{working} agents work at the same time"));
+            bail!("{working} agents work at the same time");
         }
         let output = self.agents.first().and_then(Agent::output);
         let Some(output) = output else {
@@ -313,15 +312,11 @@ impl Machine {
         let revision = first.parse().unwrap_or(0);
         if output != text(revision, LINES) {
             let size = output.len();
-            return Err(format!(
-                "a torn file of {size} bytes, which begins with {first:?}"
-            ));
+            bail!("a torn file of {size} bytes, which begins with {first:?}");
         }
         if revision < self.revision || revision > latest {
             let before = self.revision;
-            return Err(format!(
-                "revision {revision} after {before}; the latest is {latest}"
-            ));
+            bail!("revision {revision} after {before}; the latest is {latest}");
         }
         self.revision = revision;
         Ok(())

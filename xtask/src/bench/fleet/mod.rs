@@ -10,55 +10,34 @@ use std::path::PathBuf;
 use std::thread::sleep;
 use std::time::{Duration, Instant, SystemTime};
 
+use anyhow::bail;
 use nix::sys::signal::Signal;
 
 use crate::support::shell;
 use crate::{Outcome, bench};
 use site::{Agent, Site};
 
-/// What the command line says.
-struct Options {
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
     ccm: Option<PathBuf>,
+    #[argh(option, default = "1000")]
     agents: usize,
+    #[argh(switch)]
     faults: bool,
+    #[argh(option, default = "600")]
     seconds: u64,
+    #[argh(option, default = "1")]
     seed: u64,
 }
 
-const USAGE: &str = "usage: fleet [--agents N | --faults [--seconds N] [--seed N]] [--ccm BINARY]";
-
-pub fn run(arguments: &[String]) -> Outcome {
-    let options = Options::read(arguments).ok_or(USAGE)?;
-    if options.faults {
-        let ccm = options.ccm.map_or_else(shell::build_ccm, Ok)?;
-        return faults::run(&ccm, Duration::from_secs(options.seconds), options.seed);
+pub fn run(flags: Flags) -> Outcome {
+    if flags.faults {
+        let ccm = flags.ccm.map_or_else(shell::build_ccm, Ok)?;
+        return faults::run(&ccm, Duration::from_secs(flags.seconds), flags.seed);
     }
-    let ccm = options.ccm.map_or_else(bench::release, Ok)?;
-    measure(Site::new(&ccm, 1)?, options.agents)
-}
-
-impl Options {
-    fn read(arguments: &[String]) -> Option<Self> {
-        let mut options = Self {
-            ccm: None,
-            agents: 1000,
-            faults: false,
-            seconds: 600,
-            seed: 1,
-        };
-        let mut words = arguments.iter();
-        while let Some(word) = words.next() {
-            match word.as_str() {
-                "--faults" => options.faults = true,
-                "--ccm" => options.ccm = Some(words.next()?.into()),
-                "--agents" => options.agents = words.next()?.parse().ok()?,
-                "--seconds" => options.seconds = words.next()?.parse().ok()?,
-                "--seed" => options.seed = words.next()?.parse().ok()?,
-                _ => return None,
-            }
-        }
-        Some(options)
-    }
+    let ccm = flags.ccm.map_or_else(bench::release, Ok)?;
+    measure(Site::new(&ccm, 1)?, flags.agents)
 }
 
 /// Agents that may be starting at the same time.
@@ -130,7 +109,7 @@ fn wait(condition: impl Fn() -> bool) -> Outcome {
     let began = Instant::now();
     while !condition() {
         if began.elapsed() > PATIENCE {
-            return Err(format!("not every agent has followed within {PATIENCE:?}"));
+            bail!("not every agent has followed within {PATIENCE:?}");
         }
         sleep(Duration::from_millis(100));
     }

@@ -10,12 +10,13 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::SystemTime;
 
+use anyhow::{Context, Result};
 use nix::mount::{MntFlags, umount2};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getgid, getuid};
 
 use crate::Outcome;
-use crate::scenarios::net::nats::{Mode, Server};
+use crate::support::servers::nats::{Mode, Server};
 use crate::support::shell;
 
 /// The directory with everything, and the server.
@@ -37,35 +38,31 @@ pub fn text(revision: u32, lines: usize) -> String {
     format!("{revision}\n").repeat(lines)
 }
 
-fn fault(error: std::io::Error) -> String {
-    error.to_string()
-}
-
 /// Creates a directory for the user of the agents.
 fn directory(path: &Path) -> Outcome {
-    fs::create_dir_all(path).map_err(fault)?;
+    fs::create_dir_all(path)?;
     match getuid().is_root() {
-        true => chown(path, Some(USER), Some(USER)).map_err(fault),
+        true => Ok(chown(path, Some(USER), Some(USER))?),
         false => Ok(()),
     }
 }
 
 impl Site {
     /// Starts the server. The manifest writes a file with this many lines.
-    pub fn new(ccm: &Path, lines: usize) -> Result<Self, String> {
+    pub fn new(ccm: &Path, lines: usize) -> Result<Self> {
         let memory = Path::new("/dev/shm");
         let base = match memory.is_dir() {
             true => memory.to_owned(),
             false => std::env::temp_dir(),
         };
         let folder = base.join(format!("ccm-fleet-{}", std::process::id()));
-        fs::create_dir_all(folder.join("nats/context")).map_err(fault)?;
-        fs::create_dir_all(folder.join("site")).map_err(fault)?;
+        fs::create_dir_all(folder.join("nats/context"))?;
+        fs::create_dir_all(folder.join("site"))?;
         // Agents of another user must reach it.
-        fs::copy(ccm, folder.join("ccm")).map_err(|error| format!("{}: {error}", ccm.display()))?;
+        fs::copy(ccm, folder.join("ccm")).with_context(|| ccm.display().to_string())?;
         let server = Server::start(Mode::Plain, &folder)?;
         let context = server.context.to_string();
-        fs::write(folder.join("nats/context/CCM.json"), context).map_err(fault)?;
+        fs::write(folder.join("nats/context/CCM.json"), context)?;
         Ok(Self {
             folder,
             revision: 0,
@@ -75,7 +72,7 @@ impl Site {
     }
 
     /// Publishes the next revision. Returns the time before that.
-    pub fn publish(&mut self) -> Result<SystemTime, String> {
+    pub fn publish(&mut self) -> Result<SystemTime> {
         if self.revision == 0 {
             shell::output(self.nats().args(["object", "add", "FLEET"]))?;
         }
@@ -89,8 +86,8 @@ impl Site {
             "data: {{out: /}}\nccm: {{resources: [file: {{name: \"{{{{ Data.out }}}}/file\", ensure: present, \
              source: payload, owner: \"{owner}\", group: \"{group}\", mode: \"0644\"}}]}}\n"
         );
-        fs::write(site.join("manifest.yaml"), manifest).map_err(fault)?;
-        fs::write(site.join("payload"), text(self.revision, self.lines)).map_err(fault)?;
+        fs::write(site.join("manifest.yaml"), manifest)?;
+        fs::write(site.join("payload"), text(self.revision, self.lines))?;
         let archive = self.folder.join("site.tgz");
         shell::output(
             Command::new("tar")
@@ -128,7 +125,7 @@ impl Site {
     }
 
     /// Starts the agent with this number, with these lines of configuration.
-    pub fn agent(&self, number: usize, more: &str) -> Result<Agent, String> {
+    pub fn agent(&self, number: usize, more: &str) -> Result<Agent> {
         static STARTED: AtomicUsize = AtomicUsize::new(0);
         let folder = self.folder.join(format!("agents/{number}"));
         let disk = self.disk().join(number.to_string());
@@ -138,13 +135,13 @@ impl Site {
         let configuration = folder.join("agent.yaml");
         if !configuration.exists() {
             let data = format!("data: {{out: {}/out}}\n", disk.display());
-            fs::write(folder.join("data.yaml"), data).map_err(fault)?;
+            fs::write(folder.join("data.yaml"), data)?;
             let text = format!(
                 "manifests: [\"obj://FLEET/site.tgz\"]\nexternal_data_url: {}/data.yaml\ncache_dir: {}/cache\n{more}\n",
                 folder.display(),
                 disk.display()
             );
-            fs::write(&configuration, text).map_err(fault)?;
+            fs::write(&configuration, text)?;
         }
         let log = folder.join(format!("log-{}", STARTED.fetch_add(1, Ordering::Relaxed)));
         // The agents end with this task, however it ends.
@@ -166,13 +163,11 @@ impl Site {
             .env("XDG_RUNTIME_DIR", folder.join("run"))
             .stdin(Stdio::null())
             .stdout(Stdio::null())
-            .stderr(File::create(&log).map_err(fault)?);
+            .stderr(File::create(&log)?);
         Ok(Agent {
             output: disk.join("out/file"),
             log,
-            process: command
-                .spawn()
-                .map_err(|error| format!("setpriv: {error}"))?,
+            process: command.spawn().context("setpriv")?,
         })
     }
 }

@@ -7,6 +7,8 @@ use std::sync::Mutex;
 use std::thread;
 use std::time::Duration;
 
+use anyhow::{Result, anyhow, bail};
+
 use crate::Outcome;
 use crate::bench::{self, Ended};
 
@@ -58,7 +60,7 @@ pub(super) fn run(title: &str, ccm: &Path, folder: &Path, faults: Vec<Fault>) ->
                 if expected != Expected::Either && is_good != (expected == Expected::Success) {
                     wrong
                         .lock()
-                        .map_err(|_| "a thread failed")?
+                        .map_err(|_| anyhow!("a thread failed"))?
                         .push(name.clone());
                 }
                 Ok(line(&name, &ended))
@@ -67,21 +69,21 @@ pub(super) fn run(title: &str, ccm: &Path, folder: &Path, faults: Vec<Fault>) ->
         }
         let ended = running.into_iter().map(|thread| thread.join());
         ended
-            .map(|result| result.map_err(|_| "a thread failed".to_owned())?)
-            .collect::<Result<Vec<String>, String>>()
+            .map(|result| result.map_err(|_| anyhow!("a thread failed"))?)
+            .collect::<Result<Vec<String>>>()
     })?;
     println!("\n| {title} | wall s | peak MiB | exit code and message |\n|---|---|---|---|");
     lines.iter().for_each(|line| println!("{line}"));
-    let wrong = wrong.into_inner().map_err(|_| "a thread failed")?;
+    let wrong = wrong.into_inner().map_err(|_| anyhow!("a thread failed"))?;
     if wrong.is_empty() {
         return Ok(());
     }
-    Err(format!("unexpected exit code: {}", wrong.join(", ")))
+    bail!("unexpected exit code: {}", wrong.join(", "))
 }
 
 /// Runs the command of a fault, with a run directory of its own.
-fn one(ccm: &Path, folder: &Path, own: &Path, fault: Fault) -> Result<Ended, String> {
-    fs::create_dir_all(own).map_err(|error| error.to_string())?;
+fn one(ccm: &Path, folder: &Path, own: &Path, fault: Fault) -> Result<Ended> {
+    fs::create_dir_all(own)?;
     let meanwhile = thread::spawn(fault.meanwhile);
     let mut command = Command::new("sh");
     command
@@ -93,7 +95,7 @@ fn one(ccm: &Path, folder: &Path, own: &Path, fault: Fault) -> Result<Ended, Str
         .env("SSL_CERT_FILE", folder.join("ca.pem"))
         .env("XDG_RUNTIME_DIR", own);
     let ended = bench::watch(&mut command);
-    meanwhile.join().map_err(|_| "a thread failed")??;
+    meanwhile.join().map_err(|_| anyhow!("a thread failed"))??;
     ended
 }
 

@@ -4,12 +4,17 @@
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow};
 
 use crate::Outcome;
 use crate::bench::{self, Figure};
-use crate::support::{shell, tools};
+use crate::support::servers::Daemon;
+use crate::support::servers::certificates::{self, Validity};
+use crate::support::servers::nats::{Mode, Server};
+use crate::support::shell;
 
 mod faults;
 mod nats;
@@ -25,25 +30,15 @@ const SIZES: [usize; 2] = [1, 200];
 /// Runs of each command. The median counts.
 const RUNS: usize = 5;
 
-pub fn run(arguments: &[String]) -> Outcome {
-    let (only_faults, arguments) = match arguments {
-        [flag, rest @ ..] if flag == "--faults" => (true, rest),
-        _ => (false, arguments),
-    };
-    let ccm = match arguments {
-        [flag, path] if flag == "--ccm" => PathBuf::from(path),
-        [] => bench::release()?,
-        _ => return Err("usage: bench --network [--faults] [--ccm BINARY]".to_owned()),
-    };
-    let ccm = fs::canonicalize(&ccm).map_err(|error| format!("{}: {error}", ccm.display()))?;
+pub fn run(ccm: &Path, only_faults: bool) -> Outcome {
+    let ccm = fs::canonicalize(ccm).with_context(|| ccm.display().to_string())?;
     let place = Place::new()?;
     let _web = place.web_server()?;
-    let _nats = place.nats_server()?;
     if !only_faults {
         downloads(&ccm, &place)?;
     }
     place.make_site(1)?;
-    let site = fs::read(place.folder.join("site-1.tgz")).map_err(text)?;
+    let site = fs::read(place.folder.join("site-1.tgz"))?;
     let (ccm, folder) = (&ccm, &place.folder);
     let web = web::faults(folder, &site)?;
     let nats = nats::faults(folder)?;
@@ -51,7 +46,9 @@ pub fn run(arguments: &[String]) -> Outcome {
     std::thread::scope(|scope| {
         let web = scope.spawn(|| faults::run("web server", ccm, folder, web));
         let nats = faults::run("NATS server", ccm, folder, nats);
-        web.join().map_err(|_| "a thread failed")?.and(nats)
+        web.join()
+            .map_err(|_| anyhow!("a thread failed"))?
+            .and(nats)
     })
 }
 
@@ -96,38 +93,29 @@ fn downloads(ccm: &Path, place: &Place) -> Outcome {
     Ok(())
 }
 
-/// The ports of the servers.
+/// The port of the web server.
 const WEB: u16 = 18_443;
-const NATS: u16 = 18_422;
 
 /// The directory with sites, certificates and the data of the servers.
 struct Place {
     folder: PathBuf,
-    nats: PathBuf,
-}
-
-/// A server that is ended with this value.
-struct Server(Child);
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _gone_already = self.0.kill();
-        let _status = self.0.wait();
-    }
+    nats: Server,
 }
 
 impl Place {
-    fn new() -> Result<Self, String> {
+    fn new() -> Result<Self> {
         let folder = shell::target().join("bench/network");
         let _absent = fs::remove_dir_all(&folder);
-        fs::create_dir_all(folder.join("nats/context")).map_err(text)?;
-        fs::create_dir_all(folder.join("out")).map_err(text)?;
-        let context = format!("{{\"url\": \"nats://127.0.0.1:{NATS}\"}}");
-        fs::write(folder.join("nats/context/CCM.json"), context).map_err(text)?;
-        Ok(Self {
-            folder,
-            nats: tools::NATS.get()?,
-        })
+        fs::create_dir_all(folder.join("nats/context"))?;
+        fs::create_dir_all(folder.join("out"))?;
+        let nats = Server::start(Mode::Plain, &folder)?;
+        fs::write(
+            folder.join("nats/context/CCM.json"),
+            nats.context.to_string(),
+        )?;
+        let place = Self { folder, nats };
+        shell::output(&mut place.shell("$NATS object add SITES"))?;
+        Ok(place)
     }
 
     /// A shell command in the directory.
@@ -135,8 +123,8 @@ impl Place {
         let mut command = Command::new("sh");
         command.args(["-c", &format!("cd {} && {line}", self.folder.display())]);
         command
-            .env("NATS", &self.nats)
-            .env("NATS_URL", format!("nats://127.0.0.1:{NATS}"))
+            .env("NATS", &self.nats.client)
+            .env("NATS_URL", format!("nats://127.0.0.1:{}", self.nats.port))
             .env("OUT", self.folder.join("out"))
             .env("SSL_CERT_FILE", self.folder.join("ca.pem"))
             .env("XDG_CONFIG_HOME", &self.folder)
@@ -145,59 +133,33 @@ impl Place {
     }
 
     /// Serves the directory by HTTPS.
-    fn web_server(&self) -> Result<Server, String> {
-        shell::output(&mut self.shell(
-            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost \
-             -addext subjectAltName=DNS:localhost -addext basicConstraints=critical,CA:false -keyout key.pem -out ca.pem",
-        ))?;
-        self.serve(
-            &format!("exec openssl s_server -quiet -WWW -accept {WEB} -cert ca.pem -key key.pem"),
-            WEB,
-        )
-    }
-
-    fn nats_server(&self) -> Result<Server, String> {
-        let program = tools::NATS_SERVER.get()?;
+    fn web_server(&self) -> Result<Daemon> {
+        certificates::write(&self.folder, Validity::Good)?;
         let line = format!(
-            "exec {} -a 127.0.0.1 -p {NATS} -js -sd data",
-            program.display()
+            "exec openssl s_server -quiet -WWW -accept 127.0.0.1:{WEB} -cert server.pem -key server.key"
         );
-        let server = self.serve(&line, NATS)?;
-        shell::output(&mut self.shell("$NATS object add SITES"))?;
-        Ok(server)
-    }
-
-    fn serve(&self, line: &str, port: u16) -> Result<Server, String> {
-        let mut command = self.shell(line);
-        command
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null());
-        let server = Server(command.spawn().map_err(text)?);
-        let start = Instant::now();
-        while std::net::TcpStream::connect(("127.0.0.1", port)).is_err() {
-            if start.elapsed() > Duration::from_secs(20) {
-                return Err(format!("no server on port {port}: {line}"));
-            }
-            std::thread::sleep(Duration::from_millis(50));
-        }
-        Ok(server)
+        Daemon::start(
+            &mut self.shell(&line),
+            WEB,
+            &self.folder.join("web.log"),
+            "",
+        )
     }
 
     /// Packs a manifest and a file of this many MiB, which shrinks by a quarter, and stores the
     /// archive on both servers.
     fn make_site(&self, size: usize) -> Outcome {
         let site = self.folder.join("site");
-        fs::create_dir_all(&site).map_err(text)?;
+        fs::create_dir_all(&site)?;
         let manifest = "ccm: {resources: [exec: {name: /bin/true}]}\n";
-        fs::write(site.join("manifest.yaml"), manifest).map_err(text)?;
-        write_noise(&site.join("data"), size << 20).map_err(text)?;
+        fs::write(site.join("manifest.yaml"), manifest)?;
+        write_noise(&site.join("data"), size << 20)?;
         shell::output(&mut self.shell(&format!("tar -C site -czf site-{size}.tgz .")))?;
         let put = format!("$NATS object put SITES site-{size}.tgz --force --no-progress");
         shell::output(&mut self.shell(&put)).map(drop)
     }
 
-    fn median(&self, ccm: &Path, line: &str) -> Result<Figure, String> {
+    fn median(&self, ccm: &Path, line: &str) -> Result<Figure> {
         let mut figures = Vec::new();
         for _ in 0..RUNS {
             figures.push(bench::measure(self.shell(line).env("CCM", ccm))?);
@@ -219,8 +181,4 @@ fn write_noise(path: &Path, size: usize) -> std::io::Result<()> {
         file.write_all(&(state >> 16 & 0x3f3f_3f3f | 0x4040_4040).to_le_bytes()[..4])?;
     }
     file.flush()
-}
-
-fn text(error: std::io::Error) -> String {
-    error.to_string()
 }

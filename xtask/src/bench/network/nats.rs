@@ -3,18 +3,21 @@
 
 use std::fs;
 use std::io::{self, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::Path;
 use std::process::Command;
 use std::thread;
 use std::time::Duration;
+
+use anyhow::{Context, Result};
 
 use super::faults::Expected::{self, Either, Failure, Success};
 use super::faults::Fault;
 use super::peer::{GREETING, Peer, Request};
 use super::proxy;
 use crate::Outcome;
-use crate::scenarios::net::nats::{Mode, Server};
+use crate::support::servers::nats::{Mode, Server};
+use crate::support::servers::{free_port, listen};
 use crate::support::shell;
 
 /// Serves one connection.
@@ -125,14 +128,14 @@ const NETWORKS: &[(&str, proxy::Fault, Expected)] = &[
 ];
 
 /// Starts a server for each fault. `folder` has the site of 1 MiB.
-pub(super) fn faults(folder: &Path) -> Result<Vec<Fault>, String> {
+pub(super) fn faults(folder: &Path) -> Result<Vec<Fault>> {
     let mut faults = Vec::new();
     for (name, serve) in HOSTILE {
-        let line = apply(folder, start(*serve)?)?;
+        let line = apply(folder, listen(|_, stream| serve(stream))?)?;
         faults.push(Fault::new(&format!("a server that {name}"), line, Failure));
     }
     for (name, description, size, pause) in OBJECTS {
-        let port = start(move |stream| {
+        let port = listen(move |_, stream| {
             answer(stream, |peer, request| {
                 object(peer, request, description, *size, *pause)
             })
@@ -158,7 +161,7 @@ pub(super) fn faults(folder: &Path) -> Result<Vec<Fault>, String> {
 }
 
 /// A server that is killed, and started again a second later.
-fn restarts(folder: &Path) -> Result<Vec<Fault>, String> {
+fn restarts(folder: &Path) -> Result<Vec<Fault>> {
     let slow = proxy::Fault::Delay(Duration::from_millis(100));
     let fault = |name: &str, server: Real, line: String| Fault {
         meanwhile: Box::new(move || server.restart()),
@@ -176,7 +179,7 @@ fn restarts(folder: &Path) -> Result<Vec<Fault>, String> {
     let machines: String = (1..=20)
         .map(|n| format!("  m{n}: {{address: 10.0.0.{n}, modules: [network]}}\n"))
         .collect();
-    fs::write(folder.join("mesh.yaml"), format!("machines:\n{machines}")).map_err(text)?;
+    fs::write(folder.join("mesh.yaml"), format!("machines:\n{machines}"))?;
     let context = context(folder, publish.port)?;
     let line = format!("$CCM mesh publish FLEET --mesh ../mesh.yaml --context {context}");
     faults.push(fault("a publish", publish, line));
@@ -204,12 +207,9 @@ struct Real {
 }
 
 impl Real {
-    fn start(folder: &Path, fault: proxy::Fault) -> Result<Self, String> {
-        let own = folder.join(format!(
-            "server-{}",
-            crate::scenarios::net::nats::free_port()?
-        ));
-        fs::create_dir_all(&own).map_err(text)?;
+    fn start(folder: &Path, fault: proxy::Fault) -> Result<Self> {
+        let own = folder.join(format!("server-{}", free_port()?));
+        fs::create_dir_all(&own)?;
         let server = Server::start(Mode::Plain, &own)?;
         let nats = |words: &[&str]| {
             let mut command = Command::new(&server.client);
@@ -227,11 +227,11 @@ impl Real {
             "--force",
             "--no-progress",
         ])?;
-        let url = proxy::start(server.port, fault).map_err(text)?;
+        let url = proxy::start(server.port, fault)?;
         let port = url.rsplit(':').next().and_then(|port| port.parse().ok());
         Ok(Self {
             server,
-            port: port.ok_or("a proxy without a port")?,
+            port: port.context("a proxy without a port")?,
         })
     }
 
@@ -246,31 +246,16 @@ impl Real {
 }
 
 /// The command that applies the site from the server on this port.
-fn apply(folder: &Path, port: u16) -> Result<String, String> {
+fn apply(folder: &Path, port: u16) -> Result<String> {
     let context = context(folder, port)?;
     Ok(format!("$CCM apply obj://SITES/site --context {context}"))
 }
 
 /// Writes the context of a server. Returns its path.
-fn context(folder: &Path, port: u16) -> Result<String, String> {
+fn context(folder: &Path, port: u16) -> Result<String> {
     let path = folder.join(format!("{port}.json"));
-    fs::write(&path, format!("{{\"url\": \"nats://127.0.0.1:{port}\"}}")).map_err(text)?;
+    fs::write(&path, format!("{{\"url\": \"nats://127.0.0.1:{port}\"}}"))?;
     Ok(path.display().to_string())
-}
-
-/// Serves every connection like this. Returns the port.
-fn start(
-    serve: impl Fn(TcpStream) -> io::Result<()> + Clone + Send + 'static,
-) -> Result<u16, String> {
-    let listener = TcpListener::bind("127.0.0.1:0").map_err(text)?;
-    let port = listener.local_addr().map_err(text)?.port();
-    thread::spawn(move || {
-        for stream in listener.incoming().flatten() {
-            let serve = serve.clone();
-            thread::spawn(move || serve(stream));
-        }
-    });
-    Ok(port)
 }
 
 /// Speaks NATS, and gives every published message to `each`.
@@ -317,8 +302,4 @@ fn forever() -> io::Result<()> {
     loop {
         thread::sleep(Duration::from_secs(1000));
     }
-}
-
-fn text(error: io::Error) -> String {
-    error.to_string()
 }

@@ -1,12 +1,12 @@
 //! Web servers that fail. All of them speak TLS.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::TcpListener;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 use std::thread;
 use std::time::Duration;
 
+use anyhow::Result;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
@@ -14,6 +14,7 @@ use rustls::{ServerConfig, ServerConnection, StreamOwned};
 use super::faults::Expected::{Failure, Success};
 use super::faults::{Expected, Fault};
 use crate::dist::archive::{Entry, Style, gzip, tar};
+use crate::support::servers::listen;
 
 /// What a client asks for.
 struct Request {
@@ -162,21 +163,15 @@ static BOMB: LazyLock<Vec<u8>> = LazyLock::new(|| {
         mode: 0o644,
         data: vec![0; 300 << 20],
     };
-    let style = Style {
-        dotted: false,
-        alpine_sums: false,
-        ends: true,
-    };
-    gzip(&tar(&[zeros], 0, style))
+    gzip(&tar(&[zeros], 0, Style::Plain).expect("the name is valid"))
 });
 
 /// Starts a server for each fault. `folder` has their certificate.
-pub(super) fn faults(folder: &Path, site: &[u8]) -> Result<Vec<Fault>, String> {
+pub(super) fn faults(folder: &Path, site: &[u8]) -> Result<Vec<Fault>> {
     // Made before the clock starts.
     LazyLock::force(&BOMB);
-    let config = config(folder).map_err(|error| error.to_string())?;
-    let start =
-        |serve: Answer| start(&config, site.to_vec(), serve).map_err(|error| error.to_string());
+    let config = config(folder)?;
+    let start = |serve: Answer| start(&config, site.to_vec(), serve);
     let fault = |name: &str, user: &str, port: u16, expected| {
         let line = format!("$CCM apply https://{user}localhost:{port}/site");
         Fault::new(name, line, expected)
@@ -206,10 +201,10 @@ pub(super) fn faults(folder: &Path, site: &[u8]) -> Result<Vec<Fault>, String> {
 type Answer = Box<dyn Fn(&Request, &[u8], &mut dyn Write) -> io::Result<()> + Send + Sync>;
 
 #[expect(deprecated, reason = "as in the program: see docs/dependencies.md")]
-fn config(folder: &Path) -> Result<Arc<ServerConfig>, Box<dyn std::error::Error>> {
+fn config(folder: &Path) -> Result<Arc<ServerConfig>> {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let certificate = CertificateDer::from_pem_file(folder.join("ca.pem"))?;
-    let key = PrivateKeyDer::from_pem_file(folder.join("key.pem"))?;
+    let certificate = CertificateDer::from_pem_file(folder.join("server.pem"))?;
+    let key = PrivateKeyDer::from_pem_file(folder.join("server.key"))?;
     let config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()
@@ -218,23 +213,12 @@ fn config(folder: &Path) -> Result<Arc<ServerConfig>, Box<dyn std::error::Error>
 }
 
 /// Starts a server and returns its port.
-fn start(config: &Arc<ServerConfig>, site: Vec<u8>, serve: Answer) -> io::Result<u16> {
-    let listener = TcpListener::bind("127.0.0.1:0")?;
-    let port = listener.local_addr()?.port();
-    let (config, shared) = (Arc::clone(config), Arc::new((site, serve)));
-    thread::spawn(move || {
-        for (number, stream) in listener.incoming().flatten().enumerate() {
-            let Ok(session) = ServerConnection::new(Arc::clone(&config)) else {
-                return;
-            };
-            let shared = Arc::clone(&shared);
-            thread::spawn(move || {
-                let (site, serve) = &*shared;
-                converse(number, StreamOwned::new(session, stream), site, serve)
-            });
-        }
-    });
-    Ok(port)
+fn start(config: &Arc<ServerConfig>, site: Vec<u8>, serve: Answer) -> Result<u16> {
+    let config = Arc::clone(config);
+    listen(move |number, stream| {
+        let session = ServerConnection::new(Arc::clone(&config)).map_err(io::Error::other)?;
+        converse(number, StreamOwned::new(session, stream), &site, &serve)
+    })
 }
 
 fn converse(

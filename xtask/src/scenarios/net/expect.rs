@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use anyhow::{Result, anyhow, bail, ensure};
 use serde::Deserialize;
 use serde_json::Value as Json;
 use yaml_rust2::{Yaml, YamlLoader};
@@ -10,6 +11,7 @@ use yaml_rust2::{Yaml, YamlLoader};
 use super::super::format::{Many, Map, Short};
 use super::super::scenario::has_crashed;
 use super::super::text::{self, Tokens};
+use crate::Outcome;
 
 /// What must be seen after a step. Texts may begin with `re:`, then they are regular expressions.
 #[derive(Debug, Default, Deserialize)]
@@ -65,19 +67,17 @@ pub fn judge(
     err: &str,
     work: &Path,
     tokens: &Tokens,
-) -> Result<(), String> {
+) -> Outcome {
     let both = format!("{out}\n{err}");
     if has_crashed(code, &both) {
-        return Err(format!("crash: {}", text::short(&both)));
+        bail!("crash: {}", text::short(&both));
     }
     let as_wanted = match &expect.exit.0[..] {
         [] => code == 0,
         [Json::String(_)] => code != 0,
         codes => codes.contains(&code.into()),
     };
-    if !as_wanted {
-        return Err(format!("exit {code}: {}", text::short(&both)));
-    }
+    ensure!(as_wanted, "exit {code}: {}", text::short(&both));
     let texts = [
         (
             "stdout",
@@ -100,19 +100,19 @@ pub fn judge(
             .as_ref()
             .is_some_and(|wanted| tokens.fill(wanted) != text)
         {
-            return Err(format!("{label} is {}", text::short(text)));
+            bail!("{label} is {}", text::short(text));
         }
         search(label, text, has, not, tokens)?;
     }
     if expect.json.is_some() || expect.json_has.is_some() {
         let found: Json = serde_json::from_str(out)
-            .map_err(|error| format!("stdout is not JSON ({error}): {}", text::short(out)))?;
+            .map_err(|error| anyhow!("stdout is not JSON ({error}): {}", text::short(out)))?;
         if expect
             .json
             .as_ref()
             .is_some_and(|wanted| tokens.fill_json(wanted) != found)
         {
-            return Err(format!("stdout is {found}"));
+            bail!("stdout is {found}");
         }
         if let Some(part) = &expect.json_has {
             subset(&tokens.fill_json(part), &found, "$")?;
@@ -121,14 +121,14 @@ pub fn judge(
     if let Some(wanted) = &expect.yaml {
         let found = yaml(out)?;
         if tokens.fill_json(wanted) != found {
-            return Err(format!("stdout is {found}"));
+            bail!("stdout is {found}");
         }
     }
     files(&expect.files, work, tokens)
 }
 
 /// Checks files in the working directory.
-pub fn files(rules: &Map<Short<FileRule>>, work: &Path, tokens: &Tokens) -> Result<(), String> {
+pub fn files(rules: &Map<Short<FileRule>>, work: &Path, tokens: &Tokens) -> Outcome {
     for (name, Short(rule)) in rules {
         file(&work.join("d").join(tokens.fill(name)), rule, tokens)?;
     }
@@ -136,8 +136,8 @@ pub fn files(rules: &Map<Short<FileRule>>, work: &Path, tokens: &Tokens) -> Resu
 }
 
 /// A YAML document as JSON.
-fn yaml(text: &str) -> Result<Json, String> {
-    let documents = YamlLoader::load_from_str(text).map_err(|error| error.to_string())?;
+fn yaml(text: &str) -> Result<Json> {
+    let documents = YamlLoader::load_from_str(text)?;
     Ok(documents.first().map_or(Json::Null, as_json))
 }
 
@@ -167,26 +167,26 @@ pub fn search(
     has: &Many<String>,
     not: &Many<String>,
     tokens: &Tokens,
-) -> Result<(), String> {
+) -> Outcome {
     let matches = |wanted: &String| match tokens.fill(wanted).strip_prefix("re:") {
         Some(pattern) => text::regex(pattern).is_match(text),
         None => text.contains(&tokens.fill(wanted)),
     };
     if let Some(wanted) = has.0.iter().find(|wanted| !matches(wanted)) {
-        return Err(format!("{label} lacks {wanted:?}: {}", text::short(text)));
+        bail!("{label} lacks {wanted:?}: {}", text::short(text));
     }
     match not.0.iter().find(|unwanted| matches(unwanted)) {
-        Some(unwanted) => Err(format!("{label} has {unwanted:?}: {}", text::short(text))),
+        Some(unwanted) => bail!("{label} has {unwanted:?}: {}", text::short(text)),
         None => Ok(()),
     }
 }
 
-fn file(path: &PathBuf, rule: &FileRule, tokens: &Tokens) -> Result<(), String> {
+fn file(path: &PathBuf, rule: &FileRule, tokens: &Tokens) -> Outcome {
     let name = path.display().to_string();
     match (fs::symlink_metadata(path).is_ok(), rule.absent) {
-        (true, true) => return Err(format!("{name} exists")),
+        (true, true) => bail!("{name} exists"),
         (false, true) => return Ok(()),
-        (false, false) => return Err(format!("{name} is missing")),
+        (false, false) => bail!("{name} is missing"),
         (true, false) => {}
     }
     let data = fs::read(path).unwrap_or_default();
@@ -196,12 +196,12 @@ fn file(path: &PathBuf, rule: &FileRule, tokens: &Tokens) -> Result<(), String> 
         .as_ref()
         .is_some_and(|wanted| tokens.fill(wanted) != data)
     {
-        return Err(format!("{name} holds {}", text::short(&data)));
+        bail!("{name} holds {}", text::short(&data));
     }
     let lines = data.lines().count();
     let is_few = rule.lines_min.is_some_and(|least| lines < least);
     if is_few || rule.lines_max.is_some_and(|most| lines > most) {
-        return Err(format!("{name} has {lines} lines"));
+        bail!("{name} has {lines} lines");
     }
     search(&name, &data, &rule.has, &rule.not, tokens)
 }
@@ -217,13 +217,8 @@ fn several(value: &Json) -> impl Iterator<Item = &Json> {
 
 /// Whether `got` has all that `want` says. `$any_of`, `$type` with `$min`, `$contains` and `$lacks`
 /// are rules, not names.
-fn subset(want: &Json, got: &Json, path: &str) -> Result<(), String> {
-    let differs = || {
-        Err(format!(
-            "{path}: {} is not {want}",
-            text::short(&got.to_string())
-        ))
-    };
+fn subset(want: &Json, got: &Json, path: &str) -> Outcome {
+    let differs = || bail!("{path}: {} is not {want}", text::short(&got.to_string()));
     if let Some(map) = want.as_object() {
         if let Some(choices) = map.get("$any_of") {
             let any = several(choices).any(|choice| subset(choice, got, path).is_ok());
@@ -271,7 +266,7 @@ fn subset(want: &Json, got: &Json, path: &str) -> Result<(), String> {
         for (key, value) in map {
             match found.get(key) {
                 Some(got) => subset(value, got, &format!("{path}.{key}"))?,
-                None => return Err(format!("{path}.{key}: missing")),
+                None => bail!("{path}.{key}: missing"),
             }
         }
         return Ok(());

@@ -4,7 +4,6 @@
 
 mod expect;
 mod files;
-pub mod nats;
 mod watch;
 
 use std::collections::BTreeMap;
@@ -13,6 +12,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use anyhow::{Context, Result, bail};
 use nix::unistd::{Group, User, getgid, getuid};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -24,6 +24,8 @@ use super::format::{self, Many, Map, Short};
 use super::running::{Ended, Running};
 use super::text::Tokens;
 use super::{Options, Verdict, http, process};
+use crate::Outcome;
+use crate::support::servers::{free_port, nats};
 use crate::support::shell;
 
 #[derive(Debug, Default, Deserialize)]
@@ -157,7 +159,7 @@ pub fn run(scenario: &Scenario, options: &Options) -> Verdict {
     }
     match outcome {
         Ok(()) => Verdict::Passed,
-        Err(reason) => Verdict::Failed(vec![reason]),
+        Err(reason) => Verdict::Failed(vec![format!("{reason:#}")]),
     }
 }
 
@@ -181,9 +183,9 @@ fn have(need: &str) -> bool {
 
 impl<'a> Run<'a> {
     /// Makes the directories and files, and starts the servers.
-    fn new(scenario: &'a Scenario, options: &'a Options, work: &'a Path) -> Result<Self, String> {
+    fn new(scenario: &'a Scenario, options: &'a Options, work: &'a Path) -> Result<Self> {
         for name in ["home", "cfg", "tmp", "d"] {
-            fs::create_dir(work.join(name)).map_err(text)?;
+            fs::create_dir(work.join(name))?;
         }
         let mut tokens = tokens(options, work)?;
         let http = match scenario.http.is_empty() {
@@ -191,7 +193,7 @@ impl<'a> Run<'a> {
             false => {
                 let routes = scenario.http.iter();
                 let routes = routes.map(|(path, route)| (path.clone(), route.into()));
-                let server = http::Server::start(routes.collect(), tokens.clone()).map_err(text)?;
+                let server = http::Server::start(routes.collect(), tokens.clone())?;
                 let host = format!("127.0.0.1:{}", server.port);
                 tokens.0.push(("@HTTPHOST@".to_owned(), host.clone()));
                 tokens
@@ -209,13 +211,13 @@ impl<'a> Run<'a> {
                 }
                 tokens.0.extend(server.tokens());
                 let contexts = work.join("cfg/nats/context");
-                fs::create_dir_all(&contexts).map_err(text)?;
-                fs::write(contexts.join("CCM.json"), server.context.to_string()).map_err(text)?;
+                fs::create_dir_all(&contexts)?;
+                fs::write(contexts.join("CCM.json"), server.context.to_string())?;
                 Some(server)
             }
         };
-        files::write(&work.join("d"), &scenario.files, &tokens).map_err(text)?;
-        files::write(&work.join("cfg/choria/ccm"), &scenario.user_facts, &tokens).map_err(text)?;
+        files::write(&work.join("d"), &scenario.files, &tokens)?;
+        files::write(&work.join("cfg/choria/ccm"), &scenario.user_facts, &tokens)?;
         Ok(Self {
             scenario,
             options,
@@ -227,16 +229,15 @@ impl<'a> Run<'a> {
         })
     }
 
-    fn steps(&mut self) -> Result<(), String> {
+    fn steps(&mut self) -> Outcome {
         for (index, step) in self.scenario.steps.iter().enumerate() {
-            self.step(step)
-                .map_err(|reason| format!("step {index}: {reason}"))?;
+            self.step(step).with_context(|| format!("step {index}"))?;
         }
         Ok(())
     }
 
-    fn step(&mut self, step: &Step) -> Result<(), String> {
-        files::write(&self.work.join("d"), &step.write, &self.tokens).map_err(text)?;
+    fn step(&mut self, step: &Step) -> Outcome {
+        files::write(&self.work.join("d"), &step.write, &self.tokens)?;
         if let Some(arguments) = &step.natscli {
             return self.natscli(arguments, step);
         }
@@ -256,18 +257,18 @@ impl<'a> Run<'a> {
             let server = self
                 .nats
                 .as_mut()
-                .ok_or("the scenario has no NATS server")?;
+                .context("the scenario has no NATS server")?;
             return match action.as_str() {
                 "stop" => server.stop(),
                 _ => server.start_again(),
             };
         }
         if let Some(name) = &step.cpu {
-            let process = self.started.get(name).ok_or("nothing was started")?;
+            let process = self.started.get(name).context("nothing was started")?;
             return watch::cpu(process.id(), step.seconds, step.max * self.options.slow);
         }
         if let Some(name) = &step.proc {
-            let process = self.started.get(name).ok_or("nothing was started")?;
+            let process = self.started.get(name).context("nothing was started")?;
             return watch::memory(process.id(), step.max_rss_mib);
         }
         if let (Some(server), false) = (&self.http, step.http_set.is_empty()) {
@@ -287,13 +288,13 @@ impl<'a> Run<'a> {
             return self.command(step);
         }
         match step.write.is_empty() {
-            true => Err("a step without a command".to_owned()),
+            true => bail!("a step without a command"),
             false => Ok(()),
         }
     }
 
     /// Runs `ccm` or a script, and looks at what it did.
-    fn command(&self, step: &Step) -> Result<(), String> {
+    fn command(&self, step: &Step) -> Outcome {
         let script = step.shell.as_ref().or(step.helper.as_ref());
         let mut command = match (&step.run, script) {
             (Some(arguments), _) => self.ccm(arguments, step),
@@ -311,7 +312,7 @@ impl<'a> Run<'a> {
         if let Some(most) = step.max_s
             && ended.wall.as_secs_f64() > most * self.options.slow
         {
-            return Err(format!("took {:?}", ended.wall));
+            bail!("took {:?}", ended.wall);
         }
         let none = Expect::default();
         match &step.expect {
@@ -323,22 +324,21 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn ended(&self, command: Command, step: &Step) -> Result<Ended, String> {
+    fn ended(&self, command: Command, step: &Step) -> Result<Ended> {
         let limits = format::Step {
             limit_ms: step.timeout.map(|seconds| (seconds * 1000.0) as u64),
             ..format::Step::default()
         };
         let input = self.tokens.fill(&step.stdin).into_bytes();
         let ended = Running::start(command, Some(input), self.work)
-            .and_then(|running| running.wait(&limits, self.options.slow))
-            .map_err(text)?;
+            .and_then(|running| running.wait(&limits, self.options.slow))?;
         if self.options.verbose {
             let (out, err) = (&ended.stdout, &ended.stderr);
             let (out, err) = (String::from_utf8_lossy(out), String::from_utf8_lossy(err));
             eprintln!("{step:?}\n{out}{err}[{}]", ended.code);
         }
         match ended.hung {
-            true => Err("still running".to_owned()),
+            true => bail!("still running"),
             false => Ok(ended),
         }
     }
@@ -374,11 +374,11 @@ impl<'a> Run<'a> {
     }
 
     /// Runs the `nats` command, which must succeed.
-    fn natscli(&self, arguments: &[String], step: &Step) -> Result<(), String> {
+    fn natscli(&self, arguments: &[String], step: &Step) -> Outcome {
         let server = self
             .nats
             .as_ref()
-            .ok_or("the scenario has no NATS server")?;
+            .context("the scenario has no NATS server")?;
         let mut command = self.prepared(&server.client, step);
         command.env("XDG_CONFIG_HOME", self.work.join("home"));
         command.args(server.login.iter());
@@ -387,21 +387,21 @@ impl<'a> Run<'a> {
         let output = [ended.stdout, ended.stderr].concat();
         let output = String::from_utf8_lossy(&output);
         if ended.code != 0 && !step.may_fail {
-            return Err(format!("nats {arguments:?}: {output}"));
+            bail!("nats {arguments:?}: {output}");
         }
         expect::search("nats", &output, &step.has, &step.not, &self.tokens)
     }
 
     /// Starts `ccm` in the background. Its output goes to a file.
-    fn start(&mut self, arguments: &[String], step: &Step) -> Result<(), String> {
+    fn start(&mut self, arguments: &[String], step: &Step) -> Outcome {
         let name = step.name.clone().unwrap_or_else(|| AGENT.to_owned());
-        let log = fs::File::create(self.log(&name)).map_err(text)?;
+        let log = fs::File::create(self.log(&name))?;
         let mut command = self.ccm(arguments, step);
         command
             .stdin(Stdio::null())
-            .stdout(log.try_clone().map_err(text)?)
+            .stdout(log.try_clone()?)
             .stderr(log);
-        self.started.insert(name, command.spawn().map_err(text)?);
+        self.started.insert(name, command.spawn()?);
         Ok(())
     }
 
@@ -409,15 +409,15 @@ impl<'a> Run<'a> {
         self.work.join(format!("{name}.log"))
     }
 
-    fn signal(&mut self, signal: &str, step: &Step) -> Result<(), String> {
+    fn signal(&mut self, signal: &str, step: &Step) -> Outcome {
         let name = step.name.as_deref().unwrap_or(AGENT);
-        let process = self.started.get_mut(name).ok_or("nothing was started")?;
+        let process = self.started.get_mut(name).context("nothing was started")?;
         process::signal(process.id(), signal, false);
         let deadline = Instant::now() + Duration::from_secs(5).mul_f64(self.options.slow);
         let status = loop {
-            match process.try_wait().map_err(text)? {
+            match process.try_wait()? {
                 Some(status) => break status,
-                None if Instant::now() > deadline => return Err("it did not end".to_owned()),
+                None if Instant::now() > deadline => bail!("it did not end"),
                 None => std::thread::sleep(Duration::from_millis(20)),
             }
         };
@@ -428,7 +428,7 @@ impl<'a> Run<'a> {
         expect::judge(&expect, code, &log, "", self.work, &self.tokens)
     }
 
-    fn wait(&mut self, condition: &Condition, seconds: f64) -> Result<(), String> {
+    fn wait(&mut self, condition: &Condition, seconds: f64) -> Outcome {
         let deadline = Instant::now() + Duration::from_secs_f64(seconds * self.options.slow);
         loop {
             match self.holds(condition) {
@@ -439,7 +439,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn holds(&mut self, condition: &Condition) -> Result<(), String> {
+    fn holds(&mut self, condition: &Condition) -> Outcome {
         expect::files(&condition.files, self.work, &self.tokens)?;
         let name = condition.name.as_deref().unwrap_or(AGENT);
         let log = fs::read_to_string(self.log(name)).unwrap_or_default();
@@ -461,9 +461,9 @@ impl<'a> Run<'a> {
         let Some(name) = &condition.alive else {
             return Ok(());
         };
-        let process = self.started.get_mut(name).ok_or("nothing was started")?;
-        match process.try_wait().map_err(text)? {
-            Some(status) => Err(format!("it has ended: {status}")),
+        let process = self.started.get_mut(name).context("nothing was started")?;
+        match process.try_wait()? {
+            Some(status) => bail!("it has ended: {status}"),
             None => Ok(()),
         }
     }
@@ -477,7 +477,7 @@ impl Drop for Run<'_> {
     }
 }
 
-fn tokens(options: &Options, work: &Path) -> Result<Tokens, String> {
+fn tokens(options: &Options, work: &Path) -> Result<Tokens> {
     let user = User::from_uid(getuid()).ok().flatten();
     let group = Group::from_gid(getgid()).ok().flatten();
     let tokens = [
@@ -485,13 +485,9 @@ fn tokens(options: &Options, work: &Path) -> Result<Tokens, String> {
         ("@CCM@", options.ccm.display().to_string()),
         ("@USER@", user.map(|user| user.name).unwrap_or_default()),
         ("@GROUP@", group.map(|group| group.name).unwrap_or_default()),
-        ("@DEAD@", nats::free_port()?.to_string()),
-        ("@MON@", nats::free_port()?.to_string()),
+        ("@DEAD@", free_port()?.to_string()),
+        ("@MON@", free_port()?.to_string()),
     ];
     let tokens = tokens.map(|(token, value)| (token.to_owned(), value));
     Ok(Tokens(tokens.to_vec()))
-}
-
-fn text(error: std::io::Error) -> String {
-    error.to_string()
 }

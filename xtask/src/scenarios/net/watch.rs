@@ -5,10 +5,12 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
+use anyhow::{Context, Result, bail};
 use serde::Deserialize;
 
 use super::super::http::Answered;
 use super::super::text::{self, Tokens};
+use crate::Outcome;
 
 /// How often the HTTP server must have been asked for something.
 #[derive(Debug, Default, Deserialize)]
@@ -24,7 +26,7 @@ pub struct Requests {
 }
 
 impl Requests {
-    pub fn check(&self, answered: &[Answered]) -> Result<(), String> {
+    pub fn check(&self, answered: &[Answered]) -> Outcome {
         let has_header = |request: &Answered| {
             let wanted = self.header.as_ref().map(|name| name.to_ascii_lowercase());
             wanted.is_none_or(|wanted| request.headers.contains(&wanted))
@@ -39,14 +41,14 @@ impl Requests {
         };
         let count = answered.iter().filter(is_meant).count();
         match count < self.min || self.max.is_some_and(|most| count > most) {
-            true => Err(format!("{count} requests like {self:?} among {answered:?}")),
+            true => bail!("{count} requests like {self:?} among {answered:?}"),
             false => Ok(()),
         }
     }
 }
 
 /// The metrics on a port of the loopback address.
-pub fn metrics(port: &str) -> Result<String, String> {
+pub fn metrics(port: &str) -> Result<String> {
     let fetch = || {
         let mut stream = TcpStream::connect(format!("127.0.0.1:{port}"))?;
         stream.set_read_timeout(Some(Duration::from_secs(5)))?;
@@ -55,11 +57,11 @@ pub fn metrics(port: &str) -> Result<String, String> {
         stream.read_to_string(&mut answer)?;
         std::io::Result::Ok(answer)
     };
-    fetch().map_err(|error| format!("no metrics: {error}"))
+    fetch().context("no metrics")
 }
 
 /// Checks which patterns match a line.
-pub fn lines(metrics: &str, has: &[String], not: &[String], tokens: &Tokens) -> Result<(), String> {
+pub fn lines(metrics: &str, has: &[String], not: &[String], tokens: &Tokens) -> Outcome {
     let matches = |pattern: &&String| {
         let patterns = parts(&tokens.fill(pattern));
         let patterns: Vec<_> = patterns.iter().map(|part| text::regex(part)).collect();
@@ -67,13 +69,10 @@ pub fn lines(metrics: &str, has: &[String], not: &[String], tokens: &Tokens) -> 
         metrics.lines().any(is_match)
     };
     if let Some(missing) = has.iter().find(|pattern| !matches(pattern)) {
-        return Err(format!(
-            "no metric matches {missing}: {}",
-            text::short(metrics)
-        ));
+        bail!("no metric matches {missing}: {}", text::short(metrics));
     }
     match not.iter().find(matches) {
-        Some(unwanted) => Err(format!("a metric matches {unwanted}")),
+        Some(unwanted) => bail!("a metric matches {unwanted}"),
         None => Ok(()),
     }
 }
@@ -94,18 +93,18 @@ fn parts(pattern: &str) -> Vec<String> {
 }
 
 /// Checks the processor time that a process uses, without that of its children.
-pub fn cpu(process: u32, seconds: f64, most: f64) -> Result<(), String> {
+pub fn cpu(process: u32, seconds: f64, most: f64) -> Outcome {
     let before = used(process)?;
     std::thread::sleep(Duration::from_secs_f64(seconds));
     let used = used(process)? - before;
     match used > most {
-        true => Err(format!("it used {used} s of processor time")),
+        true => bail!("it used {used} s of processor time"),
         false => Ok(()),
     }
 }
 
 /// The processor time of a process in seconds.
-fn used(process: u32) -> Result<f64, String> {
+fn used(process: u32) -> Result<f64> {
     let stat = read(process, "stat")?;
     let fields: Vec<&str> = stat.rsplit(") ").next().unwrap_or("").split(' ').collect();
     let ticks = |index: usize| {
@@ -118,16 +117,16 @@ fn used(process: u32) -> Result<f64, String> {
 }
 
 /// Checks the resident memory of a process.
-pub fn memory(process: u32, most_mib: u64) -> Result<(), String> {
+pub fn memory(process: u32, most_mib: u64) -> Outcome {
     let status = read(process, "status")?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
     let kib = line.and_then(|line| line.trim().split(' ').next()?.parse::<u64>().ok());
     match kib.unwrap_or(u64::MAX) > most_mib * 1024 {
-        true => Err(format!("it uses {kib:?} KiB of memory")),
+        true => bail!("it uses {kib:?} KiB of memory"),
         false => Ok(()),
     }
 }
 
-fn read(process: u32, name: &str) -> Result<String, String> {
-    std::fs::read_to_string(format!("/proc/{process}/{name}")).map_err(|error| error.to_string())
+fn read(process: u32, name: &str) -> Result<String> {
+    Ok(std::fs::read_to_string(format!("/proc/{process}/{name}"))?)
 }

@@ -2,12 +2,17 @@
 //!
 //! - A module of `core` or of the NATS client uses only modules above it in their tables, never its
 //!   neighbours.
+//! - A resource type does not use another type.
 //! - No file is too long.
 //! - Only `platform` names the operating system, only `cli` prints.
 //! - Environment variables are declared where they are read.
 
+mod paths;
+mod types;
+
 use std::fs;
-use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
 
 use crate::Outcome;
 use crate::support::shell;
@@ -76,11 +81,11 @@ const CLI_MAY: &[&str] = &["std::process::ExitCode", "std::process::exit"];
 
 pub fn run() -> Outcome {
     let root = shell::root();
+    let types = types::names()?;
     let mut faults = Vec::new();
     for package in ["core", "platform", "cli", "xtask", "tests"] {
-        for path in sources(&root.join(package)) {
-            let text = fs::read_to_string(&path)
-                .map_err(|error| format!("{}: {error}", path.display()))?;
+        for path in shell::files(&root.join(package), "rs")? {
+            let text = fs::read_to_string(&path).with_context(|| path.display().to_string())?;
             let name = path
                 .strip_prefix(&root)
                 .unwrap_or(&path)
@@ -89,6 +94,7 @@ pub fn run() -> Outcome {
             size(&name, &text, &mut faults);
             match package {
                 "core" => {
+                    types::check(&name, &text, &types, &mut faults);
                     rooms(&name, &text, &mut faults);
                     system(&name, &text, &[], &mut faults);
                     printing(&name, &text, &mut faults);
@@ -106,28 +112,8 @@ pub fn run() -> Outcome {
             }
         }
     }
-    if faults.is_empty() {
-        Ok(())
-    } else {
-        Err(format!("\n{}", faults.join("\n")))
-    }
-}
-
-fn sources(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    let mut folders = vec![folder.to_path_buf()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-            let path = entry.path();
-            if path.is_dir() {
-                folders.push(path);
-            } else if path.extension().is_some_and(|extension| extension == "rs") {
-                found.push(path);
-            }
-        }
-    }
-    found.sort();
-    found
+    ensure!(faults.is_empty(), "\n{}", faults.join("\n"));
+    Ok(())
 }
 
 fn size(name: &str, text: &str, faults: &mut Vec<String>) {
@@ -157,8 +143,8 @@ fn rooms(name: &str, text: &str, faults: &mut Vec<String>) {
     let Some(own) = order.row(module) else {
         return;
     };
-    for (number, line) in code(text) {
-        for used in uses(line) {
+    for (number, path) in paths::of(&name[order.folder.len()..], text) {
+        if let Some(used) = path.first() {
             match order.row(used) {
                 Some(other) if used != module && other >= own => faults.push(format!(
                     "{name}:{number}: {module} (row {}) may not use {used} (row {})",
@@ -169,47 +155,6 @@ fn rooms(name: &str, text: &str, faults: &mut Vec<String>) {
             }
         }
     }
-}
-
-/// The modules that a line names as `crate::MODULE`, or in `crate::{MODULE…, MODULE…}`.
-fn uses(line: &str) -> Vec<&str> {
-    let mut found = Vec::new();
-    for (at, _) in line.match_indices("crate::") {
-        let rest = &line[at + 7..];
-        match rest.strip_prefix('{') {
-            Some(inner) => {
-                let mut depth = 0_i32;
-                let mut start = true;
-                for (index, letter) in inner.char_indices() {
-                    if start && depth == 0 && letter.is_ascii_lowercase() {
-                        found.push(word(&inner[index..]));
-                    }
-                    start = match letter {
-                        ',' => true,
-                        ' ' => start,
-                        _ => false,
-                    };
-                    depth += match letter {
-                        '{' => 1,
-                        '}' => -1,
-                        _ => 0,
-                    };
-                    if depth < 0 {
-                        break;
-                    }
-                }
-            }
-            None => found.push(word(rest)),
-        }
-    }
-    found
-}
-
-fn word(text: &str) -> &str {
-    let end = text
-        .find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_')
-        .unwrap_or(text.len());
-    &text[..end]
 }
 
 /// The numbered lines of code, without comments and without the tests at the end.
@@ -264,18 +209,6 @@ fn environment(name: &str, text: &str, faults: &mut Vec<String>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_use_of_several_rooms_is_seen_whole() {
-        assert_eq!(
-            uses("use crate::{error::{Error, Result}, engine::Run, value};"),
-            ["error", "engine", "value"]
-        );
-        assert_eq!(
-            uses("let x = crate::jet::render(crate::span::Span::point(1));"),
-            ["jet", "span"]
-        );
-    }
 
     #[test]
     fn an_undeclared_variable_is_refused() {

@@ -1,21 +1,16 @@
-//! The NATS server of a scenario, and how clients log in to it.
+//! A NATS server, and how clients log in to it.
 
 use std::fs;
-use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::sync::OnceLock;
-use std::time::{Duration, Instant};
+use std::process::Command;
 
-use rcgen::{
-    BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
-    date_time_ymd,
-};
+use anyhow::Result;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use super::super::process;
-use super::text;
+use super::certificates::{self, Validity};
+use super::{Daemon, free_port};
+use crate::Outcome;
 use crate::support::tools;
 
 /// How clients log in, or what is wrong with the server.
@@ -40,7 +35,7 @@ pub enum Mode {
 
 /// A server with JetStream on a port of the loopback address.
 pub struct Server {
-    process: Option<Child>,
+    process: Option<Daemon>,
     program: PathBuf,
     folder: PathBuf,
     pub port: u16,
@@ -58,10 +53,15 @@ const TOKEN: &str = "t0k3n-abc";
 const SEED: &str = "SUAMHHTXKKD556FCBJYD7X2ABNMBQTPE3XI6I3XMR6XTA3MECGVUXS6ZLI";
 const PUBLIC: &str = "UDMRPKIWNBW4KNRPJ6AA6HW3UPAIXPNV2U2E76XRFO7RKFNYDVQWP3GG";
 
-/// How long a server may take to start.
-const PATIENCE: Duration = Duration::from_secs(20);
-
 impl Mode {
+    fn validity(self) -> Validity {
+        match self {
+            Self::TlsWrongName => Validity::WrongName,
+            Self::TlsExpired => Validity::Expired,
+            _ => Validity::Good,
+        }
+    }
+
     fn has_tls(self) -> bool {
         use Mode::{Mtls, Tls, TlsExpired, TlsFirst, TlsWrongName};
         [Tls, TlsFirst, TlsWrongName, TlsExpired, Mtls].contains(&self)
@@ -69,11 +69,11 @@ impl Mode {
 }
 
 impl Server {
-    pub fn start(mode: Mode, work: &Path) -> Result<Self, String> {
+    pub fn start(mode: Mode, work: &Path) -> Result<Self> {
         let folder = work.join(".nats");
-        fs::create_dir(&folder).map_err(text)?;
+        fs::create_dir(&folder)?;
         if mode.has_tls() {
-            certificates(mode, &folder).map_err(|error| error.to_string())?;
+            certificates::write(&folder, mode.validity())?;
         }
         let path = |name: &str| folder.join(name).display().to_string();
         let port = free_port()?;
@@ -99,7 +99,7 @@ impl Server {
             ]),
             Mode::Token => set(&[("token", TOKEN, Some("--user"))]),
             Mode::Nkey => {
-                fs::write(&seed, SEED).map_err(text)?;
+                fs::write(&seed, SEED)?;
                 set(&[("nkey", &seed, Some("--nkey"))]);
             }
             _ if mode.has_tls() => set(&[("ca", &ca, Some("--tlsca"))]),
@@ -119,9 +119,8 @@ impl Server {
         fs::write(
             folder.join("server.conf"),
             configuration(mode, &folder, port),
-        )
-        .map_err(text)?;
-        let (program, client) = programs()?;
+        )?;
+        let (program, client) = (tools::NATS_SERVER.get()?, tools::NATS.get()?);
         let mut server = Self {
             process: None,
             program,
@@ -148,55 +147,27 @@ impl Server {
     }
 
     /// Starts the server, with the data that it had.
-    pub fn start_again(&mut self) -> Result<(), String> {
-        let log = fs::File::create(self.folder.join("log")).map_err(text)?;
+    pub fn start_again(&mut self) -> Outcome {
         let mut command = Command::new(&self.program);
         command.arg("-c").arg(self.folder.join("server.conf"));
-        command.stdout(Stdio::null()).stderr(log);
-        self.process = Some(command.spawn().map_err(text)?);
-        let deadline = Instant::now() + PATIENCE;
-        loop {
-            let log = fs::read_to_string(self.folder.join("log")).unwrap_or_default();
-            let is_open = TcpStream::connect(("127.0.0.1", self.port)).is_ok();
-            if is_open && log.contains("Server is ready") {
-                return Ok(());
-            }
-            if Instant::now() > deadline {
-                return Err(format!("nats-server does not start: {log}"));
-            }
-            std::thread::sleep(Duration::from_millis(20));
-        }
-    }
-
-    pub fn stop(&mut self) -> Result<(), String> {
-        if let Some(mut server) = self.process.take() {
-            process::signal(server.id(), "TERM", false);
-            server.wait().map_err(text)?;
-        }
+        let log = self.folder.join("log");
+        self.process = Some(Daemon::start(
+            &mut command,
+            self.port,
+            &log,
+            "Server is ready",
+        )?);
         Ok(())
     }
-}
 
-impl Server {
+    pub fn stop(&mut self) -> Outcome {
+        self.process.take().map_or(Ok(()), Daemon::stop)
+    }
+
     /// Ends the server as a crash would.
     pub fn kill(&mut self) {
-        if let Some(mut process) = self.process.take() {
-            let _ended = process.kill().and_then(|()| process.wait());
-        }
+        self.process = None;
     }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        self.kill();
-    }
-}
-
-/// The server and the `nats` command, built when a scenario first needs them.
-fn programs() -> Result<(PathBuf, PathBuf), String> {
-    static PROGRAMS: OnceLock<Result<(PathBuf, PathBuf), String>> = OnceLock::new();
-    let build = || Ok((tools::NATS_SERVER.get()?, tools::NATS.get()?));
-    PROGRAMS.get_or_init(build).clone()
 }
 
 fn configuration(mode: Mode, folder: &Path, port: u16) -> String {
@@ -226,40 +197,4 @@ fn configuration(mode: Mode, folder: &Path, port: u16) -> String {
         _ => {}
     }
     text
-}
-
-/// An authority, and certificates for the server and a client.
-fn certificates(mode: Mode, folder: &Path) -> Result<(), Box<dyn std::error::Error>> {
-    let mut authority = CertificateParams::new(Vec::new())?;
-    authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let key = KeyPair::generate()?;
-    fs::write(folder.join("ca.pem"), authority.self_signed(&key)?.pem())?;
-    let issuer = Issuer::new(authority, key);
-    let host = match mode {
-        Mode::TlsWrongName => "other.example",
-        _ => "localhost",
-    };
-    for (name, subject, purpose) in [
-        ("server", host, ExtendedKeyUsagePurpose::ServerAuth),
-        ("client", "client", ExtendedKeyUsagePurpose::ClientAuth),
-    ] {
-        let mut params = CertificateParams::new(vec![subject.to_owned()])?;
-        params.extended_key_usages = vec![purpose];
-        if mode == Mode::TlsExpired {
-            params.not_after = date_time_ymd(2020, 1, 1);
-        }
-        let key = KeyPair::generate()?;
-        fs::write(
-            folder.join(format!("{name}.pem")),
-            params.signed_by(&key, &issuer)?.pem(),
-        )?;
-        fs::write(folder.join(format!("{name}.key")), key.serialize_pem())?;
-    }
-    Ok(())
-}
-
-/// A free port of the loopback address.
-pub fn free_port() -> Result<u16, String> {
-    let listener = TcpListener::bind("127.0.0.1:0").map_err(text)?;
-    Ok(listener.local_addr().map_err(text)?.port())
 }
