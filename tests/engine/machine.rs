@@ -110,13 +110,8 @@ impl Case {
         Ok((tally, told))
     }
 
-    fn carry_out(
-        &self,
-        session: &mut Session,
-        observer: &mut dyn Observer,
-        mode: Mode,
-        host: &mut Memory,
-    ) -> Result<Tally> {
+    /// Reads and plans `m.yaml`.
+    pub(crate) fn plan(&self, session: &Session, mode: Mode, host: &Memory) -> Result<(Plan, Run)> {
         let run = Run {
             mode,
             facts: Value::Map(Map::new()),
@@ -135,9 +130,20 @@ impl Case {
             unpacked: false,
             given: None,
             overlay: None,
-            host: &*host,
+            host,
         };
         let plan = Plan::of(Manifest::resolve(document, &inputs)?, &run, host, session)?;
+        Ok((plan, run))
+    }
+
+    fn carry_out(
+        &self,
+        session: &mut Session,
+        observer: &mut dyn Observer,
+        mode: Mode,
+        host: &mut Memory,
+    ) -> Result<Tally> {
+        let (plan, run) = self.plan(session, mode, host)?;
         for warning in &plan.warnings {
             observer.note(&Note::Fault(warning));
         }

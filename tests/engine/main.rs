@@ -15,4 +15,5 @@ mod runs;
 mod secrets;
 mod sessions;
 mod together;
+mod typed;
 mod wide;

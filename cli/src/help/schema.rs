@@ -236,25 +236,32 @@ fn of(schema: Schema) -> Map {
                 r#"{{"anyOf": [{{"enum": [{words}]}}, {other}, {{"type": "null"}}]}}"#
             ))
         }
-        Schema::Flag => object(r#"{"type": ["boolean", "null"]}"#),
-        Schema::Integer => {
-            object(r#"{"type": ["integer", "string", "null"], "pattern": "^-?[0-9]+$"}"#)
-        }
+        Schema::Flag => or_expression("boolean"),
+        Schema::Integer => object(
+            r#"{"type": ["integer", "string", "null"], "pattern": "^-?[0-9]+$|\\{\\{|\\$\\{"}"#,
+        ),
         Schema::List(item) => {
-            let mut list = object(r#"{"type": ["array", "null"]}"#);
+            let mut list = or_expression("array");
             list.insert("items", of(*item));
             list
         }
-        Schema::Map => object(r#"{"type": ["object", "null"]}"#),
+        Schema::Map => or_expression("object"),
         Schema::Block(rows) => {
-            let mut block =
-                object(r#"{"type": ["object", "null"], "additionalProperties": false}"#);
+            let mut block = or_expression("object");
+            block.insert("additionalProperties", false);
             let rows = rows.iter();
             let rows = rows.map(|row| (row.name.into(), of_property(row)));
             block.insert("properties", Value::Map(rows.collect()));
             block
         }
     }
+}
+
+/// A value of a JSON type, or one whole expression. The pattern only applies to text.
+fn or_expression(kind: &str) -> Map {
+    let mut schema = object(&format!(r#"{{"type": ["{kind}", "string", "null"]}}"#));
+    schema.insert("pattern", r"^\s*(\{\{|\$\{)[\s\S]*\}\s*$");
+    schema
 }
 
 /// Parses a part of the schema. A test checks that all parts are valid.

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Env;
+use super::whole::as_text;
 use crate::error::{Error, RenderFault, Result};
 use crate::span::Site;
 use crate::value::{Map, Text, Value};
@@ -34,14 +35,40 @@ impl Field<Text> {
     pub fn resolve(&self, env: &Env<'_>) -> Result<Text> {
         match self {
             Self::Ready(text) => Ok(text.clone()),
-            Self::Deferred(template) => {
-                env.strict_text(&template.text)
-                    .map(Text::from)
-                    .map_err(|fault| match &template.site {
-                        Some(site) => fault.at(site.clone()),
-                        None => fault,
-                    })
-            }
+            Self::Deferred(template) => env
+                .strict_text(&template.text)
+                .map(Text::from)
+                .map_err(|fault| template.blame(fault)),
+        }
+    }
+
+    /// As [`Field::resolve`], but a whole expression must not give a list or a map.
+    pub(crate) fn scalar(&self, env: &Env<'_>) -> Result<Text> {
+        match self {
+            Self::Ready(text) => Ok(text.clone()),
+            Self::Deferred(template) => env
+                .scalar_text(&template.text)
+                .map_err(|fault| template.blame(fault)),
+        }
+    }
+
+    /// The texts that this item of a list stands for.
+    pub(crate) fn items(&self, env: &Env<'_>) -> Result<Vec<Text>> {
+        match self {
+            Self::Ready(text) => Ok(alloc::vec![text.clone()]),
+            Self::Deferred(template) => env
+                .spliced(&template.text)
+                .and_then(|items| items.iter().map(as_text).collect())
+                .map_err(|fault| template.blame(fault)),
+        }
+    }
+}
+
+impl Template {
+    fn blame(&self, fault: Error) -> Error {
+        match &self.site {
+            Some(site) => fault.at(site.clone()),
+            None => fault,
         }
     }
 }

@@ -33,6 +33,7 @@ pub use functions::Offered;
 pub use nearest::Known;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub use tree::literals;
+pub(crate) use whole::whole_expression;
 
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, RenderFault, Result};
@@ -52,6 +53,7 @@ mod registrations;
 mod scan;
 mod sprig;
 mod tree;
+mod whole;
 
 /// The values that templates can use.
 #[derive(Debug)]

@@ -33,7 +33,7 @@ mod write;
 use alloc::sync::Arc;
 
 use crate::span::{Site, Source, Span};
-use crate::value::{Map, Text, Value};
+use crate::value::{Map, Text, Value, show};
 
 pub use ccm_parser::Style;
 pub use comments::{Annotation, Comment, Placement};
@@ -112,9 +112,22 @@ pub struct Node {
 
 #[derive(Debug, Clone)]
 enum Content {
-    Scalar { text: Text, style: Style, tag: Tag },
+    Scalar {
+        text: Text,
+        style: Style,
+        tag: Tag,
+    },
     List(Arc<[Node]>),
     Map(Arc<[Entry]>),
+    /// The result of an expression.
+    Result(Arc<Evaluated>),
+}
+
+/// A value, and the same as a scalar, list or mapping.
+#[derive(Debug)]
+struct Evaluated {
+    value: Value,
+    node: Node,
 }
 
 /// The tags that determine the type of a scalar.
@@ -143,6 +156,35 @@ pub struct Entry {
 }
 
 impl Node {
+    /// The result of the expression at a position. All its parts have that position.
+    pub(crate) fn result(value: &Value, span: Span) -> Self {
+        let part = |value| Self::result(value, span);
+        let content = match value {
+            Value::List(items) => Content::List(items.iter().map(part).collect()),
+            Value::Map(map) => {
+                let entries = map.iter().map(|(key, value)| Entry {
+                    key: key.clone(),
+                    span,
+                    value: part(value),
+                });
+                Content::Map(entries.collect())
+            }
+            scalar => Content::Scalar {
+                text: show::text(scalar),
+                style: Style::Plain,
+                tag: Tag::Str,
+            },
+        };
+        let (value, node) = (value.clone(), Self { span, content });
+        let content = Content::Result(Arc::new(Evaluated { value, node }));
+        Self { span, content }
+    }
+
+    /// Whether the node came out of an expression, so that its texts are not templates.
+    pub(crate) fn is_result(&self) -> bool {
+        matches!(self.content, Content::Result(_))
+    }
+
     /// The text of a scalar, without quotes and with escapes decoded.
     #[must_use]
     pub fn text(&self) -> Option<&str> {
@@ -154,6 +196,7 @@ impl Node {
     pub fn shared_text(&self) -> Option<&Text> {
         match &self.content {
             Content::Scalar { text, .. } => Some(text),
+            Content::Result(result) => result.node.shared_text(),
             Content::List(_) | Content::Map(_) => None,
         }
     }
@@ -163,7 +206,7 @@ impl Node {
     pub fn style(&self) -> Option<Style> {
         match self.content {
             Content::Scalar { style, .. } => Some(style),
-            Content::List(_) | Content::Map(_) => None,
+            Content::Result(_) | Content::List(_) | Content::Map(_) => None,
         }
     }
 
@@ -172,6 +215,7 @@ impl Node {
     pub fn items(&self) -> Option<&[Self]> {
         match &self.content {
             Content::List(items) => Some(items),
+            Content::Result(result) => result.node.items(),
             Content::Scalar { .. } | Content::Map(_) => None,
         }
     }
@@ -181,6 +225,7 @@ impl Node {
     pub fn entries(&self) -> Option<&[Entry]> {
         match &self.content {
             Content::Map(entries) => Some(entries),
+            Content::Result(result) => result.node.entries(),
             Content::Scalar { .. } | Content::List(_) => None,
         }
     }
@@ -208,6 +253,7 @@ impl Node {
                 _ => false,
             },
             Content::List(_) | Content::Map(_) => false,
+            Content::Result(result) => matches!(result.value, Value::Null),
         }
     }
 
@@ -218,6 +264,7 @@ impl Node {
             Content::Scalar { text, style, tag } => scalar::value(text, *style, *tag).kind(),
             Content::List(_) => "list",
             Content::Map(_) => "map",
+            Content::Result(result) => result.value.kind(),
         }
     }
 
@@ -226,6 +273,7 @@ impl Node {
     pub fn to_value(&self) -> Value {
         match &self.content {
             Content::Scalar { text, style, tag } => scalar::value(text, *style, *tag),
+            Content::Result(result) => result.value.clone(),
             Content::List(items) => Value::list(items.iter().map(Self::to_value).collect()),
             Content::Map(entries) => Value::Map(
                 entries

@@ -10,7 +10,7 @@ use super::read::{Block, Reading};
 use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
 use crate::error::{Error, Result};
 use crate::registration::Entry;
-use crate::render::has_expression;
+use crate::render::{has_expression, literal, literals, whole_expression};
 use crate::resource::Type;
 use crate::span::Site;
 use crate::text::path;
@@ -87,7 +87,7 @@ impl Common {
             alias: block.filled("alias")?,
             provider: block.filled("provider")?,
             health_checks: block
-                .items("health_checks")?
+                .list("health_checks")?
                 .iter()
                 .map(|node| HealthCheck::read(node, block.reading()))
                 .collect::<Result<_>>()?,
@@ -114,15 +114,20 @@ fn read_registrations(block: &Block<'_>) -> Result<Vec<Value>> {
         let members = written.as_map().cloned().unwrap_or_default();
         for property in REGISTRATION {
             let text = entry.node(property.name).and_then(Node::text);
-            if text.is_none_or(|text| matches!(has_expression(text), Ok(false))) {
+            if node.is_result() || text.is_none_or(|text| matches!(has_expression(text), Ok(false)))
+            {
                 Entry::check(&members, property.name)
                     .map_err(|error| error.at(entry.site(property.name)))?;
             }
         }
-        Ok(written)
+        Ok(if node.is_result() {
+            literals(&written)
+        } else {
+            written
+        })
     };
     block
-        .items("register_when_stable")?
+        .list("register_when_stable")?
         .iter()
         .map(read)
         .collect()
@@ -193,21 +198,14 @@ pub struct Control {
 
 impl Control {
     fn read(block: &Block<'_>) -> Result<Option<Self>> {
-        let Some(control) = block.block("control", &CONTROL)? else {
+        let layers = block.layers("control")?;
+        let Some(own) = layers.first() else {
             return Ok(None);
         };
-        let condition = |key: &str| {
-            let expression = control
-                .literal(key)?
-                .filter(|expression| !expression.is_empty());
-            Ok::<_, Error>(expression.map(|expression| Condition {
-                expression,
-                site: Some(control.site(key)),
-            }))
-        };
+        let control = Block::open(own, layers.get(1), &CONTROL, block.reading())?;
         Ok(Some(Self {
-            when: condition("if")?,
-            unless: condition("unless")?,
+            when: Condition::read(&control, "if")?,
+            unless: Condition::read(&control, "unless")?,
         }))
     }
 }
@@ -219,6 +217,22 @@ pub struct Condition {
     pub expression: Text,
     /// The position in the manifest.
     pub site: Option<Site>,
+}
+
+impl Condition {
+    fn read(control: &Block<'_>, key: &str) -> Result<Option<Self>> {
+        if control.node(key).is_some_and(Node::is_result) {
+            // The result of an expression is not evaluated again, so it must be the answer.
+            control.flag(key)?;
+        }
+        let Some(text) = control.literal(key)?.filter(|text| !text.is_empty()) else {
+            return Ok(None);
+        };
+        Ok(Some(Self {
+            expression: whole_expression(&text).map_or_else(|| text.clone(), Text::from),
+            site: Some(control.site(key)),
+        }))
+    }
 }
 
 /// A check that runs after a resource.
@@ -294,7 +308,10 @@ fn read_probe(block: &Block<'_>) -> Result<Probe> {
         .filled("command")?
         .map(|command| command.trim().into())
         .filter(|command: &Text| !command.is_empty());
-    let rules = block.node("goss_rules").map(Node::to_value);
+    let rules = block.node("goss_rules").map(|node| match node.to_value() {
+        rules if node.is_result() => literal_rules(&rules),
+        rules => rules,
+    });
     let probe = match (command, rules) {
         (Some(command), None) => Probe::Nagios { command },
         (None, Some(rules)) => Probe::Goss { rules },
@@ -318,6 +335,16 @@ fn read_probe(block: &Block<'_>) -> Result<Probe> {
             format!("format must be {wanted} for this check, found {format}"),
         )),
         _ => Ok(probe),
+    }
+}
+
+/// Rules that evaluate to themselves. In rules, keys are templates too.
+fn literal_rules(rules: &Value) -> Value {
+    let entry = |(key, value): (&Text, &Value)| (literal(key).into(), literal_rules(value));
+    match rules {
+        Value::Map(map) => Value::Map(map.iter().map(entry).collect()),
+        Value::List(items) => Value::list(items.iter().map(literal_rules).collect()),
+        scalar => literals(scalar),
     }
 }
 

@@ -104,6 +104,9 @@ pub trait PropertyType: Sized + Clone + Debug + 'static {
     const SCHEMA: Schema;
     /// Whether the property can be omitted. Its value is then that of [`PropertyType::missing`].
     const OPTIONAL: bool = false;
+    /// Whether a list of this type is evaluated when the resource runs, by
+    /// [`PropertyType::resolve_items`].
+    const DEFERRED: bool = false;
     /// The type after templates have been evaluated.
     type Resolved: PropertyType;
 
@@ -118,6 +121,14 @@ pub trait PropertyType: Sized + Clone + Debug + 'static {
     /// # Errors
     /// When an expression fails.
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Self::Resolved>;
+
+    /// Evaluates an item of a list when the resource runs. An expression may give several items.
+    ///
+    /// # Errors
+    /// When an expression fails.
+    fn resolve_items(&self, key: &'static str, env: &Env<'_>) -> Result<Vec<Self::Resolved>> {
+        Ok(alloc::vec![self.resolve(key, env)?])
+    }
 
     /// The value to show; `None` if the property is omitted.
     fn show(&self, purpose: Purpose) -> Option<Value>;

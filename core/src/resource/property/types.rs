@@ -51,12 +51,21 @@ impl TextValue for Text {
 /// Text that is evaluated when the resource runs.
 impl PropertyType for Field<Text> {
     const SCHEMA: Schema = Schema::Text;
+    const DEFERRED: bool = true;
     type Resolved = Text;
     fn read(at: &Input<'_>) -> Result<Self> {
         at.field()
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Text> {
-        Self::resolve(self, env).map_err(|error| error.doing(resolving(key)))
+        // The content of a file prints lists and maps, as in the reference.
+        let text = match key {
+            "content" => Self::resolve(self, env),
+            _ => self.scalar(env),
+        };
+        text.map_err(|error| error.doing(resolving(key)))
+    }
+    fn resolve_items(&self, key: &'static str, env: &Env<'_>) -> Result<Vec<Text>> {
+        self.items(env).map_err(|error| error.doing(resolving(key)))
     }
     fn show(&self, _: Purpose) -> Option<Value> {
         Some(self.as_ref().into())
@@ -172,7 +181,7 @@ pub struct Time {
 }
 
 impl PropertyType for Time {
-    const SCHEMA: Schema = Schema::Form("a duration, as 1m30s");
+    const SCHEMA: Schema = Schema::Form("a duration, such as 1m30s");
     ready!();
     fn read(at: &Input<'_>) -> Result<Self> {
         at.duration().map(|(text, time)| Self { text, time })
@@ -195,13 +204,13 @@ pub struct Size {
 }
 
 impl PropertyType for Size {
-    const SCHEMA: Schema = Schema::Form("a size, as 500M or 2G");
+    const SCHEMA: Schema = Schema::Form("a size, such as 500M or 2G");
     ready!();
     fn read(at: &Input<'_>) -> Result<Self> {
         let text = at.text()?;
         let bytes = bytes(&text).ok_or_else(|| {
             at.fault(format!(
-                "{} must be a size as 500M or 2G, found {text}",
+                "{} must be a size such as 500M or 2G, found {text}",
                 at.key
             ))
         })?;
@@ -316,10 +325,14 @@ impl<K: PropertyType> PropertyType for Vec<K> {
     const OPTIONAL: bool = true;
     type Resolved = Vec<K::Resolved>;
     fn read(at: &Input<'_>) -> Result<Self> {
-        at.items()?.map(|item| K::read(&item)).collect()
+        at.list(K::DEFERRED)?.iter().map(K::read).collect()
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Self::Resolved> {
-        self.iter().map(|item| item.resolve(key, env)).collect()
+        let mut items = Vec::new();
+        for item in self {
+            items.append(&mut item.resolve_items(key, env)?);
+        }
+        Ok(items)
     }
     fn show(&self, purpose: Purpose) -> Option<Value> {
         let items: Vec<Value> = self.iter().filter_map(|item| item.show(purpose)).collect();

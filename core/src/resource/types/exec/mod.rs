@@ -41,7 +41,7 @@ properties! {
     ///             subscribe: ["file#/usr/local/share/ca-certificates/site.crt"]
     /// ```
     pub struct Exec<T> {
-        /// always present
+        /// has no effect: with absent the command runs too. To skip it, use control
         ensure: Ensure = Ensure("present".into()),
         /// the command line; by default the name of the resource
         command: CommandLine<T>,

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::ops::Deref;
 
 use super::Exec;
@@ -193,8 +194,16 @@ impl PropertyType for Unchanged {
 #[derive(Clone, Debug)]
 pub struct Variable<T>(pub(super) T);
 
+impl Variable<Text> {
+    fn checked(entry: Text) -> Result<Self> {
+        check_entry(&entry).map_err(|fault| Error::invalid(fault).about("environment"))?;
+        Ok(Self(entry))
+    }
+}
+
 impl<T: TextValue> PropertyType for Variable<T> {
     const SCHEMA: Schema = Schema::Form("NAME=value");
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = Variable<Text>;
     fn read(at: &Input<'_>) -> Result<Self> {
         let entry = T::read(at)?;
@@ -205,9 +214,11 @@ impl<T: TextValue> PropertyType for Variable<T> {
         Ok(Self(entry))
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Variable<Text>> {
-        let entry = self.0.resolve(key, env)?;
-        check_entry(&entry).map_err(Error::invalid)?;
-        Ok(Variable(entry))
+        Variable::checked(self.0.resolve(key, env)?)
+    }
+    fn resolve_items(&self, key: &'static str, env: &Env<'_>) -> Result<Vec<Variable<Text>>> {
+        let entries = self.0.resolve_items(key, env)?;
+        entries.into_iter().map(Variable::checked).collect()
     }
     fn show(&self, _: Purpose) -> Option<Value> {
         Some(self.0.as_ref().into())

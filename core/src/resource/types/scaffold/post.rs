@@ -54,8 +54,8 @@ impl PropertyType for Post {
         Ok(Self { pattern, command })
     }
 
-    fn show(&self, _: Purpose) -> Option<Value> {
-        let entry = (self.pattern.clone(), Value::Text(self.command.clone()));
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        let entry = (self.pattern.clone(), self.command.show(purpose)?);
         Some(Value::Map([entry].into_iter().collect::<Map>()))
     }
 }

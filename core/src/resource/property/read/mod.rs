@@ -4,7 +4,8 @@
 //! where the resource itself has none.
 //!
 //! Most text is evaluated when it is read. Text that is evaluated when the resource runs becomes a
-//! [`Field::Deferred`]. Nothing is evaluated twice.
+//! [`Field::Deferred`]. A value that is one whole expression keeps its type (`typed`). Nothing is
+//! evaluated twice.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -13,15 +14,21 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 use core::time::Duration;
 
-use super::foreign::{state, suggestion, typographic_quotes};
-use super::tables::HEALTH_CHECK;
+use self::hints::{kind, meant_reference};
 use crate::error::{Error, Result};
 use crate::render::{Env, Field, Template, has_expression, probable_mistake};
 use crate::resource::{Property, Reference, Type};
 use crate::span::{Site, Source, Span};
 use crate::text::time::duration;
-use crate::value::{Int, Map, Text, Value};
-use crate::yaml::{Entry, Node, Style};
+use crate::value::{Int, Map, Text};
+use crate::yaml::{Entry, Node};
+
+mod hints;
+mod input;
+mod typed;
+
+pub use self::Keys as Known;
+pub use input::Input;
 
 /// What is needed to read properties, besides the nodes.
 pub struct Reading<'a> {
@@ -75,14 +82,14 @@ impl<'a> Reading<'a> {
 }
 
 /// The keys that a map can have.
-pub trait Known {
+pub trait Keys {
     /// Whether a key is known.
     fn has(&self, key: &str) -> bool;
     /// All known keys.
     fn names(&self) -> Vec<&'static str>;
 }
 
-impl Known for &'static [Property] {
+impl Keys for &'static [Property] {
     fn has(&self, key: &str) -> bool {
         self.iter().any(|property| property.name == key)
     }
@@ -107,7 +114,7 @@ impl<'a> Block<'a> {
     pub fn open(
         node: &'a Node,
         defaults: Option<&'a Node>,
-        known: &dyn Known,
+        known: &dyn Keys,
         reading: &'a Reading<'a>,
     ) -> Result<Self> {
         let block = Self {
@@ -127,46 +134,6 @@ impl<'a> Block<'a> {
             }
         }
         Ok(block)
-    }
-
-    /// What to do about an unknown property.
-    #[cold]
-    fn remedy(&self, entry: &Entry, known: &dyn Known) -> String {
-        let quotes = typographic_quotes(&entry.key);
-        if !quotes.is_empty() {
-            return quotes.into();
-        }
-        if let Some((name, _)) = entry.key.split_once(':')
-            && known.has(name)
-        {
-            return format!("; a space is missing after {name}:");
-        }
-        let is_resource = entry.value.entries().is_some() || entry.value.is_null();
-        if is_resource && known.has("name") && self.node("name").is_none() {
-            return format!(
-                "; if it is a name, start it with \"- \": \"- {}:\"",
-                entry.key
-            );
-        }
-        let hint = suggestion(&entry.key, known.names());
-        let is_of_check = HEALTH_CHECK.iter().any(|check| check.name == &*entry.key);
-        if hint.is_empty() && is_of_check && known.has("health_checks") {
-            return "; it belongs to a health check: indent it like command".into();
-        }
-        let has_name = !known.has("name") || self.node("name").is_some();
-        match entry.value.text() {
-            Some(_) if hint.is_empty() && !has_name => {
-                format!(
-                    "; if it is a name, write \"- {}: {{ensure: …}}\"",
-                    entry.key
-                )
-            }
-            Some(text) if hint.ends_with(" ensure") => match state(text) {
-                Some(state) => format!("{hint}: {state}"),
-                None => hint,
-            },
-            _ => hint,
-        }
     }
 
     /// The source and the environment.
@@ -193,20 +160,6 @@ impl<'a> Block<'a> {
     #[must_use]
     pub fn fault(&self, key: &str, text: impl Into<String>) -> Error {
         Error::invalid(text).at(self.site(key))
-    }
-
-    #[cold]
-    fn wrong(&self, key: &str, node: &Node, wanted: &str) -> Error {
-        let hint = match node.text() {
-            Some(text) if wanted == "a list" && !text.is_empty() => format!("; write [{text}]"),
-            Some("yes" | "on" | "1") if wanted == "true or false" => "; write true".into(),
-            Some("no" | "off" | "0") if wanted == "true or false" => "; write false".into(),
-            Some(text) => typographic_quotes(text).into(),
-            None if wanted == "a list" => "; start each item with \"- \"".into(),
-            None => String::new(),
-        };
-        let text = format!("{key} must be {wanted}, found {}{hint}", kind(node));
-        Error::invalid(text).at(self.reading.site(node.span))
     }
 
     /// Text as written, which is not a template.
@@ -267,7 +220,7 @@ impl<'a> Block<'a> {
     /// # Errors
     /// When the value is not a list of texts, or an expression fails.
     pub fn texts(&self, key: &str) -> Result<Vec<Text>> {
-        self.items(key)?
+        self.list(key)?
             .iter()
             .map(|node| self.resolve(key, node))
             .collect()
@@ -284,7 +237,7 @@ impl<'a> Block<'a> {
             .collect()
     }
 
-    /// The items of a list. An omitted list is empty.
+    /// The items of a list as written. An omitted list is empty.
     ///
     /// # Errors
     /// When the value is not a list.
@@ -303,10 +256,7 @@ impl<'a> Block<'a> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
-        match node.to_value() {
-            Value::Bool(flag) => Ok(Some(flag)),
-            _ => Err(self.wrong(key, node, "true or false")),
-        }
+        self.boolean(key, node).map(Some)
     }
 
     /// A whole number.
@@ -325,7 +275,7 @@ impl<'a> Block<'a> {
     /// # Errors
     /// When the value is not a list of whole numbers.
     pub fn integers(&self, key: &str) -> Result<Vec<Int>> {
-        self.items(key)?
+        self.list(key)?
             .iter()
             .map(|node| self.int(key, node))
             .collect()
@@ -347,12 +297,12 @@ impl<'a> Block<'a> {
         )))
     }
 
-    /// References to resources. If they can be templates, they are evaluated.
+    /// References to resources. Whole expressions are evaluated, other templates only on request.
     ///
     /// # Errors
     /// When one of them does not have the form `type#name`.
     pub fn references(&self, key: &str, templated: bool) -> Result<Vec<Reference>> {
-        self.items(key)?
+        self.list(key)?
             .iter()
             .map(|node| self.reference(key, node, templated))
             .collect()
@@ -392,7 +342,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// As [`Block::open`].
-    pub fn block(&self, key: &str, known: &dyn Known) -> Result<Option<Block<'a>>> {
+    pub fn block(&self, key: &str, known: &dyn Keys) -> Result<Option<Block<'a>>> {
         match (find(self.own, key), find(self.beneath, key)) {
             (Some(own), beneath) => Self::open(own, beneath, known, self.reading).map(Some),
             (None, Some(beneath)) => Self::open(beneath, None, known, self.reading).map(Some),
@@ -413,10 +363,7 @@ impl<'a> Block<'a> {
             .into_iter()
             .flatten()
         {
-            let Value::Map(map) = node.to_value() else {
-                return Err(self.wrong(key, node, "a map"));
-            };
-            for (key, value) in map.into_entries() {
+            for (key, value) in self.templates(key, node)?.into_entries() {
                 merged.insert(key, value);
             }
         }
@@ -426,25 +373,16 @@ impl<'a> Block<'a> {
             .map_err(|error| error.at(self.reading.site(node.span)))
     }
 
-    /// A whole number, also as text that is exactly a number, or a template that gives one.
-    fn int(&self, key: &str, node: &Node) -> Result<Int> {
-        if let Value::Int(int) = node.to_value() {
-            return Ok(int);
-        }
-        let text = match node.to_value() {
-            Value::Text(_) => self.resolve(key, node)?,
-            _ => "".into(),
-        };
-        Int::exactly(&text).ok_or_else(|| self.wrong(key, node, "a whole number"))
-    }
-
     fn resolve(&self, key: &str, node: &Node) -> Result<Text> {
         let text = node
             .shared_text()
             .ok_or_else(|| self.wrong(key, node, "text"))?;
+        if node.is_result() {
+            return Ok(text.clone());
+        }
         self.warn_of_mistake(node);
         self.strict_text(text)
-            .map_err(|error| error.at(self.reading.site(node.span)).doing(resolving(key)))
+            .map_err(|error| self.failed(key, node, error))
     }
 
     fn warn_of_mistake(&self, node: &Node) {
@@ -456,7 +394,7 @@ impl<'a> Block<'a> {
 
     fn strict_text(&self, text: &Text) -> Result<Text> {
         if has_expression(text)? {
-            self.reading.env.strict_text(text).map(Text::from)
+            self.reading.env.scalar_text(text)
         } else {
             Ok(text.clone())
         }
@@ -467,6 +405,9 @@ impl<'a> Block<'a> {
             .shared_text()
             .ok_or_else(|| self.wrong(key, node, "text"))?
             .clone();
+        if node.is_result() {
+            return Ok(Field::Ready(text));
+        }
         self.warn_of_mistake(node);
         match has_expression(&text) {
             Ok(false) => Ok(Field::Ready(text)),
@@ -479,175 +420,9 @@ impl<'a> Block<'a> {
     }
 }
 
-/// The value of a property, or an item of a list.
-pub struct Input<'a> {
-    block: &'a Block<'a>,
-    node: &'a Node,
-    /// The key of the property.
-    pub key: &'static str,
-}
-
-impl<'a> Block<'a> {
-    /// The value of a property; `None` if it is omitted.
-    #[must_use]
-    pub fn at(&'a self, key: &'static str) -> Option<Input<'a>> {
-        self.node(key).map(|node| Input {
-            block: self,
-            node,
-            key,
-        })
-    }
-}
-
-#[allow(
-    clippy::missing_errors_doc,
-    reason = "each method fails when the value has another type"
-)]
-impl Input<'_> {
-    /// An error about the value, with its position.
-    #[cold]
-    #[must_use]
-    pub fn fault(&self, text: impl Into<String>) -> Error {
-        let quotes = self.node.text().map_or("", typographic_quotes);
-        Error::invalid(text.into() + quotes).at(self.block.reading.site(self.node.span))
-    }
-
-    /// The environment that texts are evaluated in.
-    #[must_use]
-    pub fn env(&self) -> &Env<'_> {
-        &self.block.reading.env
-    }
-
-    /// Text, evaluated. A number counts as the text that was written.
-    pub fn text(&self) -> Result<Text> {
-        self.block.resolve(self.key, self.node)
-    }
-
-    /// Reports a broken rule of the schema.
-    pub fn break_rule(&self, fault: Error) -> Result<()> {
-        self.block.reading.break_rule(fault)
-    }
-
-    /// The position.
-    #[must_use]
-    pub fn site(&self) -> Site {
-        self.block.reading.site(self.node.span)
-    }
-
-    /// Text as written, which is not a template.
-    pub fn literal(&self) -> Result<Text> {
-        self.node
-            .shared_text()
-            .cloned()
-            .ok_or_else(|| self.block.wrong(self.key, self.node, "text"))
-    }
-
-    /// Evaluates a text, which can result in any type.
-    pub fn typed(&self, text: &str) -> Result<Value> {
-        self.block
-            .reading
-            .env
-            .typed(text)
-            .map_err(|error| error.at(self.site()).doing(resolving(self.key)))
-    }
-
-    /// Text that is evaluated when the resource runs.
-    pub fn field(&self) -> Result<Field<Text>> {
-        self.block.defer(self.key, self.node)
-    }
-
-    /// A boolean.
-    pub fn flag(&self) -> Result<bool> {
-        match self.node.to_value() {
-            Value::Bool(flag) => Ok(flag),
-            _ => Err(self.block.wrong(self.key, self.node, "true or false")),
-        }
-    }
-
-    /// A whole number.
-    pub fn integer(&self) -> Result<Int> {
-        self.block.int(self.key, self.node)
-    }
-
-    /// A duration, with the text as written. A negative duration counts as zero.
-    pub fn duration(&self) -> Result<(Text, Duration)> {
-        let text = self.text()?;
-        if text.is_empty() {
-            return Ok((text, Duration::ZERO));
-        }
-        let nanos = duration::parse_extended(&text)
-            .map_err(|fault| self.fault(format!("{}: {fault}", self.key)))?;
-        Ok((
-            text,
-            Duration::from_nanos(u64::try_from(nanos).unwrap_or(0)),
-        ))
-    }
-
-    /// A reference to a resource.
-    pub fn reference(&self, templated: bool) -> Result<Reference> {
-        self.block.reference(self.key, self.node, templated)
-    }
-
-    /// A map with any keys.
-    pub fn data(&self) -> Result<Map> {
-        self.block.data(self.key).map(Option::unwrap_or_default)
-    }
-
-    /// The entries of a map, in the order written.
-    pub fn entries(&self) -> Result<impl Iterator<Item = (&str, Input<'_>)>> {
-        let entries = self
-            .node
-            .entries()
-            .ok_or_else(|| self.block.wrong(self.key, self.node, "a map"))?;
-        Ok(entries.iter().map(|entry| {
-            let value = Input {
-                block: self.block,
-                node: &entry.value,
-                key: self.key,
-            };
-            (&*entry.key, value)
-        }))
-    }
-
-    /// The items of a list.
-    pub fn items(&self) -> Result<impl Iterator<Item = Input<'_>>> {
-        let items = self
-            .node
-            .items()
-            .ok_or_else(|| self.block.wrong(self.key, self.node, "a list"))?;
-        Ok(items.iter().map(|node| Input {
-            block: self.block,
-            node,
-            key: self.key,
-        }))
-    }
-}
-
-/// The hint for a reference in another form: `File[/etc/motd]`, `file:/etc/motd`, `file /etc/motd`.
-fn meant_reference(text: &str) -> String {
-    let is_separator = |letter: char| matches!(letter, '[' | ':' | '=' | ' ');
-    let Some((kind, name)) = text.split_once(is_separator) else {
-        return String::new();
-    };
-    match Type::from_name(&kind.to_ascii_lowercase()) {
-        Some(kind) => format!(", write {kind}#{}", name.trim().trim_end_matches(']')),
-        None => String::new(),
-    }
-}
-
 /// The context for an error in a template.
 pub fn resolving(key: &str) -> Cow<'static, str> {
     format!("resolving property {key}").into()
-}
-
-/// Describes a value of the wrong type. Short text is included, so that the user finds it.
-fn kind(node: &Node) -> Cow<'static, str> {
-    match (node.text(), node.style()) {
-        (Some(text), Some(Style::Plain)) if text.len() <= 40 => {
-            format!("{} {text}", node.kind()).into()
-        }
-        _ => node.kind().into(),
-    }
 }
 
 fn entries<'a>(node: &'a Node, reading: &Reading<'_>) -> Result<&'a [Entry]> {

@@ -1,0 +1,86 @@
+//! Properties that are one whole expression, whose result keeps its type.
+
+use alloc::format;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::{Env, expressions};
+use crate::error::{Error, RenderFault, Result};
+use crate::value::{Text, Value, show};
+
+/// The expression without its braces, if a text has nothing else but white space.
+pub(crate) fn whole_expression(text: &str) -> Option<&str> {
+    let text = Some(text.trim()).filter(|text| text.starts_with(['{', '$']))?;
+    match expressions(text).ok()?.as_slice() {
+        [only] if only.outer.len() == text.len() => text.get(only.inner.clone()),
+        _ => None,
+    }
+}
+
+impl Env<'_> {
+    /// The result of a text that is one whole expression; `None` for any other text. Null is an
+    /// error, so that a misspelt name does not empty a list.
+    pub(crate) fn whole(&self, text: &str) -> Result<Option<Value>> {
+        let Some(expression) = whole_expression(text) else {
+            return Ok(None);
+        };
+        match self.strict_typed(text)? {
+            Value::Null => {
+                let nearest = self.world.nearest_to(expression);
+                let hint = nearest.map(|path| format!("did you mean {path}? If not, "));
+                Err(Error::invalid(format!(
+                    "{expression:?} is null; {}give a default with ?? or lookup(key, default)",
+                    hint.unwrap_or_default()
+                )))
+            }
+            Value::List(items) if items.iter().any(|item| matches!(item, Value::Null)) => Err(
+                Error::invalid(format!("{expression:?} has an item that is null")),
+            ),
+            value => value.check_extent().map(|()| Some(value)),
+        }
+    }
+
+    /// As [`Env::strict_text`], but a whole expression must not give a list or a map.
+    pub(crate) fn scalar_text(&self, text: &str) -> Result<Text> {
+        let Some(expression) = whole_expression(text) else {
+            return self.strict_text(text).map(Text::from);
+        };
+        match self.strict_typed(text)? {
+            Value::Null => Err(RenderFault::NilInText {
+                expression: expression.into(),
+                nearest: self.world.nearest_to(expression),
+            }
+            .into()),
+            value => Ok(padded(as_text(&value)?, text)),
+        }
+    }
+
+    /// The items that one item of a list stands for: all of a list, else one map or one text.
+    pub(crate) fn spliced(&self, text: &str) -> Result<Vec<Value>> {
+        Ok(match self.whole(text)? {
+            Some(Value::List(items)) => items.to_vec(),
+            Some(map @ Value::Map(_)) => vec![map],
+            Some(scalar) => vec![Value::Text(padded(show::text(&scalar), text))],
+            None => vec![self.strict_text(text)?.into()],
+        })
+    }
+}
+
+/// A result that is not a list or a map, as text.
+pub(super) fn as_text(value: &Value) -> Result<Text> {
+    match value {
+        Value::List(_) | Value::Map(_) => Err(Error::invalid(format!(
+            "the expression gives a {} where text is needed; join() and toJSON() make text",
+            value.kind()
+        ))),
+        scalar => Ok(show::text(scalar)),
+    }
+}
+
+/// A result with the white space around its expression.
+fn padded(result: Text, template: &str) -> Text {
+    match template.split_once(template.trim()) {
+        Some(("", "")) | None => result,
+        Some((before, after)) => [before, &result, after].concat().into(),
+    }
+}

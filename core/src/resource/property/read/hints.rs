@@ -1,0 +1,101 @@
+//! Messages for unknown properties and for values of the wrong type.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+
+use super::{Block, Keys};
+use crate::error::Error;
+use crate::resource::Type;
+use crate::resource::excerpt::is_secret;
+use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
+use crate::resource::property::tables::HEALTH_CHECK;
+use crate::yaml::{Entry, Node, Style};
+
+impl Block<'_> {
+    /// What to do about an unknown property.
+    #[cold]
+    pub(super) fn remedy(&self, entry: &Entry, known: &dyn Keys) -> String {
+        let quotes = typographic_quotes(&entry.key);
+        if !quotes.is_empty() {
+            return quotes.into();
+        }
+        if let Some((name, _)) = entry.key.split_once(':')
+            && known.has(name)
+        {
+            return format!("; a space is missing after {name}:");
+        }
+        let is_resource = entry.value.entries().is_some() || entry.value.is_null();
+        if is_resource && known.has("name") && self.node("name").is_none() {
+            return format!(
+                "; if it is a name, start it with \"- \": \"- {}:\"",
+                entry.key
+            );
+        }
+        let hint = suggestion(&entry.key, known.names());
+        let is_of_check = HEALTH_CHECK.iter().any(|check| check.name == &*entry.key);
+        if hint.is_empty() && is_of_check && known.has("health_checks") {
+            return "; it belongs to a health check: indent it like command".into();
+        }
+        let has_name = !known.has("name") || self.node("name").is_some();
+        match entry.value.text() {
+            Some(_) if hint.is_empty() && !has_name => {
+                format!(
+                    "; if it is a name, write \"- {}: {{ensure: …}}\"",
+                    entry.key
+                )
+            }
+            Some(text) if hint.ends_with(" ensure") => match state(text) {
+                Some(state) => format!("{hint}: {state}"),
+                None => hint,
+            },
+            _ => hint,
+        }
+    }
+
+    /// The error for a value of the wrong type.
+    #[cold]
+    pub(super) fn wrong(&self, key: &str, node: &Node, wanted: &str) -> Error {
+        let hint = match node.text() {
+            Some(text) if wanted == "a list" && !text.is_empty() => in_brackets(key, text, node),
+            Some("yes" | "on" | "1") if wanted == "true or false" => "; write true".into(),
+            Some("no" | "off" | "0") if wanted == "true or false" => "; write false".into(),
+            Some(text) => typographic_quotes(text).into(),
+            None if wanted == "a list" => "; start each item with \"- \"".into(),
+            None => String::new(),
+        };
+        let text = format!("{key} must be {wanted}, found {}{hint}", kind(node));
+        Error::invalid(text).at(self.reading.site(node.span))
+    }
+}
+
+/// The hint for a reference in another form: `File[/etc/motd]`, `file:/etc/motd`, `file /etc/motd`.
+pub(super) fn meant_reference(text: &str) -> String {
+    let is_separator = |letter: char| matches!(letter, '[' | ':' | '=' | ' ');
+    let Some((kind, name)) = text.split_once(is_separator) else {
+        return String::new();
+    };
+    match Type::from_name(&kind.to_ascii_lowercase()) {
+        Some(kind) => format!(", write {kind}#{}", name.trim().trim_end_matches(']')),
+        None => String::new(),
+    }
+}
+
+/// Describes a value of the wrong type. Short text is included, so that the user finds it.
+pub(super) fn kind(node: &Node) -> Cow<'static, str> {
+    match (node.text(), node.style()) {
+        (Some(text), Some(Style::Plain)) if text.len() <= 40 => {
+            format!("{} {text}", node.kind()).into()
+        }
+        _ => node.kind().into(),
+    }
+}
+
+/// How to make a list of one text. The text is not repeated if it needs quotes or may be a secret.
+fn in_brackets(key: &str, text: &str, node: &Node) -> String {
+    if node.style() == Some(Style::Plain) && !text.contains('{') && !is_secret(key) {
+        format!("; write [{text}]")
+    } else {
+        "; put it between [ and ]".into()
+    }
+}

@@ -1,0 +1,158 @@
+//! One value, as the type of a property reads it.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::{Block, resolving};
+use crate::error::{Error, Result};
+use crate::render::{Env, Field};
+use crate::resource::Reference;
+use crate::resource::property::foreign::typographic_quotes;
+use crate::span::Site;
+use crate::text::time::duration;
+use crate::value::{Int, Map, Text, Value};
+use crate::yaml::Node;
+
+/// The value of a property, or an item of a list.
+pub struct Input<'a> {
+    block: &'a Block<'a>,
+    node: Node,
+    /// The key of the property.
+    pub key: &'static str,
+}
+
+impl<'a> Block<'a> {
+    /// The value of a property; `None` if it is omitted.
+    #[must_use]
+    pub fn at(&'a self, key: &'static str) -> Option<Input<'a>> {
+        self.node(key).map(|node| Input {
+            block: self,
+            node: node.clone(),
+            key,
+        })
+    }
+}
+
+#[allow(
+    clippy::missing_errors_doc,
+    reason = "each method fails when the value has another type"
+)]
+impl Input<'_> {
+    /// An error about the value, with its position.
+    #[cold]
+    #[must_use]
+    pub fn fault(&self, text: impl Into<String>) -> Error {
+        let quotes = self.node.text().map_or("", typographic_quotes);
+        Error::invalid(text.into() + quotes).at(self.block.reading.site(self.node.span))
+    }
+
+    /// The environment that texts are evaluated in.
+    #[must_use]
+    pub fn env(&self) -> &Env<'_> {
+        &self.block.reading.env
+    }
+
+    /// Text, evaluated. A number counts as the text that was written.
+    pub fn text(&self) -> Result<Text> {
+        self.block.resolve(self.key, &self.node)
+    }
+
+    /// Reports a broken rule of the schema.
+    pub fn break_rule(&self, fault: Error) -> Result<()> {
+        self.block.reading.break_rule(fault)
+    }
+
+    /// The position.
+    #[must_use]
+    pub fn site(&self) -> Site {
+        self.block.reading.site(self.node.span)
+    }
+
+    /// Text as written, which is not a template.
+    pub fn literal(&self) -> Result<Text> {
+        self.node
+            .shared_text()
+            .cloned()
+            .ok_or_else(|| self.block.wrong(self.key, &self.node, "text"))
+    }
+
+    /// Evaluates a text, which can result in any type.
+    pub fn typed(&self, text: &str) -> Result<Value> {
+        self.block
+            .reading
+            .env
+            .typed(text)
+            .map_err(|error| error.at(self.site()).doing(resolving(self.key)))
+    }
+
+    /// Text that is evaluated when the resource runs.
+    pub fn field(&self) -> Result<Field<Text>> {
+        self.block.defer(self.key, &self.node)
+    }
+
+    /// A boolean.
+    pub fn flag(&self) -> Result<bool> {
+        self.block.boolean(self.key, &self.node)
+    }
+
+    /// A whole number.
+    pub fn integer(&self) -> Result<Int> {
+        self.block.int(self.key, &self.node)
+    }
+
+    /// A duration, with the text as written. A negative duration counts as zero.
+    pub fn duration(&self) -> Result<(Text, Duration)> {
+        let text = self.text()?;
+        if text.is_empty() {
+            return Ok((text, Duration::ZERO));
+        }
+        let nanos = duration::parse_extended(&text)
+            .map_err(|fault| self.fault(format!("{}: {fault}", self.key)))?;
+        Ok((
+            text,
+            Duration::from_nanos(u64::try_from(nanos).unwrap_or(0)),
+        ))
+    }
+
+    /// A reference to a resource.
+    pub fn reference(&self, templated: bool) -> Result<Reference> {
+        self.block.reference(self.key, &self.node, templated)
+    }
+
+    /// A map with any keys.
+    pub fn data(&self) -> Result<Map> {
+        self.block.data(self.key).map(Option::unwrap_or_default)
+    }
+
+    /// The entries of a map, in the order written.
+    pub fn entries(&self) -> Result<impl Iterator<Item = (&str, Input<'_>)>> {
+        let entries = self
+            .node
+            .entries()
+            .ok_or_else(|| self.block.wrong(self.key, &self.node, "a map"))?;
+        Ok(entries
+            .iter()
+            .map(|entry| (&*entry.key, self.part(entry.value.clone()))))
+    }
+
+    /// The items of a list. A list that an expression gives in the place of an item is spliced in.
+    pub fn items(&self) -> Result<impl Iterator<Item = Input<'_>>> {
+        Ok(self.list(false)?.into_iter())
+    }
+
+    /// As [`Input::items`]. If the items are deferred, they stay as written.
+    pub(crate) fn list(&self, is_deferred: bool) -> Result<Vec<Input<'_>>> {
+        let items = if is_deferred {
+            self.block.deferred_items(self.key, &self.node)?.to_vec()
+        } else {
+            self.block.spliced(self.key, &self.node)?
+        };
+        Ok(items.into_iter().map(|node| self.part(node)).collect())
+    }
+
+    fn part(&self, node: Node) -> Input<'_> {
+        Input { node, ..*self }
+    }
+}

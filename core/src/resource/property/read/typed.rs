@@ -1,0 +1,116 @@
+//! Values that are one whole expression, such as `groups: "{{ Data.groups }}"`.
+//!
+//! The result keeps its type. It becomes a node, which is read like one that was written, except
+//! that its texts are not templates.
+
+use alloc::vec::Vec;
+
+use super::{Block, find, resolving};
+use crate::error::{Error, Result};
+use crate::render::{literals, whole_expression};
+use crate::value::{Int, Map, Value};
+use crate::yaml::Node;
+
+impl Block<'_> {
+    /// The items of a list, with the results of whole expressions. An omitted list is empty.
+    pub(crate) fn list(&self, key: &str) -> Result<Vec<Node>> {
+        self.node(key)
+            .map_or(Ok(Vec::new()), |node| self.spliced(key, node))
+    }
+
+    /// The value of a property and that of its default, with the results of whole expressions.
+    pub(crate) fn layers(&self, key: &str) -> Result<Vec<Node>> {
+        let written = [find(self.own, key), find(self.beneath, key)];
+        written
+            .into_iter()
+            .flatten()
+            .map(|node| self.typed(key, node))
+            .collect()
+    }
+
+    /// The items of a list. A list that an expression gives in the place of an item is spliced in.
+    pub(super) fn spliced(&self, key: &str, node: &Node) -> Result<Vec<Node>> {
+        let list = self.typed(key, node)?;
+        let mut items = Vec::new();
+        for item in list
+            .items()
+            .ok_or_else(|| self.wrong(key, &list, "a list"))?
+        {
+            let Some(text) = whole(item) else {
+                items.push(item.clone());
+                continue;
+            };
+            let values = self.reading.env.spliced(text);
+            let values = values.map_err(|error| self.failed(key, item, error))?;
+            items.extend(values.iter().map(|value| Node::result(value, item.span)));
+        }
+        Ok(items)
+    }
+
+    /// The items of a list as written. A whole expression is one item, which is spliced in when the
+    /// resource runs.
+    pub(super) fn deferred_items<'n>(&self, key: &str, node: &'n Node) -> Result<&'n [Node]> {
+        match whole(node) {
+            Some(_) => Ok(core::slice::from_ref(node)),
+            None => node.items().ok_or_else(|| self.wrong(key, node, "a list")),
+        }
+    }
+
+    /// A boolean. An expression may give it as text, since `--fact` and `Environ` have only texts.
+    pub(super) fn boolean(&self, key: &str, node: &Node) -> Result<bool> {
+        let node = self.typed(key, node)?;
+        let flag = match node.to_value() {
+            Value::Bool(flag) => Some(flag),
+            Value::Text(text) if node.is_result() => text.parse().ok(),
+            _ => None,
+        };
+        flag.ok_or_else(|| self.wrong(key, &node, "true or false"))
+    }
+
+    /// A whole number, also as text that is exactly a number, or a template that gives one.
+    pub(super) fn int(&self, key: &str, node: &Node) -> Result<Int> {
+        let node = self.typed(key, node)?;
+        let int = match node.to_value() {
+            Value::Int(int) => Some(int),
+            Value::Text(_) | Value::Float(_) => Int::exactly(&self.resolve(key, &node)?),
+            _ => None,
+        };
+        int.ok_or_else(|| self.wrong(key, &node, "a whole number"))
+    }
+
+    /// A map whose texts are templates. Those that an expression gave evaluate to themselves.
+    pub(super) fn templates(&self, key: &str, node: &Node) -> Result<Map> {
+        let result = self.evaluate(key, node)?;
+        match (
+            result.as_ref().map_or_else(|| node.to_value(), literals),
+            result,
+        ) {
+            (Value::Map(map), _) => Ok(map),
+            (_, Some(other)) => Err(self.wrong(key, &Node::result(&other, node.span), "a map")),
+            (_, None) => Err(self.wrong(key, node, "a map")),
+        }
+    }
+
+    /// The result of a node that is a whole expression, or else the node.
+    fn typed(&self, key: &str, node: &Node) -> Result<Node> {
+        let result = self.evaluate(key, node)?;
+        Ok(result.map_or_else(|| node.clone(), |value| Node::result(&value, node.span)))
+    }
+
+    fn evaluate(&self, key: &str, node: &Node) -> Result<Option<Value>> {
+        let result = whole(node).map_or(Ok(None), |text| self.reading.env.whole(text));
+        result.map_err(|error| self.failed(key, node, error))
+    }
+
+    /// Adds the property and its position to the error of an expression.
+    #[cold]
+    pub(super) fn failed(&self, key: &str, node: &Node, error: Error) -> Error {
+        error.at(self.reading.site(node.span)).doing(resolving(key))
+    }
+}
+
+/// The text of a node that is one whole expression.
+fn whole(node: &Node) -> Option<&str> {
+    node.text()
+        .filter(|text| !node.is_result() && whole_expression(text).is_some())
+}
