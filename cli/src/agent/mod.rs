@@ -33,7 +33,7 @@ pub(crate) use work::work;
 use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::environment::absolute;
-use crate::run::{load, register};
+use crate::run::{inputs, register};
 use service::{End, Service};
 
 /// How long a new agent waits for an old one to end.
@@ -98,7 +98,7 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
     }
     let is_template = |text: &str| text.contains("{{") || text.contains("${");
     let facts = if config.manifests.iter().any(|text| is_template(text)) {
-        Value::Map(load::gathered(console))
+        Value::Map(inputs::gathered(console))
     } else {
         Value::Null
     };

@@ -22,7 +22,8 @@ use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::Setup;
 use crate::run::guard::Guard;
-use crate::run::load::{self, Loader};
+use crate::run::inputs;
+use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
 use crate::run::register::Destination;
 
@@ -151,8 +152,8 @@ fn require_working(source: &Source, host: &Linux, console: &Console) -> Result<(
             source.name()
         )));
     }
-    let environ = load::environ(false, console)?;
-    load::resolve(source, &load::gathered(console).into(), &environ, host).map(drop)
+    let environ = inputs::environ(false, console)?;
+    inputs::resolve(source, &inputs::gathered(console).into(), &environ, host).map(drop)
 }
 
 /// The NATS context that the user named.
@@ -230,7 +231,7 @@ fn facts(
         return Ok((facts, None));
     }
     let began = Instant::now();
-    let facts = load::gathered(console);
+    let facts = inputs::gathered(console);
     for name in [
         "facts_gather_duration_seconds",
         "agent_facts_resolve_duration_seconds",

@@ -7,7 +7,7 @@ use ccm_core::{Error, Result, yaml};
 
 use crate::console::logger::Console;
 use crate::exit;
-use crate::run::load;
+use crate::run::inputs;
 
 /// Prints the facts of this machine, or the fact at a path.
 #[derive(FromArgs, ArgsInfo)]
@@ -23,7 +23,7 @@ pub(crate) struct Facts {
 
 impl Facts {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
-        let facts = Value::Map(load::gathered(console));
+        let facts = Value::Map(inputs::gathered(console));
         let shown = match self.query.as_deref().unwrap_or_default() {
             "" => facts,
             path => match lookup::within(&facts, path)? {

@@ -14,8 +14,8 @@ use crate::console::logger::Console;
 use crate::console::problem;
 use crate::exit;
 use crate::run::environment::absolute;
-use crate::run::load;
 use crate::run::report::describe_levels;
+use crate::run::{inputs, load};
 
 /// Resolves hierarchical data.
 #[derive(FromArgs, ArgsInfo)]
@@ -115,7 +115,7 @@ impl Parse {
             data_key: None,
             data_overrides: self.overrides(&host)?,
         };
-        let world = World::sandbox(Value::Map(facts)).with_environ(load::environ(true, console)?);
+        let world = World::sandbox(Value::Map(facts)).with_environ(inputs::environ(true, console)?);
         let resolved = document.resolve(&Env::timed(&world, &host), &options)?;
         for warning in &resolved.warnings {
             problem::warn(console, warning);
@@ -140,11 +140,11 @@ impl Parse {
     fn overrides(&self, host: &Linux) -> Result<Map> {
         let file = self.data_file.as_ref();
         let mut data = file
-            .map(|file| load::map(file, host))
+            .map(|file| inputs::map(file, host))
             .transpose()?
             .unwrap_or_default();
         for pair in &self.data {
-            let (key, value) = load::pair(pair).map_err(|error| error.doing("--data"))?;
+            let (key, value) = inputs::pair(pair).map_err(|error| error.doing("--data"))?;
             data.insert(key, value);
         }
         Ok(data)
@@ -185,7 +185,7 @@ fn gathered(
     arguments: &[String],
     console: &Console,
 ) -> Result<Map> {
-    let mut facts = load::gathered(console);
+    let mut facts = inputs::gathered(console);
     if environment {
         let variables = std::env::vars_os().filter_map(|(name, value)| {
             Some((
@@ -196,11 +196,11 @@ fn gathered(
         facts = merge::shallow(facts, variables.collect());
     }
     if let Some(file) = file {
-        facts = merge::shallow(facts, load::map(file, &Linux::new())?);
+        facts = merge::shallow(facts, inputs::map(file, &Linux::new())?);
     }
     for argument in arguments {
-        let (key, value) = load::pair(argument).map_err(|error| error.doing("facts"))?;
-        load::nest(&mut facts, key, value);
+        let (key, value) = inputs::pair(argument).map_err(|error| error.doing("facts"))?;
+        inputs::nest(&mut facts, key, value);
     }
     Ok(facts)
 }

@@ -17,7 +17,7 @@ use crate::console::logger::{Console, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::flag::whole_number;
-use crate::run::load;
+use crate::run::inputs;
 
 /// Shows and changes the registry in which machines announce their services.
 #[derive(FromArgs, ArgsInfo)]
@@ -192,7 +192,7 @@ impl Create {
     fn run(self, host: &Linux, console: &Console) -> Result<()> {
         let mut annotations = Map::new();
         for pair in &self.annotation {
-            let (key, value) = load::pair(pair).map_err(|error| error.doing("--annotation"))?;
+            let (key, value) = inputs::pair(pair).map_err(|error| error.doing("--annotation"))?;
             annotations.insert(key, value);
         }
         let mut entry = self.members();

@@ -3,7 +3,9 @@
 
 pub(crate) mod environment;
 pub(crate) mod guard;
+pub(crate) mod inputs;
 pub(crate) mod load;
+mod lock;
 pub(crate) mod options;
 pub(crate) mod register;
 pub(crate) mod report;
@@ -98,9 +100,9 @@ impl<'a> Setup<'a> {
     /// The settings, facts and data for all manifests of this call.
     fn run(&self, identity: &str) -> Result<Run> {
         let options = &self.options;
-        let facts = load::facts(options, &self.host, self.console)?;
-        let environ = load::environ(options.read_env, self.console)?;
-        let overlay = load::overlay(&options.hiera, &facts, &environ, &self.host, self.console)?;
+        let facts = inputs::facts(options, &self.host, self.console)?;
+        let environ = inputs::environ(options.read_env, self.console)?;
+        let overlay = inputs::overlay(&options.hiera, &facts, &environ, &self.host, self.console)?;
         for warning in overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
         }
@@ -251,7 +253,7 @@ impl<'a> Setup<'a> {
     ) -> Result<(Run, Plan, Option<RunLock>)> {
         let run = self.run(&loaded.identity)?;
         let plan = self.plan(loaded, &run, session)?;
-        let lock = load::lock(&self.options, &self.host, self.console)?;
+        let lock = lock::take(&self.options, &self.host, self.console)?;
         let changing = !self.options.noop && !self.options.monitor_only;
         if changing {
             if let Err(error) = self.host.recover() {

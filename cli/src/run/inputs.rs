@@ -1,0 +1,214 @@
+//! The inputs of a run besides its manifests: facts, data and the environment.
+
+use std::time::Instant;
+
+use ccm_core::render::{Env, World};
+use ccm_core::span::Source;
+use ccm_core::value::{Map, Text, Value, json, merge};
+use ccm_core::yaml::{self, Limits};
+use ccm_core::{Error, Result, hiera};
+use ccm_platform::source::{self, dotenv};
+use ccm_platform::{Linux, facts};
+
+use super::load::read;
+use super::options::{Data, Options};
+use crate::console::logger::{Console, Level, shown};
+use crate::console::problem;
+
+/// The gathered facts, with those of `--facts` and then each `--fact` merged over them.
+pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Result<Value> {
+    let known = options.gathered.clone();
+    let mut facts = known.unwrap_or_else(|| gathered(console));
+    if let Some(file) = &options.facts {
+        facts = merge::deep_maps(facts, read(console, file, || map(file, host))?);
+    }
+    for fact in &options.fact {
+        let (key, value) = pair(fact)?;
+        if options.flat_facts {
+            facts.insert(key, value)
+        } else {
+            nest(&mut facts, key, value)
+        }
+    }
+    Ok(Value::Map(facts))
+}
+
+/// The facts of the machine, with the administrator's files merged over them.
+pub(crate) fn gathered(console: &Console) -> Map {
+    let began = Instant::now();
+    let system = facts::gather(&facts::Options::default());
+    if let Some(reason) = facts::missing() {
+        console.diagnose(Level::Warn, &reason, &[]);
+    }
+    let merged = facts::files::read(system, &facts::files::directories());
+    for warning in &merged.warnings {
+        problem::report(console, Level::Error, warning);
+    }
+    for ignored in &merged.ignored {
+        console.diagnose(Level::Warn, ignored, &[]);
+    }
+    let runtime = ("runtime", shown(began.elapsed()));
+    console.diagnose(Level::Info, "facts gathered", &[runtime]);
+    for file in merged.files {
+        console.diagnose(Level::Info, "facts read", &[("file", file)]);
+    }
+    merged.facts
+}
+
+/// A key and its value, split at the first `=` or `:`.
+pub(crate) fn pair(text: &str) -> Result<(&str, &str)> {
+    let at = text.find(['=', ':']).filter(|at| *at > 0);
+    let at = at.ok_or_else(|| Error::invalid(format!("expected KEY=VALUE, found {text:?}")))?;
+    Ok((&text[..at], &text[at + 1..]))
+}
+
+/// Sets a value by a dotted key. Maps on the way are created, and replace values that are not maps.
+pub(crate) fn nest(map: &mut Map, key: &str, value: &str) {
+    let Some((first, rest)) = key
+        .split_once('.')
+        .filter(|(first, rest)| !first.is_empty() && !rest.is_empty())
+    else {
+        return map.insert(key, value);
+    };
+    let mut inner = map
+        .get(first)
+        .and_then(Value::as_map)
+        .cloned()
+        .unwrap_or_default();
+    nest(&mut inner, rest, value);
+    map.insert(first, inner);
+}
+
+/// Reads a YAML or JSON file that must hold a map.
+pub(crate) fn map(file: &str, host: &Linux) -> Result<Map> {
+    let loaded = source::load_data(host, file)?;
+    let source = Source::new(loaded.name, loaded.text);
+    let value = if source.text().trim_start().starts_with(['{', '[']) {
+        json::read(&source)?
+    } else {
+        yaml::read(&source, &Limits::default())?.root().to_value()
+    };
+    match value {
+        Value::Map(map) => Ok(map),
+        Value::Null => Ok(Map::new()),
+        other => Err(Error::invalid(format!(
+            "{file} must hold a map, found {}",
+            other.kind()
+        ))),
+    }
+}
+
+/// The external data, which overrides the data of every manifest. It is resolved with its own
+/// hierarchy.
+pub(crate) fn overlay(
+    data: &Data,
+    facts: &Value,
+    environ: &Map,
+    host: &Linux,
+    console: &Console,
+) -> Result<Option<hiera::Resolved>> {
+    let Some(loaded) = overlay_source(data, host, console)? else {
+        return Ok(None);
+    };
+    resolve(&Source::new(loaded.name, loaded.text), facts, environ, host).map(Some)
+}
+
+/// Resolves a document of data with its hierarchy.
+pub(crate) fn resolve(
+    source: &Source,
+    facts: &Value,
+    environ: &Map,
+    host: &Linux,
+) -> Result<hiera::Resolved> {
+    let world = World::sandbox(facts.clone()).with_environ(environ.clone());
+    hiera::Document::read(source)?.resolve(&Env::timed(&world, host), &hiera::Options::default())
+}
+
+fn overlay_source(data: &Data, host: &Linux, console: &Console) -> Result<Option<source::Loaded>> {
+    match data {
+        Data::None => Ok(None),
+        Data::Required(source) => {
+            read(console, source, || source::load_data(host, source)).map(Some)
+        }
+        Data::Optional(source) => {
+            let loaded = read(console, source, || {
+                source::load_data_if_exists(host, source)
+            })?;
+            if loaded.is_none() {
+                let text = format!("{source} does not exist: no data is used");
+                console.diagnose(Level::Info, &text, &[]);
+            }
+            Ok(loaded)
+        }
+        Data::Here(name) => {
+            let mut warnings = Vec::new();
+            let loaded = source::load_data_here(name, &mut warnings)?;
+            for warning in &warnings {
+                problem::warn(console, warning);
+            }
+            if loaded.is_some() {
+                let pairs = [("source", (*name).to_owned())];
+                console.diagnose(Level::Info, "reading", &pairs);
+            }
+            Ok(loaded)
+        }
+    }
+}
+
+/// The variables for `Environ` in templates: those of this process that are not empty. Those of
+/// `.env` replace them.
+pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
+    let known = std::env::vars_os()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
+    let mut variables: Vec<(Text, Value)> = known
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect();
+    if read_env {
+        let dotenv = dotenv::read_here()?;
+        for warning in &dotenv.warnings {
+            console.diagnose(Level::Warn, warning, &[]);
+        }
+        if !dotenv.variables.is_empty() {
+            let names: Vec<&str> = dotenv.variables.iter().map(|(name, _)| &**name).collect();
+            let pairs = [("variables", names.join(", "))];
+            console.diagnose(Level::Info, ".env read", &pairs);
+        }
+        variables.extend(
+            dotenv
+                .variables
+                .into_iter()
+                .map(|(name, value)| (name.into(), value.into())),
+        );
+    }
+    Ok(Map::from_entries(variables))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pair_is_split_at_its_first_separator() {
+        assert_eq!(pair("a=b=c").unwrap(), ("a", "b=c"));
+        assert_eq!(pair("a:b=c").unwrap(), ("a", "b=c"));
+        assert!(pair("a").is_err() && pair("=a").is_err());
+    }
+
+    #[test]
+    fn a_dotted_key_sets_a_nested_fact() {
+        let mut facts = Map::new();
+        nest(&mut facts, "a.b", "x");
+        nest(&mut facts, "a.c", "y");
+        nest(&mut facts, ".d", "z");
+        assert_eq!(json_of(facts), r#"{".d":"z","a":{"b":"x","c":"y"}}"#);
+    }
+
+    fn json_of(map: Map) -> String {
+        ccm_core::value::json::to_string(
+            &Value::Map(map),
+            ccm_core::value::json::JsonStyle::COMPACT,
+        )
+        .unwrap()
+    }
+}
