@@ -12,6 +12,7 @@
 mod metrics;
 mod observer;
 mod order;
+mod report;
 mod service;
 mod view;
 mod work;

@@ -1,5 +1,8 @@
 //! What the agent and its workers tell each other: a line of JSON in each direction, followed by
-//! the facts of the machine if they are known or new.
+//! the facts of the machine if they are known or new. [`super::report`] has the answer.
+//!
+//! Without /proc, an agent that is older than its program file starts the new program as its
+//! worker. So no key may be renamed, and a new one must be optional.
 
 use ccm_core::agent::Config;
 use ccm_core::manifest::Unknown;
@@ -123,47 +126,12 @@ impl Order {
     }
 }
 
-/// The output of a worker: named results, and the facts if it gathered them.
-#[derive(Debug, Default)]
-pub(super) struct Report {
-    pub(super) results: Map,
-    pub(super) facts: Option<String>,
-}
-
-impl Report {
-    pub(super) fn encode(self) -> Result<String> {
-        encode(self.results, self.facts.as_deref())
-    }
-
-    pub(super) fn decode(text: &str) -> Result<Self> {
-        decode(text).map(|(results, facts)| Self { results, facts })
-    }
-
-    /// Why the task could not be carried out.
-    pub(super) fn error(&self) -> Option<&str> {
-        self.results.get("error")?.as_text()
-    }
-
-    /// The resources that failed, each with its reason.
-    pub(super) fn failures(&self) -> Vec<Value> {
-        let failures = self.results.get("failures").and_then(Value::as_list);
-        failures.unwrap_or_default().to_vec()
-    }
-
-    pub(super) fn flag(&self, name: &str) -> Option<bool> {
-        match self.results.get(name) {
-            Some(Value::Bool(flag)) => Some(*flag),
-            _ => None,
-        }
-    }
-}
-
-fn encode(map: Map, facts: Option<&str>) -> Result<String> {
+pub(super) fn encode(map: Map, facts: Option<&str>) -> Result<String> {
     let head = json::to_string(&Value::Map(map), JsonStyle::COMPACT)?;
     Ok(format!("{head}\n{}", facts.unwrap_or_default()))
 }
 
-fn decode(text: &str) -> Result<(Map, Option<String>)> {
+pub(super) fn decode(text: &str) -> Result<(Map, Option<String>)> {
     let (head, facts) = text.split_once('\n').unwrap_or((text, ""));
     match json::parse(head)? {
         Value::Map(map) => Ok((

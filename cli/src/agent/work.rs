@@ -2,9 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
-use ccm_core::engine::Summary;
+use ccm_core::agent::{Config, Fetched};
 use ccm_core::manifest::{Document, Unknown};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, Value};
@@ -16,7 +15,8 @@ use ccm_platform::{Linux, supervisor};
 
 use super::metrics::Metrics;
 use super::observer::Recorder;
-use super::order::{Job, Order, Report};
+use super::order::{Job, Order};
+use super::report::{Counts, Report};
 use super::{is_remote, problem_line};
 use crate::console::logger::{Console, Level};
 use crate::exit;
@@ -50,7 +50,7 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
         }
         Job::Fetch => fetched(fetch(&order, &config)),
         Job::FetchData => fetched(fetch_data(&order, &config, &console)),
-        Job::Apply | Job::Check => apply(&order, &config, &console).unwrap_or_else(failed),
+        Job::Apply | Job::Check => apply(&order, &config, &console).unwrap_or_else(Report::failed),
     };
     console.out.text(&report.encode()?);
     Ok(exit::SUCCESS)
@@ -67,34 +67,16 @@ pub(super) fn log(console: &Console, config: &Config, level: Option<Level>) -> C
     console.only_log(level.unwrap_or(configured), config.log_format)
 }
 
-fn failed(error: Error) -> Report {
-    let mut report = Report::default();
-    report.results.insert("error", problem_line(&error));
-    report
-}
-
-/// What came of an attempt to fetch something.
-enum News {
-    New,
-    Unchanged,
-    Gone,
-}
-
-fn fetched(news: Result<News>) -> Report {
-    let word = match news {
-        Ok(News::New) => "new",
-        Ok(News::Unchanged) => "unchanged",
-        Ok(News::Gone) => "gone",
-        Err(error) => return failed(error),
-    };
-    let mut report = Report::default();
-    report.results.insert("fetched", word);
-    report
+fn fetched(outcome: Result<Fetched>) -> Report {
+    outcome.map_or_else(Report::failed, |outcome| Report {
+        fetched: Some(outcome),
+        ..Report::default()
+    })
 }
 
 /// Fetches a manifest into the cache, if its server has a new version. The agent has made the cache
 /// the directory for temporary files, so that a complete version only needs another name.
-fn fetch(order: &Order, config: &Config) -> Result<News> {
+fn fetch(order: &Order, config: &Config) -> Result<Fetched> {
     supervisor::end_with_parent();
     let host = Linux::new().with_nats_context(context(config));
     let cache = Cache::open(&config.cache_dir)?;
@@ -102,8 +84,8 @@ fn fetch(order: &Order, config: &Config) -> Result<News> {
     let known = cache.newest(&order.source).and_then(|kept| kept.version);
     let guard = Guard::new(None, false)?;
     let loaded = match source::load_newer(&host, &order.source, known, &guard.trust(false))? {
-        Remote::Unchanged => return Ok(News::Unchanged),
-        Remote::Gone => return Ok(News::Gone),
+        Remote::Unchanged => return Ok(Fetched::Unchanged),
+        Remote::Gone => return Ok(Fetched::Gone),
         Remote::New(loaded, version) => (loaded, version),
     };
     let (loaded, version) = loaded;
@@ -114,25 +96,25 @@ fn fetch(order: &Order, config: &Config) -> Result<News> {
     }
     Document::read(&Source::new(&*loaded.name, &*loaded.text), Unknown::Warn)?;
     if cache.keep(&order.source, *loaded, version)? {
-        Ok(News::New)
+        Ok(Fetched::New)
     } else {
-        Ok(News::Unchanged)
+        Ok(Fetched::Unchanged)
     }
 }
 
-fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<News> {
+fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<Fetched> {
     supervisor::end_with_parent();
     let host = Linux::new().with_nats_context(context(config));
     let loaded = source::load_data(&host, &order.source)?;
     let source = Source::new(loaded.name, loaded.text);
     let cache = Cache::open(&config.cache_dir)?;
     match cache.data(&order.source) {
-        Ok(Some(known)) if known == source.text() => return Ok(News::Unchanged),
+        Ok(Some(known)) if known == source.text() => return Ok(Fetched::Unchanged),
         Ok(Some(_)) => require_working(&source, &host, console)?,
         _ => drop(hiera::Document::read(&source)?),
     }
     cache.keep_data(&order.source, source.text())?;
-    Ok(News::New)
+    Ok(Fetched::New)
 }
 
 /// Refuses new data that cannot be resolved, or that is something else, such as the error of a
@@ -208,17 +190,17 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     let labels = [("source", &*order.source)];
     let name = "manifest_apply_duration_seconds";
     recorder.metrics.time(name, &labels, began.elapsed());
-    let mut results = counts(&summary);
-    if let Some(refused) = refused {
-        results.insert("refused", refused);
-    }
-    results.insert("failures", Value::list(recorder.failures));
-    results.insert("checks", has_checks);
-    results.insert("critical", recorder.critical);
-    if config.monitor_port > 0 {
-        results.insert("samples", recorder.metrics.to_value());
-    }
-    Ok(Report { results, facts })
+    let samples = (config.monitor_port > 0).then(|| recorder.metrics.to_value());
+    Ok(Report {
+        refused,
+        counts: Counts::of(&summary),
+        failures: recorder.failures,
+        has_checks: Some(has_checks),
+        critical: recorder.critical,
+        samples: samples.as_ref().and_then(Value::as_map).cloned(),
+        facts,
+        ..Report::default()
+    })
 }
 
 /// The known facts; or new ones, which are reported too.
@@ -280,21 +262,6 @@ fn last_good(
         );
     }
     Ok((kept, refused))
-}
-
-fn counts(summary: &Summary) -> Map {
-    let mut map = Map::new();
-    for (name, count) in [
-        ("resources", summary.total),
-        ("changed", summary.changed),
-        ("failed", summary.failed),
-        ("skipped", summary.skipped),
-        ("stable", summary.stable),
-        ("refreshed", summary.refreshed),
-    ] {
-        map.insert(name, count);
-    }
-    map
 }
 
 /// Writes a line for each object that has changed, with its number, and an empty one for each new

@@ -5,16 +5,15 @@ use std::time::Instant;
 
 use ccm_core::agent::{Event, Fetched, Reason, Target};
 use ccm_core::text::secret::hide_credentials;
-use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, Value};
+use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Cache;
 use ccm_platform::supervisor::{Ended, WorkerId};
 use ccm_platform::{now, random_number};
 
 use super::{Manifest, Service, Work, Worker};
-use crate::agent::order::Report;
-use crate::agent::{is_remote, problem_line, view};
+use crate::agent::report::Report;
+use crate::agent::{is_remote, view};
 use crate::console::logger::{Level, shown};
 
 impl Service<'_> {
@@ -36,14 +35,10 @@ impl Service<'_> {
 
     /// Takes note of what a worker reports.
     pub(super) fn finished(&mut self, work: Work, began: Instant, report: Result<Report>) {
-        let mut report = report.unwrap_or_else(|error| {
-            let mut report = Report::default();
-            report.results.insert("error", problem_line(&error));
-            report
-        });
+        let mut report = report.unwrap_or_else(Report::failed);
         self.facts = report.facts.take().or(self.facts.take());
-        if let Some(Value::Map(samples)) = report.results.remove("samples") {
-            self.metrics.merge(&samples);
+        if let Some(samples) = &report.samples {
+            self.metrics.merge(samples);
         }
         match work {
             Work::Watch => self.watcher_ended(&report),
@@ -58,7 +53,8 @@ impl Service<'_> {
         self.watcher.due = Instant::now().checked_add(self.watcher.failures.wait());
         if self.ending.is_none() {
             let error = report
-                .error()
+                .error
+                .as_deref()
                 .unwrap_or("the server has ended the subscription");
             let pairs = [("error", error.to_owned())];
             self.log(
@@ -84,13 +80,7 @@ impl Service<'_> {
     }
 
     fn fetched(&mut self, target: Target, began: Instant, report: &Report) {
-        let word = report.results.get("fetched").and_then(Value::as_text);
-        let outcome = match word {
-            Some("new") => Fetched::New,
-            Some("unchanged") => Fetched::Unchanged,
-            Some("gone") => Fetched::Gone,
-            _ => Fetched::Failed,
-        };
+        let outcome = report.fetched.unwrap_or(Fetched::Failed);
         let name = match target {
             Target::Data => {
                 hide_credentials(self.config.external_data_url.as_deref().unwrap_or_default())
@@ -119,7 +109,7 @@ impl Service<'_> {
                     Target::Manifest(_) => ("agent_manifest_fetch_error_total", "manifest"),
                 };
                 self.metrics.count(metric, &[(label, &name)]);
-                let error = report.error().unwrap_or("no result").to_owned();
+                let error = report.error.as_deref().unwrap_or("no result").to_owned();
                 let pairs = [("source", name), ("error", error.clone())];
                 self.log(Level::Error, "Could not fetch", &pairs);
                 Some(error)
@@ -139,9 +129,9 @@ impl Service<'_> {
         self.metrics
             .time("agent_apply_duration_seconds", &labels, time);
         view.running = None;
-        view.error = report.error().map(str::to_owned);
-        view.refused = report.results.get("refused").map(Value::to_string);
-        view.failures = report.failures();
+        view.error = report.error;
+        view.refused = report.refused;
+        view.failures = report.failures;
         view.failed_checks.clear();
         let kept = is_remote(source).then(|| Cache::at(&self.config.cache_dir).current(source));
         view.revision = kept
@@ -157,28 +147,16 @@ impl Service<'_> {
                 (Level::Error, "Could not apply the manifest")
             }
             None => {
-                let mut last = Map::new();
-                for key in [
-                    "resources",
-                    "changed",
-                    "failed",
-                    "skipped",
-                    "stable",
-                    "refreshed",
-                ] {
-                    let count = report.results.get(key).cloned().unwrap_or(Value::Null);
-                    let count_text = json::to_string(&count, JsonStyle::COMPACT);
-                    pairs.push((key, count_text.unwrap_or_default()));
-                    last.insert(key, count);
-                }
+                let counts = report.counts;
+                pairs.extend(counts.named().map(|(key, count)| (key, count.to_string())));
+                let mut last = counts.to_map();
                 last.insert("time", view::time(now()));
                 last.insert("reason", reason.name());
                 last.insert("duration", shown(time));
-                let is_zero = |key| last.get(key) == Some(&Value::from(0_u64));
-                let level = match (is_zero("failed"), is_zero("changed")) {
-                    (false, _) => Level::Error,
-                    (true, false) => Level::Warn,
-                    (true, true) => Level::Info,
+                let level = match (counts.failed, counts.changed) {
+                    (0, 0) => Level::Info,
+                    (0, _) => Level::Warn,
+                    _ => Level::Error,
                 };
                 view.last = Some(last);
                 (level, "Applied the manifest")
@@ -187,7 +165,7 @@ impl Service<'_> {
         pairs.extend(self.config.noop.then(|| ("noop", "true".to_owned())));
         pairs.push(("duration", shown(time)));
         self.console.diagnose(level, text, &pairs);
-        let checks = report.flag("checks");
+        let checks = report.has_checks;
         self.handle(Event::Applied { manifest, checks });
     }
 
@@ -200,12 +178,13 @@ impl Service<'_> {
             began.elapsed(),
         );
         view.running = None;
-        let critical = report.flag("critical").unwrap_or(false);
+        let critical = report.critical;
         view.critical = Some((critical, now()));
-        view.failed_checks = report.failures();
-        view.failed_checks.extend(report.error().map(Value::from));
+        view.failed_checks.clone_from(&report.failures);
+        view.failed_checks
+            .extend(report.error.as_deref().map(Value::from));
         let pairs = [("manifest", name.clone())];
-        if let Some(error) = report.error() {
+        if let Some(error) = report.error.as_deref() {
             let [name] = pairs;
             let pairs = [name, ("error", error.to_owned())];
             self.log(Level::Error, "Could not run the health checks", &pairs);

@@ -1,0 +1,178 @@
+//! The answer of a worker to its [`super::order`].
+
+use ccm_core::agent::Fetched;
+use ccm_core::engine::Summary;
+use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
+
+use super::order::{decode, encode};
+use super::problem_line;
+
+/// The output of a worker.
+#[derive(Debug, Default, Clone, PartialEq)]
+pub(super) struct Report {
+    /// Why the task could not be carried out.
+    pub(super) error: Option<String>,
+    /// The result of a fetch that has worked.
+    pub(super) fetched: Option<Fetched>,
+    /// Why a newer version of the manifest is not used.
+    pub(super) refused: Option<String>,
+    pub(super) counts: Counts,
+    /// The resources that failed, each with its reason.
+    pub(super) failures: Vec<Value>,
+    /// Whether the manifest has health checks; `None` if it was not read.
+    pub(super) has_checks: Option<bool>,
+    /// Whether a health check was critical.
+    pub(super) critical: bool,
+    /// Samples for the metrics.
+    pub(super) samples: Option<Map>,
+    /// The facts as JSON, if the worker gathered them.
+    pub(super) facts: Option<String>,
+}
+
+/// The number of resources of a run, by outcome.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Counts {
+    resources: u64,
+    pub(super) changed: u64,
+    pub(super) failed: u64,
+    skipped: u64,
+    stable: u64,
+    refreshed: u64,
+}
+
+impl Report {
+    /// The report of a task that could not be carried out.
+    pub(super) fn failed(error: Error) -> Self {
+        Self {
+            error: Some(problem_line(&error)),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn encode(self) -> Result<String> {
+        let fetched = FETCHED.iter().find(|(it, _)| Some(*it) == self.fetched);
+        let mut map = self.counts.to_map();
+        for (key, value) in [
+            ("error", self.error.map(Value::from)),
+            ("fetched", fetched.map(|(_, word)| Value::from(*word))),
+            ("refused", self.refused.map(Value::from)),
+            ("checks", self.has_checks.map(Value::from)),
+            ("samples", self.samples.map(Value::Map)),
+        ] {
+            if let Some(value) = value {
+                map.insert(key, value);
+            }
+        }
+        map.insert("failures", Value::list(self.failures));
+        map.insert("critical", self.critical);
+        encode(map, self.facts.as_deref())
+    }
+
+    pub(super) fn decode(text: &str) -> Result<Self> {
+        let (map, facts) = decode(text)?;
+        let text = |key| map.get(key).and_then(Value::as_text);
+        let list = |key| map.get(key).and_then(Value::as_list).unwrap_or_default();
+        let flag = |key| map.get(key).map(|it| matches!(it, Value::Bool(true)));
+        let fetched = FETCHED
+            .iter()
+            .find(|(_, word)| Some(*word) == text("fetched"));
+        Ok(Self {
+            error: text("error").map(str::to_owned),
+            fetched: fetched.map(|(outcome, _)| *outcome),
+            refused: text("refused").map(str::to_owned),
+            counts: Counts::read(&map),
+            failures: list("failures").to_vec(),
+            has_checks: flag("checks"),
+            critical: flag("critical").unwrap_or(false),
+            samples: map.get("samples").and_then(Value::as_map).cloned(),
+            facts,
+        })
+    }
+}
+
+impl Counts {
+    pub(super) fn of(summary: &Summary) -> Self {
+        Self {
+            resources: summary.total,
+            changed: summary.changed,
+            failed: summary.failed,
+            skipped: summary.skipped,
+            stable: summary.stable,
+            refreshed: summary.refreshed,
+        }
+    }
+
+    /// The counts with their names, in the order of the log.
+    pub(super) fn named(self) -> [(&'static str, u64); 6] {
+        [
+            ("resources", self.resources),
+            ("changed", self.changed),
+            ("failed", self.failed),
+            ("skipped", self.skipped),
+            ("stable", self.stable),
+            ("refreshed", self.refreshed),
+        ]
+    }
+
+    pub(super) fn to_map(self) -> Map {
+        let mut map = Map::new();
+        for (name, count) in self.named() {
+            map.insert(name, count);
+        }
+        map
+    }
+
+    fn read(map: &Map) -> Self {
+        let count = |name| match map.get(name) {
+            Some(Value::Int(count)) => count.as_u64().unwrap_or(0),
+            _ => 0,
+        };
+        Self {
+            resources: count("resources"),
+            changed: count("changed"),
+            failed: count("failed"),
+            skipped: count("skipped"),
+            stable: count("stable"),
+            refreshed: count("refreshed"),
+        }
+    }
+}
+
+const FETCHED: [(Fetched, &str); 3] = [
+    (Fetched::New, "new"),
+    (Fetched::Unchanged, "unchanged"),
+    (Fetched::Gone, "gone"),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_field_reaches_the_agent() {
+        let counts = Counts {
+            resources: 15,
+            changed: 1,
+            failed: 2,
+            skipped: 3,
+            stable: 4,
+            refreshed: 5,
+        };
+        let full = Report {
+            error: Some("a".into()),
+            fetched: Some(Fetched::Gone),
+            refused: Some("b".into()),
+            counts,
+            failures: vec!["c".into()],
+            has_checks: Some(false),
+            critical: true,
+            samples: Some(counts.to_map()),
+            facts: Some("{}".into()),
+        };
+        for report in [full, Report::default()] {
+            let text = report.clone().encode().unwrap();
+            assert_eq!(Report::decode(&text).unwrap(), report);
+        }
+    }
+}
