@@ -1,8 +1,9 @@
 //! Context files of the `nats` command: where a server is and how to log in.
 
-use std::io;
+use std::{fmt, io};
 
-use serde::Deserialize;
+use serde::de::{IgnoredAny, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
 
 use crate::credentials::{Credentials, Seed};
 use crate::error::{Error, Result};
@@ -13,8 +14,7 @@ use crate::options::Options;
 /// Paths are those of the file: the application expands `~` and variables. It also supplies the TLS
 /// configuration for [`ca`](Context::ca), [`cert`](Context::cert), [`key`](Context::key) and
 /// [`tls_first`](Context::tls_first).
-#[derive(Clone, Default, Deserialize)]
-#[serde(default)]
+#[derive(Clone, Default)]
 pub struct Context {
     /// One or several URLs separated by commas. Credentials in them come before all others.
     pub url: String,
@@ -60,7 +60,7 @@ impl Context {
     /// # Errors
     /// When it is not a JSON object with these members. The error shows no values.
     pub fn parse(text: &str) -> Result<Self> {
-        serde_json::from_str(text).map_err(|error| {
+        serde_json::from_slice(text.as_bytes()).map_err(|error| {
             let problem = if error.is_data() {
                 "a value has the wrong type"
             } else {
@@ -94,6 +94,31 @@ impl Context {
             options.api_prefix.clone_from(&self.jetstream_api_prefix);
         }
         Ok(options)
+    }
+
+    /// The member for a key whose value is text.
+    fn text_member(&mut self, key: &str) -> Option<&mut String> {
+        let members = [
+            ("url", &mut self.url),
+            ("user", &mut self.user),
+            ("password", &mut self.password),
+            ("token", &mut self.token),
+            ("creds", &mut self.creds),
+            ("nkey", &mut self.nkey),
+            ("user_jwt", &mut self.user_jwt),
+            ("user_seed", &mut self.user_seed),
+            ("nsc", &mut self.nsc),
+            ("ca", &mut self.ca),
+            ("cert", &mut self.cert),
+            ("key", &mut self.key),
+            ("windows_cert_store", &mut self.windows_cert_store),
+            ("inbox_prefix", &mut self.inbox_prefix),
+            ("jetstream_domain", &mut self.jetstream_domain),
+            ("jetstream_api_prefix", &mut self.jetstream_api_prefix),
+            ("socks_proxy", &mut self.socks_proxy),
+        ];
+        let found = members.into_iter().find(|(name, _)| *name == key);
+        found.map(|(_, member)| member)
     }
 
     /// Refuses members that cannot be ignored.
@@ -150,6 +175,38 @@ impl Context {
             "" => login,
             token => login.and_token(token),
         })
+    }
+}
+
+// A derived reader repeats its code for each member, which makes it many times as large.
+impl<'de> Deserialize<'de> for Context {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> std::result::Result<Self, D::Error> {
+        from.deserialize_map(Members)
+    }
+}
+
+/// Reads the members of a context, and skips unknown ones.
+struct Members;
+
+impl<'de> Visitor<'de> for Members {
+    type Value = Context;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a NATS context")
+    }
+
+    fn visit_map<M: MapAccess<'de>>(self, mut map: M) -> std::result::Result<Context, M::Error> {
+        let mut context = Context::default();
+        while let Some(key) = map.next_key::<String>()? {
+            if let Some(member) = context.text_member(&key) {
+                *member = map.next_value()?;
+            } else if key == "tls_first" {
+                context.tls_first = map.next_value()?;
+            } else {
+                map.next_value::<IgnoredAny>()?;
+            }
+        }
+        Ok(context)
     }
 }
 
@@ -230,6 +287,13 @@ mod tests {
             assert_eq!(error, Some(format!("invalid context: {expected}")));
         }
         assert!(options(r#"{"nsc":"nsc://a/b/c","user":"me"}"#).is_ok());
+    }
+
+    #[test]
+    fn unknown_members_of_any_type_are_skipped() -> Result<()> {
+        let context = Context::parse(r#"{"a":null,"tls_first":true,"b":[{"ca":1}],"ca":"x"}"#)?;
+        assert_eq!((context.tls_first, &*context.ca), (true, "x"));
+        Ok(())
     }
 
     #[test]

@@ -27,6 +27,6 @@ pub struct ServerInfo {
 
 impl ServerInfo {
     pub(super) fn parse(text: &str) -> Result<Self, Violation> {
-        serde_json::from_str(text).map_err(|_| Violation::InvalidInfo)
+        serde_json::from_slice(text.as_bytes()).map_err(|_| Violation::InvalidInfo)
     }
 }
