@@ -105,7 +105,13 @@ impl Cache {
         let fail = |error: &std::io::Error| io_fault("store", self.0.to_string_lossy(), error);
         let digest = loaded.digest.unwrap_or_else(|| sum(&loaded.text));
         let known = self.newest(source);
-        let is_new = known.is_none_or(|known| known.digest != digest);
+        let is_new = known.as_ref().is_none_or(|known| known.digest != digest);
+        // A server without versions sends the same content at each poll. That must not wear flash.
+        let is_stored =
+            |known: Kept| known.version == version && Path::new(&known.manifest).exists();
+        if !is_new && known.is_some_and(is_stored) {
+            return Ok(false);
+        }
         let tree = match loaded.unpacked {
             Some(tree) => tree,
             None => with_text(&loaded.text)?,

@@ -75,3 +75,10 @@ variables! {
     WATCHDOG_PID: "the process that the watchdog of systemd expects",
     WATCHDOG_USEC: "how often the watchdog of systemd expects a sign of life, in microseconds",
 }
+
+/// A base directory of XDG: that of its variable, or the default below the home directory.
+pub(crate) fn base(variable: Variable, in_home: &str) -> Option<String> {
+    let in_home = || HOME.path().map(|home| format!("{home}/{in_home}"));
+    let base = variable.path().or_else(in_home)?;
+    Some(base.trim_end_matches('/').to_owned())
+}

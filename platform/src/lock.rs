@@ -15,7 +15,7 @@ use ccm_core::Result;
 use ccm_core::error::Cause;
 use ccm_core::host::{Clock, Processes};
 use nix::libc::O_NOFOLLOW;
-use nix::unistd::{geteuid, getpid, getppid};
+use nix::unistd::{AccessFlags, access, geteuid, getpid, getppid};
 use rustix::fs::{FlockOperation, flock};
 
 use crate::os::errno::refusal;
@@ -40,10 +40,13 @@ const RETRY: Duration = Duration::from_millis(25);
 const ANCESTORS: usize = 64;
 
 /// The directory for files that do not survive a restart: `/run`, or `$XDG_RUNTIME_DIR` for a user.
+/// Older versions of OpenWrt have only `/var/run`.
 #[must_use]
 pub fn run_directory() -> Option<String> {
     if geteuid().is_root() {
-        return Some("/run".to_owned());
+        let is_usable = |directory: &&str| access(*directory, AccessFlags::W_OK).is_ok();
+        let usable = ["/run", "/var/run"].into_iter().find(is_usable);
+        return Some(usable.unwrap_or("/run").to_owned());
     }
     environment::XDG_RUNTIME_DIR.path()
 }

@@ -12,10 +12,11 @@ use nix::fcntl::AT_FDCWD;
 use nix::sys::stat::SFlag;
 use nix::unistd::geteuid;
 
-use crate::environment::{self, Variable};
+use crate::environment::{self, base};
 use crate::open::{Found, Links, open_directory};
 use crate::os::errno::{fault, io_fault, is_missing};
 use crate::read_up_to;
+use crate::state::place;
 
 /// The configuration directories with keys and the policy: that of the system, then that of a user
 /// who is not root.
@@ -32,21 +33,11 @@ pub fn directories() -> Vec<String> {
 /// The directory for files that are kept between runs; `None` for a user without a home directory.
 #[must_use]
 pub fn state() -> Option<String> {
-    if geteuid().is_root() {
-        Some("/var/lib/ccm".to_owned())
+    if place::is_in_etc() {
+        Some(place::IN_ETC.to_owned())
     } else {
-        base(environment::XDG_STATE_HOME, ".local/state").map(|base| format!("{base}/ccm"))
+        place::usual_directory()
     }
-}
-
-pub(crate) fn base(variable: Variable, in_home: &str) -> Option<String> {
-    let in_home = || {
-        environment::HOME
-            .path()
-            .map(|home| format!("{home}/{in_home}"))
-    };
-    let base = variable.path().or_else(in_home)?;
-    Some(base.trim_end_matches('/').to_owned())
 }
 
 /// The text of a file in one of the [`directories`]; `None` if it does not exist.

@@ -26,7 +26,7 @@ use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{self, RunLock};
 use ccm_platform::supervisor::Supervisor;
-use ccm_platform::{Linux, cache, source};
+use ccm_platform::{Linux, cache, source, state, trusted};
 
 pub(crate) use order::Settings;
 pub(crate) use work::work;
@@ -43,9 +43,14 @@ const HANDOVER: Duration = Duration::from_secs(10);
 const LAST_LINES: Duration = Duration::from_millis(300);
 
 /// Runs until the process is asked to end.
-pub(crate) fn run(settings: Settings, console: &Console) -> Result<u8> {
-    let (config, sources) = prepare(&settings, console)?;
-    let _lock = only_one(&config, console)?;
+pub(crate) fn run(mut settings: Settings, console: &Console) -> Result<u8> {
+    let (_, sources) = prepare(&settings, console)?;
+    let _lock = only_one(&settings, console)?;
+    if let Err(error) = state::leave_ram() {
+        console.diagnose(Level::Warn, &problem_line(&error), &[]);
+    }
+    settings.state = trusted::state();
+    let (config, _) = settings.config()?;
     let mut supervisor = Supervisor::new()?;
     let mut next = (settings, config, sources);
     loop {
@@ -131,8 +136,8 @@ fn is_remote(source: &str) -> bool {
 }
 
 /// Makes sure that no second agent uses the same cache.
-fn only_one(config: &Config, console: &Console) -> Result<Option<RunLock>> {
-    let Some(path) = run_file(config, "lock") else {
+fn only_one(settings: &Settings, console: &Console) -> Result<Option<RunLock>> {
+    let Some(path) = run_file(settings, "lock") else {
         return Ok(None);
     };
     let lock = lock::acquire_file(&Linux::new(), path, HANDOVER)
@@ -145,14 +150,20 @@ fn only_one(config: &Config, console: &Console) -> Result<Option<RunLock>> {
 }
 
 /// The socket file of the agent with this configuration.
-fn socket(config: &Config) -> Option<String> {
-    run_file(config, "sock")
+fn socket(settings: &Settings) -> Option<String> {
+    run_file(settings, "sock")
 }
 
 /// A file of the agent that does not survive a restart of the machine. Agents with different caches
 /// have different ones.
-fn run_file(config: &Config, extension: &str) -> Option<String> {
+fn run_file(settings: &Settings, extension: &str) -> Option<String> {
     let directory = lock::run_directory()?;
+    // The default cache has one name wherever the state is, so that all versions find each other.
+    let usual = Settings {
+        state: None,
+        ..settings.clone()
+    };
+    let (config, _) = usual.config().ok()?;
     let name = cache::short_name(&config.cache_dir);
     Some(format!("{directory}/ccm-agent-{name}.{extension}"))
 }

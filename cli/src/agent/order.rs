@@ -10,7 +10,7 @@ use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
-use ccm_platform::{Linux, environment, source, trusted};
+use ccm_platform::{Linux, environment, source, state};
 
 use crate::console::logger::Level;
 
@@ -22,6 +22,9 @@ pub(crate) struct Settings {
     pub(crate) text: String,
     pub(crate) context: Option<String>,
     pub(crate) level: Option<Level>,
+    /// The directory with the default cache; `None` for the usual state directory. An agent keeps
+    /// the one that it has started with.
+    pub(crate) state: Option<String>,
 }
 
 impl Settings {
@@ -38,6 +41,7 @@ impl Settings {
             text,
             context,
             level,
+            state: None,
         })
     }
 
@@ -47,7 +51,8 @@ impl Settings {
             Some("1") => Unknown::Warn,
             _ => Unknown::Refuse,
         };
-        let state = trusted::state().unwrap_or_else(|| "/var/lib/ccm".to_owned());
+        let state = self.state.clone().or_else(state::usual_directory);
+        let state = state.unwrap_or_else(|| "/var/lib/ccm".to_owned());
         let source = Source::new(&*self.name, &*self.text);
         let (mut config, warnings) = Config::read(&source, &format!("{state}/source"), unknown)?;
         let context = self.context.as_deref().map(Into::into);
@@ -100,6 +105,9 @@ impl Order {
         if let Some(context) = &self.settings.context {
             map.insert("context", &**context);
         }
+        if let Some(state) = &self.settings.state {
+            map.insert("state", &**state);
+        }
         if let Some(level) = self.settings.level {
             map.insert("level", level.name());
         }
@@ -120,6 +128,7 @@ impl Order {
                 text: member("config").unwrap_or_default(),
                 context: member("context"),
                 level: member("level").and_then(|name| Level::named(&name)),
+                state: member("state"),
             },
             facts,
         })
@@ -159,6 +168,7 @@ mod tests {
                 text: "manifests:\n  - \"a\"\n".into(),
                 context: Some("SITE".into()),
                 level: Some(Level::Debug),
+                state: Some("/etc/ccm-state".into()),
             },
             facts: Some("{\"a\":1}".into()),
         };
@@ -172,6 +182,7 @@ mod tests {
             (read.settings.context, read.settings.level),
             (order.settings.context, order.settings.level)
         );
+        assert_eq!(read.settings.state, order.settings.state);
         assert_eq!(read.facts, order.facts);
         assert!(Order::decode("{}").is_err() && Order::decode("").is_err());
     }

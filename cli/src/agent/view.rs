@@ -17,8 +17,8 @@ pub(super) const PATH: &str = "/status";
 
 /// Prints the state of the agent with this configuration.
 pub(super) fn status(settings: &Settings, as_json: bool, console: &Console) -> Result<u8> {
-    let (config, _) = settings.config()?;
-    let socket = socket(&config).ok_or_else(|| Error::invalid("no run directory is known"))?;
+    settings.config()?;
+    let socket = socket(settings).ok_or_else(|| Error::invalid("no run directory is known"))?;
     let Some(text) = supervisor::ask(&socket, PATH)? else {
         return Err(Error::invalid(format!(
             "no agent runs with the configuration {}",

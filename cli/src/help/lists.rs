@@ -86,6 +86,10 @@ const FILES: &[(&str, &str)] = &[
         "refreshes that a run did not get to; the next one does them",
     ),
     (
+        "/var/lib/ccm/scaffolds/",
+        "the files that each `scaffold` has made, so that `absent` can remove them",
+    ),
+    (
         "/var/lib/ccm/source/",
         "what the agent got from servers, for a start without a network",
     ),
@@ -101,7 +105,19 @@ const FILES: &[(&str, &str)] = &[
         "/var/lib/ccm/unfinished",
         "a change that was interrupted; the next run repairs it",
     ),
-    ("/run/ccm.lock", "keeps two runs apart"),
+    (
+        "/etc/ccm-state/",
+        "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is writable and not RAM, as on OpenWrt; \
+         `backups/` and `stale-package-lists` stay in RAM",
+    ),
+    (
+        "/lib/upgrade/keep.d/ccm-state",
+        "makes OpenWrt's `sysupgrade` keep `/etc/ccm-state`",
+    ),
+    (
+        "/run/ccm.lock",
+        "keeps two runs apart; without `/run`, this file and the next two are in `/var/run`",
+    ),
     (
         "/run/ccm-agent-*.lock",
         "keeps two agents with the same `cache_dir` apart",

@@ -15,7 +15,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Takes the run lock. Dry runs and runs that only check health need none.
 pub(super) fn take(options: &Options, host: &Linux, console: &Console) -> Result<Option<RunLock>> {
-    if options.noop || options.monitor_only {
+    if !options.changes() {
         return Ok(None);
     }
     let wait = match &options.lock_timeout {

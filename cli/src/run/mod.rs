@@ -21,7 +21,7 @@ use ccm_core::manifest::{Document, Inputs, Manifest, Unknown};
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::RunLock;
-use ccm_platform::{Linux, trusted};
+use ccm_platform::{Linux, state, trusted};
 
 use self::load::Loader;
 use self::options::Options;
@@ -165,9 +165,19 @@ impl<'a> Setup<'a> {
 
     /// Runs a manifest that was loaded.
     pub(crate) fn apply(&mut self, loaded: &Loaded, loader: &Loader, shown: Shown) -> Result<u8> {
+        self.leave_ram();
         let session = self.session();
         let mut reporter = Reporter::new(self.console);
         self.carry_out(loaded, loader, session, shown, &mut reporter)
+    }
+
+    /// Takes over the state that an earlier version has left in RAM.
+    fn leave_ram(&self) {
+        if self.options.changes()
+            && let Err(error) = state::leave_ram()
+        {
+            problem::warn(self.console, &error);
+        }
     }
 
     /// A session in memory that knows the refreshes that are due.
@@ -186,6 +196,7 @@ impl<'a> Setup<'a> {
         store: Option<&str>,
         observer: &mut dyn Observer,
     ) -> Result<u8> {
+        self.leave_ram();
         let session = match store {
             None => Session::memory(&self.host),
             Some(path) => {
@@ -254,8 +265,7 @@ impl<'a> Setup<'a> {
         let run = self.run(&loaded.identity)?;
         let plan = self.plan(loaded, &run, session)?;
         let lock = lock::take(&self.options, &self.host, self.console)?;
-        let changing = !self.options.noop && !self.options.monitor_only;
-        if changing {
+        if self.options.changes() {
             if let Err(error) = self.host.recover() {
                 problem::warn(self.console, &error);
             }
@@ -308,6 +318,9 @@ impl<'a> Setup<'a> {
         if run.mode.changes() {
             // Without a state directory, the next run only downloads more.
             let _stored = self.host.remember_servers();
+            if let Err(error) = state::keep_over_upgrades(&mut self.host) {
+                problem::warn(self.console, &error);
+            }
         }
         summary
     }

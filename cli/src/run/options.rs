@@ -40,6 +40,13 @@ pub(crate) struct Options {
     pub(crate) gathered: Option<Map>,
 }
 
+impl Options {
+    /// Whether the run may change the machine.
+    pub(crate) fn changes(&self) -> bool {
+        !self.noop && !self.monitor_only
+    }
+}
+
 /// Data that is merged over the data of a manifest.
 #[derive(Default)]
 pub(crate) enum Data {

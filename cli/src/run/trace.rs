@@ -276,6 +276,10 @@ impl Files for Traced<'_> {
         self.host.state_directory()
     }
 
+    fn volatile_directory(&self) -> Option<String> {
+        self.host.volatile_directory()
+    }
+
     fn free(&self, path: &str) -> Result<u64> {
         self.host.free(path)
     }

@@ -147,12 +147,19 @@ pub trait Files {
     /// not exist yet.
     fn state_directory(&self) -> Option<String>;
 
+    /// The directory for state that a reboot may lose. It differs from the state directory where
+    /// `/var` is RAM, to spare the flash.
+    fn volatile_directory(&self) -> Option<String> {
+        self.state_directory()
+    }
+
     /// Writes a private file below the state directory, and makes the directories that it needs.
     ///
     /// # Errors
     /// The operation that failed.
     fn write_state(&mut self, path: &str, content: &[u8]) -> Result<()> {
-        if let Some(state) = self.state_directory() {
+        let volatile = self.volatile_directory().filter(|it| path.starts_with(it));
+        if let Some(state) = volatile.or_else(|| self.state_directory()) {
             // `/var` and `/var/lib` are for all programs.
             self.make_directories(&path::parent(&state), &Attributes::of_mode(0o755))?;
         }

@@ -25,7 +25,7 @@ const LARGEST: u64 = 16 << 20;
 /// The configuration directories: that of the system, then that of the user, if there is one.
 #[must_use]
 pub fn directories() -> Vec<String> {
-    let user = trusted::base(environment::XDG_CONFIG_HOME, ".config");
+    let user = environment::base(environment::XDG_CONFIG_HOME, ".config");
     std::iter::once("/etc".to_owned())
         .chain(user)
         .map(|base| format!("{base}/choria/ccm"))

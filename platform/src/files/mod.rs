@@ -226,6 +226,10 @@ impl Files for Linux {
         trusted::state()
     }
 
+    fn volatile_directory(&self) -> Option<String> {
+        crate::state::usual_directory()
+    }
+
     fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool> {
         self.reach(path)?;
         let target = Target::of(path)?;

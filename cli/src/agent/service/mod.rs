@@ -203,7 +203,7 @@ impl<'a> Service<'a> {
         // The old ones first: they may have the same port.
         self.supervisor.listen(Vec::new());
         let port = self.config.monitor_port;
-        let status = socket(&self.config).map(|file| Listener::file(&file, view::PATH));
+        let status = socket(&self.settings).map(|file| Listener::file(&file, view::PATH));
         let address = self.config.monitor_listen;
         let metrics = (port > 0).then(|| Listener::tcp(address, port, "/metrics"));
         let mut listeners = Vec::new();
@@ -387,10 +387,12 @@ impl<'a> Service<'a> {
             name,
             context,
             level,
+            state,
             ..
         } = self.settings.clone();
         let settings = Settings::load(&name, context, level);
         let prepared = settings.and_then(|settings| {
+            let settings = Settings { state, ..settings };
             let (config, sources) = prepare(&settings, self.console)?;
             Ok(Box::new((settings, config, sources)))
         });

@@ -9,8 +9,8 @@ use ccm_nats::{Client, Context, Options, Tls, TlsMode};
 use nix::unistd::geteuid;
 
 use super::Settings;
+use crate::environment::base;
 use crate::net::tls;
-use crate::trusted::base;
 use crate::{Linux, environment};
 
 /// The context that is used when the user names none.

@@ -20,7 +20,7 @@ pub(super) fn keep(file: &str, host: &mut dyn Host) -> Result<Option<String>> {
     {
         return Ok(None);
     }
-    let state = host.state_directory();
+    let state = host.volatile_directory();
     let state = state.ok_or_else(|| Error::invalid("neither HOME nor XDG_STATE_HOME is set"))?;
     let content = host.read_unfollowed(file, MAX_BYTES)?;
     let copy = path::join(&[&state, "backups", &hex(&Sha256::digest(&content))]);

@@ -90,7 +90,7 @@ fn update(manager: &Manager, host: &mut dyn Host) -> Result<(), String> {
 
 /// A file that exists after a refresh has failed. A failed one also changes the times of the lists.
 fn failure_mark(host: &dyn Host) -> Option<String> {
-    Some(host.state_directory()? + "/stale-package-lists")
+    Some(host.volatile_directory()? + "/stale-package-lists")
 }
 
 fn exists(path: &str, host: &dyn Host) -> bool {

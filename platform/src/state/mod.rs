@@ -1,7 +1,12 @@
 //! Files that ccm keeps between runs, such as the versions of bundles that were applied.
 //!
 //! Names are relative to the state directory: `/var/lib/ccm`, or `$XDG_STATE_HOME/ccm` for a user
-//! who is not root. It is created when something is stored in it for the first time.
+//! who is not root. It is created when something is stored in it for the first time. Where `/var` is
+//! RAM, it is `/etc/ccm-state`: see `place`.
+
+pub(crate) mod place;
+
+pub use place::{keep_over_upgrades, leave_ram, usual_directory};
 
 use ccm_core::host::Files;
 use ccm_core::text::path;

@@ -1,0 +1,183 @@
+//! Where the state directory is.
+//!
+//! On routers `/var` is RAM. After a reboot an older bundle would be accepted, a due refresh would
+//! be lost, and the agent could not start without its server. There the state is kept below `/etc`.
+//! It is not in the configuration directory, because that is copied into images.
+
+use std::ffi::OsString;
+use std::fs::{self, DirBuilder, File, Permissions};
+use std::io;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+
+use ccm_core::Result;
+use ccm_core::host::{Attributes, Content, Files};
+use nix::sys::statfs::statfs;
+use nix::unistd::{AccessFlags, access, geteuid};
+use rustix::fs::{FlockOperation, flock, syncfs};
+
+use crate::files::remove_directory;
+use crate::os::errno::io_fault;
+use crate::{Linux, environment};
+
+/// The state directory, unless it is in RAM. Files that a reboot may lose are always here.
+#[must_use]
+pub fn usual_directory() -> Option<String> {
+    if geteuid().is_root() {
+        return Some(USUAL.to_owned());
+    }
+    environment::base(environment::XDG_STATE_HOME, ".local/state").map(|base| base + "/ccm")
+}
+
+/// Whether the state directory is [`IN_ETC`]. State in RAM stays in use until it was copied, so a
+/// dry run sees it without writing anything.
+pub(crate) fn is_in_etc() -> bool {
+    belongs_in_etc() && left_in_ram().is_empty()
+}
+
+/// Copies state that an earlier version has stored in RAM to `/etc`. The copy appears as a whole.
+/// The original stays until the reboot, because an agent may still use it.
+///
+/// # Errors
+/// If it cannot be copied. The state in RAM stays in use then.
+pub fn leave_ram() -> Result<()> {
+    if !belongs_in_etc() || is_in_etc() {
+        return Ok(());
+    }
+    copy_state().map_err(|error| {
+        io_fault("create", IN_ETC, &error).doing("the state stays in RAM, and a reboot loses it")
+    })
+}
+
+/// Makes OpenWrt's `sysupgrade` keep the state. Call it after a run that may have stored some.
+///
+/// # Errors
+/// If the list of kept files cannot be written.
+pub fn keep_over_upgrades(host: &mut Linux) -> Result<()> {
+    let list = format!("{KEEP_LISTS}/ccm-state");
+    let is_needed = belongs_in_etc() && Path::new(IN_ETC).exists() && is_writable(KEEP_LISTS);
+    if !is_needed || Path::new(&list).exists() {
+        return Ok(());
+    }
+    // An upgrade loses the list, and also the modes of directories, since it saves only files.
+    fs::set_permissions(IN_ETC, Permissions::from_mode(0o700))
+        .map_err(|error| io_fault("protect", IN_ETC, &error))?;
+    let line = format!("{IN_ETC}/\n");
+    host.write(
+        &list,
+        Content::Bytes(line.as_bytes()),
+        &Attributes::of_mode(0o644),
+    )
+    .map(drop)
+}
+
+/// Whether only `/etc` can keep state. The answer stays the same if a resource mounts something.
+fn belongs_in_etc() -> bool {
+    static ANSWER: OnceLock<bool> = OnceLock::new();
+    *ANSWER.get_or_init(|| {
+        geteuid().is_root()
+            && is_lost_at_boot("/var/lib")
+            // The administrator may have put this one directory on a disk.
+            && is_lost_at_boot(USUAL)
+            && !is_lost_at_boot("/etc")
+            && is_writable("/etc")
+    })
+}
+
+fn is_writable(directory: &str) -> bool {
+    access(directory, AccessFlags::W_OK).is_ok()
+}
+
+/// Whether a path is in RAM, or leads into `/tmp`, which can also be a compressed RAM disk.
+fn is_lost_at_boot(path: &str) -> bool {
+    let Some(real) = nearest_existing(path) else {
+        return false;
+    };
+    let magic = statfs(&real).map(|found| found.filesystem_type().0 as u64 & 0xffff_ffff);
+    real.starts_with("/tmp") || matches!(magic, Ok(TMPFS | RAMFS))
+}
+
+/// The real path of a file, or of its nearest parent that exists. A symlink is followed even if its
+/// target does not exist yet.
+fn nearest_existing(path: &str) -> Option<PathBuf> {
+    let mut path = PathBuf::from(path);
+    for _ in 0..MAX_STEPS {
+        if let Ok(real) = fs::canonicalize(&path) {
+            return Some(real);
+        }
+        let target = fs::read_link(&path);
+        path.pop();
+        path.extend(target);
+    }
+    None
+}
+
+/// The names in the usual directory that are yet to be copied.
+fn left_in_ram() -> Vec<OsString> {
+    if Path::new(IN_ETC).exists() {
+        return Vec::new();
+    }
+    let entries = fs::read_dir(USUAL).into_iter().flatten().flatten();
+    let names = entries.map(|entry| entry.file_name());
+    names
+        .filter(|name| !VOLATILE.iter().any(|volatile| name == volatile))
+        .collect()
+}
+
+fn copy_state() -> io::Result<()> {
+    // An agent and a run may start at the same time.
+    let lock = File::open(USUAL)?;
+    flock(&lock, FlockOperation::LockExclusive)?;
+    let names = left_in_ram();
+    if names.is_empty() {
+        return Ok(());
+    }
+    let discard = || drop(remove_directory(UNFINISHED, true, false));
+    discard();
+    copy_names(&names).inspect_err(|_| discard())
+}
+
+fn copy_names(names: &[OsString]) -> io::Result<()> {
+    DirBuilder::new().mode(0o700).create(UNFINISHED)?;
+    let mut left: Vec<PathBuf> = names.iter().map(PathBuf::from).collect();
+    while let Some(name) = left.pop() {
+        let (from, to) = (
+            Path::new(USUAL).join(&name),
+            Path::new(UNFINISHED).join(&name),
+        );
+        let found = fs::symlink_metadata(&from)?;
+        if found.is_symlink() {
+            symlink(fs::read_link(from)?, &to)?;
+        } else if found.is_dir() {
+            fs::create_dir(&to)?;
+            fs::set_permissions(&to, found.permissions())?;
+            for entry in fs::read_dir(from)? {
+                left.push(name.join(entry?.file_name()));
+            }
+        } else if found.is_file() {
+            fs::copy(from, &to)?;
+        } else {
+            continue;
+        }
+        // A file of another user must not become a trusted one.
+        std::os::unix::fs::lchown(to, Some(found.uid()), Some(found.gid()))?;
+    }
+    syncfs(File::open(UNFINISHED)?)?;
+    fs::rename(UNFINISHED, IN_ETC)?;
+    File::open("/etc")?.sync_all()
+}
+
+const USUAL: &str = "/var/lib/ccm";
+/// The state directory where the usual one is in RAM.
+pub(crate) const IN_ETC: &str = "/etc/ccm-state";
+/// The name of [`IN_ETC`] while it is filled.
+const UNFINISHED: &str = "/etc/.ccm-state.new";
+/// These stay in RAM: backups would fill the flash, and a reboot loses the package lists too.
+const VOLATILE: [&str; 2] = ["backups", "stale-package-lists"];
+/// The directory with lists of the files that `sysupgrade` keeps.
+const KEEP_LISTS: &str = "/lib/upgrade/keep.d";
+/// Maximum number of symlinks and missing directories in a path.
+const MAX_STEPS: usize = 40;
+const TMPFS: u64 = 0x0102_1994;
+const RAMFS: u64 = 0x8584_58f6;
