@@ -1,5 +1,6 @@
 //! Logs and measures what a run does.
 
+use ccm_core::engine::event::Properties;
 use ccm_core::engine::{Event, Health, Note, Observer, Outcome};
 use ccm_core::resource::{Planned, Ready};
 use ccm_core::text::secret::hide_credentials;
@@ -19,6 +20,8 @@ pub(super) struct Recorder<'a> {
     pub(super) critical: bool,
     /// The first resources that failed, each with its reason.
     pub(super) failures: Vec<Value>,
+    /// The resources with registrations that the last run did not bring to their state.
+    pub(super) unready: Vec<Value>,
 }
 
 /// Maximum number of failures in the status, and of characters in each. The log has the rest.
@@ -43,11 +46,18 @@ impl Observer for Recorder<'_> {
         if event.outcome.failed && self.failures.len() < MAX_FAILURES {
             self.failures.push(failure(event).into());
         }
+        if is_unready(event) {
+            self.unready.push(key(event));
+        }
         let is_critical = |status| status == Health::Critical;
         self.critical |= event
             .health
             .iter()
             .any(|checked| is_critical(checked.status));
+    }
+
+    fn may_register(&self, event: &Event) -> bool {
+        !event.health_only || !self.unready.contains(&key(event))
     }
 
     fn note(&mut self, note: &Note<'_>) {
@@ -118,6 +128,25 @@ impl Recorder<'_> {
         self.metrics.count("resource_state_total", &labels);
         self.metrics.count(state(event), &labels);
     }
+}
+
+/// Whether a resource with registrations was not brought to its state. One that has only failed a
+/// health check may recover without another run.
+fn is_unready(event: &Event) -> bool {
+    let common = match &event.properties {
+        Some(Properties::Written(resource)) => &resource.common,
+        Some(Properties::Resolved(resource)) => &resource.common,
+        None => return false,
+    };
+    let has_failed = event.outcome.failed && event.reached.is_empty();
+    !event.health_only
+        && !common.register_when_stable.is_empty()
+        && (has_failed || !event.unmet.is_empty())
+}
+
+/// The name by which a later worker recognises a resource.
+fn key(event: &Event) -> Value {
+    format!("{}#{}", event.kind.name, event.name).into()
 }
 
 /// A failed resource with its errors and the output of its checks, on one line.

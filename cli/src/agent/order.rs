@@ -90,6 +90,8 @@ pub(super) struct Order {
     /// The manifest, the address of the data, or several addresses of objects, one a line.
     pub(super) source: String,
     pub(super) settings: Settings,
+    /// For health checks: the resources that they must not register.
+    pub(super) unready: Vec<Value>,
     /// The facts as JSON. Without them the worker gathers them and reports them.
     pub(super) facts: Option<String>,
 }
@@ -102,6 +104,7 @@ impl Order {
         map.insert("source", &*self.source);
         map.insert("config", &*self.settings.text);
         map.insert("config_name", &*self.settings.name);
+        map.insert("unready", Value::list(self.unready.clone()));
         if let Some(context) = &self.settings.context {
             map.insert("context", &**context);
         }
@@ -120,6 +123,7 @@ impl Order {
         let name = member("job").unwrap_or_default();
         let job = JOBS.iter().find(|(_, known)| *known == name);
         let (job, _) = job.ok_or_else(|| Error::invalid("this command is for the agent itself"))?;
+        let unready = map.get("unready").and_then(Value::as_list);
         Ok(Self {
             job: *job,
             source: member("source").unwrap_or_default(),
@@ -130,6 +134,7 @@ impl Order {
                 level: member("level").and_then(|name| Level::named(&name)),
                 state: member("state"),
             },
+            unready: unready.unwrap_or_default().to_vec(),
             facts,
         })
     }
@@ -170,6 +175,7 @@ mod tests {
                 level: Some(Level::Debug),
                 state: Some("/etc/ccm-state".into()),
             },
+            unready: vec!["service#web".into()],
             facts: Some("{\"a\":1}".into()),
         };
         let read = Order::decode(&order.encode().unwrap()).unwrap();
@@ -183,7 +189,7 @@ mod tests {
             (order.settings.context, order.settings.level)
         );
         assert_eq!(read.settings.state, order.settings.state);
-        assert_eq!(read.facts, order.facts);
+        assert_eq!((read.unready, read.facts), (order.unready, order.facts));
         assert!(Order::decode("{}").is_err() && Order::decode("").is_err());
     }
 }

@@ -20,6 +20,8 @@ pub(super) struct Report {
     pub(super) counts: Counts,
     /// The resources that failed, each with its reason.
     pub(super) failures: Vec<Value>,
+    /// The resources that health checks must not register until the next run.
+    pub(super) unready: Vec<Value>,
     /// Whether the manifest has health checks; `None` if it was not read.
     pub(super) has_checks: Option<bool>,
     /// Whether a health check was critical.
@@ -65,6 +67,7 @@ impl Report {
             }
         }
         map.insert("failures", Value::list(self.failures));
+        map.insert("unready", Value::list(self.unready));
         map.insert("critical", self.critical);
         encode(map, self.facts.as_deref())
     }
@@ -83,6 +86,7 @@ impl Report {
             refused: text("refused").map(str::to_owned),
             counts: Counts::read(&map),
             failures: list("failures").to_vec(),
+            unready: list("unready").to_vec(),
             has_checks: flag("checks"),
             critical: flag("critical").unwrap_or(false),
             samples: map.get("samples").and_then(Value::as_map).cloned(),
@@ -165,6 +169,7 @@ mod tests {
             refused: Some("b".into()),
             counts,
             failures: vec!["c".into()],
+            unready: vec!["d".into()],
             has_checks: Some(false),
             critical: true,
             samples: Some(counts.to_map()),

@@ -54,6 +54,8 @@ pub(super) struct View {
     pub(super) failures: Vec<Value>,
     /// What failed in the last round of health checks, if that came after the last run.
     pub(super) failed_checks: Vec<Value>,
+    /// The resources that health checks must not register, because their last run has failed.
+    pub(super) unready: Vec<Value>,
     /// The version of its server.
     pub(super) revision: Option<String>,
 }

@@ -185,6 +185,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         metrics,
         critical: false,
         failures: Vec::new(),
+        unready: order.unready.clone(),
     };
     let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
     let labels = [("source", &*order.source)];
@@ -195,6 +196,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         refused,
         counts: Counts::of(&summary),
         failures: recorder.failures,
+        unready: recorder.unready,
         has_checks: Some(has_checks),
         critical: recorder.critical,
         samples: samples.as_ref().and_then(Value::as_map).cloned(),

@@ -105,6 +105,12 @@ pub trait Observer {
     /// Something else happened that the user should know.
     fn note(&mut self, note: &Note<'_>);
 
+    /// Whether the services of a resource may be announced. A run that only checks health does not
+    /// know that an earlier run has failed to change the resource.
+    fn may_register(&self, _event: &Event) -> bool {
+        true
+    }
+
     /// Whether events must have a status. For a file this costs one more read.
     fn wants_status(&self) -> bool {
         false

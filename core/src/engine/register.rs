@@ -67,7 +67,7 @@ pub(super) fn publish(
 ) {
     let checks = common.health_checks.len();
     let is_checked = event.health.len() == checks && (checks > 0 || !run.mode.health_only);
-    if event.noop || event.outcome.failed || !is_checked {
+    if event.noop || event.outcome.failed || !is_checked || !stage.observer.may_register(event) {
         return;
     }
     for entry in entries {

@@ -339,6 +339,10 @@ impl<'a> Service<'a> {
             job,
             source,
             settings: self.settings.clone(),
+            unready: match work {
+                Work::Check(manifest) => self.manifests[manifest].view.unready.clone(),
+                Work::Fetch(_) | Work::Apply(..) | Work::Watch => Vec::new(),
+            },
             facts: self.facts.clone().filter(|_| is_run),
         };
         let started = order.encode().and_then(|input| {

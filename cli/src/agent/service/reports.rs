@@ -159,6 +159,7 @@ impl Service<'_> {
                     _ => Level::Error,
                 };
                 view.last = Some(last);
+                view.unready = report.unready;
                 (level, "Applied the manifest")
             }
         };
