@@ -135,6 +135,13 @@ struct Transfer<'a> {
     missing: Option<StatusCode>,
 }
 
+/// What a request asks for.
+#[derive(Clone, Copy)]
+enum Wanted {
+    Content,
+    Headers,
+}
+
 /// Why an attempt has failed, and whether another one may succeed.
 struct Failure {
     text: String,
@@ -175,20 +182,37 @@ impl Transfer<'_> {
 
     /// Makes one request, and passes on what it brings.
     fn attempt(&mut self) -> std::result::Result<(), Failure> {
-        let response = self.request()?;
+        let mut response = self.request(Wanted::Content)?;
+        if self.hides_older_file(&response) {
+            self.known = None;
+            response = self.request(Wanted::Content)?;
+        }
         self.answer.has_certificate = response.get_uri().scheme() == Some(&Scheme::HTTPS);
         let skipped = self.check(&response)?;
         let mut body = response.into_body().into_reader();
         self.pass(&mut body, skipped)
     }
 
+    /// Whether "not modified" is the answer for a file that was replaced by an older one. Some
+    /// servers leave the date out of that answer, and must be asked for it.
+    fn hides_older_file(&self, response: &Response<Body>) -> bool {
+        let known = self.known.as_deref().filter(|it| !it.starts_with('"'));
+        let (Some(known), StatusCode::NOT_MODIFIED) = (known, response.status()) else {
+            return false;
+        };
+        let differs =
+            |response: &Response<Body>| Some(response.headers().get("Last-Modified")? != known);
+        let ask = || differs(&self.request(Wanted::Headers).ok()?);
+        differs(response).or_else(ask).unwrap_or(false)
+    }
+
     /// Sends a request, and follows redirects. `ureq` would send all headers to any host, but they
     /// can be secrets.
-    fn request(&self) -> std::result::Result<Response<Body>, Failure> {
+    fn request(&self, wanted: Wanted) -> std::result::Result<Response<Body>, Failure> {
         let mut redirected: Option<Url> = None;
         for _ in 0..=REDIRECTS {
             let url = redirected.as_ref().unwrap_or(self.url);
-            let response = self.request_from(url)?;
+            let response = self.request_from(url, wanted)?;
             match location(&response) {
                 Some(location) => redirected = Some(self.redirected(url, location)?),
                 None => return Ok(response),
@@ -197,10 +221,18 @@ impl Transfer<'_> {
         Err(self.refused("it redirects too often"))
     }
 
-    fn request_from(&self, url: &Url) -> std::result::Result<Response<Body>, Failure> {
+    fn request_from(
+        &self,
+        url: &Url,
+        wanted: Wanted,
+    ) -> std::result::Result<Response<Body>, Failure> {
         let proxy = proxy::from_environment(&url.address);
         let proxy = proxy.map_err(|error| self.refused(&error.to_string()))?;
-        let mut request = self.agent.get(&url.address).config().proxy(proxy).build();
+        let request = match wanted {
+            Wanted::Content => self.agent.get(&url.address),
+            Wanted::Headers => self.agent.head(&url.address),
+        };
+        let mut request = request.config().proxy(proxy).build();
         for (name, value) in url.all_headers() {
             request = request.header(name, value);
         }
@@ -212,7 +244,7 @@ impl Transfer<'_> {
                     .header("Range", format!("bytes={}-", self.done))
                     .header("If-Range", version);
             }
-        } else if let Some(version) = &self.known {
+        } else if let (Some(version), Wanted::Content) = (&self.known, wanted) {
             let is_tag = version.starts_with('"');
             let name = if is_tag {
                 "If-None-Match"
