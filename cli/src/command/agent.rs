@@ -33,10 +33,14 @@ pub(crate) struct Agent {
 const CONFIG: &str = "/etc/choria/ccm/agent.yaml";
 
 impl Agent {
+    /// Whether an agent has started this process: see [`crate::agent`].
+    pub(crate) fn is_worker(&self) -> bool {
+        self.action.as_deref() == Some("work")
+    }
+
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         let action = self.action.as_deref();
-        // For workers: see `crate::agent`.
-        if action == Some("work") {
+        if self.is_worker() {
             return agent::work(console);
         }
         let file = self.config.as_deref().unwrap_or(CONFIG);

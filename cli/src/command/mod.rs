@@ -20,6 +20,7 @@ mod status;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::Result;
+use ccm_platform::environment::{CCM_CLIENT_CERT, CCM_CLIENT_KEY};
 
 use crate::console::logger::{Console, Level, Verbosity};
 
@@ -71,6 +72,9 @@ impl Ccm {
     /// # Errors
     /// If nothing could be run.
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        if !matches!(&self.command, Command::Agent(agent) if agent.is_worker()) {
+            warn_of_half_identity(console);
+        }
         match self.command {
             Command::Agent(agent) => agent.run(console),
             Command::Apply(apply) => apply.run(console),
@@ -84,5 +88,14 @@ impl Ccm {
             Command::Session(session) => session.run(console),
             Command::Status(status) => status.run(console),
         }
+    }
+}
+
+/// Warns of a client certificate without its key, or the reverse.
+fn warn_of_half_identity(console: &Console) {
+    if CCM_CLIENT_CERT.value().is_some() != CCM_CLIENT_KEY.value().is_some() {
+        let text =
+            "only one of CCM_CLIENT_CERT and CCM_CLIENT_KEY is set, so it is ignored: set both";
+        console.diagnose(Level::Warn, text, &[]);
     }
 }

@@ -262,7 +262,11 @@ impl Remove {
         if !self.force && !is_confirmed(&entry, console)? {
             return Ok(());
         }
-        host.registry().remove(&entry)?;
+        if !host.registry().remove_if_known(&entry)? {
+            let text =
+                "there was no such entry: `ccm registration query` shows how entries are spelled";
+            console.diagnose(Level::Warn, text, &[]);
+        }
         console.user(Level::Info, "Registration entry removed", &pairs(&entry));
         Ok(())
     }

@@ -114,10 +114,18 @@ impl Registry<'_> {
     /// # Errors
     /// If no server answers, or the stream does not exist.
     pub fn remove(&self, entry: &Entry) -> Result<()> {
+        self.remove_if_known(entry).map(drop)
+    }
+
+    /// As [`Registry::remove`]. Returns whether the stream had a message about the entry.
+    ///
+    /// # Errors
+    /// If no server answers, or the stream does not exist.
+    pub fn remove_if_known(&self, entry: &Entry) -> Result<bool> {
         let subject = entry.subject();
         self.ask(|client, deadline| {
             if client.purge_stream(self.stream(), Some(&subject), deadline)? == 0 {
-                return Ok(());
+                return Ok(false);
             }
             // Those who watch do not notice a purge. They know this marker, since the server leaves
             // the same one where an entry has expired.
@@ -126,7 +134,7 @@ impl Registry<'_> {
                 .with("Nats-Marker-Reason", "Remove")?
                 .with("Nats-Rollup", "sub")?
                 .with("Nats-TTL", MARKER)?;
-            store(client, &subject, &headers, b"", deadline)
+            store(client, &subject, &headers, b"", deadline).map(|()| true)
         })
     }
 
