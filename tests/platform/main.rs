@@ -4,6 +4,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::print_stderr)]
 
+mod archives;
 #[path = "../support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]
 mod support;

@@ -14,7 +14,7 @@ use ccm_core::Result;
 use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, DnsQuestion,
     FileKind, Files, Host, HttpAnswer, HttpRequest, Modeless, Network, Output, Probes, Processes,
-    Stat, Stop, Timestamp, Unpack, Written,
+    Stat, Stop, Timestamp, Unpack, UnpackOptions, Written,
 };
 use ccm_core::value::Value;
 use ccm_platform::Linux;
@@ -261,10 +261,22 @@ impl Files for Traced<'_> {
     }
 
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
+        self.unpack_with(archive, how, &UnpackOptions::default())
+            .map(drop)
+    }
+
+    fn unpack_with(
+        &mut self,
+        archive: Archive<'_>,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<Option<String>> {
         let path = match archive {
             Archive::File(path) | Archive::Download { beside: path, .. } => path,
         };
-        self.did("archive unpacked", path, |host| host.unpack(archive, how))
+        self.did("archive unpacked", path, |host| {
+            host.unpack_with(archive, how, options)
+        })
     }
 
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {

@@ -136,6 +136,23 @@ pub trait Files {
     /// operation fails.
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()>;
 
+    /// As [`Files::unpack`], with options. Returns the path of the archive's main file if the host
+    /// knows it: [`Unpack::last`] if that is a file, else the largest program or the largest file.
+    ///
+    /// # Errors
+    /// As [`Files::unpack`], and when the host does not support an option.
+    fn unpack_with(
+        &mut self,
+        archive: Archive<'_>,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<Option<String>> {
+        if options.strip > 0 {
+            return Err(Error::invalid("this host does not support strip"));
+        }
+        self.unpack(archive, how).map(|()| None)
+    }
+
     /// Has a command change a text: `change` gets the path of a private file with this name and the
     /// mode 0644. Returns what the file holds after that.
     ///
@@ -299,10 +316,11 @@ pub enum Archive<'a> {
     },
 }
 
-/// How to unpack an archive: tar, tar.gz or zip, which is found out from its content.
+/// How to unpack an archive: zip, or tar with or without compression, as its content shows.
 ///
-/// Members must stay inside of the directory. Links that lead out of it, devices and programs that
-/// run as another user are refused. Files that are in the directory already are replaced or kept.
+/// Members must stay inside of the directory. Links that lead out of it (except to an installed
+/// program), devices and programs that run as another user are refused. Files that are in the
+/// directory already are replaced or kept.
 #[derive(Debug, Clone, Copy)]
 pub struct Unpack<'a> {
     /// The directory. It is created if it is missing.
@@ -313,6 +331,19 @@ pub struct Unpack<'a> {
     pub uid: Option<u32>,
     /// Its group.
     pub gid: Option<u32>,
+}
+
+/// The options of [`Files::unpack_with`].
+#[derive(Debug, Clone, Copy, Default)]
+#[non_exhaustive]
+pub struct UnpackOptions<'a> {
+    /// How many leading directories are removed from each name.
+    pub strip: u32,
+    /// Whether symlinks may lead anywhere. Nothing is unpacked through them.
+    pub outside_links: bool,
+    /// The name for the content of a compressed file that is not a tarball. Without a name such a
+    /// file is refused.
+    pub single_name: Option<&'a str>,
 }
 
 /// Changes the content of a file.

@@ -23,7 +23,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, FileKind, Files, Modeless, Stat, Timestamp, Unpack,
-    Written,
+    UnpackOptions, Written,
 };
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -198,6 +198,16 @@ impl Files for Linux {
     }
 
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
+        self.unpack_with(archive, how, &UnpackOptions::default())
+            .map(drop)
+    }
+
+    fn unpack_with(
+        &mut self,
+        archive: Archive<'_>,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<Option<String>> {
         self.reach(how.into)?;
         let file = match archive {
             Archive::File(path) => {
@@ -209,7 +219,7 @@ impl Files for Linux {
                 replace::nameless(self, &self.target(beside)?, download)?
             }
         };
-        unpack::into_directory(self, file, how)
+        unpack::into_directory(self, file, how, options)
     }
 
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {

@@ -255,9 +255,6 @@ impl Tree for Staging<'_> {
 
     fn add_link(&mut self, name: &str, link: Link<'_>) -> Result<()> {
         match link {
-            Link::Symbolic(target) if !stays_inside(name, target) => Err(Error::invalid(format!(
-                "member {name} is a link to {target}, which may lead out of the directory"
-            ))),
             Link::Symbolic(target) => {
                 let owner = self.owner;
                 let (directory, last) = self.place(name)?;
@@ -308,18 +305,6 @@ impl Staging<'_> {
 /// The directory of a member and its last name.
 fn split(name: &str) -> (&str, &str) {
     name.rsplit_once('/').unwrap_or(("", name))
-}
-
-/// Whether a symlink leads to a place in its tree. `..` may only come first: after a name, which
-/// may be a link itself, it could lead anywhere.
-fn stays_inside(link: &str, target: &str) -> bool {
-    let depth = link.matches('/').count();
-    let names = || target.split('/').filter(|name| !matches!(*name, "" | "."));
-    let up = names().take_while(|name| *name == "..").count();
-    !target.is_empty()
-        && !target.starts_with('/')
-        && up <= depth
-        && names().skip(up).all(|name| name != "..")
 }
 
 /// The part of a path that exists.
@@ -413,32 +398,5 @@ fn merge_entry(
         }
         _ if pass == Pass::Check => Ok(()),
         _ => renameat(from, name, to, name).map_err(fail),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn links_may_not_lead_out_of_the_tree() {
-        for (link, target) in [
-            ("l", "a/b"),
-            ("a/l", "../b"),
-            ("a/b/l", "../../c"),
-            ("l", "./a"),
-        ] {
-            assert!(stays_inside(link, target), "{link} -> {target}");
-        }
-        for (link, target) in [
-            ("l", "/etc"),
-            ("l", ".."),
-            ("a/l", "../../b"),
-            ("a/l", "b/.."),
-            ("a/l", "../b/../../c"),
-            ("l", ""),
-        ] {
-            assert!(!stays_inside(link, target), "{link} -> {target}");
-        }
     }
 }

@@ -16,8 +16,7 @@ use ccm_core::{Error, Result};
 
 use crate::bundle::{self, Seal, Trust};
 use crate::os::errno::is_missing;
-use crate::unpack::gzip::Gunzip;
-use crate::unpack::{Limits, Unpacked, unpack};
+use crate::unpack::{BLOCK, Compression, Limits, Unpacked, unpack};
 use crate::{Linux, read_up_to, trusted};
 
 mod address;
@@ -109,8 +108,8 @@ fn load_input(machine: &Linux, input: &mut Input<'_>, trust: &Trust) -> Result<L
             let (tree, seal) = bundle::unpack(machine, &path, &mut whole, &trust.keys(machine)?)?;
             (tree, Some(seal))
         }
-        Format::Gzip => {
-            let mut tar = Gunzip::new(&mut whole);
+        Format::Compressed(compression) => {
+            let mut tar = compression.decoder(&mut whole);
             (unpack(machine, &path, &mut tar, &Limits::default())?, None)
         }
         Format::Tar | Format::Text => (
@@ -246,10 +245,10 @@ impl Network for Linux {
 }
 
 fn decode(name: &str, bytes: Vec<u8>) -> Result<String> {
-    if bytes.starts_with(GZIP) {
+    if let Some(format) = Compression::of(&bytes).map(Compression::name) {
         // Some web servers compress without being asked.
         return Err(Error::invalid(format!(
-            "{name} is compressed with gzip, and a text is expected"
+            "{name} is compressed with {format}, and a text is expected"
         )));
     }
     String::from_utf8(bytes).map_err(|error| {
@@ -278,25 +277,13 @@ fn explain_directory(error: Error) -> Error {
 }
 
 /// The first bytes of formats that are not supported, and their names.
-const UNSUPPORTED: [(&[u8], &str); 5] = [
-    (b"PK\x03\x04", "zip"),
-    (b"\xfd7zXZ\0", "xz"),
-    (b"\x28\xb5\x2f\xfd", "zstd"),
-    (b"BZh91AY&SY", "bzip2"),
-    (b"7z\xbc\xaf", "7z"),
-];
-
-/// The first bytes of gzip.
-const GZIP: &[u8] = &[0x1f, 0x8b];
-
-/// Size of a block in a tar archive. The first one is enough to recognise every format.
-const BLOCK: usize = 512;
+const UNSUPPORTED: [(&[u8], &str); 2] = [(b"PK\x03\x04", "zip"), (b"7z\xbc\xaf", "7z")];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Format {
     Text,
     Tar,
-    Gzip,
+    Compressed(Compression),
     Bundle,
 }
 
@@ -307,9 +294,13 @@ impl Format {
         let named = |suffixes: &[&str]| suffixes.iter().any(|suffix| path.ends_with(suffix));
         if bundle::begins(head) || named(&[".ccm"]) {
             Self::Bundle
-        } else if head.starts_with(GZIP) || named(&[".tgz", ".tar.gz"]) {
-            Self::Gzip
-        } else if head.get(257..262) == Some(b"ustar") || named(&[".tar"]) {
+        } else if let Some(compression) = Compression::of(head) {
+            Self::Compressed(compression)
+        } else if named(&[".tgz", ".tar.gz"]) {
+            Self::Compressed(Compression::Gzip)
+        } else if head.get(257..262) == Some(b"ustar")
+            || named(&[".tar", ".tar.xz", ".tar.zst", ".tar.bz2"])
+        {
             Self::Tar
         } else {
             Self::Text
@@ -397,7 +388,7 @@ mod tests {
             error.ends_with("is compressed with gzip, and a text is expected"),
             "{error}"
         );
-        assert!(refusal(&folder.file("m.tgz", "a: b\n")).contains("not gzip"));
+        assert!(refusal(&folder.file("m.tgz", "some: text\n")).contains("gzip header"));
         assert!(refusal(&folder.file("m.tar", "a: b\n")).contains("m.tar"));
     }
 }

@@ -6,9 +6,10 @@
 use std::io::Read;
 
 use ccm_core::{Error, Result};
-use tar::{Entry, EntryType};
+use tar::EntryType;
 
 use super::member::reason;
+use super::sparse::Sparse;
 use crate::read_up_to;
 
 /// Maximum size of an extended header in bytes, as in Go's `archive/tar`.
@@ -21,7 +22,7 @@ pub(super) struct Extended {
     /// The target of a link.
     pub(super) link: Option<Vec<u8>>,
     pub(super) size: Option<u64>,
-    pub(super) is_sparse: bool,
+    pub(super) sparse: Option<Sparse>,
 }
 
 impl Extended {
@@ -33,10 +34,18 @@ impl Extended {
         )
     }
 
+    /// The name of the next member, if it is not that in its own header.
+    pub(super) fn real_name(&self) -> Option<&[u8]> {
+        let sparse = self.sparse.as_ref();
+        sparse
+            .and_then(|it| it.name.as_deref())
+            .or(self.name.as_deref())
+    }
+
     /// Adds what a header says.
-    pub(super) fn read(&mut self, entry: &mut Entry<'_, impl Read>) -> Result<()> {
-        let content = content(entry)?;
-        match entry.header().entry_type() {
+    pub(super) fn read(&mut self, kind: EntryType, size: u64, entry: &mut dyn Read) -> Result<()> {
+        let content = content(size, entry)?;
+        match kind {
             EntryType::XHeader => self.read_pax(&content),
             kind => {
                 // The text ends with a zero.
@@ -58,12 +67,12 @@ impl Extended {
             match key {
                 b"path" => self.name = Some(value.to_owned()),
                 b"linkpath" => self.link = Some(value.to_owned()),
-                b"size" => {
-                    self.size = str::from_utf8(value)
-                        .ok()
-                        .and_then(|size| size.parse().ok())
+                b"size" => self.size = decimal(value),
+                _ => {
+                    if let Some(key) = key.strip_prefix(b"GNU.sparse.") {
+                        self.sparse.get_or_insert_default().read_pax(key, value)?;
+                    }
                 }
-                _ => self.is_sparse |= key.starts_with(b"GNU.sparse."),
             }
             records = rest;
         }
@@ -82,8 +91,11 @@ fn record(records: &[u8]) -> Option<(&[u8], &[u8], &[u8])> {
     Some((&record[..equals], &record[equals + 1..], rest))
 }
 
-fn content(entry: &mut Entry<'_, impl Read>) -> Result<Vec<u8>> {
-    let size = entry.size();
+pub(super) fn decimal(digits: &[u8]) -> Option<u64> {
+    str::from_utf8(digits).ok()?.parse().ok()
+}
+
+fn content(size: u64, entry: &mut dyn Read) -> Result<Vec<u8>> {
     if size > LARGEST {
         return Err(Error::limit(format!(
             "it has an extended header of {} MiB; at most 1 MiB is allowed",

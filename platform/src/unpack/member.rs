@@ -5,6 +5,8 @@ use std::io::{ErrorKind, Read, Write};
 
 use ccm_core::host::Processes;
 use ccm_core::{Error, Result};
+use nix::sys::stat::futimens;
+use nix::sys::time::TimeSpec;
 
 use crate::Linux;
 use crate::os::errno::io_fault;
@@ -156,6 +158,22 @@ pub(super) fn copy(from: &mut dyn Read, size: u64, to: &mut File, name: &str) ->
     }
 }
 
+/// Reads exactly this many bytes, and drops them.
+pub(super) fn skip(from: &mut dyn Read, count: u64) -> std::io::Result<()> {
+    if std::io::copy(&mut from.take(count), &mut std::io::sink())? < count {
+        return Err(ErrorKind::UnexpectedEof.into());
+    }
+    Ok(())
+}
+
+/// Gives a file the modification time of its member. `make` and Python compare these times.
+pub(super) fn keep_time(file: &File, seconds: Option<u64>) {
+    if let Some(seconds) = seconds.and_then(|time| time.try_into().ok()) {
+        let _not_on_all_file_systems =
+            futimens(file, &TimeSpec::UTIME_OMIT, &TimeSpec::new(seconds, 0));
+    }
+}
+
 /// The path of a member in its tree: without a leading `/` and without `.`; one with `..` is
 /// refused.
 pub(crate) fn member_name(bytes: &[u8]) -> Result<String> {
@@ -189,11 +207,19 @@ pub(crate) fn member_name(bytes: &[u8]) -> Result<String> {
 
 /// The text of the original error: readers wrap the errors of others.
 pub(super) fn reason(error: &std::io::Error) -> String {
+    if error.kind() == ErrorKind::UnexpectedEof {
+        return "it is truncated".to_owned();
+    }
     let mut innermost: &dyn std::error::Error = error;
     while let Some(source) = innermost.source() {
         innermost = source;
     }
     innermost.to_string()
+}
+
+/// The error for an archive whose next bytes cannot be read.
+pub(super) fn unreadable(error: std::io::Error) -> Error {
+    Error::invalid(reason(&error))
 }
 
 /// A reader that ends with an error when this process is asked to stop. A small archive can unpack

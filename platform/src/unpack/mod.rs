@@ -1,31 +1,37 @@
 //! Unpacking archives: the tarball of a manifest into a private folder, which is removed when the
 //! run ends, and that of a resource into a directory of the machine.
 //!
+//! `archive` recognises the format, `compression` decodes, `placed` applies a resource's options.
 //! `tarball` and `zip` read the members, `member` checks names and sizes. What the members become
 //! is decided by a `member::Tree`: `Unpacked` or `crate::files::Staging`. If anything is
 //! wrong, nothing of the archive is used.
 
 use std::fs::{DirBuilder, File, OpenOptions, Permissions};
-use std::io::{Read, Seek};
+use std::io::Read;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use ccm_core::host::Unpack;
 use ccm_core::{Error, Result};
 
-use crate::files::Staging;
+use crate::Linux;
 use crate::os::errno::io_fault;
-use crate::{Linux, read_up_to};
 
+mod archive;
+mod compression;
 mod extended;
 mod folder;
-pub(crate) mod gzip;
-mod inflate;
 pub(crate) mod member;
+mod placed;
+mod sparse;
 mod tarball;
 mod zip;
+#[cfg(feature = "zstd")]
+mod zstd;
 
+pub(crate) use archive::into_directory;
+pub(crate) use compression::Compression;
 pub use member::Limits;
+pub(crate) use tarball::BLOCK;
 
 pub use folder::remove_abandoned;
 pub(crate) use folder::{PrivateFolder, discard};
@@ -167,47 +173,6 @@ pub fn unpack(
     let mut tree = Unpacked::empty()?;
     tarball::read(machine, name, tar, limits, &mut tree)?;
     Ok(tree)
-}
-
-/// Unpacks an archive of any format into a directory of the machine, all of it or nothing.
-///
-/// # Errors
-/// As [`unpack`].
-pub(crate) fn into_directory(
-    machine: &mut Linux,
-    mut archive: File,
-    how: &Unpack<'_>,
-) -> Result<()> {
-    const NAME: &str = "the archive";
-    let fail = |error: std::io::Error| io_fault("read", NAME, &error);
-    let limits = Limits::of_archive(archive.metadata().map_err(fail)?.len());
-    let mut head = Vec::new();
-    read_up_to(6, &mut archive, &mut head).map_err(fail)?;
-    archive.rewind().map_err(fail)?;
-    Staging::fill(machine, how, |machine, tree| match &*head {
-        [0x1f, 0x8b, ..] => {
-            let mut tar = gzip::Gunzip::new(&mut archive);
-            tarball::read(machine, NAME, &mut tar, &limits, tree)
-        }
-        [b'P', b'K', ..] => zip::read(machine, NAME, archive, &limits, tree),
-        _ => match foreign_format(&head) {
-            Some(format) => Err(Error::invalid(format!(
-                "the archive is compressed with {format}: tar, tar.gz and zip are supported"
-            ))),
-            None => tarball::read(machine, NAME, &mut archive, &limits, tree),
-        },
-    })
-}
-
-/// The name of a common format that is not supported.
-fn foreign_format(head: &[u8]) -> Option<&'static str> {
-    match head {
-        [0xfd, b'7', b'z', ..] => Some("xz"),
-        [0x28, 0xb5, 0x2f, 0xfd, ..] => Some("zstd"),
-        [b'B', b'Z', b'h', ..] => Some("bzip2"),
-        [b'7', b'z', 0xbc, ..] => Some("7z"),
-        _ => None,
-    }
 }
 
 #[cfg(test)]

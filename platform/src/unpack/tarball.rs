@@ -1,17 +1,37 @@
 //! Reading the members of a tar stream.
+//!
+//! The crate `tar` reads the fields of each header. Its iterator is not used: it reads extended
+//! headers of any size into memory, and fails on a volume label.
 
-use std::cell::Cell;
-use std::fs::File;
 use std::io::Read;
 
 use ccm_core::{Error, Result};
-use nix::sys::stat::futimens;
-use nix::sys::time::TimeSpec;
-use tar::{Archive, Entry, EntryType, Header};
+use tar::{EntryType, Header};
 
 use super::extended::Extended;
-use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, reason};
+use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, keep_time, skip, unreadable};
 use crate::Linux;
+
+/// The size of a header, and the unit of all content. It is enough to recognise every format.
+pub(crate) const BLOCK: usize = 512;
+
+/// Whether a file that starts with these bytes is a tar archive with members.
+pub(super) fn begins(head: &[u8]) -> bool {
+    head.get(..BLOCK)
+        .map(Header::from_byte_slice)
+        .is_some_and(is_sound)
+}
+
+fn is_end(header: &Header) -> bool {
+    header.as_bytes().iter().all(|byte| *byte == 0)
+}
+
+/// Whether the checksum of a header is right.
+fn is_sound(header: &Header) -> bool {
+    let mut summed = header.clone();
+    summed.set_cksum();
+    header.cksum().ok() == summed.cksum().ok()
+}
 
 /// Adds each member of a tar stream to a tree. `name` is used in errors.
 ///
@@ -25,45 +45,38 @@ pub(super) fn read(
     limits: &Limits,
     tree: &mut dyn Tree,
 ) -> Result<()> {
-    let has_failed = Cell::new(false);
-    let mut stream = Stream {
-        inner: Stoppable::new(tar, machine),
-        zeros: 0,
-        has_failed: &has_failed,
-    };
     let mut members = Members {
         tree,
         extended: None,
         budget: Budget::new(limits),
     };
-    let mut archive = Archive::new(&mut stream);
-    let broken = |error: &std::io::Error| {
-        let reason = if has_failed.get() {
-            reason(error)
-        } else {
-            // The error of the crate shows the bytes.
-            "a header in it is damaged".to_owned()
-        };
-        Error::invalid(format!("cannot unpack {name}: {reason}"))
-    };
-    // Raw entries: otherwise the crate reads extended headers of any size into memory.
-    let entries = archive.entries().map_err(|error| broken(&error))?.raw(true);
-    for entry in entries {
-        let entry = entry.map_err(|error| broken(&error))?;
-        members
-            .entry(entry)
-            .map_err(|error| error.doing(format!("unpacking {name}")))?;
+    members
+        .all(&mut Stoppable::new(tar, machine), limits)
+        .map_err(|error| error.doing(format!("unpacking {name}")))
+}
+
+/// The next header; `None` for a block of zeros.
+fn next_header(stream: &mut dyn Read) -> Result<Option<Header>> {
+    let mut header = Header::new_old();
+    stream
+        .read_exact(header.as_mut_bytes())
+        .map_err(unreadable)?;
+    if is_sound(&header) {
+        Ok(Some(header))
+    } else if is_end(&header) {
+        Ok(None)
+    } else {
+        Err(damaged())
     }
-    // Two blocks of zeros end an archive. They may be followed by padding.
-    let is_complete = members.extended.is_none();
-    let padding = std::io::copy(&mut (&mut stream).take(limits.bytes), &mut std::io::sink());
-    padding.map_err(|error| broken(&error))?;
-    if stream.zeros < 1024 || !is_complete {
-        return Err(Error::invalid(format!(
-            "cannot unpack {name}: its end is missing, it is truncated"
-        )));
-    }
-    Ok(())
+}
+
+fn damaged() -> Error {
+    Error::invalid("a header in it is damaged")
+}
+
+/// The number of bytes that fill the last block of some content.
+pub(super) fn padding(size: u64) -> u64 {
+    size.wrapping_neg() % BLOCK as u64
 }
 
 /// The state between two entries of an archive.
@@ -75,52 +88,86 @@ struct Members<'a> {
 }
 
 impl Members<'_> {
-    fn entry(&mut self, mut entry: Entry<'_, impl Read>) -> Result<()> {
-        self.budget.take_bytes(entry.size())?;
-        let kind = entry.header().entry_type();
+    fn all(&mut self, stream: &mut dyn Read, limits: &Limits) -> Result<()> {
+        while let Some(header) = next_header(stream)? {
+            self.entry(&header, stream)?;
+        }
+        // Two blocks of zeros end an archive.
+        if next_header(stream)?.is_some() || self.extended.is_some() {
+            return Err(Error::invalid("its end is missing, it is truncated"));
+        }
+        // A decoder verifies its checksum after the padding that follows.
+        let rest = std::io::copy(&mut stream.take(limits.bytes), &mut std::io::sink());
+        rest.map(drop).map_err(unreadable)
+    }
+
+    /// Reads everything up to the next header.
+    fn entry(&mut self, header: &Header, stream: &mut dyn Read) -> Result<()> {
+        let kind = header.entry_type();
+        // The label of `tar --label` has no content.
+        if kind.as_byte() == b'V' {
+            return self.budget.take_member();
+        }
+        if kind == EntryType::GNUSparse {
+            let extended = self.extended.get_or_insert_default();
+            extended
+                .sparse
+                .get_or_insert_default()
+                .read_gnu(header, stream)?;
+        }
+        let size = header.entry_size().map_err(|_| damaged())?;
+        self.budget.take_bytes(size)?;
+        let mut content = stream.take(size);
         if Extended::is_header(kind) {
-            return self.extended.get_or_insert_default().read(&mut entry);
+            self.extended
+                .get_or_insert_default()
+                .read(kind, size, &mut content)?;
+        } else {
+            self.budget.take_member()?;
+            // It holds comments about the whole archive, such as the commit of `git archive`.
+            if kind != EntryType::XGlobalHeader {
+                self.member(header, size, &mut content)?;
+            }
         }
-        self.budget.take_member()?;
-        // It holds comments about the whole archive, such as the commit in one of `git archive`.
-        if kind == EntryType::XGlobalHeader {
-            return Ok(());
-        }
-        let extended = self.extended.take().unwrap_or_default();
-        self.member(entry, &extended)?;
+        let unread = content.limit().saturating_add(padding(size));
+        skip(stream, unread).map_err(unreadable)?;
         self.budget.check_directories(self.tree.directories())
     }
 
-    fn member(&mut self, mut entry: Entry<'_, impl Read>, extended: &Extended) -> Result<()> {
-        let name = match &extended.name {
+    fn member(&mut self, header: &Header, size: u64, content: &mut dyn Read) -> Result<()> {
+        let mut extended = self.extended.take().unwrap_or_default();
+        let name = match extended.real_name() {
             Some(name) => self.tree.member_name(name)?,
-            None => self.tree.member_name(&entry.path_bytes())?,
+            None => self.tree.member_name(&header.path_bytes())?,
         };
         self.budget.check_depth(&name)?;
-        if let Some(size) = extended.size.filter(|size| *size != entry.size()) {
-            return Err(Error::invalid(format!(
-                "member {name} has two sizes, {} and {size}",
-                entry.size()
-            )));
+        if let Some(other) = extended.size.filter(|other| *other != size) {
+            let text = format!("member {name} has two sizes, {size} and {other}");
+            return Err(Error::invalid(text));
         }
-        let mode = entry.header().mode();
-        match entry.header().entry_type() {
+        if let Some(sparse) = &extended.sparse {
+            // Holes take space on some file systems.
+            self.budget.take_bytes(sparse.size.saturating_sub(size))?;
+        }
+        let mode = header.mode();
+        match header.entry_type() {
             EntryType::Directory => self.tree.add_directory(&name, mode.unwrap_or(0o755)),
-            EntryType::Regular | EntryType::Continuous if !extended.is_sparse => {
-                let size = entry.size();
-                self.tree
-                    .add_file(&name, mode.unwrap_or(0o644), &mut |file| {
-                        copy(&mut entry, size, file, &name)?;
-                        keep_time(entry.header(), file);
-                        Ok(())
-                    })
-            }
+            EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => self
+                .tree
+                .add_file(&name, mode.unwrap_or(0o644), &mut |file| {
+                    match &mut extended.sparse {
+                        Some(sparse) => sparse.copy(content, file, &name)?,
+                        None => copy(content, size, file, &name)?,
+                    }
+                    keep_time(file, header.mtime().ok());
+                    Ok(())
+                }),
             EntryType::Symlink => self
                 .tree
-                .add_link(&name, Link::Symbolic(&target(&entry, extended)?)),
+                .add_link(&name, Link::Symbolic(&target(header, extended)?)),
             EntryType::Link => self
                 .tree
-                .add_link(&name, Link::Hard(&target(&entry, extended)?)),
+                .add_link(&name, Link::Hard(&target(header, extended)?)),
             other => Err(Error::invalid(format!(
                 "member {name} is {}: it is refused",
                 kind_name(other)
@@ -129,55 +176,17 @@ impl Members<'_> {
     }
 }
 
-/// Gives a file the modification time of its member. `make` and Python compare these times.
-fn keep_time(header: &Header, file: &File) {
-    if let Some(seconds) = header.mtime().ok().and_then(|time| time.try_into().ok()) {
-        let _not_on_all_file_systems =
-            futimens(file, &TimeSpec::UTIME_OMIT, &TimeSpec::new(seconds, 0));
-    }
-}
-
 /// Where a link leads.
-fn target(entry: &Entry<'_, impl Read>, extended: &Extended) -> Result<String> {
-    let target = match &extended.link {
-        Some(target) => target.clone(),
-        None => entry.link_name_bytes().unwrap_or_default().into_owned(),
-    };
-    String::from_utf8(target).map_err(|_| Error::invalid("the target of a link is not UTF-8"))
+fn target(header: &Header, extended: Extended) -> Result<String> {
+    let short = || header.link_name_bytes().unwrap_or_default().into_owned();
+    String::from_utf8(extended.link.unwrap_or_else(short))
+        .map_err(|_| Error::invalid("the target of a link is not UTF-8"))
 }
 
 fn kind_name(kind: EntryType) -> &'static str {
     match kind {
         EntryType::Char | EntryType::Block => "a device",
         EntryType::Fifo => "a FIFO",
-        EntryType::GNUSparse | EntryType::Regular | EntryType::Continuous => "a sparse file",
         _ => "of an unknown type",
-    }
-}
-
-/// Counts the zeros that a stream ends with.
-struct Stream<'a> {
-    inner: Stoppable<'a>,
-    zeros: u64,
-    /// Whether the stream could not be read.
-    has_failed: &'a Cell<bool>,
-}
-
-impl Read for Stream<'_> {
-    fn read(&mut self, out: &mut [u8]) -> std::io::Result<usize> {
-        let read = self.inner.read(out);
-        self.has_failed.set(read.is_err());
-        let count = read?;
-        let zeros = out[..count]
-            .iter()
-            .rev()
-            .take_while(|byte| **byte == 0)
-            .count();
-        self.zeros = if zeros == count {
-            self.zeros + zeros as u64
-        } else {
-            zeros as u64
-        };
-        Ok(count)
     }
 }

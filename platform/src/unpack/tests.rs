@@ -198,12 +198,12 @@ fn a_truncated_archive_is_refused() {
     for length in [0, 100, 512, 600, 1024, 1536] {
         assert!(unpacked(&whole[..length]).is_err(), "{length}");
     }
-    let zipped = gzip::tests::gzip(&whole);
+    let zipped = compression::tests::gzip(&whole);
     assert!(
         unpack(
             &Linux::new(),
             "m.tgz",
-            &mut gzip::Gunzip::new(&mut &*zipped),
+            &mut Compression::Gzip.decoder(&mut &*zipped),
             &Limits::default()
         )
         .is_ok()
@@ -213,7 +213,7 @@ fn a_truncated_archive_is_refused() {
         unpack(
             &Linux::new(),
             "m.tgz",
-            &mut gzip::Gunzip::new(&mut cut),
+            &mut Compression::Gzip.decoder(&mut cut),
             &Limits::default()
         )
         .unwrap_err()
@@ -237,7 +237,7 @@ fn damaged_archives_are_unpacked_or_refused_but_always_end() {
         ("y", FILE, ""),
     ];
     let whole = tarball(&members);
-    let zipped = gzip::tests::gzip(&whole);
+    let zipped = compression::tests::gzip(&whole);
     let mut state = 0x9e37_79b9_7f4a_7c15_u64;
     let mut random = |below: usize| {
         state ^= state << 13;
@@ -262,7 +262,7 @@ fn damaged_archives_are_unpacked_or_refused_but_always_end() {
             let _either = unpack(
                 &Linux::new(),
                 "m.tgz",
-                &mut gzip::Gunzip::new(&mut &*damaged),
+                &mut Compression::Gzip.decoder(&mut &*damaged),
                 &limits,
             );
         }
@@ -363,7 +363,7 @@ fn a_hostile_archive_changes_nothing() {
             plain(&[good, ("big", FILE, &"x".repeat(5000))])[..2000].to_vec(),
             "cut short",
         ),
-        (b"\xfd7zXZ\0".to_vec(), "compressed with xz"),
+        (b"\xfd7zXZ\0".to_vec(), "truncated"),
     ] {
         let folder = Folder::new();
         folder.file("victim", "safe");

@@ -4,10 +4,14 @@ use std::fs::File;
 use std::io::Read;
 
 use ccm_core::{Error, Result};
-use rawzip::{CompressionMethod, RECOMMENDED_BUFFER_SIZE, ZipArchive};
+use rawzip::extra_fields::ExtraFieldId;
+use rawzip::time::UtcDateTime;
+use rawzip::{
+    CompressionMethod, CreatorSystem, RECOMMENDED_BUFFER_SIZE, ZipArchive, ZipFileHeaderRecord,
+};
 
-use super::inflate::Inflated;
-use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, reason};
+use super::compression::Compression;
+use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, keep_time, reason};
 use crate::{Linux, read_up_to};
 
 /// Adds each member of a zip file to a tree. `name` is used in errors.
@@ -24,7 +28,11 @@ pub(super) fn read(
 ) -> Result<()> {
     let broken = |error: rawzip::Error| Error::invalid(format!("cannot unpack {name}: {error}"));
     let mut buffer = vec![0; RECOMMENDED_BUFFER_SIZE];
-    let archive = ZipArchive::from_file(file, &mut buffer).map_err(broken)?;
+    let archive = ZipArchive::from_file(file, &mut buffer).map_err(|error| {
+        Error::invalid(format!(
+            "{name} is not a tar or zip file, or it is truncated: {error}"
+        ))
+    })?;
     let mut budget = Budget::new(limits);
     let mut left = archive.entries_hint();
     let mut entries = archive.entries(&mut buffer);
@@ -38,16 +46,11 @@ pub(super) fn read(
         let content: Box<dyn Read + '_> = match entry.compression_method() {
             _ if entry.flags().is_encrypted() => Box::new(Refused("it is encrypted")),
             CompressionMethod::STORE => Box::new(&mut compressed),
-            CompressionMethod::DEFLATE => Box::new(Inflated::new(&mut compressed)),
+            CompressionMethod::DEFLATE => Box::new(Compression::Deflate.decoder(&mut compressed)),
+            CompressionMethod::BZIP2 => Box::new(Compression::Bzip2.decoder(&mut compressed)),
             _ => Box::new(Refused("its compression method is not supported")),
         };
-        let member = Member {
-            name: entry.file_path().as_bytes(),
-            mode: entry.mode().value(),
-            is_directory: entry.is_dir(),
-            size: entry.uncompressed_size_hint(),
-        };
-        member
+        Member::of(&entry)
             .add_to(tree, &mut body.verifying_reader(content), &budget)
             .map_err(|error| error.doing(format!("unpacking {name}")))?;
         budget.check_directories(tree.directories())?;
@@ -60,15 +63,41 @@ pub(super) fn read(
     }
 }
 
-struct Member<'a> {
-    name: &'a [u8],
+struct Member {
+    name: Vec<u8>,
     /// The kind of the file and its permission bits.
     mode: u32,
     is_directory: bool,
     size: u64,
+    modified: Option<u64>,
 }
 
-impl Member<'_> {
+impl Member {
+    fn of(entry: &ZipFileHeaderRecord<'_>) -> Self {
+        let system = entry.version_made_by().creator_system();
+        let is_unix = matches!(system, CreatorSystem::UNIX | CreatorSystem::MACOS);
+        let name = unicode_name(entry).unwrap_or(entry.file_path().as_bytes());
+        let name = if is_unix {
+            name.to_owned()
+        } else {
+            windows_name(name)
+        };
+        // Programs for Windows store no mode: the usual umask applies. Others often store 0777 for
+        // lack of a better one, so nothing becomes writable for all users.
+        let umask = if is_unix && entry.mode().value() & 0o002 == 0 {
+            0
+        } else {
+            0o022
+        };
+        Self {
+            mode: entry.mode().value() & !umask,
+            is_directory: name.ends_with(b"/"),
+            name,
+            size: entry.uncompressed_size_hint(),
+            modified: modified(entry),
+        }
+    }
+
     fn add_to(
         &self,
         tree: &mut dyn Tree,
@@ -76,18 +105,19 @@ impl Member<'_> {
         budget: &Budget<'_>,
     ) -> Result<()> {
         const KIND: u32 = 0o170_000;
-        // As `unzip` does with the usual umask. Programs for Windows store no mode.
-        let mode = match self.mode & !KIND & !0o022 {
+        let mode = match self.mode & !KIND {
             0 => 0o644,
             mode => mode,
         };
-        let name = tree.member_name(self.name)?;
+        let name = tree.member_name(&self.name)?;
         budget.check_depth(&name)?;
         match self.mode & KIND {
             0o040_000 => tree.add_directory(&name, mode),
             _ if self.is_directory => tree.add_directory(&name, 0o755),
             0o100_000 | 0 => tree.add_file(&name, mode, &mut |file| {
-                copy(content, self.size, file, &name)
+                copy(content, self.size, file, &name)?;
+                keep_time(file, self.modified);
+                Ok(())
             }),
             0o120_000 => tree.add_link(&name, Link::Symbolic(&self.target(content)?)),
             _ => Err(Error::invalid(format!(
@@ -109,6 +139,38 @@ impl Member<'_> {
     }
 }
 
+/// The name in UTF-8 that some programs store beside one in a local encoding.
+fn unicode_name<'a>(entry: &'a ZipFileHeaderRecord<'_>) -> Option<&'a [u8]> {
+    let mut fields = entry.extra_fields();
+    let (_, field) = fields.find(|(id, _)| *id == ExtraFieldId::INFO_ZIP_UNICODE_PATH)?;
+    // The checksum differs if the member was renamed by a program that does not know the field.
+    let sum = rawzip::crc32(entry.file_path().as_bytes()).to_le_bytes();
+    let name = field.strip_prefix(&[1])?.strip_prefix(&sum)?;
+    (!name.is_empty()).then_some(name)
+}
+
+/// A name from Windows: a backslash separates directories, and what is not UTF-8 is code page 437.
+fn windows_name(name: &[u8]) -> Vec<u8> {
+    let letter = |byte: &u8| match byte.checked_sub(0x80) {
+        Some(index) => CP437.chars().nth(index.into()),
+        None => Some(char::from(*byte)),
+    };
+    let name = match str::from_utf8(name) {
+        Ok(name) => name.to_owned(),
+        Err(_) => name.iter().filter_map(letter).collect(),
+    };
+    name.replace('\\', "/").into_bytes()
+}
+
+/// The modification time in seconds since 1970. A time without a zone is taken as UTC.
+fn modified(entry: &ZipFileHeaderRecord<'_>) -> Option<u64> {
+    let time = entry.last_modified();
+    let (year, month, day) = (time.year(), time.month(), time.day());
+    let (hour, minute, second) = (time.hour(), time.minute(), time.second());
+    let utc = UtcDateTime::from_components(year, month, day, hour, minute, second, 0)?;
+    utc.to_unix().try_into().ok()
+}
+
 /// The content of a member that cannot be read.
 struct Refused(&'static str);
 
@@ -117,3 +179,7 @@ impl Read for Refused {
         Err(std::io::Error::other(self.0))
     }
 }
+
+/// The upper half of code page 437.
+const CP437: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
+                     └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";

@@ -73,7 +73,7 @@ const SYSTEM: &[&str] = &[
     "ureq::",
     "nats::",
     "tar::",
-    "miniz_oxide::",
+    "flate2::",
 ];
 
 /// The exceptions in `cli`: the exit code of the program, and its streams.

@@ -1,4 +1,4 @@
-//! `archive`: a tar, tar.gz or zip archive that is downloaded, verified and unpacked.
+//! `archive`: an archive that is downloaded, verified and unpacked.
 //!
 //! An archive is unpacked before it gets its name, so its name is the sign that everything is
 //! there: a run that fails or is killed halfway starts again the next time. With `cleanup` the
@@ -11,7 +11,8 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{
-    Archive as Source, Attributes, Check, Content, Download, FileKind, Host, Stat, Unpack, Written,
+    Archive as Source, Attributes, Check, Content, Download, FileKind, Host, Stat, Unpack,
+    UnpackOptions, Written,
 };
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
@@ -62,6 +63,10 @@ properties! {
         /// the directory to unpack it into
         #[flag("extract")]
         extract_parent: Option<Path>,
+        /// how many leading directories to remove from each name, as `tar --strip-components` does
+        strip: Option<i32>,
+        /// accept symlinks that lead out of extract_parent; nothing is unpacked through them
+        outside_links: bool = false,
         /// a path that exists once it is unpacked
         creates: Option<Path>,
         /// remove the archive after it was unpacked
@@ -140,7 +145,7 @@ impl Resource for Archive {
                 Step::Download => self.download(path, steps, host, &mut done)?,
                 // It has been unpacked before it got its name.
                 Step::Extract if steps.contains(&Step::Download) => {}
-                Step::Extract => self.unpack(Source::File(path), host)?,
+                Step::Extract => self.unpack(path, Source::File(path), host)?,
                 Step::SetAttributes => {
                     done.had_no_effect = !host.set_attributes(path, &self.attributes(host)?)?;
                 }
@@ -324,9 +329,9 @@ impl Archive {
         };
         if steps.contains(&Step::CleanUp) {
             let beside = path;
-            return self.unpack(Source::Download { download, beside }, host);
+            return self.unpack(path, Source::Download { download, beside }, host);
         }
-        let unpack = |host: &mut dyn Host, new: &str| self.unpack(Source::File(new), host);
+        let unpack = |host: &mut dyn Host, new: &str| self.unpack(path, Source::File(new), host);
         let unpack: Option<&Check<'_>> = steps.contains(&Step::Extract).then_some(&unpack);
         let attributes = self.attributes(host)?;
         let content = Content::Download(download);
@@ -337,20 +342,23 @@ impl Archive {
         Ok(())
     }
 
-    fn unpack(&self, archive: Source<'_>, host: &mut dyn Host) -> Result<()> {
+    fn unpack(&self, path: &str, archive: Source<'_>, host: &mut dyn Host) -> Result<()> {
         let Some(into) = &self.extract_parent else {
             return Ok(());
         };
         let Attributes { uid, gid, .. } = self.attributes(host)?;
         let last = self.creates.as_deref();
-        host.unpack(
-            archive,
-            &Unpack {
-                into,
-                last,
-                uid,
-                gid,
-            },
-        )
+        let how = Unpack {
+            into,
+            last,
+            uid,
+            gid,
+        };
+        let options = UnpackOptions {
+            strip: self.strip.map_or(0, i32::unsigned_abs),
+            outside_links: self.outside_links,
+            single_name: read::single_name(path),
+        };
+        host.unpack_with(archive, &how, &options).map(drop)
     }
 }

@@ -23,20 +23,17 @@ pub(super) fn check(read: &Archive, name: &str, block: &Block<'_>) -> Result<()>
     for (key, path) in paths {
         check_path(key, path, block)?;
     }
-    if format_of(name).is_none() {
-        let text = format!("name must end in {ENDINGS}, found {name}");
-        return Err(block.fault("name", text));
-    }
     if read.cleanup && (read.extract_parent.is_none() || read.creates.is_none()) {
         return Err(block.fault("cleanup", "cleanup needs extract_parent and creates"));
     }
     if read.ensure == Ensure::Absent {
         return Ok(());
     }
-    for (key, value) in [("owner", &read.owner), ("group", &read.group)] {
-        if value.is_none() {
-            return Err(block.fault(key, format!("{key} cannot be empty")));
-        }
+    if read.strip.is_some_and(i32::is_negative) {
+        return Err(block.fault("strip", "strip cannot be negative"));
+    }
+    if read.strip.is_some() && read.extract_parent.is_none() {
+        return Err(block.fault("strip", "strip needs extract_parent"));
     }
     check_address(read.url.as_str(), name, block)?;
     check_headers(read, block)
@@ -59,18 +56,14 @@ fn check_address(address: &str, name: &str, block: &Block<'_>) -> Result<()> {
         return Err(block.fault("url", "url is required"));
     }
     let file = file_name(address);
-    match format_of(file) {
-        None => {
-            let found = if file.is_empty() { "no file" } else { file };
-            let text = format!("url must name a file that ends in {ENDINGS}, found {found}");
-            Err(block.fault("url", text))
-        }
-        format if format != format_of(name) => {
-            let text = format!("url and name must have the same ending, found {file} and {name}");
-            Err(block.fault("url", text))
-        }
-        _ => Ok(()),
+    if file.is_empty() {
+        return Err(block.fault("url", "url must name a file"));
     }
+    if format_of(file).is_some() && format_of(file) != format_of(name) {
+        let text = format!("url and name must have the same ending, found {file} and {name}");
+        return Err(block.fault("url", text));
+    }
+    Ok(())
 }
 
 /// Each header has a name and a text, which must fit in a line of a request.
@@ -99,19 +92,27 @@ fn check_headers(read: &Archive, block: &Block<'_>) -> Result<()> {
     Ok(())
 }
 
-const ENDINGS: &str = ".tar.gz, .tgz, .tar or .zip";
+/// The endings that belong to each format.
+const ENDINGS: [&[&str]; 6] = [
+    &["gz", "tgz"],
+    &["xz", "txz"],
+    &["zst", "tzst"],
+    &["bz2", "tbz2", "tbz"],
+    &["tar"],
+    &["zip", "jar", "war", "ear", "whl"],
+];
 
-/// The format of an archive by the ending of its name.
-fn format_of(name: &str) -> Option<&'static str> {
-    let name = name.to_ascii_lowercase();
-    let endings = [
-        (".tar.gz", "tar.gz"),
-        (".tgz", "tar.gz"),
-        (".tar", "tar"),
-        (".zip", "zip"),
-    ];
-    let mut endings = endings.into_iter();
-    endings.find_map(|(ending, format)| name.ends_with(ending).then_some(format))
+/// The row of [`ENDINGS`] for a name.
+fn format_of(name: &str) -> Option<usize> {
+    let ending = name.rsplit_once('.')?.1.to_ascii_lowercase();
+    ENDINGS.iter().position(|row| row.contains(&&*ending))
+}
+
+/// The name for the content of a single compressed file: `tool` for `/srv/tool.gz`.
+pub(super) fn single_name(path: &str) -> Option<&str> {
+    let (stem, ending) = path::name(path).rsplit_once('.')?;
+    let is_compressed = matches!(ending, "gz" | "xz" | "zst" | "bz2");
+    (is_compressed && !stem.ends_with(".tar")).then_some(stem)
 }
 
 /// The name of the file that an address leads to; empty if it leads to none.

@@ -1,0 +1,90 @@
+//! The archive of a resource. Its format is recognised by its content.
+
+use std::fs::File;
+use std::io::{BufReader, Read, Seek};
+
+use ccm_core::host::{Unpack, UnpackOptions};
+use ccm_core::{Error, Result};
+
+use super::member::{Budget, Limits, Stoppable, Tree, reason};
+use super::placed::Placed;
+use super::{BLOCK, Compression, tarball, zip};
+use crate::files::Staging;
+use crate::{Linux, read_up_to};
+
+/// Unpacks an archive into a directory of the machine, all of it or nothing. Returns the path of
+/// its main file.
+///
+/// # Errors
+/// As [`super::unpack`].
+pub(crate) fn into_directory(
+    machine: &mut Linux,
+    archive: File,
+    how: &Unpack<'_>,
+    options: &UnpackOptions<'_>,
+) -> Result<Option<String>> {
+    let mut main = None;
+    Staging::fill(machine, how, |machine, tree| {
+        let mut tree = Placed::new(tree, how, options);
+        read(machine, archive, options.single_name, &mut tree)?;
+        main = tree.finish()?;
+        Ok(())
+    })?;
+    Ok(main)
+}
+
+fn read(
+    machine: &Linux,
+    mut archive: File,
+    single_name: Option<&str>,
+    tree: &mut dyn Tree,
+) -> Result<()> {
+    let limits = Limits::of_archive(archive.metadata().map_err(fail)?.len());
+    let head = first_block(&mut archive)?;
+    archive.rewind().map_err(fail)?;
+    // Tar comes first, since it starts with a name, which can look like any other format.
+    if tarball::begins(&head) || head == [0; BLOCK] {
+        let mut tar = BufReader::new(&mut archive as &mut dyn Read);
+        return tarball::read(machine, NAME, &mut tar, &limits, tree);
+    }
+    let Some(compression) = Compression::of(&head) else {
+        // A zip file is recognised by its end: a script may come before the members.
+        return zip::read(machine, NAME, archive, &limits, tree);
+    };
+    let mut decoder = compression.decoder(&mut archive);
+    let head = first_block(&mut decoder)?;
+    let mut content = head.as_slice().chain(decoder);
+    match single_name {
+        Some(name) if !tarball::begins(&head) => {
+            let mut content = Stoppable::new(&mut content, machine);
+            tree.add_file(name, mode_of(&head), &mut |file| {
+                copy_all(&mut content, file, &limits)
+            })
+        }
+        _ => tarball::read(machine, NAME, &mut content, &limits, tree),
+    }
+}
+
+fn first_block(from: &mut dyn Read) -> Result<Vec<u8>> {
+    let mut head = Vec::new();
+    read_up_to(BLOCK as u64, from, &mut head).map_err(fail)?;
+    Ok(head)
+}
+
+/// The mode for a single compressed file, which stores none.
+fn mode_of(head: &[u8]) -> u32 {
+    let is_program = head.starts_with(b"\x7fELF") || head.starts_with(b"#!");
+    if is_program { 0o755 } else { 0o644 }
+}
+
+/// Copies content whose size is not known in advance.
+fn copy_all(from: &mut dyn Read, to: &mut dyn std::io::Write, limits: &Limits) -> Result<()> {
+    let size = std::io::copy(&mut from.take(limits.bytes.saturating_add(1)), to);
+    Budget::new(limits).take_bytes(size.map_err(fail)?)
+}
+
+fn fail(error: std::io::Error) -> Error {
+    Error::invalid(format!("cannot unpack {NAME}: {}", reason(&error)))
+}
+
+const NAME: &str = "the archive";

@@ -1,0 +1,154 @@
+//! Archives that the real programs have made from seeded random files.
+
+use std::fs;
+use std::process::Command;
+
+use ccm_core::host::{Archive, Files, Unpack};
+use ccm_platform::Linux;
+
+use crate::support::Folder;
+
+/// A tar block and record, the buffers of ccm, and the windows and blocks of the formats.
+const BUFFERS: [usize; 9] = [
+    1,
+    512,
+    8 << 10,
+    10 << 10,
+    16 << 10,
+    32 << 10,
+    64 << 10,
+    100_000,
+    128 << 10,
+];
+
+/// The xorshift generator.
+struct Random(u64);
+
+impl Random {
+    fn below(&mut self, limit: usize) -> usize {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        (self.0 % limit as u64) as usize
+    }
+
+    /// Bytes that shrink to nearly nothing, to a part, or not at all.
+    fn content(&mut self, size: usize) -> Vec<u8> {
+        let values = [1, 4, 256][self.below(3)];
+        (0..size).map(|_| self.below(values) as u8).collect()
+    }
+}
+
+fn shell(folder: &Folder, script: &str) {
+    let mut shell = Command::new("sh");
+    let output = shell
+        .args(["-ec", script])
+        .current_dir(folder.path(""))
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{script}: {output:?}");
+}
+
+/// Unpacks an archive into `out`.
+fn unpack(folder: &Folder, archive: &[u8]) -> ccm_core::Result<()> {
+    let into = &folder.path("out");
+    let _may_be_missing = fs::remove_dir_all(into);
+    let how = Unpack {
+        into,
+        last: None,
+        uid: None,
+        gid: None,
+    };
+    let path = folder.file("archive", archive);
+    Linux::new()
+        .without_sync()
+        .unpack(Archive::File(&path), &how)
+}
+
+/// Each script packs the directory `in` to its standard output. The archive must give the same
+/// files again, and a part of it must give none.
+fn round_trip(scripts: &[&str]) {
+    for seed in 1..=3 {
+        let mut random = Random(0x9e37_79b9_7f4a_7c15 ^ seed);
+        let folder = Folder::new();
+        fs::create_dir(folder.path("in")).unwrap();
+        for buffer in BUFFERS {
+            for size in [
+                buffer - 1,
+                buffer,
+                buffer + 1,
+                buffer + random.below(buffer),
+            ] {
+                folder.file(&format!("in/{size}"), random.content(size));
+            }
+        }
+        for script in scripts {
+            shell(&folder, &format!("({script}) >packed"));
+            let archive = fs::read(folder.path("packed")).unwrap();
+            let whole = unpack(&folder, &archive);
+            assert!(whole.is_ok(), "seed {seed}, {script}: {whole:?}");
+            shell(
+                &folder,
+                &format!("diff -r in out/in # seed {seed}, {script}"),
+            );
+            let part = unpack(&folder, &archive[..random.below(archive.len() * 9 / 10)]);
+            assert!(part.is_err(), "seed {seed}, {script}");
+            assert!(!fs::exists(folder.path("out")).unwrap());
+        }
+    }
+}
+
+/// A script that compresses a tarball in several streams, with padding after the last.
+fn in_streams(program: &str) -> String {
+    format!("tar c in | split -b 300001 --filter {program}; head -c 512 /dev/zero")
+}
+
+#[test]
+fn files_of_zip_are_unpacked() {
+    round_trip(&[
+        "zip -qr - in",
+        "zip -qr0 - in",
+        // In a pipe, the sizes come after the data.
+        "zip -qr1 - in | cat",
+        "zip -qr -fz - in",
+        "echo '#!/bin/sh'; zip -qr - in | cat",
+    ]);
+}
+
+#[test]
+fn files_of_tar_and_gzip_are_unpacked() {
+    round_trip(&[
+        "tar c --format v7 in",
+        "tar c --label backup in",
+        "touch PKG-INFO; tar c PKG-INFO in",
+        "tar c --format pax -b 1 in | gzip -1",
+        "tar cf named.tar in; gzip -c named.tar",
+        &in_streams("gzip"),
+    ]);
+}
+
+#[test]
+fn files_of_xz_are_unpacked() {
+    round_trip(&[
+        "tar c in | xz -0 --check sha256 --block-size 100000",
+        "tar c in | xz --check crc32 --x86 --lzma2=preset=0",
+        "tar c in | xz --check none --armthumb --delta --lzma2=preset=0",
+        &in_streams("xz"),
+    ]);
+}
+
+#[test]
+#[cfg(feature = "zstd")]
+fn files_of_zstd_are_unpacked() {
+    round_trip(&[
+        "tar c in | zstd --long --no-check",
+        "tar c in | pzstd -qc",
+        &in_streams("zstd"),
+    ]);
+}
+
+#[test]
+#[cfg(feature = "bzip2")]
+fn files_of_bzip2_are_unpacked() {
+    round_trip(&["tar c in | bzip2 -1", &in_streams("bzip2")]);
+}
