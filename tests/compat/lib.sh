@@ -1,0 +1,15 @@
+# Functions for scripts that run in machine.sh.
+trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+# soon COMMAND...: waits until the command succeeds.
+soon() { local end=$((SECONDS + 60)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.1; done; }
+# says TEXT COMMAND...: the output of the command must contain the text.
+says() { local out; out=$("${@:2}" 2>&1) || true; [[ $out == *"$1"* ]] || { echo "no '$1' in: $out" >&2; return 1; }; }
+# stable ARGUMENTS...: the run must succeed and change nothing.
+stable() { ccm apply --detailed-exitcodes "$@"; }
+listens() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
+# start_nats [FLAGS...]: a server with the stored streams.
+start_nats() { nats-server -a 127.0.0.1 -js -sd /srv/nats "$@" 2>/tmp/nats.log & soon listens 4222; }
+# manifest FILE: writes a manifest with the resources on standard input.
+manifest() { { printf 'ccm:\n  resources:\n'; sed 's/^/    /'; } >"$1"; }
+# without_kernel COMMAND...: without /proc, only the files for the next boot are changed.
+without_kernel() { local code=0; umount /proc; "$@" || code=$?; mount -t proc proc /proc; return $code; }
