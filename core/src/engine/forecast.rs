@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Event;
-use super::event::Outcome;
+use super::event::{Outcome, Properties};
 use crate::error::Error;
 use crate::resource::Type;
 use crate::value::Text;
@@ -27,6 +27,8 @@ struct Change {
     kind: &'static Type,
     name: Text,
     title: String,
+    /// A path that it creates.
+    path: Option<String>,
 }
 
 impl Forecast {
@@ -43,6 +45,10 @@ impl Forecast {
             kind: event.kind,
             name: event.name.clone(),
             title: event.title(),
+            path: match &event.properties {
+                Some(Properties::Resolved(resource)) => resource.creates().map(Into::into),
+                Some(Properties::Written(_)) | None => None,
+            },
         });
     }
 
@@ -68,7 +74,9 @@ impl Forecast {
 /// What a package or a command creates is not known. Of several, one with a similar name is chosen,
 /// else the latest.
 fn creator<'a>(changes: &'a [Change], missing: &str) -> Option<&'a Change> {
-    let may_create = |change: &&Change| (change.kind.may_create)(&change.name, missing);
+    let may_create = |change: &&Change| {
+        change.path.as_deref() == Some(missing) || (change.kind.may_create)(&change.name, missing)
+    };
     let is_similar = |change: &&Change| missing.contains(&*change.name);
     let mut creators = changes.iter().rev().filter(may_create);
     let latest = creators.clone().next()?;

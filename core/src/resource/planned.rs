@@ -120,6 +120,7 @@ pub(super) trait Acting: Any {
     fn take(&self, of: &Common, why: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken>;
     fn look(&self, of: &Common, host: &dyn Host) -> Result<Details>;
     fn unseen(&self) -> Cow<'static, str>;
+    fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
     fn shown(&self) -> Fields;
     fn secrets(&self) -> Secrets;
     fn child(&self) -> Option<&apply::Apply>;
@@ -164,6 +165,9 @@ impl<R: Resource> Acting for R {
         let remark = R::remark(&seen);
         if let Some(remark) = &remark {
             (ask.tell)(remark);
+        }
+        for caution in self.cautions(&cx, &seen, host) {
+            (ask.tell)(&caution);
         }
         let mut action = self.decide(&cx, &seen);
         let mut done = Done::default();
@@ -233,6 +237,10 @@ impl<R: Resource> Acting for R {
 
     fn unseen(&self) -> Cow<'static, str> {
         Resource::unseen(self)
+    }
+
+    fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
+        Resource::creates(self, common)
     }
 
     fn shown(&self) -> Fields {
@@ -398,6 +406,11 @@ impl Ready {
     #[must_use]
     pub fn unseen(&self) -> Cow<'static, str> {
         self.own.unseen()
+    }
+
+    /// See [`Resource::creates`].
+    pub(crate) fn creates(&self) -> Option<&str> {
+        self.own.creates(&self.common)
     }
 
     /// The properties of an `apply`, whose manifest the engine runs.
