@@ -75,6 +75,8 @@ pub struct Linux {
     started: Instant,
     /// How many commands were started that may have changed the machine.
     runs: u64,
+    /// How many files were written.
+    writes: u64,
     /// The time limit of guards and health checks that have none of their own.
     question_limit: Option<Duration>,
     /// How long a command may continue after this process was asked to stop.
@@ -110,6 +112,7 @@ impl Linux {
             dice: RefCell::default(),
             started: Instant::now(),
             runs: 0,
+            writes: 0,
             question_limit: None,
             last_step: Duration::ZERO,
             lines: None,

@@ -246,13 +246,12 @@ fn shell_name(key: &str) -> String {
         .collect()
 }
 
-/// Quotes a text for a shell, if that is necessary.
+/// The value of a variable for a shell. An empty one needs no quotes.
 fn shell_word(text: &str) -> String {
-    let harmless = |letter: char| letter.is_alphanumeric() || "_-./:@%+,=".contains(letter);
-    if text.chars().all(harmless) {
-        text.into()
+    if text.is_empty() {
+        String::new()
     } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
+        ccm_core::text::shell::word(text)
     }
 }
 

@@ -3,6 +3,7 @@
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::engine::{Session as Events, Summary};
 use ccm_core::host::{Attributes, Clock, Files};
+use ccm_core::text::shell;
 use ccm_core::text::{hex, path};
 use ccm_core::{Error, Result};
 use ccm_platform::{Linux, environment};
@@ -73,7 +74,7 @@ impl New {
         }
         let private = Attributes::of_mode(0o700);
         host.make_directory(&directory, &private)?;
-        let directory = quoted(&directory);
+        let directory = shell::word(&directory);
         console
             .out
             .text(&format!("export CCM_SESSION_STORE={directory}\n"));
@@ -131,25 +132,4 @@ fn remove(directory: &str, host: &mut Linux) -> Result<()> {
 /// The directory for temporary files.
 fn temporary() -> String {
     path::clean(&environment::TMPDIR.value().unwrap_or_else(|| "/tmp".into()))
-}
-
-/// Quotes a word for a shell.
-fn quoted(word: &str) -> String {
-    let plain = |letter: char| letter.is_ascii_alphanumeric() || "/._-+:@%,=".contains(letter);
-    if word.chars().all(plain) {
-        word.into()
-    } else {
-        format!("'{}'", word.replace('\'', "'\\''"))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_path_with_blanks_survives_the_shell() {
-        assert_eq!(quoted("/tmp/s-1"), "/tmp/s-1");
-        assert_eq!(quoted("/tmp/it's"), "'/tmp/it'\\''s'");
-    }
 }

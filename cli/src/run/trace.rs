@@ -13,9 +13,10 @@ use std::time::{Duration, Instant};
 use ccm_core::Result;
 use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, DnsQuestion,
-    FileKind, Files, Host, HttpAnswer, HttpRequest, Modeless, Network, Output, Probes, Processes,
-    Stat, Stop, Timestamp, Unpack, UnpackOptions, Written,
+    FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless, Network,
+    Output, Probes, Processes, Stat, Stop, Timestamp, Unpack, UnpackOptions, Written,
 };
+use ccm_core::text::shell;
 use ccm_core::value::Value;
 use ccm_platform::Linux;
 
@@ -149,19 +150,9 @@ fn command_line(command: &Command) -> String {
     match command.secrets.hide(&plain.join(" ")) {
         Cow::Owned(shown) => shown,
         Cow::Borrowed(_) => {
-            let words: Vec<String> = words().map(|word| quoted(word)).collect();
+            let words: Vec<String> = words().map(|word| shell::word(word)).collect();
             words.join(" ")
         }
-    }
-}
-
-/// A word as it would be typed in a shell.
-fn quoted(word: &str) -> String {
-    let plain = |letter: char| letter.is_alphanumeric() || "_-./:@%+,=".contains(letter);
-    if !word.is_empty() && word.chars().all(plain) {
-        word.into()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
     }
 }
 
@@ -346,6 +337,14 @@ impl Files for Traced<'_> {
         self.did("directory removed", path, remove)
     }
 
+    fn version(&self, path: &str) -> Option<FileVersion> {
+        self.host.version(path)
+    }
+
+    fn lock_file(&mut self, path: &str) -> Result<Option<Box<dyn FileLock>>> {
+        self.host.lock_file(path)
+    }
+
     fn is_mount_point(&self, path: &str) -> Result<bool> {
         self.host.is_mount_point(path)
     }
@@ -385,6 +384,10 @@ impl Processes for Traced<'_> {
         command(self.console, Level::Info, asked, |asked| {
             self.host.run(asked)
         })
+    }
+
+    fn set_hostname(&mut self, name: &str) -> bool {
+        self.host.set_hostname(name)
     }
 
     fn is_in_chroot(&self) -> bool {

@@ -82,6 +82,20 @@ pub trait Files {
     /// Whether two paths lead to the same inode. False if one of them cannot be examined.
     fn is_same_inode(&self, path: &str, other: &str) -> bool;
 
+    /// Numbers that stay the same only while the content of a file does. `None` if that cannot be
+    /// known without reading it. Symlinks are followed.
+    fn version(&self, _path: &str) -> Option<FileVersion> {
+        None
+    }
+
+    /// Takes the advisory lock of a file (`flock`). `None` if the file cannot be locked at all.
+    ///
+    /// # Errors
+    /// When another program does not release the lock in time.
+    fn lock_file(&mut self, _path: &str) -> Result<Option<Box<dyn FileLock>>> {
+        Ok(None)
+    }
+
     /// Whether something is mounted at a path.
     ///
     /// # Errors
@@ -273,6 +287,15 @@ pub trait Files {
 
     /// Whether the file system of a path is known to store neither owners nor modes, as FAT.
     fn modeless(&self, path: &str) -> Option<Modeless>;
+}
+
+/// See [`Files::version`].
+pub type FileVersion = [u64; 6];
+
+/// The lock of a file. Dropping it releases it.
+pub trait FileLock {
+    /// Releases the lock, and waits for the programs that were waiting for it.
+    fn yield_to_waiters(&self);
 }
 
 /// Where the content of a new file comes from.
@@ -494,6 +517,11 @@ pub trait Processes {
     /// Whether this process is known to have another root directory than init. The running kernel
     /// then belongs to another system.
     fn is_in_chroot(&self) -> bool;
+
+    /// Sets the host name of the running kernel by its system call. `false` if that is refused.
+    fn set_hostname(&mut self, _name: &str) -> bool {
+        false
+    }
 
     /// The signal that asked this process to stop, if one has arrived.
     fn stop_requested(&self) -> Option<Stop>;

@@ -7,11 +7,17 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::rc::Rc;
 use alloc::vec::Vec;
-use core::cell::RefCell;
+use core::any::Any;
+use core::cell::{OnceCell, RefCell};
 use core::fmt::Debug;
+use core::panic::AssertUnwindSafe;
 
 use super::Resource;
+use super::system::layout::Layout;
+use super::system::parsed::ParsedFiles;
+use super::system::text_file;
 use super::types::{package, service};
+use crate::error::Result;
 use crate::host::Host;
 use crate::value::Text;
 
@@ -27,6 +33,9 @@ pub struct Known {
     pub(super) packages: package::Known,
     /// The state of the services.
     pub(super) services: service::Known,
+    /// The files with entries of many resources.
+    pub(super) files: AssertUnwindSafe<ParsedFiles>,
+    layout: OnceCell<&'static Layout>,
 }
 
 impl Known {
@@ -36,6 +45,22 @@ impl Known {
             let mut names = self.names.borrow_mut();
             names.entry(kind).or_default().insert(name.clone());
         }
+    }
+
+    /// Where this kind of system reads its settings.
+    pub(super) fn layout(&self, host: &dyn Host) -> &'static Layout {
+        self.layout.get_or_init(|| Layout::of(host))
+    }
+
+    /// The parsed content of a file that is only read. A missing file is empty.
+    pub(super) fn parsed<T: Any>(
+        &self,
+        path: &str,
+        host: &dyn Host,
+        parse: &dyn Fn(&[u8]) -> Result<T>,
+    ) -> Result<Rc<T>> {
+        self.files
+            .get(path, host, &|| text_file::read(path, host), parse)
     }
 
     /// The names of all resources of a type, sorted.

@@ -5,6 +5,7 @@
 //!   reference
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
+//! - [`mount_table`], [`os_release`] and [`shell`]: formats of the system, without I/O
 //! - [`path`] cleans and joins paths
 //! - [`printed`] makes the output of a program readable
 //! - [`region`] edits a marked region of a file
@@ -26,8 +27,12 @@ pub mod diff;
 pub mod escape;
 pub mod float;
 pub mod glob;
+pub(crate) mod kernel_parameter;
+pub(crate) mod lines;
 pub mod literal;
+pub mod mount_table;
 pub mod nearest;
+pub mod os_release;
 pub mod path;
 pub mod pattern;
 pub mod pow;
@@ -35,6 +40,7 @@ pub mod printed;
 pub mod quote;
 pub mod region;
 pub mod secret;
+pub mod shell;
 pub mod time;
 pub mod unicode;
 

@@ -59,6 +59,18 @@ impl<V> NameMap<V> {
         None
     }
 
+    /// The value of a name, which is inserted with the default value if it is new.
+    pub(crate) fn or_default(&mut self, name: &str) -> &mut V
+    where
+        V: Default,
+    {
+        let index = self.index_of(name).unwrap_or_else(|| {
+            self.insert(name.into(), V::default());
+            self.len() - 1
+        });
+        &mut self.values[index]
+    }
+
     /// The number of names.
     #[must_use]
     pub fn len(&self) -> usize {

@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use ccm_core::text::mount_table::{Entry, Info};
 use ccm_core::value::{Member, Value};
 
 use super::{Roots, map, record, text, usage};
@@ -103,24 +104,11 @@ fn table(roots: &Roots) -> Vec<Mount> {
     }
 }
 
-/// Reads `id parent maj:min root point options … - type device super-options`. Bind mounts of a
-/// directory or file are left out, since they do not add any storage. The subvolumes of btrfs
-/// are included.
+/// Reads a line of `mountinfo`. Bind mounts of a directory or file are left out, since they do not
+/// add any storage. The subvolumes of btrfs are included.
 fn mountinfo_line(line: &str) -> Option<Mount> {
-    let (mount, file_system) = line.split_once(" - ")?;
-    let mut mount = mount.split(' ').skip(2);
-    let (number, root, point, options) =
-        (mount.next()?, mount.next()?, mount.next()?, mount.next()?);
-    let mut file_system = file_system.split(' ');
-    let (kind, device, inner) = (
-        file_system.next()?,
-        file_system.next()?,
-        file_system.next().unwrap_or(""),
-    );
-    if root != "/" && kind != "btrfs" {
-        return None;
-    }
-    let read_only = inner.split(',').any(|option| option == "ro");
+    let info = Info::parse(line).filter(|info| info.root == "/" || info.entry.fstype == "btrfs")?;
+    let read_only = info.super_options.split(',').any(|option| option == "ro");
     let option = |option: &str| {
         if read_only && option == "rw" {
             "ro".to_owned()
@@ -129,43 +117,24 @@ fn mountinfo_line(line: &str) -> Option<Mount> {
         }
     };
     Some(Mount {
-        device: unescaped(device),
-        point: unescaped(point),
-        kind: kind.to_owned(),
-        options: options.split(',').map(option).collect(),
-        number: number.to_owned(),
+        device: info.entry.device,
+        point: info.entry.point,
+        kind: info.entry.fstype,
+        options: info.entry.options.split(',').map(option).collect(),
+        number: info.number.to_owned(),
     })
 }
 
 /// Reads `device point type options …`.
 fn mounts_line(line: &str) -> Option<Mount> {
-    let mut words = line.split(' ');
-    let (device, point, kind, options) =
-        (words.next()?, words.next()?, words.next()?, words.next()?);
-    let options = options.split(',').map(str::to_owned).collect();
+    let entry = Entry::parse(line)?;
     Some(Mount {
-        device: unescaped(device),
-        point: unescaped(point),
-        kind: kind.to_owned(),
-        options,
+        device: entry.device,
+        point: entry.point,
+        kind: entry.fstype,
+        options: entry.options.split(',').map(str::to_owned).collect(),
         number: String::new(),
     })
-}
-
-/// Replaces escapes such as `\040`, a blank.
-fn unescaped(text: &str) -> String {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut left = text.as_bytes();
-    while let Some((&byte, rest)) = left.split_first() {
-        let octal = rest
-            .get(..3)
-            .filter(|_| byte == b'\\')
-            .and_then(|digits| str::from_utf8(digits).ok());
-        let decoded = octal.and_then(|digits| u8::from_str_radix(digits, 8).ok());
-        bytes.push(decoded.unwrap_or(byte));
-        left = if decoded.is_some() { &rest[3..] } else { rest };
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
 }
 
 /// The name of a device in place of the names from the boot loader and the device mapper.
@@ -259,13 +228,6 @@ const WITHOUT_DEVICE: [&str; 21] = [
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn octal_escapes_are_decoded_and_others_kept() {
-        assert_eq!(unescaped(r"/a\040b\134c"), r"/a b\c");
-        assert_eq!(unescaped(r"/a\04"), r"/a\04");
-        assert_eq!(unescaped(r"\777"), r"\777");
-    }
 
     #[test]
     fn the_stricter_of_mount_and_file_system_counts() {

@@ -1,5 +1,7 @@
 //! Recognises the distribution by its release files. The first one that is found counts.
 
+use ccm_core::text::os_release::OsRelease;
+
 use super::Roots;
 
 /// A distribution. Texts are empty if they are unknown.
@@ -11,7 +13,7 @@ pub(super) struct Distribution {
 }
 
 pub(super) fn detect(roots: &Roots) -> Distribution {
-    let release = OsRelease::read(roots);
+    let release = os_release(roots);
     let (name, version) = named(roots, &release).unwrap_or_default();
     let family = family(&name)
         .or_else(|| release.get("ID_LIKE").split(' ').find_map(family))
@@ -202,42 +204,11 @@ fn family(name: &str) -> Option<&'static str> {
     })
 }
 
-/// Reads lines of `NAME=value`. The value can have single or double quotes.
-pub(super) struct OsRelease(Vec<(String, String)>);
-
-impl OsRelease {
-    pub(super) fn read(roots: &Roots) -> Self {
-        let text = roots
-            .etc("os-release")
-            .or_else(|| super::text(&format!("{}/usr/lib/os-release", roots.root)));
-        Self::parse(&text.unwrap_or_default())
-    }
-
-    fn parse(text: &str) -> Self {
-        let line = |line: &str| {
-            let (name, value) = line.trim().split_once('=')?;
-            let quoted = |quote| {
-                value
-                    .strip_prefix(quote)
-                    .and_then(|value| value.strip_suffix(quote))
-            };
-            let value = quoted('"').or_else(|| quoted('\'')).unwrap_or(value);
-            Some((name.to_owned(), value.to_owned()))
-        };
-        Self(
-            text.lines()
-                .filter(|text| !text.starts_with('#'))
-                .filter_map(line)
-                .collect(),
-        )
-    }
-
-    pub(super) fn get(&self, name: &str) -> &str {
-        self.0
-            .iter()
-            .find(|(known, _)| known == name)
-            .map_or("", |(_, value)| value)
-    }
+pub(super) fn os_release(roots: &Roots) -> OsRelease {
+    let text = roots
+        .etc("os-release")
+        .or_else(|| super::text(&format!("{}/usr/lib/os-release", roots.root)));
+    OsRelease::parse(&text.unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use ccm_core::text::mount_table::is_remote;
 use ccm_core::value::{Member, Value};
 use nix::sys::statfs::{Statfs, statfs};
 
@@ -111,24 +112,6 @@ impl Answers {
             }
         }
     }
-}
-
-fn is_remote(kind: &str) -> bool {
-    const REMOTE: [&str; 12] = [
-        "nfs",
-        "nfs4",
-        "cifs",
-        "smb3",
-        "smbfs",
-        "ceph",
-        "afs",
-        "lustre",
-        "fuse.sshfs",
-        "fuse.glusterfs",
-        "fuse.s3fs",
-        "fuse.rclone",
-    ];
-    REMOTE.contains(&kind)
 }
 
 fn usage(mount: &Mount, answer: &Statfs) -> Value {

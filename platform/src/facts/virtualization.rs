@@ -2,7 +2,7 @@
 //! replace earlier ones.
 
 use super::Roots;
-use super::platform::OsRelease;
+use super::platform::os_release;
 
 /// The system and the role; empty if nothing was found.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub(super) fn detect(roots: &Roots) -> Guest {
         found.is("lxc", "guest");
     }
     by_groups(&mut found, roots);
-    if OsRelease::read(roots).get("ID") == "coreos" {
+    if os_release(roots).get("ID") == "coreos" {
         found.is("rkt", "host");
     }
     if exists(format!("{}/.dockerenv", roots.root)) {

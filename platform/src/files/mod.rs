@@ -19,11 +19,11 @@
 use std::fs::{File, Permissions};
 use std::io::{ErrorKind, Read};
 use std::os::fd::OwnedFd;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 
 use ccm_core::host::{
-    Archive, Attributes, Check, Content, FileKind, Files, Modeless, Stat, Timestamp, Unpack,
-    UnpackOptions, Written,
+    Archive, Attributes, Check, Content, FileKind, FileLock, FileVersion, Files, Modeless, Stat,
+    Timestamp, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -38,6 +38,7 @@ use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
 mod attributes;
+mod flock;
 mod learned;
 pub(crate) mod mounts;
 mod overwrite;
@@ -144,6 +145,23 @@ impl Files for Linux {
         }
     }
 
+    fn version(&self, path: &str) -> Option<FileVersion> {
+        self.reach(path).ok()?;
+        // The files of the kernel have no size, and change without a new time.
+        let file = std::fs::metadata(path)
+            .ok()
+            .filter(|file| file.size() > 0)?;
+        let (seconds, nanos) = (file.ctime() as u64, file.ctime_nsec() as u64);
+        // Times are too coarse to tell two changes of this run apart.
+        let changes = self.writes + self.runs;
+        Some([file.dev(), file.ino(), file.size(), seconds, nanos, changes])
+    }
+
+    fn lock_file(&mut self, path: &str) -> Result<Option<Box<dyn FileLock>>> {
+        self.reach(path)?;
+        flock::take(self, path)
+    }
+
     fn is_mount_point(&self, path: &str) -> Result<bool> {
         self.reach(path)?;
         remove::is_mount_point(path)
@@ -192,6 +210,7 @@ impl Files for Linux {
         if let Content::CopyOf(source) = content {
             self.reach(source)?;
         }
+        self.writes += 1;
         self.accounts.doubt_after(path);
         let target = self.target(path)?;
         replace::file(self, &target, content, attributes, check)

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_core::error::Cause;
+use ccm_core::text::mount_table::{Entry, is_remote};
 use nix::poll::{PollFd, PollFlags};
 use nix::sys::statfs::statfs;
 
@@ -32,10 +33,6 @@ pub(crate) struct Mounts {
 const PATIENCE: Duration = Duration::from_secs(5);
 /// How long an answer counts.
 const FRESH: Duration = Duration::from_secs(1);
-/// Types of file systems that other machines serve.
-const REMOTE: [&str; 11] = [
-    "nfs", "nfs4", "cifs", "smb3", "smbfs", "ceph", "afs", "lustre", "9p", "ncpfs", "coda",
-];
 /// Maximum number of symlinks on the way to a file.
 const LINKS: usize = 40;
 
@@ -110,13 +107,9 @@ fn ask(mount: &str) -> std::io::Result<PipeReader> {
 /// The mount points that may not answer.
 fn remote() -> Vec<String> {
     let table = std::fs::read_to_string("/proc/self/mounts").unwrap_or_default();
-    let is_remote = |kind: &str| REMOTE.contains(&kind) || kind.starts_with("fuse");
-    let mount = |line: &str| {
-        let mut words = line.split(' ').skip(1);
-        let (point, kind) = (words.next()?, words.next()?);
-        is_remote(kind).then(|| point.replace("\\040", " "))
-    };
-    table.lines().filter_map(mount).collect()
+    let may_hang = |mount: &Entry| is_remote(&mount.fstype) || mount.fstype.starts_with("fuse");
+    let mounts = table.lines().filter_map(Entry::parse);
+    mounts.filter(may_hang).map(|mount| mount.point).collect()
 }
 
 /// The first of these mounts on the way to a path. Symlinks are followed, but nothing beyond the

@@ -31,13 +31,12 @@ pub(super) fn file(
         rights: old.rights.with(wanted),
         content,
     };
-    let versions = [old, new];
-    let change = if target.is_of_kernel() {
+    if target.is_of_kernel() {
         // The kernel accepts a value as a whole or not at all.
-        None
-    } else {
-        Some(unfinished::begin(machine, target.path, &versions)?)
-    };
+        return put(machine, target, &file, &new).map(|()| Written::InPlace);
+    }
+    let versions = [old, new];
+    let change = unfinished::begin(machine, target.path, &versions)?;
     let [old, new] = &versions;
     let written = put(machine, target, &file, new);
     if let Err(error) = &written {
@@ -45,7 +44,7 @@ pub(super) fn file(
         put(machine, target, &file, old)
             .map_err(|lost| lost.doing(format!("restoring the old content after: {error}")))?;
     }
-    let finished = change.map_or(Ok(()), |change| change.finish(machine));
+    let finished = change.finish(machine);
     written.and(finished)?;
     Ok(Written::InPlace)
 }
@@ -88,7 +87,12 @@ fn open(target: &Target<'_>) -> Result<(File, Version)> {
         let text = "is no longer a regular file";
         return Err(refusal("write", target.path, Cause::Busy, text));
     }
-    let content = contents(target.open_regular()?, target.path, MAX_KEPT)?;
+    // Some parameters of the kernel can only be written.
+    let content = if target.is_of_kernel() {
+        Vec::new()
+    } else {
+        contents(target.open_regular()?, target.path, MAX_KEPT)?
+    };
     let rights = Rights::of(&status);
     Ok((file, Version { rights, content }))
 }

@@ -41,6 +41,10 @@ impl Processes for Linux {
         self.execute(command, command.timeout)
     }
 
+    fn set_hostname(&mut self, name: &str) -> bool {
+        nix::unistd::sethostname(name).is_ok()
+    }
+
     fn is_in_chroot(&self) -> bool {
         let identity = |path| nix::sys::stat::stat(path).map(|stat| (stat.st_dev, stat.st_ino));
         matches!(["/", "/proc/1/root"].map(identity), [Ok(own), Ok(init)] if own != init)

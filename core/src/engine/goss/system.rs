@@ -16,7 +16,7 @@ use crate::host::{Command, FileKind, Host, Special, Stat};
 use crate::resource::exec;
 use crate::resource::system::processes;
 use crate::resource::{self, Details};
-use crate::text::{hex, path};
+use crate::text::{hex, kernel_parameter, mount_table, path};
 use crate::value::{Map, Value};
 
 /// What was found for a rule.
@@ -216,13 +216,14 @@ fn command(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
 
 fn kernel_parameter(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let name = subject(subject(name, "name", given), "key", given);
-    if !path::is_local(&name.replace('.', "/")) {
+    let file = kernel_parameter::path(name);
+    if !path::is_local(&file) {
         return Err(Error::invalid(format!(
             "{name} is not the name of a kernel parameter"
         )));
     }
     require("/proc/sys", host)?;
-    let path = format!("/proc/sys/{}", name.replace('.', "/"));
+    let path = format!("/proc/sys/{file}");
     let value = match host.read(&path, 64 * 1024) {
         Ok(bytes) => String::from_utf8_lossy(&bytes).trim().to_string().into(),
         Err(error) => Seen::Failure(error.to_string()),
@@ -268,22 +269,19 @@ fn texts<'a>(parts: impl Iterator<Item = &'a str>) -> Seen {
 fn mount(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let place = subject(name, "mountpoint", given);
     let table = kernel_table("/proc/self/mountinfo", host)?;
-    // The last mount at a place hides the others. Blanks in names are escaped.
-    let escaped = place.replace('\\', "\\134").replace(' ', "\\040");
-    let at = |line: &&String| line.split(' ').nth(4) == Some(&*escaped);
-    let Some(line) = table.iter().rev().find(at) else {
+    // The last mount at a place hides the others.
+    let mut mounts = table
+        .iter()
+        .filter_map(|line| mount_table::Info::parse(line));
+    let Some(mount) = mounts.rfind(|mount| mount.entry.point == place) else {
         return Ok(Answers::of(Vec::from([("exists", false.into())])));
     };
-    let (mount, system) = line.split_once(" - ").unwrap_or((line, ""));
-    let options = mount.split(' ').nth(5).unwrap_or("").split(',');
-    let mut system = system.split(' ');
-    let (filesystem, source) = (system.next().unwrap_or(""), system.next().unwrap_or(""));
     Ok(Answers::of(Vec::from([
         ("exists", true.into()),
-        ("opts", texts(options)),
-        ("vfs-opts", texts(system.next().unwrap_or("").split(','))),
-        ("source", source.into()),
-        ("filesystem", filesystem.into()),
+        ("opts", texts(mount.entry.options.split(','))),
+        ("vfs-opts", texts(mount.super_options.split(','))),
+        ("source", mount.entry.device.as_str().into()),
+        ("filesystem", mount.entry.fstype.as_str().into()),
         if_asked("usage", given, &|| Ok(u64::from(host.usage(place)?).into())),
     ])))
 }

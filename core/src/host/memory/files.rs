@@ -10,8 +10,8 @@ use sha2::{Digest, Sha256};
 use super::{Memory, parent, refused};
 use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{
-    Archive, Attributes, Check, Clock, Content, Download, FileKind, Files, Modeless, Special, Stat,
-    Timestamp, Unpack, Written,
+    Archive, Attributes, Check, Clock, Content, Download, FileKind, FileVersion, Files, Modeless,
+    Special, Stat, Timestamp, Unpack, Written,
 };
 use crate::text::hex;
 
@@ -292,6 +292,7 @@ impl Files for Memory {
         };
         entry.what = What::File(bytes);
         entry.modified = now;
+        self.writes += 1;
         self.apply(&real, &mut entry, attributes);
         if let Some(check) = check {
             let temporary = format!("{real}.new");
@@ -457,6 +458,11 @@ impl Files for Memory {
 
     fn free(&self, _: &str) -> Result<u64> {
         Ok(self.free)
+    }
+
+    fn version(&self, path: &str) -> Option<FileVersion> {
+        let size = self.stat_target(path).ok()??.size;
+        Some([size, self.writes, 0, 0, 0, 0])
     }
 
     fn is_mount_point(&self, path: &str) -> Result<bool> {

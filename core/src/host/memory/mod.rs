@@ -47,6 +47,8 @@ pub struct Memory {
     journal: Vec<String>,
     calls: RefCell<Vec<String>>,
     runs: u64,
+    /// How many entries were written.
+    writes: u64,
     time: Cell<Duration>,
     stop: Cell<Option<Stop>>,
     dice: Cell<u64>,
@@ -81,6 +83,7 @@ impl Memory {
             journal: Vec::new(),
             calls: RefCell::new(Vec::new()),
             runs: 0,
+            writes: 0,
             time: Cell::new(Duration::from_secs(1_782_864_000)),
             stop: Cell::new(None),
             dice: Cell::new(0x2545_f491_4f6c_dd1d),
@@ -248,6 +251,7 @@ impl Memory {
     }
 
     fn put(&mut self, path: &str, what: What, mode: u32) {
+        self.writes += 1;
         let modified = self.now();
         self.entries.insert(
             path.to_owned(),

@@ -56,6 +56,14 @@ impl Common {
         }
     }
 
+    /// Whether the manifest has a property, so that its value is not the default.
+    pub(crate) fn gives(&self, property: &str) -> bool {
+        self.written
+            .iter()
+            .flatten()
+            .any(|map| map.get(property).is_some())
+    }
+
     /// An error about the name, with its position.
     #[cold]
     pub(crate) fn name_fault(&self, text: impl Into<String>) -> Error {

@@ -4,7 +4,8 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::host::{Host, Output};
+use crate::error::{Error, Result};
+use crate::host::{Command, Host, Output};
 use crate::text::printed::condensed;
 
 /// How many bytes of each stream an error shows.
@@ -41,4 +42,21 @@ pub(crate) fn said(output: &Output) -> String {
         }
     }
     text
+}
+
+/// Runs a program of the system, which must succeed.
+pub(crate) fn run(words: &[&str], host: &mut dyn Host) -> Result<()> {
+    let mut words = words.iter().map(ToString::to_string);
+    let command = Command {
+        program: words.next().unwrap_or_default(),
+        arguments: words.collect(),
+        environment: environment(host),
+        ..Command::default()
+    };
+    let output = host.run(&command)?;
+    if output.code == 0 {
+        return Ok(());
+    }
+    let text = format!("{} exited {}", command.program, output.code);
+    Err(Error::invalid(text).with_output(said(&output)))
 }

@@ -67,6 +67,17 @@ impl Side {
         }
     }
 
+    /// The content of a text file in any encoding.
+    pub(crate) fn of_text(bytes: &[u8]) -> Self {
+        match bytes.len() as u64 {
+            0..=LARGEST => Self::Bytes(String::from_utf8_lossy(bytes).as_bytes().into()),
+            size => Self::Large {
+                size,
+                digest: hex(&Sha256::digest(bytes)),
+            },
+        }
+    }
+
     /// The text; `None` if this is not text, or too large.
     fn text(&self) -> Option<&str> {
         match self {
@@ -123,6 +134,11 @@ impl Difference {
     #[must_use]
     pub fn of_path(verb: &str, path: &str) -> Self {
         Self(format!("{verb} {path}\n"))
+    }
+
+    /// Several changes, one after the other.
+    pub(crate) fn joined(all: Vec<Self>) -> Self {
+        Self(all.into_iter().map(Self::into_text).collect())
     }
 
     /// The text.

@@ -57,7 +57,8 @@ fn resolve(path: &str, check: &dyn Fn(&str, u32) -> Result<()>, host: &dyn Host)
     Ok(real)
 }
 
-fn require_trust(link: &str, owner: u32, host: &dyn Host) -> Result<()> {
+/// Refuses a symlink that another user can change.
+pub(crate) fn require_trust(link: &str, owner: u32, host: &dyn Host) -> Result<()> {
     let is_trusted = |uid| uid == 0 || uid == host.current().0;
     let is_safe = host
         .stat(&path::parent(link))?

@@ -1,6 +1,7 @@
 //! `hostname`: the name of this machine.
 
 use alloc::borrow::Cow;
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,12 +10,17 @@ use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
-use crate::resource::{Common, Context, Details, Done, Offer, Resource};
+use crate::resource::system::entries;
+use crate::resource::system::layout::Settings;
+use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::uci::{self, Setting};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource};
 use crate::value::Text;
 
 properties! {
     /// Sets the name of this machine.
     ///
+    /// The name is stored in `/etc/hostname`, on OpenWrt in `/etc/config/system`.
     /// In a chroot, or without /proc, only the name for the next boot is stored.
     ///
     /// ```yaml
@@ -66,7 +72,7 @@ impl Resource for Hostname {
         )))
     }
 
-    fn observe(&self, _: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let read = |path| -> Result<Option<String>> {
             Ok(match host.stat_target(path)? {
                 Some(_) => Some(name_in(&host.read(path, 4096)?)),
@@ -76,7 +82,10 @@ impl Resource for Hostname {
         let is_for_next_boot = self.persist && host.is_in_chroot();
         Ok(State {
             kernel: read(KERNEL)?.filter(|_| !is_for_next_boot),
-            stored: read(STORED)?,
+            stored: match cx.known.layout(host).settings {
+                Settings::Files => read(STORED)?,
+                Settings::Uci => uci::system_option("hostname", cx.known, host)?,
+            },
         })
     }
 
@@ -99,16 +108,24 @@ impl Resource for Hostname {
         files: &Self::Action,
         host: &mut dyn Host,
     ) -> Result<Done> {
-        let line = format!("{}\n", cx.common.name);
-        for file in files {
-            let mode = (*file == STORED).then_some(0o644);
-            let attributes = Attributes {
-                mode,
-                ..Attributes::default()
-            };
-            host.write(file, Content::Bytes(line.as_bytes()), &attributes)?;
+        let edits = self.edits(cx, host)?;
+        if files.contains(&KERNEL) {
+            set_in_kernel(&cx.common.name, host)?;
         }
-        Ok(Done::default())
+        edits.write(host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, _: &Self::Action, host: &dyn Host) -> Result<()> {
+        self.edits(cx, host).map(drop)
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Self::Action,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        Some(self.edits(cx, host).ok()?.difference(host))
     }
 
     fn dry_run_message(_: &Self::Action) -> Cow<'static, str> {
@@ -133,12 +150,49 @@ impl Resource for Hostname {
     }
 }
 
+impl Hostname {
+    /// The edits for the next boot.
+    fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
+        let name = &*cx.common.name;
+        let mut edits = Edits::default();
+        match cx.known.layout(host).settings {
+            _ if !self.persist => {}
+            Settings::Files => {
+                let key_of = |line: &str| has_name(line).then(String::new);
+                let edit = move |old: &[u8]| Ok(entries::set(old, key_of, "", Some(name)));
+                edits.add_if_needed(TextFile::at(STORED, host)?, Box::new(edit), host)?;
+            }
+            Settings::Uci => {
+                let options = [("hostname", Setting::Option(name.into()))];
+                edits = uci::system_edits(options.into(), cx.known, host)?;
+            }
+        }
+        Ok(edits)
+    }
+}
+
+fn set_in_kernel(name: &str, host: &mut dyn Host) -> Result<()> {
+    let line = format!("{name}\n");
+    match host.write(
+        KERNEL,
+        Content::Bytes(line.as_bytes()),
+        &Attributes::default(),
+    ) {
+        // In a container, /proc/sys is read-only and the system call works.
+        Err(error) if !host.set_hostname(name) => Err(error),
+        _ => Ok(()),
+    }
+}
+
 /// The name in a file. In `/etc/hostname`, comments can come before it.
 fn name_in(file: &[u8]) -> String {
     let text = String::from_utf8_lossy(file);
-    let mut lines = text.lines().map(str::trim);
-    let name = lines.find(|line| !line.is_empty() && !line.starts_with('#'));
-    name.unwrap_or_default().to_string()
+    let name = text.lines().find(|line| has_name(line));
+    name.unwrap_or_default().trim().to_string()
+}
+
+fn has_name(line: &str) -> bool {
+    !matches!(line.trim().chars().next(), None | Some('#'))
 }
 
 /// Whether a name consists of labels that are valid in DNS. The kernel allows 64 characters.

@@ -1,22 +1,24 @@
 //! Go's regular expressions (RE2 syntax), matched in time linear in the text.
 //!
 //! `parse` translates a pattern into a nondeterministic finite automaton (NFA), and `program`
-//! simulates it. Manifests only ask whether a pattern matches, never where. So nothing is captured,
-//! and greedy and lazy repeats are the same.
+//! simulates it. That only says whether a pattern matches. `groups` finds where.
 //!
 //! `regex-automata` with this parser in front of it makes the binary 54 KB larger. Its own parser
 //! reads another dialect (`\d` beyond ASCII, `(?x)`, set operations in classes, `\Q`) and needs 300
 //! KB of tables, where ours need 9 KB. `tests/patterns` compares both implementations.
 
 mod classes;
+mod groups;
 mod parse;
 mod program;
 
 use alloc::string::String;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 use core::fmt;
 use core::ops::Range;
 
+pub(crate) use groups::Groups;
 use program::Program;
 
 /// A compiled pattern. Cloning it is cheap.
@@ -134,7 +136,7 @@ impl Pattern {
                 text: source.into(),
             });
         }
-        let program = parse::parse(source)?;
+        let program = parse::parse(source, 0)?;
         Ok(Self(Arc::new(Compiled {
             source: source.into(),
             program,
@@ -153,6 +155,11 @@ impl Pattern {
     pub fn steps(&self, bytes: usize) -> u64 {
         let steps = self.0.program.len() as u64;
         steps.saturating_mul(bytes as u64) / 3 + 1
+    }
+
+    /// Texts that every match contains. Some may be empty.
+    pub(crate) fn literals(&self) -> Vec<String> {
+        self.0.program.literals()
     }
 
     /// Whether the pattern occurs in a text.

@@ -12,8 +12,8 @@ use super::{Pattern, PatternFault, PatternProblem as Problem};
 use crate::text::Cursor;
 use crate::text::unicode::{self, Fold};
 
-/// Compiles a pattern.
-pub(super) fn parse(source: &str) -> Result<Program, PatternFault> {
+/// Compiles a pattern. The first `groups` groups get steps that note their positions.
+pub(super) fn parse(source: &str, groups: u32) -> Result<Program, PatternFault> {
     let mut parser = Parser {
         cursor: Cursor::new(source),
         flags: Flags::default(),
@@ -25,6 +25,7 @@ pub(super) fn parse(source: &str) -> Result<Program, PatternFault> {
         orbits: Vec::new(),
         cased: Vec::new(),
         repeated: None,
+        groups: 0..groups,
     };
     while parser.cursor.peek().is_some() {
         parser.token()?;
@@ -46,6 +47,8 @@ struct Flags {
     lines: bool,
     /// `s`
     dot_all: bool,
+    /// `U`
+    lazy: bool,
 }
 
 /// The part of a group that has been read.
@@ -81,6 +84,8 @@ struct Open {
     /// The flags outside of the group.
     flags: Flags,
     outer: Level,
+    /// Its number, if its position is noted.
+    group: Option<u32>,
 }
 
 struct Parser<'a> {
@@ -98,6 +103,8 @@ struct Parser<'a> {
     cased: Vec<u32>,
     /// If a repeat operator has just ended: where it began.
     repeated: Option<usize>,
+    /// The numbers for the next groups.
+    groups: Range<u32>,
 }
 
 /// Maximum number of ranges in all classes of a pattern.
@@ -232,10 +239,13 @@ impl Parser<'_> {
     /// Reads a group or flags, after the `(`.
     fn open(&mut self, at: usize) -> Result<(), PatternFault> {
         let flags = self.flags;
+        let mut captures = true;
         if self.cursor.eat('?') {
             if self.cursor.eat_str("P<") || self.cursor.eat('<') {
                 self.name(at)?;
-            } else if !self.switches(at)? {
+            } else if self.switches(at)? {
+                captures = false;
+            } else {
                 return Ok(());
             }
         }
@@ -243,8 +253,11 @@ impl Parser<'_> {
             return Err(self.fault(Problem::TooDeep, at..self.cursor.at()));
         }
         let step = self.steps.len();
-        let outer = core::mem::replace(&mut self.level, Level::at(step));
+        let group = captures.then(|| self.groups.next()).flatten();
+        self.steps.extend(group.map(|group| Step::Save(2 * group)));
+        let outer = core::mem::replace(&mut self.level, Level::at(self.steps.len()));
         self.open.push(Open {
+            group,
             at,
             step,
             flags,
@@ -253,7 +266,7 @@ impl Parser<'_> {
         Ok(())
     }
 
-    /// Reads the name of a group and its `>`. Nothing refers to groups, so the name is not kept.
+    /// Reads the name of a group and its `>`. Groups go by number, so the name is not kept.
     fn name(&mut self, at: usize) -> Result<(), PatternFault> {
         let name = self
             .cursor
@@ -273,14 +286,12 @@ impl Parser<'_> {
     fn switches(&mut self, at: usize) -> Result<bool, PatternFault> {
         let mut flags = self.flags;
         let (mut value, mut any) = (true, false);
-        // `U` swaps greedy and lazy repeats, which makes no difference here.
-        let mut lazy = false;
         loop {
             let flag = match self.cursor.bump() {
                 Some('i') => &mut flags.fold,
                 Some('m') => &mut flags.lines,
                 Some('s') => &mut flags.dot_all,
-                Some('U') => &mut lazy,
+                Some('U') => &mut flags.lazy,
                 Some('-') if value => {
                     (value, any) = (false, false);
                     continue;
@@ -299,13 +310,19 @@ impl Parser<'_> {
 
     fn close(&mut self, at: usize) -> Result<(), PatternFault> {
         let Some(Open {
-            step, flags, outer, ..
+            step,
+            flags,
+            outer,
+            group,
+            ..
         }) = self.open.pop()
         else {
             return Err(self.fault(Problem::UnexpectedParenthesis, at..self.cursor.at()));
         };
         self.flags = flags;
         self.finish();
+        self.steps
+            .extend(group.map(|group| Step::Save(2 * group + 1)));
         let inner = core::mem::replace(&mut self.level, outer);
         self.item(step, inner.most_copies.max(1));
         Ok(())
@@ -384,8 +401,9 @@ impl Parser<'_> {
         min: u32,
         max: Option<u32>,
     ) -> Result<(), PatternFault> {
-        // A lazy repeat matches the same texts.
-        self.cursor.eat('?');
+        let is_lazy = self.cursor.eat('?') != self.flags.lazy;
+        let skip = if is_lazy { Step::Prefer } else { Step::Fork };
+        let again = if is_lazy { Step::Fork } else { Step::Prefer };
         if let Some(before) = repeated {
             return Err(self.fault(Problem::DoubledRepeat, before..self.cursor.at()));
         }
@@ -399,15 +417,14 @@ impl Parser<'_> {
         }
         match max {
             None if min == 0 => {
-                self.steps.push(Step::Fork(distance(sub.len() + 2)));
+                self.steps.push(skip(distance(sub.len() + 2)));
                 self.steps.extend_from_slice(&sub);
                 self.steps.push(Step::Jump(-distance(sub.len() + 1)));
             }
-            None => self.steps.push(Step::Fork(-distance(sub.len()))),
+            None => self.steps.push(again(-distance(sub.len()))),
             Some(max) => {
                 for left in (1..=max.saturating_sub(min) as usize).rev() {
-                    self.steps
-                        .push(Step::Fork(distance(left * (sub.len() + 1))));
+                    self.steps.push(skip(distance(left * (sub.len() + 1))));
                     self.steps.extend_from_slice(&sub);
                 }
             }

@@ -5,6 +5,7 @@
 //! the text times the number of states.
 
 use alloc::boxed::Box;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 /// One state of the automaton. The end of the program is the accepting state.
@@ -18,6 +19,10 @@ pub(super) enum Step {
     Look(Look),
     /// Consumes nothing; continues with the next step, and also this many steps from here.
     Fork(i32),
+    /// As `Fork`, but a match through the distant step is preferred.
+    Prefer(i32),
+    /// Consumes nothing; notes the position as the start (even) or the end (odd) of a group.
+    Save(u32),
     /// Consumes nothing; continues this many steps from here.
     Jump(i32),
 }
@@ -40,7 +45,7 @@ pub(super) enum Look {
 }
 
 impl Look {
-    fn holds(self, before: Option<char>, after: Option<char>) -> bool {
+    pub(super) fn holds(self, before: Option<char>, after: Option<char>) -> bool {
         let word = |c: Option<char>| c.is_some_and(|c| c == '_' || c.is_ascii_alphanumeric());
         match self {
             Self::Start => before.is_none(),
@@ -92,7 +97,7 @@ impl Class {
 /// The automaton of a pattern. Distances between its steps are relative.
 #[derive(Debug)]
 pub(super) struct Program {
-    steps: Box<[Step]>,
+    pub(super) steps: Box<[Step]>,
     classes: Box<[Class]>,
 }
 
@@ -107,6 +112,27 @@ impl Program {
     /// The number of steps.
     pub(super) fn len(&self) -> usize {
         self.steps.len()
+    }
+
+    /// Texts that every match contains: runs of characters that no branch can skip.
+    pub(super) fn literals(&self) -> Vec<String> {
+        let (mut all, mut run) = (Vec::new(), String::new());
+        let mut optional_until = 0;
+        for (at, step) in self.steps.iter().enumerate() {
+            match *step {
+                Step::Char(letter) if at >= optional_until => {
+                    run.push(letter);
+                    continue;
+                }
+                Step::Fork(distance) | Step::Prefer(distance) | Step::Jump(distance) => {
+                    optional_until = optional_until.max(moved(at, distance));
+                }
+                Step::Char(_) | Step::Class(_) | Step::Look(_) | Step::Save(_) => {}
+            }
+            all.push(core::mem::take(&mut run));
+        }
+        all.push(run);
+        all
     }
 
     /// Whether there is a match anywhere in a text.
@@ -157,7 +183,7 @@ impl Program {
         }
     }
 
-    fn consumes(&self, at: usize, c: char) -> bool {
+    pub(super) fn consumes(&self, at: usize, c: char) -> bool {
         match self.steps.get(at) {
             Some(Step::Char(wanted)) => *wanted == c,
             Some(Step::Class(class)) => self
@@ -210,7 +236,8 @@ impl Search<'_> {
                     }
                     Step::Look(look) if look.holds(before, after) => at += 1,
                     Step::Look(_) => break,
-                    Step::Fork(distance) => {
+                    Step::Save(_) => at += 1,
+                    Step::Fork(distance) | Step::Prefer(distance) => {
                         self.pending.push(moved(at, distance));
                         at += 1;
                     }
@@ -222,6 +249,6 @@ impl Search<'_> {
     }
 }
 
-fn moved(at: usize, distance: i32) -> usize {
+pub(super) fn moved(at: usize, distance: i32) -> usize {
     at.wrapping_add_signed(distance as isize)
 }

@@ -1,7 +1,12 @@
 //! Changing one line of a text.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::search::Lines;
+use super::{Matches, backrefs};
+use crate::error::{Error, Result};
+use crate::text::lines;
 use crate::text::pattern::Pattern;
 
 /// A change of one line.
@@ -12,8 +17,10 @@ pub(super) struct Edit<'a> {
     pub(super) pattern: Option<&'a Pattern>,
     /// Whether the line is set, not removed.
     pub(super) is_present: bool,
-    /// Whether all matching lines are replaced, not only the first.
-    pub(super) all: bool,
+    /// Which matching lines are replaced.
+    pub(super) matches: Matches,
+    /// Whether `\1` in the line is a group of the pattern.
+    pub(super) backrefs: bool,
     /// Where a new line goes.
     pub(super) place: Insertion<'a>,
 }
@@ -28,89 +35,164 @@ pub(super) enum Insertion<'a> {
     Before(&'a Pattern),
 }
 
+/// What happens at a line of the file.
+pub(super) enum Patch {
+    InsertBefore(String),
+    Replace(String),
+    Remove,
+}
+
 impl Edit<'_> {
-    /// The changed text; `None` if it is right.
-    pub(super) fn apply(&self, text: &[u8]) -> Option<Vec<u8>> {
-        let lines: Vec<&[u8]> = text.split_inclusive(|byte| *byte == b'\n').collect();
-        let changed = if self.is_present {
-            self.set(&lines)
-        } else {
-            let kept = lines.iter().filter(|line| !self.is_unwanted(line));
-            kept.copied().collect::<Vec<_>>().concat()
-        };
-        (changed != text).then_some(changed)
-    }
-
-    fn is_unwanted(&self, line: &[u8]) -> bool {
-        let text = content(line);
-        let is_it = self.line.is_some_and(|line| text == line.as_bytes());
-        is_it || self.pattern.is_some_and(|pattern| matches(pattern, line))
-    }
-
-    fn set(&self, lines: &[&[u8]]) -> Vec<u8> {
-        let wanted = self.line.unwrap_or_default().as_bytes();
-        let is_there = lines.iter().any(|line| content(line) == wanted);
-        let is_match = |line: &&[u8]| self.pattern.is_some_and(|pattern| matches(pattern, line));
-        // If the new line does not match itself, the next run could replace one more line.
-        let mut before_match = lines.iter().take_while(|line| !is_match(line));
-        let is_first = before_match.any(|line| content(line) == wanted);
-        let is_done = is_first && !self.all && !is_match(&wanted);
-        let found = lines.iter().filter(|line| is_match(line)).count();
-        if is_done || found == 0 && is_there {
-            return lines.concat();
+    /// The changes that a file needs, in the order of its lines.
+    pub(super) fn patches(&self, file: &Lines) -> Result<Vec<(usize, Patch)>> {
+        let equal = self.line.map_or(Vec::new(), |line| file.equal(line));
+        let found = self
+            .pattern
+            .map_or(Vec::new(), |pattern| file.matching(pattern));
+        if !self.is_present {
+            let mut all = [equal, found].concat();
+            all.sort_unstable();
+            all.dedup();
+            return Ok(all.into_iter().map(|at| (at, Patch::Remove)).collect());
         }
-        if found == 0 {
-            return self.insert(lines, wanted);
+        let wanted = self.line.unwrap_or_default();
+        if found.is_empty() && equal.is_empty() && !self.backrefs {
+            return Ok([(self.new_place(file), Patch::InsertBefore(wanted.into()))].into());
         }
-        let mut left = if self.all { found } else { 1 };
-        let mut text = Vec::new();
-        for line in lines {
-            if left > 0 && is_match(line) {
-                left -= 1;
-                text.extend_from_slice(wanted);
-                text.extend_from_slice(&line[content(line).len()..]);
-            } else {
-                text.extend_from_slice(line);
+        let mut patches = Vec::new();
+        for at in self.choose(found, &equal, file) {
+            let old = lines::content(file.get(at));
+            let new = match self.pattern.filter(|_| self.backrefs) {
+                Some(pattern) => backrefs::expand(wanted, pattern, old)?,
+                None => wanted.into(),
+            };
+            if new.as_bytes() != old {
+                patches.push((at, Patch::Replace(new)));
             }
         }
-        text
+        Ok(patches)
     }
 
-    fn insert(&self, lines: &[&[u8]], wanted: &[u8]) -> Vec<u8> {
-        let at = match self.place {
-            Insertion::Start => Some(0),
-            Insertion::End => None,
-            Insertion::After(pattern) => lines
-                .iter()
-                .rposition(|line| matches(pattern, line))
-                .map(|last| last + 1),
-            Insertion::Before(pattern) => lines.iter().position(|line| matches(pattern, line)),
-        };
-        // A new line ends like the others.
-        let end: &[u8] = match lines.first() {
-            Some(first) if first.ends_with(b"\r\n") => b"\r\n",
-            _ => b"\n",
-        };
-        let (before, after) = lines.split_at(at.unwrap_or(lines.len()));
-        let mut text = before.concat();
-        if text.last().is_some_and(|last| *last != b'\n') {
-            text.extend_from_slice(end);
+    /// The changed text.
+    ///
+    /// # Errors
+    /// When the next run would change it again.
+    pub(super) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
+        let file = Lines::of(old);
+        let new = [
+            lines::split_mark(old).0,
+            &patched(&file, self.patches(&file)?),
+        ]
+        .concat();
+        if self.backrefs && !self.patches(&Lines::of(&new))?.is_empty() {
+            let text = "every run would change the file again: the pattern must not match the new \
+                        line, or give the same line again; several lines need `matches: all`";
+            return Err(Error::invalid(text).about("pattern"));
         }
-        text.extend_from_slice(wanted);
-        text.extend_from_slice(end);
-        text.extend_from_slice(&after.concat());
-        text
+        Ok(new)
+    }
+
+    /// A line that matches, is not a comment, and stays although it is not the wanted one.
+    pub(super) fn rival(&self, file: &Lines) -> Option<usize> {
+        let (found, equal) = (file.matching(self.pattern?), file.equal(self.line?));
+        let chosen = self.choose(found.clone(), &equal, file);
+        let stays = |at: &usize| {
+            chosen
+                .binary_search(at)
+                .or(equal.binary_search(at))
+                .is_err()
+        };
+        found
+            .into_iter()
+            .filter(stays)
+            .find(|at| !is_comment(file.get(*at)))
+    }
+
+    /// The lines to replace, of those that match. `equal` has the lines that are right already.
+    fn choose(&self, mut found: Vec<usize>, equal: &[usize], file: &Lines) -> Vec<usize> {
+        let wanted = self.line.unwrap_or_default();
+        let is_match = |text: &str| self.pattern.is_some_and(|pattern| pattern.is_match(text));
+        if self.matches == Matches::Active {
+            let is_active = |at: &usize| !is_comment(file.get(*at));
+            if found.iter().any(is_active) {
+                found.retain(is_active);
+                // A setting is only commented out when none of its lines is left.
+                if is_comment(wanted.as_bytes()) && is_match(wanted) {
+                    return found;
+                }
+            } else if !equal.is_empty() {
+                // The setting is done. Its commented default stays, unless only comments can match.
+                found.retain(|at| !is_match(uncommented(&lines::text(file.get(*at)))));
+            }
+        }
+        // If the new line does not match itself, each run would otherwise replace one more line.
+        let chosen = match self.matches {
+            Matches::All => return found,
+            Matches::Active | Matches::First => found
+                .first()
+                .filter(|at| equal.first().is_none_or(|done| done > at)),
+            Matches::Last => found
+                .last()
+                .filter(|at| equal.last().is_none_or(|done| done < at)),
+        };
+        chosen.into_iter().copied().collect()
+    }
+
+    /// The number that a new line gets.
+    fn new_place(&self, file: &Lines) -> usize {
+        let at = match self.place {
+            // A script must begin with its interpreter.
+            Insertion::Start => Some(usize::from(file.get(0).starts_with(b"#!"))),
+            Insertion::End => None,
+            Insertion::After(pattern) => file.matching(pattern).pop().map(|last| last + 1),
+            Insertion::Before(pattern) => file.matching(pattern).first().copied(),
+        };
+        at.unwrap_or(file.len())
     }
 }
 
-/// A line without its end.
-fn content(line: &[u8]) -> &[u8] {
-    let line = line.strip_suffix(b"\n").unwrap_or(line);
-    line.strip_suffix(b"\r").unwrap_or(line)
+fn patched(file: &Lines, patches: Vec<(usize, Patch)>) -> Vec<u8> {
+    // A new line ends like the others.
+    let end: &[u8] = if file.get(0).ends_with(b"\r\n") {
+        b"\r\n"
+    } else {
+        b"\n"
+    };
+    let mut patches = patches.into_iter().peekable();
+    let mut text = Vec::new();
+    for at in 0..=file.len() {
+        let old = file.get(at);
+        match patches
+            .next_if(|(line, _)| *line == at)
+            .map(|(_, patch)| patch)
+        {
+            None => text.extend_from_slice(old),
+            Some(Patch::Remove) => {}
+            Some(Patch::Replace(new)) => {
+                text.extend([new.as_bytes(), &old[lines::content(old).len()..]].concat())
+            }
+            Some(Patch::InsertBefore(new)) => {
+                if text.last().is_some_and(|last| *last != b'\n') {
+                    text.extend_from_slice(end);
+                }
+                text.extend([new.as_bytes(), end, old].concat());
+            }
+        }
+    }
+    text
 }
 
-fn matches(pattern: &Pattern, line: &[u8]) -> bool {
-    pattern.is_match(&alloc::string::String::from_utf8_lossy(content(line)))
+fn is_comment(line: &[u8]) -> bool {
+    matches!(
+        line.trim_ascii_start(),
+        [b'#' | b';', ..] | [b'/', b'/', ..] | [b'-', b'-', b' ', ..]
+    )
+}
+
+fn uncommented(line: &str) -> &str {
+    line.trim_start()
+        .trim_start_matches(['#', ';', '/', '-'])
+        .trim_start()
 }
 
 #[cfg(test)]
@@ -124,25 +206,59 @@ mod tests {
             line: Some(line),
             pattern: None,
             is_present: true,
-            all: false,
+            matches: Matches::First,
+            backrefs: false,
             place: Insertion::End,
         }
     }
 
     /// Applies a change twice; the second time there must be nothing to do.
     fn changed(edit: &Edit<'_>, text: &str) -> String {
-        let after = edit.apply(text.as_bytes());
-        let after = after.unwrap_or_else(|| text.into());
-        assert_eq!(
-            edit.apply(&after),
-            None,
-            "{:?}",
-            String::from_utf8_lossy(&after)
-        );
+        let after = edit.apply(text.as_bytes()).unwrap();
+        assert_eq!(edit.apply(&after).unwrap(), after, "{text:?}");
         String::from_utf8(after).unwrap()
     }
 
-    use alloc::string::String;
+    #[test]
+    fn a_setting_is_replaced_before_its_commented_default() {
+        let pattern = Pattern::new("^#?Port ").unwrap();
+        for matches in [Matches::Active, Matches::Last] {
+            for line in ["Port 7", "Listen 7", "#Port 7"] {
+                let port = Edit {
+                    pattern: Some(&pattern),
+                    matches,
+                    ..edit(line)
+                };
+                assert_eq!(changed(&port, PORTS), PORTS.replace("Port 2222", line));
+                assert_eq!(changed(&port, "#Port 22"), line);
+            }
+        }
+    }
+
+    #[test]
+    fn groups_are_filled_in_once() {
+        let (once, always) = (
+            Pattern::new("^(.*wait)$").unwrap(),
+            Pattern::new("(.+)").unwrap(),
+        );
+        let quiet = |pattern| Edit {
+            pattern: Some(pattern),
+            backrefs: true,
+            ..edit(r"\1 a\\1")
+        };
+        assert_eq!(changed(&quiet(&once), "ro wait\n"), "ro wait a\\1\n");
+        assert!(quiet(&always).apply(b"ro\n").is_err());
+    }
+
+    #[test]
+    fn a_byte_order_mark_and_an_interpreter_stay_first() {
+        let first = Edit {
+            place: Insertion::Start,
+            ..edit("x")
+        };
+        assert_eq!(changed(&first, "\u{feff}a\n"), "\u{feff}x\na\n");
+        assert_eq!(changed(&first, "#!/bin/sh\n"), "#!/bin/sh\nx\n");
+    }
 
     #[test]
     fn the_first_match_is_replaced_or_all_are() {
@@ -152,7 +268,7 @@ mod tests {
             ..edit("Port 7")
         };
         assert_eq!(changed(&port, PORTS), "Port 7\nHost a\nPort 2222\n");
-        port.all = true;
+        port.matches = Matches::All;
         assert_eq!(changed(&port, PORTS), "Port 7\nHost a\nPort 7\n");
         assert_eq!(changed(&port, "Host a"), "Host a\nPort 7\n");
     }

@@ -1,28 +1,31 @@
 //! `line`: one line of a file that others own.
 //!
-//! `edit` changes the text of a file. It is called once to compare and once more while the file is
-//! written, so that a change made by somebody else in between is kept.
+//! `search` finds lines, `edit` decides which of them change, and `backrefs` fills in groups.
 
 use alloc::borrow::Cow;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Check, Content, FileKind, Host, Written};
+use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
-use crate::resource::system::diff::{Difference, FileChange, Side};
-use crate::resource::system::paths::written_in_place;
+use crate::resource::system::diff::Difference;
+use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
 use crate::text::path;
 use crate::value::Text;
 
+mod backrefs;
 mod edit;
+mod search;
 
 use edit::{Edit, Insertion};
+use search::Lines;
 
 properties! {
     /// Manages one line of a file, and leaves the rest alone.
@@ -35,6 +38,9 @@ properties! {
     ///             pattern: "^#?PermitRootLogin "
     ///         - /etc/modules: {line: tun}
     /// ```
+    ///
+    /// A comment starts with `#`, `;`, `//` or `-- `. A symlink is followed if only root or the user
+    /// of ccm could have made it.
     pub struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,
@@ -45,8 +51,12 @@ properties! {
         line: Option<RawText<T>>,
         /// a regular expression for the lines to replace or remove
         pattern: Option<Regex>,
-        /// which of several matching lines are replaced
-        matches: Matches = Matches::First,
+        /// which of several matching lines are replaced; active is the first that is not a comment,
+        /// else the first
+        matches: Matches = Matches::Active,
+        /// replace \1 to \9 in the line by the groups of the pattern; without a match, nothing is
+        /// changed
+        backrefs: Option<bool>,
         /// where a new line goes
         position: Position = Position::End,
         /// put a new line after the last one that matches this regular expression
@@ -67,6 +77,10 @@ keywords! {
         First = "first",
         /// All of them.
         All = "all",
+        /// The last one.
+        Last = "last",
+        /// The first one that is not a comment, else the first one.
+        Active = "active",
     }
 }
 
@@ -79,9 +93,6 @@ keywords! {
         End = "end",
     }
 }
-
-/// The largest file that is changed.
-const LARGEST: u64 = 16 << 20;
 
 /// What the file needs.
 #[derive(Debug, PartialEq, Eq)]
@@ -116,6 +127,9 @@ impl Resource for Line {
         if read.after.is_some() && read.before.is_some() {
             return Err(block.fault("before", "after and before cannot be used together"));
         }
+        if read.backrefs == Some(true) && read.pattern.is_none() {
+            return Err(block.fault("backrefs", "backrefs needs a pattern"));
+        }
         let known = read.line.as_ref().and_then(|line| line.0.known());
         known.map_or(Ok(()), |line| {
             check_text(line).map_err(|text| block.fault("line", text))
@@ -123,25 +137,11 @@ impl Resource for Line {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let path = self.path(cx);
-        match host.stat(path)?.map(|found| found.kind) {
-            None => Ok(State::Missing),
-            Some(FileKind::Symlink) => {
-                let target = host.read_link(path)?;
-                Err(Error::invalid(format!(
-                    "{path} is a symlink to {target}: manage the line in {target} itself"
-                )))
-            }
-            Some(_) => {
-                let text = host.read_unfollowed(path, LARGEST)?;
-                let changed = self.edit()?.apply(&text);
-                Ok(if changed.is_some() {
-                    State::Wrong
-                } else {
-                    State::Right
-                })
-            }
-        }
+        Ok(match self.lines(cx, host)? {
+            None => State::Missing,
+            Some(lines) if self.edit()?.patches(&lines)?.is_empty() => State::Right,
+            Some(_) => State::Wrong,
+        })
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Ensure> {
@@ -152,27 +152,10 @@ impl Resource for Line {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
-        let path = self.path(cx);
         self.foresee(cx, &self.ensure, host)?;
-        let edit = self.edit()?;
-        let change = |before: Option<&[u8]>| {
-            let before = before.unwrap_or_default();
-            Ok(edit.apply(before).unwrap_or_else(|| before.to_vec()))
-        };
-        let check = |host: &mut dyn Host, new: &str| match &self.validate {
-            Some(validate) => validate.check(new, path, true, host),
-            None => Ok(()),
-        };
-        let check: Option<&Check<'_>> = self.validate.as_ref().map(|_| &check as _);
-        let attributes = Attributes {
-            mode: host.stat(path)?.is_none().then_some(0o644),
-            ..Attributes::default()
-        };
-        let written = host.write_checked(path, Content::Edited(&change), &attributes, check)?;
-        let warnings = match written {
-            Written::Atomically => Vec::new(),
-            Written::InPlace => Vec::from([written_in_place(path)]),
-        };
+        let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit()?);
+        let warnings =
+            file.write_validated(&|old| edit.apply(old), self.validate.as_ref(), host)?;
         Ok(Done {
             warnings,
             ..Done::default()
@@ -181,9 +164,21 @@ impl Resource for Line {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Ensure, host: &dyn Host) -> Result<()> {
         let path = self.path(cx);
-        if !self.create && host.stat(path)?.is_none() {
-            let text = format!("file {path} does not exist: `create: true` creates it");
-            return Err(Error::invalid(text).with_missing(path));
+        let (file, edit) = (TextFile::at(path, host)?, self.edit()?);
+        if !file.exists {
+            if !self.create {
+                let text = format!("file {path} does not exist: `create: true` creates it");
+                return Err(Error::invalid(text).with_missing(path));
+            }
+            // Its owner and mode are not known here.
+            let directory = path::parent(&file.path);
+            if host.stat_target(&directory)?.is_none() {
+                let text = format!("directory {directory} does not exist");
+                return Err(Error::invalid(text).with_missing(&directory));
+            }
+        }
+        if edit.backrefs {
+            edit.apply(&file.read(host)?)?;
         }
         self.validate
             .as_ref()
@@ -196,11 +191,32 @@ impl Resource for Line {
         _: &Ensure,
         host: &dyn Host,
     ) -> Option<Difference> {
-        let path = self.path(cx);
-        let before = host.read_unfollowed(path, LARGEST).unwrap_or_default();
-        let after = Side::Bytes(self.edit().ok()?.apply(&before)?);
-        let old = Side::of(path, host);
-        Some(FileChange::new(path, old, after, false, host).into())
+        let (file, edit) = (TextFile::at(self.path(cx), host).ok()?, self.edit().ok()?);
+        file.difference(&|old| edit.apply(old), host)
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        if self.ensure == Ensure::Absent
+            || self.matches != Matches::Active
+            || self.pattern.is_none()
+        {
+            return Vec::new();
+        }
+        let rival = || self.edit().ok()?.rival(&*self.lines(cx, host).ok()??);
+        let remedy = "choose with `matches: first`, `last` or `all`";
+        let warn = |at: usize| {
+            format!(
+                "{}:{} also matches, and stays: {remedy}",
+                self.path(cx),
+                at + 1
+            )
+        };
+        rival().map(warn).into_iter().collect()
+    }
+
+    fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
+        self.create
+            .then(|| self.path.as_deref().unwrap_or(&common.name))
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
@@ -228,13 +244,20 @@ impl Resource for Line {
             member("name", Some(&*cx.common.name)),
             member("path", Some(self.path(cx))),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 
 impl Line {
     fn path<'a>(&'a self, cx: &Context<'a, Self>) -> &'a str {
         self.path.as_deref().unwrap_or(&cx.common.name)
+    }
+
+    /// The lines of the file; `None` if it does not exist.
+    fn lines(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Option<Rc<Lines>>> {
+        let file = TextFile::at(self.path(cx), host)?;
+        let parsed = || file.parsed(cx.known, host, &|bytes| Ok(Lines::of(bytes)));
+        file.exists.then(parsed).transpose()
     }
 
     /// The change of the text.
@@ -244,6 +267,11 @@ impl Line {
     fn edit(&self) -> Result<Edit<'_>> {
         let line = self.line.as_ref().map(|line| &*line.0);
         line.map_or(Ok(()), check_text).map_err(Error::invalid)?;
+        if let (Some(line), Some(pattern), None, Ensure::Present) =
+            (line, &self.pattern, self.backrefs, self.ensure)
+        {
+            backrefs::refuse_unasked(line, &pattern.0)?;
+        }
         let place = match (&self.after, &self.before, self.position) {
             (Some(after), _, _) => Insertion::After(&after.0),
             (None, Some(before), _) => Insertion::Before(&before.0),
@@ -254,7 +282,8 @@ impl Line {
             line,
             pattern: self.pattern.as_ref().map(|pattern| &pattern.0),
             is_present: self.ensure == Ensure::Present,
-            all: self.matches == Matches::All,
+            matches: self.matches,
+            backrefs: self.backrefs == Some(true),
             place,
         })
     }

@@ -1,23 +1,21 @@
 //! `uci`: an option or a section in the configuration of OpenWrt, `/etc/config`.
 //!
-//! `config` changes the text of a file. Services read it when they are reloaded: a `service` that
-//! subscribes to the option does that.
+//! `system::uci` changes the text of a file. Services read it when they are reloaded: a `service`
+//! that subscribes to the option does that.
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, Host};
+use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
+use crate::resource::system::text_file::Edits;
+use crate::resource::system::uci::{Change, Selector, Setting, UciFile, Wanted, shown};
 use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
 use crate::value::Text;
-
-mod config;
-
-use config::{Change, Wanted};
 
 properties! {
     /// Sets an option of OpenWrt, or makes a section.
@@ -31,6 +29,8 @@ properties! {
     /// ```
     ///
     /// ccm changes the files in `/etc/config`. It does not see a `uci set` that was not committed.
+    /// An empty value removes the option, as with `uci`. `--diff` and `ccm status` show only values
+    /// that are known to be harmless, such as addresses, names and switches.
     pub struct Uci<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -40,13 +40,10 @@ properties! {
         /// the values of a list
         #[secret]
         values: Vec<T>,
-        /// the type of a section, as interface
+        /// the type of a section, such as interface
         kind: Option<Text>,
     }
 }
-
-const FOLDER: &str = "/etc/config";
-const LARGEST: u64 = 4 << 20;
 
 /// Whether the file must change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +65,7 @@ impl Resource for Uci {
             let text = format!("{name:?} must have the form file.section or file.section.option");
             return Err(common.name_fault(text));
         };
-        if path.option.is_none() && path.section.starts_with('@') {
+        if path.option.is_none() && matches!(path.section, Selector::Numbered(..)) {
             let text = "a section without a name cannot be made or removed: \
                         after a removal, the next section has its number";
             return Err(common.name_fault(text));
@@ -77,14 +74,14 @@ impl Resource for Uci {
             return Ok(());
         }
         // OpenWrt refuses the whole file if it has such a name.
-        let mut names = [path.section].into_iter().chain(path.option);
-        if names.any(|name| !name.starts_with('@') && name.contains('-')) {
+        let section_has_dash = matches!(path.section, Selector::Named(name) if name.contains('-'));
+        if section_has_dash || path.option.is_some_and(|name| name.contains('-')) {
             return Err(common.name_fault("the name of a section or option cannot have a -: use _"));
         }
         if read.kind.as_deref().is_some_and(|kind| !is_name(kind)) {
             return Err(block.fault("kind", "kind can have letters, digits, _ and -"));
         }
-        let has_value = read.value.is_some() || !read.values.is_empty();
+        let has_value = read.value.is_some() || common.gives("values");
         if read.value.is_some() && !read.values.is_empty() {
             return Err(block.fault("values", "value and values cannot be used together"));
         }
@@ -96,18 +93,8 @@ impl Resource for Uci {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let path = self.path(cx)?;
-        let file = format!("{FOLDER}/{}", path.file);
-        let text = match host.stat(&file)? {
-            Some(_) => host.read_unfollowed(&file, LARGEST)?,
-            None if self.ensure == Ensure::Absent => Vec::new(),
-            None => {
-                let text = format!("{file} does not exist: is its package installed?");
-                return Err(Error::invalid(text).with_missing(&file));
-            }
-        };
         Ok(State {
-            is_wrong: self.change(&path)?.apply(&text)?.is_some(),
+            is_wrong: !self.edits(cx, host)?.is_empty(),
         })
     }
 
@@ -116,15 +103,7 @@ impl Resource for Uci {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
-        let path = self.path(cx)?;
-        let file = format!("{FOLDER}/{}", path.file);
-        let change = self.change(&path)?;
-        let edit = |old: Option<&[u8]>| {
-            let old = old.unwrap_or_default();
-            Ok(change.apply(old)?.unwrap_or_else(|| old.to_vec()))
-        };
-        host.write(&file, Content::Edited(&edit), &Attributes::default())?;
-        Ok(Done::default())
+        self.edits(cx, host)?.write(host)
     }
 
     fn difference(
@@ -133,19 +112,7 @@ impl Resource for Uci {
         _: &Ensure,
         host: &dyn Host,
     ) -> Option<Difference> {
-        let path = self.path(cx).ok()?;
-        let file = format!("{FOLDER}/{}", path.file);
-        let old = host.read_unfollowed(&file, LARGEST).ok()?;
-        let new = self.change(&path).ok()?.apply(&old).ok()??;
-        // Keys of wireless networks and VPNs are often in files that everybody can read.
-        let has_secret = |text: &[u8]| {
-            let text = String::from_utf8_lossy(text);
-            ["key", "pass", "secret"]
-                .iter()
-                .any(|word| text.contains(word))
-        };
-        let is_private = has_secret(&old) || has_secret(&new);
-        Some(Difference::of_content(&file, Some(new), is_private, host))
+        Some(self.edits(cx, host).ok()?.difference(host))
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
@@ -159,15 +126,28 @@ impl Resource for Uci {
         missing.strip_prefix("section ") == name.split_once('.').map(|(_, section)| section)
     }
 
-    fn details(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Details {
-        Details::Metadata(member("name", Some(&*cx.common.name)).into_iter().collect())
+    fn details(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Details {
+        let found = || {
+            let path = Path::parse(&cx.common.name)?;
+            let config = UciFile::read(path.file, cx.known, host).ok()?.config;
+            let section = config.find(path.section)?;
+            let Some(option) = path.option else {
+                return member("kind", Some(&*section.kind));
+            };
+            let settings = config.settings(section, option);
+            let values: Vec<&str> = settings.iter().map(|(_, it)| shown(option, it)).collect();
+            // `ccm status` asks with `absent`. An event must not show the value of its resource.
+            let is_shown = self.ensure == Ensure::Absent && !values.is_empty();
+            member("value", is_shown.then(|| values.join(" ")))
+        };
+        Details::of(&[member("name", Some(&*cx.common.name)), found()])
     }
 }
 
 /// The parts of `file.section.option`.
 struct Path<'a> {
     file: &'a str,
-    section: &'a str,
+    section: Selector<'a>,
     option: Option<&'a str>,
 }
 
@@ -178,14 +158,14 @@ impl<'a> Path<'a> {
             Some((section, option)) => (section, Some(option)),
             None => (rest, None),
         };
-        let is_section = match section.strip_prefix('@') {
+        let (section, name) = match section.strip_prefix('@') {
             Some(place) => {
                 let (kind, number) = place.strip_suffix(']')?.split_once('[')?;
-                is_name(kind) && number.parse::<i32>().is_ok()
+                (Selector::Numbered(kind, number.parse().ok()?), kind)
             }
-            None => is_name(section),
+            None => (Selector::Named(section), section),
         };
-        (is_name(file) && is_section && option.is_none_or(is_name)).then_some(Self {
+        (is_name(file) && is_name(name) && option.is_none_or(is_name)).then_some(Self {
             file,
             section,
             option,
@@ -200,30 +180,50 @@ fn is_name(text: &str) -> bool {
 }
 
 impl Uci {
-    fn path<'a>(&self, cx: &Context<'a, Self>) -> Result<Path<'a>> {
-        Path::parse(&cx.common.name).ok_or_else(|| Error::invalid("the name is not valid"))
+    fn edits<'a>(&'a self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
+        let path = Path::parse(&cx.common.name);
+        let path = path.ok_or_else(|| Error::invalid("the name is not valid"))?;
+        let mut file = UciFile::read(path.file, cx.known, host)?;
+        if self.ensure == Ensure::Present {
+            file = file.required()?;
+        }
+        let wanted = match (path.option, self.ensure) {
+            (None, Ensure::Absent) => Wanted::Absent,
+            (None, Ensure::Present) => Wanted::Present {
+                kind: self.kind.as_deref(),
+                options: Vec::new(),
+            },
+            (Some(option), _) => Wanted::Present {
+                kind: None,
+                options: [(option, self.setting()?)].into(),
+            },
+        };
+        let mut edits = Edits::default();
+        file.plan(
+            Change {
+                section: path.section,
+                wanted,
+            },
+            &mut edits,
+        )?;
+        Ok(edits)
     }
 
-    fn change<'a>(&'a self, path: &Path<'a>) -> Result<Change<'a>> {
-        let values: Vec<String> = self.values.iter().map(ToString::to_string).collect();
-        let wanted = match (self.ensure, &self.value, &self.kind) {
-            (Ensure::Absent, ..) => Wanted::Nothing,
-            (_, Some(value), _) => Wanted::Option(value.0.to_string()),
-            (_, None, Some(kind)) => Wanted::Section(kind),
-            (_, None, None) => Wanted::List(values),
+    fn setting(&self) -> Result<Setting> {
+        let setting = match (self.ensure, &self.value) {
+            (Ensure::Absent, _) => Setting::NONE,
+            (Ensure::Present, Some(value)) => Setting::Option(value.0.to_string()),
+            (Ensure::Present, None) => {
+                Setting::List(self.values.iter().map(ToString::to_string).collect())
+            }
         };
-        let texts = match &wanted {
-            Wanted::Option(value) => core::slice::from_ref(value),
-            Wanted::List(values) => values,
-            Wanted::Nothing | Wanted::Section(_) => &[],
-        };
-        if texts.iter().any(|text| text.contains(['\n', '\r'])) {
+        if setting
+            .statements()
+            .iter()
+            .any(|(_, value)| value.contains(['\n', '\r']))
+        {
             return Err(Error::invalid("a value must be a single line"));
         }
-        Ok(Change {
-            section: path.section,
-            option: path.option,
-            wanted,
-        })
+        Ok(setting)
     }
 }

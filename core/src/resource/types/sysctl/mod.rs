@@ -2,15 +2,17 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
-use crate::resource::system::entries;
 use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::text::kernel_parameter::{self, is_shown_as, spaced};
+
+mod boot;
 
 properties! {
     /// Sets a parameter of the kernel, now and at boot.
@@ -21,6 +23,11 @@ properties! {
     ///     - sysctl:
     ///         - net.ipv4.ip_forward: {value: "1"}
     /// ```
+    ///
+    /// If a file in `/etc` that is read later sets another value, its line becomes a comment. If the
+    /// file of a package does, the parameter is also written to a file that is read last. A
+    /// parameter that cannot be read, such as `net.ipv4.route.flush`, is set when its line changes,
+    /// and in every run with `persist: false`.
     pub struct Sysctl<T> {
         /// whether the parameter is set; absent only removes it from the file
         ensure: Ensure = Ensure::Present,
@@ -56,7 +63,8 @@ impl Resource for Sysctl {
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
         let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"._-/:*".contains(&letter);
         let name = &*common.name;
-        if !name.bytes().all(is_plain) || name.contains("..") || name.starts_with(['.', '/']) {
+        let leaves = name.contains("..") || kernel_parameter::path(name).contains("..");
+        if !name.bytes().all(is_plain) || leaves || name.starts_with(['.', '/']) {
             let text = format!("{name:?} is not the name of a parameter, as net.ipv4.ip_forward");
             return Err(common.name_fault(text));
         }
@@ -67,28 +75,23 @@ impl Resource for Sysctl {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Self::State> {
-        let name = &*cx.common.name;
-        let path = live_path(name);
-        let live = match host.stat_target(&path)? {
-            Some(_) => Some(words(&String::from_utf8_lossy(&host.read(&path, 1 << 16)?))),
-            None => None,
+        let path = live_path(&cx.common.name);
+        let live = live_value(&path, host);
+        let file = !boot::plan(self, cx, host)?.edits.is_empty();
+        let differs = match &live {
+            Some(live) => !is_shown_as(&self.spaced_value(), live),
+            None if host.stat_target(&path)?.is_some() => file || !self.persist,
+            None => true,
         };
-        let wanted = words(self.value.as_deref().unwrap_or_default());
-        if wanted.contains(['\n', '\r']) {
-            return Err(Error::invalid("value must be a single line"));
-        }
-        let lines = entries::read(&self.file, host)?;
-        let line = self.line(name);
-        let is_managed = self.persist || self.ensure == Ensure::Absent;
-        let is_it = |line: &str| sets(line, name);
-        let is_right = entries::is_right(&lines, &is_it, line.as_deref());
         let has_kernel = host.stat_target(PARAMETERS)?.is_some() && !host.is_in_chroot();
         let is_live = self.ensure == Ensure::Present && (has_kernel || !self.persist);
-        let wrong = Wrong {
-            live: is_live && live.as_deref() != Some(&*wanted),
-            file: is_managed && !is_right,
-        };
-        Ok((live, wrong))
+        Ok((
+            live,
+            Wrong {
+                live: is_live && differs,
+                file,
+            },
+        ))
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &Self::State) -> Option<Wrong> {
@@ -101,20 +104,41 @@ impl Resource for Sysctl {
         wrong: &Wrong,
         host: &mut dyn Host,
     ) -> Result<Done> {
-        let name = &*cx.common.name;
         self.foresee(cx, wrong, host)?;
+        let (path, value) = (live_path(&cx.common.name), self.spaced_value());
+        let before = live_value(&path, host);
         if wrong.live {
-            let value = format!("{}\n", self.value.as_deref().unwrap_or_default().trim());
-            let content = Content::Bytes(value.as_bytes());
-            host.write(&live_path(name), content, &Attributes::default())?;
+            let line = format!("{}\n", self.value.as_deref().unwrap_or_default().trim());
+            host.write(
+                &path,
+                Content::Bytes(line.as_bytes()),
+                &Attributes::default(),
+            )?;
         }
-        if wrong.file {
-            let above = Attributes::of_mode(0o755);
-            crate::resource::system::paths::make_parents(&self.file, &above, host)?;
-            let line = self.line(name);
-            entries::set(&self.file, &|line| sets(line, name), line.as_deref(), host)?;
+        let mut done = boot::plan(self, cx, host)?.edits.write(host)?;
+        // The kernel has accepted the value, but may round it or spell it in its own way.
+        if let Some(shown) =
+            live_value(&path, host).filter(|it| wrong.live && !is_shown_as(&value, it))
+        {
+            done.warnings.push(format!(
+                "the kernel has made {shown:?} of the value {value:?}"
+            ));
+            done.had_no_effect = !wrong.file && before == Some(shown);
         }
-        Ok(Done::default())
+        Ok(done)
+    }
+
+    fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<Self::State> {
+        let seen = self.observe(cx, host)?;
+        if seen.1.file {
+            let text = "failed to reach desired state: the files for the next boot still differ";
+            return Err(Error::invalid(text));
+        }
+        Ok(seen)
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, _: &Self::State, host: &dyn Host) -> Vec<String> {
+        boot::plan(self, cx, host).unwrap_or_default().warnings
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, wrong: &Wrong, host: &dyn Host) -> Result<()> {
@@ -126,17 +150,8 @@ impl Resource for Sysctl {
         Ok(())
     }
 
-    fn difference(
-        &self,
-        cx: &Context<'_, Self>,
-        wrong: &Wrong,
-        host: &dyn Host,
-    ) -> Option<Difference> {
-        let name = &*cx.common.name;
-        let line = self.line(name);
-        wrong.file.then(|| {
-            entries::difference(&self.file, &|line| sets(line, name), line.as_deref(), host)
-        })
+    fn difference(&self, cx: &Context<'_, Self>, _: &Wrong, host: &dyn Host) -> Option<Difference> {
+        Some(boot::plan(self, cx, host).ok()?.edits.difference(host))
     }
 
     fn dry_run_message(wrong: &Wrong) -> Cow<'static, str> {
@@ -157,35 +172,23 @@ impl Resource for Sysctl {
             member("name", Some(&*cx.common.name)),
             member("value", seen.0.as_deref()),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 
 impl Sysctl {
-    /// The line in the file; `None` if there must be none.
-    fn line(&self, name: &str) -> Option<String> {
-        let value = words(self.value.as_deref().unwrap_or_default());
-        (self.ensure == Ensure::Present).then(|| format!("{name} = {value}"))
+    fn spaced_value(&self) -> String {
+        spaced(self.value.as_deref().unwrap_or_default())
     }
 }
 
-/// The file of a parameter. In a name with slashes, a dot is part of the name of a device.
 fn live_path(name: &str) -> String {
-    let path = if name.contains('/') {
-        name.to_string()
-    } else {
-        name.replace('.', "/")
-    };
-    format!("{PARAMETERS}/{path}")
+    format!("{PARAMETERS}/{}", kernel_parameter::path(name))
 }
 
-/// Whether a line of the file sets a parameter.
-fn sets(line: &str, name: &str) -> bool {
-    let key = line.split_once('=').map_or("", |(key, _)| key.trim());
-    live_path(key.trim_start_matches('-')) == live_path(name)
-}
-
-/// The kernel separates the parts of a value with tabs.
-fn words(value: &str) -> String {
-    value.split_ascii_whitespace().collect::<Vec<_>>().join(" ")
+/// The value in the running kernel; `None` if the parameter is missing or cannot be read.
+fn live_value(path: &str, host: &dyn Host) -> Option<String> {
+    Some(spaced(&String::from_utf8_lossy(
+        &host.read(path, 1 << 16).ok()?,
+    )))
 }

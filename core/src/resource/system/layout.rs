@@ -1,0 +1,212 @@
+//! Where each kind of system reads its settings at boot.
+//!
+//! Types ask this table, and never for the name of a distribution. To add a system, read its boot
+//! scripts, add a row to [`LAYOUTS`], and a column to the table in `docs/targets.md`.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::host::Host;
+use crate::text::os_release::OsRelease;
+use crate::value::NameMap;
+
+/// The places that one kind of system reads.
+#[derive(Debug)]
+pub(crate) struct Layout {
+    /// Its values of `ID` or `ID_LIKE` in os-release.
+    ids: &'static [&'static str],
+    /// A file by which it is known if a vendor has rewritten os-release.
+    sign: Option<&'static str>,
+    /// Where host name, time zone and mounts are stored.
+    pub(crate) settings: Settings,
+    /// The file in which its Dropbear looks for the keys of root, instead of the home directory.
+    pub(crate) root_keys: Option<&'static str>,
+    /// The directories that may have the cron tables of users, the usual one first.
+    pub(crate) cron_tables: &'static [&'static str],
+    /// The lists of modules that belong to the operator. A new entry goes into the first that
+    /// exists, else into the last.
+    pub(crate) modules: &'static [BootFiles],
+    /// The lists of modules that belong to packages.
+    pub(crate) packaged_modules: &'static [BootFiles],
+    /// The command that unloads a module.
+    pub(crate) unload: &'static [&'static str],
+    /// The files with kernel parameters, in the order in which they are read.
+    pub(crate) parameters: &'static [BootFiles],
+    /// A file for kernel parameters that is read after those of all packages.
+    pub(crate) last_parameters: &'static str,
+}
+
+/// Where host name, time zone and mounts are stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Settings {
+    /// In `/etc/hostname`, `/etc/localtime` and `/etc/fstab`.
+    Files,
+    /// In `/etc/config`.
+    Uci,
+}
+
+/// Files that one step of the boot reads.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum BootFiles {
+    /// One file.
+    File(&'static str),
+    /// The files with an ending in some folders, in the order of their names. Of several files
+    /// with one name, only that of the first folder is read.
+    Folders(&'static [&'static str], &'static str),
+}
+
+use BootFiles::{File, Folders};
+
+impl Layout {
+    /// The layout of a machine.
+    pub(crate) fn of(host: &dyn Host) -> &'static Self {
+        let by_id = |id: &str| LAYOUTS.iter().find(|layout| layout.ids.contains(&id));
+        let exists = |path: &str| matches!(host.stat_target(path), Ok(Some(_)));
+        let by_sign = || {
+            LAYOUTS
+                .iter()
+                .find(|layout| layout.sign.is_some_and(exists))
+        };
+        os_release(host)
+            .ids()
+            .find_map(by_id)
+            .or_else(by_sign)
+            .unwrap_or(&OTHER)
+    }
+}
+
+impl BootFiles {
+    /// The paths in the order in which they are read. `planned` is a file that counts as existing.
+    pub(crate) fn paths(self, planned: Option<&str>, host: &dyn Host) -> Vec<String> {
+        let (folders, ending) = match self {
+            File(path) => return [path.into()].into(),
+            Folders(folders, ending) => (folders, ending),
+        };
+        let planned = planned.and_then(|path| path.rsplit_once('/'));
+        let mut by_name = NameMap::default();
+        for folder in folders.iter().rev() {
+            let mut names = host.list(folder).unwrap_or_default();
+            names.extend(
+                planned
+                    .filter(|(at, _)| at == folder)
+                    .map(|(_, name)| name.into()),
+            );
+            for name in names
+                .iter()
+                .filter(|it| it.ends_with(ending) && !it.starts_with('.'))
+            {
+                by_name.insert(name.as_str().into(), format!("{folder}/{name}"));
+            }
+        }
+        by_name.iter().map(|(_, path)| path.clone()).collect()
+    }
+}
+
+/// The description that a system gives of itself. Empty if it has none.
+pub(crate) fn os_release(host: &dyn Host) -> OsRelease {
+    let bytes = host.read("/etc/os-release", 1 << 16).unwrap_or_default();
+    OsRelease::parse(&String::from_utf8_lossy(&bytes))
+}
+
+const MODULES_LOAD: BootFiles = Folders(&["/etc/modules-load.d"], ".conf");
+const MODULES_D: BootFiles = Folders(&["/etc/modules.d"], "");
+const MODULES: BootFiles = File("/etc/modules");
+const SYSCTL_D: BootFiles = Folders(&["/etc/sysctl.d"], ".conf");
+const SYSCTL_CONF: BootFiles = File("/etc/sysctl.conf");
+
+static LAYOUTS: [Layout; 5] = [
+    Layout {
+        ids: &["debian"],
+        cron_tables: &["/var/spool/cron/crontabs"],
+        modules: &[MODULES_LOAD, MODULES],
+        ..OTHER
+    },
+    Layout {
+        ids: &["fedora", "rhel"],
+        cron_tables: &["/var/spool/cron"],
+        modules: &[MODULES_LOAD],
+        ..OTHER
+    },
+    Layout {
+        ids: &["alpine"],
+        sign: Some("/etc/alpine-release"),
+        cron_tables: &["/etc/crontabs"],
+        modules: &[MODULES_LOAD, MODULES],
+        parameters: &[
+            Folders(&["/lib/sysctl.d", "/usr/lib/sysctl.d"], ".conf"),
+            SYSCTL_D,
+            SYSCTL_CONF,
+        ],
+        ..OTHER
+    },
+    Layout {
+        ids: &["openwrt", "lede"],
+        sign: Some("/etc/openwrt_release"),
+        settings: Settings::Uci,
+        root_keys: Some("/etc/dropbear/authorized_keys"),
+        cron_tables: &["/etc/crontabs"],
+        modules: &[MODULES_D],
+        packaged_modules: &[],
+        unload: &["rmmod"],
+        parameters: &[SYSCTL_D, SYSCTL_CONF],
+        ..OTHER
+    },
+    Layout {
+        ids: &["buildroot"],
+        cron_tables: &["/etc/cron/crontabs", "/var/spool/cron/crontabs"],
+        modules: &[MODULES_LOAD],
+        parameters: &[
+            SYSCTL_D,
+            Folders(
+                &[
+                    "/usr/local/lib/sysctl.d",
+                    "/usr/lib/sysctl.d",
+                    "/lib/sysctl.d",
+                ],
+                ".conf",
+            ),
+            SYSCTL_CONF,
+        ],
+        last_parameters: "/etc/sysctl.conf",
+        ..OTHER
+    },
+];
+
+/// An unknown system: the conventions of systemd, and every other known place that exists.
+const OTHER: Layout = Layout {
+    ids: &[],
+    sign: None,
+    settings: Settings::Files,
+    root_keys: None,
+    cron_tables: &[
+        "/etc/crontabs",
+        "/etc/cron/crontabs",
+        "/var/spool/cron/crontabs",
+        "/var/spool/cron",
+    ],
+    modules: &[MODULES_LOAD, MODULES_D, MODULES],
+    // The folder in /etc is here because a file in it hides that of a package.
+    packaged_modules: &[Folders(
+        &[
+            "/etc/modules-load.d",
+            "/usr/lib/modules-load.d",
+            "/lib/modules-load.d",
+        ],
+        ".conf",
+    )],
+    unload: &["modprobe", "-r"],
+    parameters: &[
+        Folders(
+            &[
+                "/etc/sysctl.d",
+                "/usr/local/lib/sysctl.d",
+                "/usr/lib/sysctl.d",
+                "/lib/sysctl.d",
+            ],
+            ".conf",
+        ),
+        SYSCTL_CONF,
+    ],
+    last_parameters: "/etc/sysctl.d/zz-ccm.conf",
+};

@@ -1,0 +1,213 @@
+//! The one editor of text files that others own too, such as `/etc/fstab`.
+//!
+//! A type supplies a function from the old bytes to the new ones. Symlinks, locks, attributes,
+//! diffs and warnings are handled here, so that they are the same in every type. The function is
+//! called again under the lock, so that a change by somebody else is kept.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::any::Any;
+
+use super::diff::{Difference, FileChange, Side};
+use super::paths::{make_parents, written_in_place};
+use super::real_path;
+use super::validate::Validate;
+use crate::error::Result;
+use crate::host::{Attributes, Check, Content, FileKind, Host, Written};
+use crate::resource::{Done, Known};
+
+/// A text file, which need not exist.
+#[derive(Clone, Debug)]
+pub(crate) struct TextFile {
+    /// The path, after the symlinks at its end.
+    pub(crate) path: String,
+    /// Whether the file existed when it was looked up.
+    pub(crate) exists: bool,
+    /// The attributes of a new file. An old one keeps its own.
+    pub(crate) attributes: Attributes,
+    /// Removes secrets from a text for a diff. It also gets the old text.
+    pub(crate) redact: Option<Redact>,
+    /// Whether other programs wait for its lock and then replace it, as `uci commit` does.
+    pub(crate) is_shared: bool,
+}
+
+/// Makes the new content of a file from the old one. A missing file is empty.
+pub(crate) type Edit<'a> = dyn Fn(&[u8]) -> Result<Vec<u8>> + 'a;
+
+/// See [`TextFile::redact`].
+pub(crate) type Redact = fn(&[u8], &[u8]) -> Vec<u8>;
+
+/// The edits that one resource needs, in one or more files.
+#[derive(Default)]
+pub(crate) struct Edits<'a>(Vec<(TextFile, Box<Edit<'a>>)>);
+
+impl TextFile {
+    /// Looks a file up. A symlink is followed if only root or this user could have made it.
+    pub(crate) fn at(path: &str, host: &dyn Host) -> Result<Self> {
+        let (path, found) = match host.stat(path)? {
+            Some(link) if link.kind == FileKind::Symlink => {
+                (real_path::trusted(path, host)?, host.stat_target(path)?)
+            }
+            found => (path.into(), found),
+        };
+        Ok(Self {
+            path,
+            exists: found.is_some(),
+            attributes: Attributes::of_mode(0o644),
+            redact: None,
+            is_shared: false,
+        })
+    }
+
+    /// The content; empty if the file does not exist.
+    pub(crate) fn read(&self, host: &dyn Host) -> Result<Vec<u8>> {
+        match host.stat(&self.path)? {
+            Some(_) => host.read_unfollowed(&self.path, LARGEST),
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// The parsed content. For files with many entries, where [`TextFile::differs`] is too slow.
+    pub(crate) fn parsed<T: Any>(
+        &self,
+        known: &Known,
+        host: &dyn Host,
+        parse: &dyn Fn(&[u8]) -> Result<T>,
+    ) -> Result<Rc<T>> {
+        known
+            .files
+            .get(&self.path, host, &|| self.read(host), parse)
+    }
+
+    /// Whether an edit would change the content.
+    pub(crate) fn differs(&self, edit: &Edit<'_>, host: &dyn Host) -> Result<bool> {
+        let old = self.read(host)?;
+        Ok(edit(&old)? != old)
+    }
+
+    /// What an edit would change. The content of a file that some users may not read is left out.
+    pub(crate) fn difference(&self, edit: &Edit<'_>, host: &dyn Host) -> Option<Difference> {
+        let old = self.read(host).ok()?;
+        let new = edit(&old).ok().filter(|new| *new != old)?;
+        let shown = |text: &[u8]| {
+            let text = self
+                .redact
+                .map_or_else(|| text.into(), |redact| redact(text, &old));
+            Side::of_text(&text)
+        };
+        let before = if self.exists {
+            shown(&old)
+        } else {
+            Side::Missing
+        };
+        let is_private = !self.exists && self.attributes.mode.is_none_or(|mode| mode & 0o004 == 0);
+        Some(FileChange::new(&self.path, before, shown(&new), is_private, host).into())
+    }
+
+    /// Edits the file, and returns warnings. A new file gets the directories that it needs.
+    pub(crate) fn write(&self, edit: &Edit<'_>, host: &mut dyn Host) -> Result<Vec<String>> {
+        let mut warnings = self.write_validated(edit, None, host)?;
+        // A program that waited for the lock of the old file has started from the old content.
+        for _ in 0..RETRIES {
+            if !self.is_shared || !self.differs(edit, host)? {
+                break;
+            }
+            warnings = self.write_validated(edit, None, host)?;
+        }
+        Ok(warnings)
+    }
+
+    /// Edits the file if a command accepts the result.
+    pub(crate) fn write_validated(
+        &self,
+        edit: &Edit<'_>,
+        validate: Option<&Validate>,
+        host: &mut dyn Host,
+    ) -> Result<Vec<String>> {
+        let path = &*self.path;
+        let mut warnings = Vec::new();
+        let attributes = if host.stat(path)?.is_some() {
+            Attributes::default()
+        } else {
+            make_parents(path, &Attributes::of_mode(0o755), host)?;
+            self.attributes
+        };
+        // Whoever can read a file can hold its lock, and must not be able to prevent a change.
+        let lock = host.lock_file(path).unwrap_or_else(|error| {
+            warnings.push(format!("{error}; it was changed without the lock"));
+            None
+        });
+        let check = validate.map(|validate| {
+            move |host: &mut dyn Host, new: &str| validate.check(new, path, true, host)
+        });
+        let check = check.as_ref().map(|check| check as &Check<'_>);
+        let edit = |old: Option<&[u8]>| edit(old.unwrap_or_default());
+        if host.write_checked(path, Content::Edited(&edit), &attributes, check)? == Written::InPlace
+        {
+            warnings.push(written_in_place(path));
+        }
+        if let Some(lock) = lock.filter(|_| self.is_shared) {
+            lock.yield_to_waiters();
+        }
+        Ok(warnings)
+    }
+}
+
+impl<'a> Edits<'a> {
+    /// Adds an edit, unless the file has one: several names can lead to one file.
+    pub(crate) fn add(&mut self, file: TextFile, edit: Box<Edit<'a>>) {
+        if self.0.iter().all(|(known, _)| known.path != file.path) {
+            self.0.push((file, edit));
+        }
+    }
+
+    /// Adds an edit of a small file if it changes something.
+    pub(crate) fn add_if_needed(
+        &mut self,
+        file: TextFile,
+        edit: Box<Edit<'a>>,
+        host: &dyn Host,
+    ) -> Result<()> {
+        if file.differs(&*edit, host)? {
+            self.add(file, edit);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn difference(&self, host: &dyn Host) -> Difference {
+        let each = self
+            .0
+            .iter()
+            .filter_map(|(file, edit)| file.difference(edit, host));
+        Difference::joined(each.collect())
+    }
+
+    pub(crate) fn write(&self, host: &mut dyn Host) -> Result<Done> {
+        let mut done = Done::default();
+        for (file, edit) in &self.0 {
+            done.warnings.extend(file.write(edit, host)?);
+        }
+        Ok(done)
+    }
+}
+
+/// The content of a file that is only read. Empty if no regular file is there, as with a link to
+/// `/dev/null`.
+pub(crate) fn read(path: &str, host: &dyn Host) -> Result<Vec<u8>> {
+    match host.stat_target(path)? {
+        Some(found) if found.kind == FileKind::Regular => host.read(path, LARGEST),
+        _ => Ok(Vec::new()),
+    }
+}
+
+/// The largest file that is read.
+const LARGEST: u64 = 16 << 20;
+/// How often an edit is repeated that another program has overwritten.
+const RETRIES: usize = 20;

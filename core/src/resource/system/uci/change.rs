@@ -1,0 +1,295 @@
+//! Changes a section statement by statement, so that comments and the order of everything else
+//! stay.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::config::{Config, Section, Selector};
+use crate::error::{Error, Result};
+use crate::text::lines;
+use crate::text::shell::quoted;
+
+/// A change of one section.
+pub(crate) struct Change<'a> {
+    pub(crate) section: Selector<'a>,
+    pub(crate) wanted: Wanted<'a>,
+}
+
+/// What must be there.
+pub(crate) enum Wanted<'a> {
+    /// No such section.
+    Absent,
+    /// A section with at least these options. With a type, a missing section is made.
+    Present {
+        kind: Option<&'a str>,
+        options: Vec<(&'a str, Setting)>,
+    },
+}
+
+/// The value of an option.
+pub(crate) enum Setting {
+    Option(String),
+    List(Vec<String>),
+}
+
+impl Setting {
+    /// No value. For `uci`, that is the same as an empty one.
+    pub(crate) const NONE: Self = Self::Option(String::new());
+
+    /// The keyword and the value of each statement.
+    pub(crate) fn statements(&self) -> Vec<(&str, &str)> {
+        match self {
+            Self::Option(value) if value.is_empty() => Vec::new(),
+            Self::Option(value) => [("option", &**value)].into(),
+            Self::List(values) => values.iter().map(|value| ("list", &**value)).collect(),
+        }
+    }
+
+    fn write(&self, option: &str, text: &mut Vec<u8>) {
+        for (keyword, value) in self.statements() {
+            lines::push(text, &format!("\t{keyword} {option} {}", quoted(value)));
+        }
+    }
+}
+
+impl Change<'_> {
+    /// Whether a file must change.
+    ///
+    /// # Errors
+    /// When the section of an option does not exist, or the section has another type.
+    pub(super) fn is_needed(&self, config: &Config) -> Result<bool> {
+        let (name, found) = (self.section, config.find(self.section));
+        let Wanted::Present { kind, options } = &self.wanted else {
+            if matches!(name, Selector::Named(_)) && found.is_some_and(|it| it.is_unnamed) {
+                let text =
+                    format!("{name} cannot be removed: the next section would get that name");
+                return Err(Error::invalid(text));
+            }
+            return Ok(found.is_some());
+        };
+        match (found, kind) {
+            (Some(found), Some(kind)) if found.kind != *kind => {
+                let text = format!("section {name} has the type {}, not {kind}", found.kind);
+                Err(Error::invalid(text))
+            }
+            (Some(_), _) if config.find_all(name).nth(1).is_some() => Err(Error::invalid(format!(
+                "several sections match {name}: remove all but one"
+            ))),
+            (Some(found), _) => Ok(options
+                .iter()
+                .any(|(option, value)| config.settings(found, option) != value.statements())),
+            (None, Some(_)) => Ok(true),
+            (None, None) if options.iter().all(|(_, it)| it.statements().is_empty()) => Ok(false),
+            (None, None) => {
+                let missing = format!("section {name}");
+                let text = format!("{missing} does not exist: a `uci` with `kind` makes it");
+                Err(Error::invalid(text).with_missing(&missing))
+            }
+        }
+    }
+
+    /// The changed text.
+    pub(super) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
+        let config = Config::parse(old)?;
+        if !self.is_needed(&config)? {
+            return Ok(old.into());
+        }
+        let mut texts: Vec<Vec<u8>> = config.statements.iter().map(|it| it.text.clone()).collect();
+        match (&self.wanted, config.find(self.section)) {
+            (Wanted::Absent, _) => {
+                for section in config.find_all(self.section) {
+                    remove(&mut texts, &section.statements);
+                }
+            }
+            (Wanted::Present { options, .. }, Some(found)) => {
+                set(&config, found, options, &mut texts)
+            }
+            (Wanted::Present { kind, options }, None) => {
+                return Ok(self.append(old, kind.unwrap_or_default(), options));
+            }
+        }
+        Ok(texts.concat())
+    }
+
+    /// Adds the section at the end of a file.
+    fn append(&self, old: &[u8], kind: &str, options: &[(&str, Setting)]) -> Vec<u8> {
+        let mut new = old.to_vec();
+        if !new.is_empty() && !new.ends_with(b"\n\n") {
+            lines::push(&mut new, "");
+        }
+        let head = match self.section {
+            Selector::Named(name) => format!("config {kind} {}", quoted(name)),
+            Selector::Numbered(..) | Selector::ByOption(..) => format!("config {kind}"),
+        };
+        lines::push(&mut new, &head);
+        if let Selector::ByOption(_, key, value) = self.section
+            && options.iter().all(|(option, _)| *option != key)
+        {
+            Setting::Option(value.into()).write(key, &mut new);
+        }
+        for (option, value) in options {
+            value.write(option, &mut new);
+        }
+        new
+    }
+}
+
+/// Replaces the statements of options. The new ones take the place of the first, or come last.
+fn set(config: &Config, section: &Section, options: &[(&str, Setting)], texts: &mut [Vec<u8>]) {
+    let has_words = |at: &&usize| {
+        config
+            .statements
+            .get(**at)
+            .is_some_and(|it| !it.words.is_empty())
+    };
+    let last = section.statements.iter().rfind(has_words);
+    let wrong = options
+        .iter()
+        .filter(|(option, value)| config.settings(section, option) != value.statements());
+    // All removals come first: the last statement may get new options after it.
+    for (option, _) in wrong.clone() {
+        remove(texts, section.positions(option));
+    }
+    for (option, value) in wrong {
+        let place = section.positions(option).first().or(last);
+        if let Some(text) = place.and_then(|at| texts.get_mut(*at)) {
+            end_line(text);
+            value.write(option, text);
+        }
+    }
+}
+
+fn remove(texts: &mut [Vec<u8>], places: &[usize]) {
+    for at in places {
+        texts.get_mut(*at).map(core::mem::take);
+        if let Some(before) = at.checked_sub(1).and_then(|at| texts.get_mut(at)) {
+            end_line(before);
+        }
+    }
+}
+
+/// Makes a statement the last one of its line. OpenWrt refuses a `;` with nothing after it.
+fn end_line(text: &mut Vec<u8>) {
+    text.pop_if(|last| *last == b';');
+    lines::append(text, b"");
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NETWORK: &str = "# mine\nconfig interface 'lan'\n\toption proto static\n\toption ipaddr \"10.0.0.1\"\n\tlist dns '1'\n\tlist dns '2'\n\nconfig route\n\toption target 'a'\nconfig route\n";
+
+    const LAN: Selector<'_> = Selector::Named("lan");
+
+    fn option(name: &str, setting: Setting) -> Wanted<'_> {
+        Wanted::Present {
+            kind: None,
+            options: [(name, setting)].into(),
+        }
+    }
+
+    /// Applies a change; after that there must be nothing to do.
+    fn changed(section: Selector<'_>, wanted: Wanted<'_>) -> String {
+        let change = Change { section, wanted };
+        let new = change.apply(NETWORK.as_bytes()).unwrap();
+        assert!(!change.is_needed(&Config::parse(&new).unwrap()).unwrap());
+        String::from_utf8(new).unwrap()
+    }
+
+    #[test]
+    fn an_empty_value_is_no_option() {
+        assert_eq!(changed(LAN, option("mtu", Setting::NONE)), NETWORK);
+    }
+
+    #[test]
+    fn a_section_is_found_by_the_name_that_uci_shows() {
+        let config = Config::parse(b"config system\n").unwrap();
+        assert!(config.find(Selector::Named("cfg01e48a")).is_some());
+    }
+
+    #[test]
+    fn an_option_is_changed_in_its_place() {
+        let address = Setting::Option("it's".into());
+        let new = changed(LAN, option("ipaddr", address));
+        assert_eq!(new, NETWORK.replace("\"10.0.0.1\"", "'it'\\''s'"));
+        let same = Setting::Option("static".into());
+        assert_eq!(changed(LAN, option("proto", same)), NETWORK);
+    }
+
+    #[test]
+    fn a_new_option_comes_last_in_its_section() {
+        let new = changed(LAN, option("mtu", Setting::Option("9".into())));
+        assert!(
+            new.contains("'2'\n\toption mtu '9'\n\nconfig route"),
+            "{new}"
+        );
+        let new = changed(
+            Selector::Numbered("route", -1),
+            option("target", Setting::Option("b".into())),
+        );
+        assert!(
+            new.ends_with("config route\n\toption target 'b'\n"),
+            "{new}"
+        );
+    }
+
+    #[test]
+    fn a_list_is_replaced_as_a_whole() {
+        let new = changed(LAN, option("dns", Setting::List(["3".into()].into())));
+        assert_eq!(
+            new,
+            NETWORK.replace("list dns '1'\n\tlist dns '2'", "list dns '3'")
+        );
+        let new = changed(LAN, option("dns", Setting::NONE));
+        assert!(!new.contains("dns"));
+    }
+
+    #[test]
+    fn sections_come_and_go() {
+        let new = changed(
+            Selector::Named("guest"),
+            Wanted::Present {
+                kind: Some("interface"),
+                options: Vec::new(),
+            },
+        );
+        assert!(new.ends_with("\nconfig interface 'guest'\n"), "{new}");
+        let new = changed(LAN, Wanted::Absent);
+        assert!(new.starts_with("# mine\nconfig route\n"), "{new}");
+    }
+
+    #[test]
+    fn a_statement_is_not_always_a_line() {
+        let change = Change {
+            section: Selector::Named("s"),
+            wanted: option("a", Setting::Option("1".into())),
+        };
+        for (old, new) in [
+            ("option a 'x\nconfig y'\n", Some("\toption a '1'\n")),
+            (
+                "option a '0'; option b '2'\n",
+                Some("\toption a '1'\n option b '2'\n"),
+            ),
+            (
+                "option a 1\nconfig t s\noption a 2\n",
+                Some("\toption a '1'\nconfig t s\n"),
+            ),
+            (
+                "option b '2'; option a '0'\n",
+                Some("option b '2'\n\toption a '1'\n"),
+            ),
+            ("option a x;y\n", Some("\toption a '1'\n")),
+            ("option b 2", Some("option b 2\n\toption a '1'\n")),
+            ("option a '1' # it's\r\n", None),
+        ] {
+            let file = |rest| format!("config t s\n{rest}").into_bytes();
+            assert_eq!(
+                change.apply(&file(old)).unwrap(),
+                file(new.unwrap_or(old)),
+                "{old}"
+            );
+        }
+    }
+}

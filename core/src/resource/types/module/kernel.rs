@@ -1,0 +1,61 @@
+//! Whether the running kernel has a module.
+
+use alloc::format;
+use alloc::string::String;
+
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Known;
+use crate::resource::system::entries::{Entries, KeyOf};
+use crate::text::{lines, path};
+
+/// The name of a module at the start of a line. The kernel writes `_` where a name may have `-`.
+pub(super) fn first_name(line: &str) -> Option<String> {
+    let name = line.trim_start().split([' ', '\t', '#', ';']).next()?;
+    (!name.is_empty()).then(|| name.replace('-', "_"))
+}
+
+/// The first line about a module in a file.
+pub(super) fn line_in(
+    file: &str,
+    key_of: KeyOf,
+    name: &str,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<Option<String>> {
+    let entries = known.parsed(file, host, &|bytes| Ok(Entries::parse(bytes, key_of)))?;
+    Ok(entries.get(&name.replace('-', "_")).first().cloned())
+}
+
+/// Whether a module is loaded or built in. The name may be an alias, such as `fs-xfs`.
+pub(super) fn has(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+    let has_module = |name: &str| -> Result<bool> {
+        let directory = format!("/sys/module/{}", name.replace('-', "_"));
+        Ok(host.stat_target(&directory)?.is_some()
+            || line_in("/proc/modules", first_name, name, known, host)?.is_some()
+            || is_built_in(name, known, host)?)
+    };
+    if has_module(name)? {
+        return Ok(true);
+    }
+    // Most aliases are patterns for devices, which a manifest cannot name.
+    let key_of =
+        |line: &str| first_name(line.strip_prefix("alias ").filter(|it| !it.contains(':'))?);
+    let alias = line_in(&index("modules.alias", host), key_of, name, known, host)?;
+    let module = alias.as_deref().and_then(|line| line.rsplit(' ').next());
+    module.map_or(Ok(false), has_module)
+}
+
+/// Whether a module is a part of the kernel. Only those with parameters are in `/sys/module`.
+pub(super) fn is_built_in(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+    let key_of = |line: &str| first_name(path::name(line).strip_suffix(".ko")?);
+    Ok(line_in(&index("modules.builtin", host), key_of, name, known, host)?.is_some())
+}
+
+/// The path of an index of the running kernel's modules.
+fn index(name: &str, host: &dyn Host) -> String {
+    let release = host
+        .read("/proc/sys/kernel/osrelease", 256)
+        .unwrap_or_default();
+    format!("/lib/modules/{}/{name}", lines::text(&release))
+}

@@ -1,0 +1,207 @@
+//! `module`: a module of the kernel, now and at the next boot.
+
+use alloc::borrow::Cow;
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, properties};
+use crate::resource::system::layout::BootFiles;
+use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::{command, entries};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::value::Text;
+
+mod kernel;
+
+use kernel::{first_name, line_in};
+
+properties! {
+    /// Loads a module of the kernel, now and at boot.
+    ///
+    /// In a chroot, or without /proc and /sys, only the file for the next boot is written.
+    ///
+    /// ```yaml
+    ///     - module:
+    ///         - tun: {}
+    ///         - pcspkr: {ensure: absent}
+    /// ```
+    ///
+    /// A module that is built into the kernel is present. `absent` removes the module from all lists
+    /// in `/etc`. It does not keep a device from loading it: that needs a `blacklist` line in
+    /// `/etc/modprobe.d`.
+    pub struct Module {
+        /// whether it is loaded
+        ensure: Ensure = Ensure::Present,
+        /// load it at boot too
+        persist: bool = true,
+    }
+}
+
+/// What differs.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    is_loaded: bool,
+    /// Load or unload it.
+    live: bool,
+    /// The lists for the next boot must change.
+    file: bool,
+}
+
+impl Resource for Module {
+    const NAME: &'static str = "module";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
+    const DONE: &'static str = "is loaded";
+    type State = State;
+    type Action = State;
+
+    fn check(_: &mut Self, common: &Common, _: &Block<'_>) -> Result<()> {
+        let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_-".contains(&letter);
+        if common.name.bytes().all(is_plain) && !common.name.starts_with('-') {
+            return Ok(());
+        }
+        let text = format!("{:?} is not the name of a module", &*common.name);
+        Err(common.name_fault(text))
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let is_loaded = kernel::has(&cx.common.name, cx.known, host)?;
+        let wanted = self.ensure == Ensure::Present;
+        let is_visible =
+            host.stat_target("/proc/self")?.is_some() || host.stat_target("/sys/module")?.is_some();
+        let has_kernel = is_visible && !host.is_in_chroot();
+        Ok(State {
+            is_loaded,
+            live: is_loaded != wanted && (has_kernel || !self.persist),
+            file: !self.edits(cx, host)?.is_empty(),
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<State> {
+        (seen.live || seen.file).then(|| seen.clone())
+    }
+
+    fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
+        self.foresee(cx, to, host)?;
+        if to.live {
+            let program = match self.ensure {
+                Ensure::Present => &["modprobe"],
+                Ensure::Absent => cx.known.layout(host).unload,
+            };
+            command::run(&[program, &[&cx.common.name]].concat(), host)?;
+        }
+        self.edits(cx, host)?.write(host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, to: &State, host: &dyn Host) -> Result<()> {
+        let name = &*cx.common.name;
+        if to.live && to.is_loaded && kernel::is_built_in(name, cx.known, host)? {
+            let text = format!("{name} is built into this kernel, and cannot be unloaded");
+            return Err(Error::invalid(text));
+        }
+        Ok(())
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        if self.ensure == Ensure::Present || !self.persist {
+            return Vec::new();
+        }
+        let lists = lists_with_module(cx.known.layout(host).packaged_modules, cx, host);
+        let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
+        let remedy = "an empty file of that name in /etc/modules-load.d hides it";
+        packaged
+            .map(|path| format!("{path} loads the module at boot: {remedy}"))
+            .collect()
+    }
+
+    fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
+        Some(self.edits(cx, host).ok()?.difference(host))
+    }
+
+    fn dry_run_message(to: &State) -> Cow<'static, str> {
+        match (to.live, to.is_loaded) {
+            (true, false) => "Would have loaded the module",
+            (true, true) => "Would have unloaded the module",
+            (false, _) => "Would have changed what is loaded at boot",
+        }
+        .into()
+    }
+
+    fn state_name(seen: &State) -> Text {
+        if seen.is_loaded { "present" } else { "absent" }.into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        let fields = [
+            member("name", Some(&*cx.common.name)),
+            member("loaded", Some(seen.is_loaded)),
+        ];
+        Details::of(&fields)
+    }
+}
+
+impl Module {
+    /// The edits for the next boot.
+    fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
+        let (name, places) = (&*cx.common.name, cx.known.layout(host).modules);
+        let paths = match self.ensure {
+            _ if !self.persist => Vec::new(),
+            Ensure::Present => {
+                let own = own_list(name, places, host)?;
+                let is_listed = line_in(&own, first_name, name, cx.known, host)?.is_some();
+                Vec::from_iter((!is_listed).then_some(own))
+            }
+            Ensure::Absent => lists_with_module(places, cx, host),
+        };
+        let line = (self.ensure == Ensure::Present).then_some(name);
+        let edit =
+            move |old: &[u8]| Ok(entries::set(old, first_name, &name.replace('-', "_"), line));
+        let mut edits = Edits::default();
+        for path in paths {
+            edits.add(TextFile::at(&path, host)?, Box::new(edit));
+        }
+        Ok(edits)
+    }
+}
+
+/// The files that load the module at boot.
+fn lists_with_module(
+    places: &[BootFiles],
+    cx: &Context<'_, Module>,
+    host: &dyn Host,
+) -> Vec<String> {
+    let lists = |path: &String| {
+        matches!(
+            line_in(path, first_name, &cx.common.name, cx.known, host),
+            Ok(Some(_))
+        )
+    };
+    places
+        .iter()
+        .flat_map(|files| files.paths(None, host))
+        .filter(lists)
+        .collect()
+}
+
+/// The file that gets a new module: in the first place that exists, else in the last.
+fn own_list(name: &str, places: &[BootFiles], host: &dyn Host) -> Result<String> {
+    let mut path = String::new();
+    for place in places {
+        let (folders, ending) = match *place {
+            BootFiles::File(file) => return Ok(file.into()),
+            BootFiles::Folders(folders, ending) => (folders, ending),
+        };
+        for folder in folders {
+            path = format!("{folder}/{name}{ending}");
+            if host.stat_target(folder)?.is_some() {
+                return Ok(path);
+            }
+        }
+    }
+    Ok(path)
+}

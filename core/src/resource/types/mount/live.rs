@@ -1,0 +1,139 @@
+//! What is mounted now, and the commands that change it.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::options::is_bind;
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Host, Special};
+use crate::resource::Known;
+use crate::resource::system::{command, real_path};
+use crate::text::lines;
+use crate::text::mount_table::Entry;
+use crate::value::NameMap;
+
+const MOUNTS: &str = "/proc/self/mounts";
+/// Options that the kernel lists for every file system, with their opposites.
+const FLAGS: [(&str, &str); 4] = [
+    ("ro", "rw"),
+    ("noexec", "exec"),
+    ("nosuid", "suid"),
+    ("nodev", "dev"),
+];
+
+/// Whether this system runs. Otherwise it is being prepared for its next boot.
+pub(super) fn is_running(host: &dyn Host) -> Result<bool> {
+    Ok(host.stat_target(MOUNTS)?.is_some() && !host.is_in_chroot())
+}
+
+/// The last mount at a path, which hides the others.
+pub(super) fn mounted_at(path: &str, known: &Known, host: &dyn Host) -> Result<Option<Entry>> {
+    let parse = |table: &[u8]| {
+        let mut mounts = NameMap::default();
+        for mount in lines::split(table).filter_map(|line| Entry::parse(&lines::text(line))) {
+            mounts.insert(mount.point.as_str().into(), mount);
+        }
+        Ok(mounts)
+    };
+    Ok(known.parsed(MOUNTS, host, &parse)?.get(path).cloned())
+}
+
+/// A path as the kernel lists it.
+pub(super) fn mount_point(path: &str, known: &Known, host: &dyn Host) -> Result<String> {
+    // A listed path has no symlinks. Examining it would fail if its server is gone.
+    if mounted_at(path, known, host)?.is_some() {
+        return Ok(path.into());
+    }
+    real_path::trusted(path, host)
+}
+
+/// The command that mounts a file system.
+pub(super) fn command_line<'a>(wanted: &'a Entry, options: &'a str, path: &'a str) -> Vec<&'a str> {
+    [
+        "mount",
+        "-t",
+        &wanted.fstype,
+        "-o",
+        options,
+        &wanted.device,
+        path,
+    ]
+    .into()
+}
+
+pub(super) fn mount(wanted: &Entry, path: &str, known: &Known, host: &mut dyn Host) -> Result<()> {
+    command::run(&command_line(wanted, &wanted.options, path), host)?;
+    // `mount` succeeds without a device if the options have `nofail`, and that of BusyBox ignores
+    // the flags of a new bind mount.
+    match mounted_at(path, known, host)? {
+        None => Err(Error::invalid("the device was not found").about("device")),
+        Some(live) if flags_differ(wanted, &live) => remount(wanted, path, host),
+        Some(_) => Ok(()),
+    }
+}
+
+pub(super) fn remount(wanted: &Entry, path: &str, host: &mut dyn Host) -> Result<()> {
+    let options = format!("remount,{}", wanted.options);
+    command::run(&command_line(wanted, &options, path), host)
+}
+
+/// Whether the mounted file system is certainly not the wanted one.
+pub(super) fn is_other(wanted: &Entry, live: &Entry, path: &str, host: &dyn Host) -> bool {
+    let device = &*wanted.device;
+    if is_bind(wanted) {
+        return !host.is_same_inode(device, path);
+    }
+    let is_gone = device.starts_with("/dev/")
+        && device != live.device
+        && matches!(host.stat_target(device), Ok(None));
+    if is_gone
+        || !wanted
+            .fstype
+            .split(',')
+            .any(|kind| may_be(kind, &live.fstype))
+    {
+        return true;
+    }
+    let is_remote = |device: &str| device.contains(":/") || device.starts_with("//");
+    if is_remote(device) && is_remote(&live.device) {
+        return device.trim_end_matches('/') != live.device.trim_end_matches('/');
+    }
+    let device = match device.split_once('=') {
+        Some((tag, name)) => format!("/dev/disk/by-{}/{name}", tag.to_ascii_lowercase()),
+        None => device.into(),
+    };
+    let is_disk = |path: &str| {
+        let found = host.stat_target(path).ok().flatten();
+        found.is_some_and(|it| it.kind == FileKind::Special(Special::BlockDevice))
+    };
+    // btrfs can have several disks, and lists any one of them.
+    live.fstype != "btrfs"
+        && is_disk(&device)
+        && is_disk(&live.device)
+        && !host.is_same_inode(&device, &live.device)
+}
+
+/// Whether the mount contradicts a flag in the options. Other options cannot be compared,
+/// because each file system lists them in its own way.
+pub(super) fn flags_differ(wanted: &Entry, live: &Entry) -> bool {
+    FLAGS.iter().any(|(on, off)| {
+        // These options reset the flags before them.
+        let resets = |option: &&str| matches!(*option, "user" | "users" | "owner" | "group");
+        let wanted = wanted
+            .options
+            .rsplit(',')
+            .take_while(|it| !resets(it))
+            .find(|it| it == on || it == off);
+        let is_on = live.has(on);
+        wanted.is_some_and(|wanted| (wanted == *on) != is_on)
+    })
+}
+
+/// Whether the kernel may list a type of file system under this name, as `nfs` under `nfs4`.
+fn may_be(wanted: &str, listed: &str) -> bool {
+    matches!(wanted, "auto" | "none")
+        || listed == "autofs"
+        || listed.starts_with("fuse")
+        || wanted.bytes().take(3).eq(listed.bytes().take(3))
+}

@@ -1,0 +1,311 @@
+//! `mount`: a file system in `/etc/fstab`, and where it is mounted now.
+//!
+//! The command `mount` does the work, since it knows labels, loop devices and the helpers of
+//! network file systems. `live` has the running system, `fstab` and `openwrt` the next boot.
+
+use alloc::borrow::Cow;
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, FileKind, Host};
+use crate::resource::property::read::Block;
+use crate::resource::property::{Path, keywords, properties};
+use crate::resource::system::command;
+use crate::resource::system::layout::Settings;
+use crate::resource::system::paths::{make_parents, require_path};
+use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::text::mount_table::Entry;
+use crate::value::Text;
+
+mod fstab;
+mod live;
+mod openwrt;
+mod options;
+
+use fstab::Fstab;
+
+properties! {
+    /// Mounts a file system, now and at boot.
+    ///
+    /// ```yaml
+    ///     - mount:
+    ///         - /srv: {device: LABEL=data, fstype: ext4, options: "noatime,nofail"}
+    /// ```
+    ///
+    /// `/etc/fstab` is only changed after the mount has worked. ccm does not unmount another file
+    /// system that it finds at the path. Do not mount in a directory that other users can write to:
+    /// they could redirect the mount with a symlink, also at boot.
+    ///
+    /// The mount point is made if it is missing. In a chroot, or without /proc, nothing is mounted
+    /// or unmounted. On OpenWrt a disk is also entered in `/etc/config/fstab`, which needs the
+    /// package block-mount; any other file system gets a command in `/etc/rc.local`.
+    pub struct Mount {
+        /// the wanted state
+        ensure: Ensure = Ensure::Mounted,
+        /// the device, or a label such as LABEL=data
+        device: Option<Path>,
+        /// the type of the file system
+        fstype: Text = "auto".into(),
+        /// the mount options
+        options: Text = "defaults".into(),
+        /// the order of checks at boot: 0 for none, 1 for the root, 2 for others
+        pass: i32 = 0,
+    }
+}
+
+keywords! {
+    /// The states of a mount.
+    pub enum Ensure {
+        /// In the file, and mounted.
+        Mounted = "mounted",
+        /// In the file, whether it is mounted or not.
+        Present = "present",
+        /// In the file, but not mounted.
+        Unmounted = "unmounted",
+        /// Neither.
+        Absent = "absent",
+    }
+}
+
+const FSTAB: &str = "/etc/fstab";
+
+/// What is to be done.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct State {
+    is_mounted: bool,
+    /// The command for the running system.
+    live: Option<Live>,
+    /// The line in the file must change.
+    file: bool,
+    /// The mount point must be made.
+    point: bool,
+}
+
+/// A change of what is mounted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Live {
+    Mount,
+    Remount,
+    Unmount,
+}
+
+impl Resource for Mount {
+    const NAME: &'static str = "mount";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
+    const DONE: &'static str = "is mounted";
+    const IS_PATH: bool = true;
+    type State = State;
+    type Action = State;
+
+    fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        require_path(common)?;
+        if common.name.contains(['\n', '\r']) {
+            return Err(common.name_fault("a mount point must be one line"));
+        }
+        if read.ensure != Ensure::Absent && read.device.is_none() {
+            return Err(block.fault("device", "device is required"));
+        }
+        let is_odd = |device: &str| device.starts_with(['-', '#']) || device.contains(['\n', '\r']);
+        if read.device.as_deref().is_some_and(is_odd) {
+            return Err(block.fault(
+                "device",
+                "device must be one line, without - or # at its start",
+            ));
+        }
+        for (key, text) in [("options", &read.options), ("fstype", &read.fstype)] {
+            if text.contains(|letter: char| letter.is_whitespace() || letter == '#') {
+                return Err(block.fault(key, format!("{key} cannot have blanks")));
+            }
+        }
+        Ok(())
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let path = &*cx.common.name;
+        let real = live::mount_point(path, cx.known, host)?;
+        let mounted = live::mounted_at(&real, cx.known, host)?;
+        let (wanted, boot) = (self.entry(path), self.boot(cx, host)?);
+        let live = match (self.ensure, &mounted) {
+            _ if !live::is_running(host)? => None,
+            (Ensure::Mounted, None) => Some(Live::Mount),
+            (Ensure::Mounted, Some(live)) if live::is_other(&wanted, live, &real, host) => {
+                let text = format!("another file system is mounted at {path}: unmount it first");
+                return Err(Error::invalid(text).about("device"));
+            }
+            (Ensure::Mounted, Some(live)) => {
+                let is_new = boot.old.is_none_or(|old| old.options != wanted.options);
+                (is_new || live::flags_differ(&wanted, live)).then_some(Live::Remount)
+            }
+            (Ensure::Unmounted | Ensure::Absent, Some(_)) => Some(Live::Unmount),
+            (Ensure::Unmounted | Ensure::Absent, None) | (Ensure::Present, _) => None,
+        };
+        let needs_point = self.ensure != Ensure::Absent && wanted.fstype != "swap";
+        Ok(State {
+            is_mounted: mounted.is_some(),
+            live,
+            file: !boot.edits.is_empty(),
+            point: needs_point && mounted.is_none() && host.stat_target(&real)?.is_none(),
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<State> {
+        (seen.file || seen.point || seen.live.is_some()).then_some(*seen)
+    }
+
+    fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
+        let real = live::mount_point(&cx.common.name, cx.known, host)?;
+        let (wanted, boot) = (self.entry(&cx.common.name), self.boot(cx, host)?);
+        if to.point {
+            make_mount_point(&wanted, &real, host)?;
+        }
+        match to.live {
+            Some(Live::Mount) => live::mount(&wanted, &real, cx.known, host)?,
+            Some(Live::Remount) => live::remount(&wanted, &real, host)?,
+            Some(Live::Unmount) => command::run(&["umount", &real], host)?,
+            None => {}
+        }
+        // The file comes last: a line that cannot be mounted would stop the next boot.
+        let mut done = boot.edits.write(host)?;
+        if to.live == Some(Live::Remount)
+            && let Some(live) = live::mounted_at(&real, cx.known, host)?
+        {
+            let left = options::not_applied(&wanted, boot.old.as_ref(), &live).join(",");
+            if !left.is_empty() {
+                done.warnings.push(format!(
+                    "the remount has not changed the options {}: that needs an unmount or a reboot",
+                    options::redacted(&left)
+                ));
+            }
+        }
+        Ok(done)
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        let is_replaced = seen.file && self.ensure != Ensure::Absent;
+        let Some(old) = is_replaced.then(|| self.boot(cx, host).ok()?.old).flatten() else {
+            return Vec::new();
+        };
+        let fields = [
+            ("fstype", &*old.fstype, &*self.fstype),
+            ("options", &*options::redacted(&old.options), &*self.options),
+            (
+                "pass",
+                &*format!("{}", old.pass),
+                &*format!("{}", self.pass),
+            ),
+        ];
+        let lost = fields
+            .iter()
+            .filter(|(key, old, new)| old != new && !cx.common.gives(key));
+        lost.map(|(key, old, new)| {
+            format!("{key} is not given, so {new} replaces {old} in {FSTAB}")
+        })
+        .collect()
+    }
+
+    fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
+        Some(self.boot(cx, host).ok()?.edits.difference(host))
+    }
+
+    fn dry_run_message(to: &State) -> Cow<'static, str> {
+        match to.live {
+            Some(Live::Mount) => "Would have mounted the file system",
+            Some(Live::Remount) => "Would have mounted the file system again",
+            Some(Live::Unmount) => "Would have unmounted the file system",
+            None if !to.file => "Would have made the mount point",
+            None => "Would have changed the file system in /etc/fstab",
+        }
+        .into()
+    }
+
+    fn may_create(path: &str, missing: &str) -> bool {
+        missing
+            .strip_prefix(path)
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
+
+    fn state_name(seen: &State) -> Text {
+        if seen.is_mounted {
+            "mounted"
+        } else {
+            "unmounted"
+        }
+        .into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        let fields = [
+            member("name", Some(&*cx.common.name)),
+            member("mounted", Some(seen.is_mounted)),
+        ];
+        Details::of(&fields)
+    }
+}
+
+/// What the next boot needs.
+struct Boot<'a> {
+    /// The entry that `/etc/fstab` has now.
+    old: Option<Entry>,
+    edits: Edits<'a>,
+}
+
+impl Mount {
+    fn entry(&self, path: &str) -> Entry {
+        Entry {
+            device: self.device.as_deref().unwrap_or_default().into(),
+            point: path.into(),
+            fstype: (*self.fstype).into(),
+            options: (*self.options).into(),
+            pass: self.pass,
+        }
+    }
+
+    fn boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
+        let path = &*cx.common.name;
+        let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(path));
+        let mut edits = Edits::default();
+        if cx.known.layout(host).settings == Settings::Uci {
+            openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
+        }
+        let file = TextFile {
+            redact: Some(options::redacted_file),
+            ..TextFile::at(FSTAB, host)?
+        };
+        let table = file.parsed(cx.known, host, &Fstab::parse)?;
+        let mut names = Vec::from([path.into(), live::mount_point(path, cx.known, host)?]);
+        names.dedup();
+        let listed = table.at(&names);
+        let is_right = match (&listed[..], &wanted) {
+            ([(at, old)], Some(wanted)) => old == wanted && !table.hides_another(*at, path),
+            _ => listed.is_empty() && wanted.is_none(),
+        };
+        let old = listed.last().map(|(_, old)| old.clone());
+        if !is_right {
+            edits.add(
+                file,
+                Box::new(move |old| Ok(fstab::set(old, &names, wanted.as_ref()))),
+            );
+        }
+        Ok(Boot { old, edits })
+    }
+}
+
+/// Makes a directory, or an empty file for the bind mount of a file.
+fn make_mount_point(wanted: &Entry, path: &str, host: &mut dyn Host) -> Result<()> {
+    let folder = Attributes::of_mode(0o755);
+    let is_file = options::is_bind(wanted)
+        && host
+            .stat_target(&wanted.device)?
+            .is_some_and(|it| it.kind != FileKind::Directory);
+    if !is_file {
+        return host.make_directories(path, &folder);
+    }
+    make_parents(path, &folder, host)?;
+    host.write(path, Content::Bytes(b""), &Attributes::of_mode(0o644))
+        .map(drop)
+}

@@ -1,0 +1,117 @@
+//! The options of a mount.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::text::mount_table::Entry;
+use crate::text::secret::REDACTED;
+
+pub(super) fn is_bind(entry: &Entry) -> bool {
+    entry.has("bind") || entry.has("rbind")
+}
+
+/// The options that reach the kernel. The others are for `mount` and the init system.
+pub(super) fn for_kernel(entry: &Entry) -> impl Iterator<Item = &str> {
+    const OF_MOUNT: &str = "defaults auto noauto nofail _netdev user users nouser owner group \
+        comment loop bind rbind credentials password pass";
+    entry.options.split(',').filter(|option| {
+        let name = option.split('=').next().unwrap_or(option);
+        let is_extension = name.starts_with("x-") || name.starts_with("X-");
+        !is_extension && !OF_MOUNT.split(' ').any(|known| known == name)
+    })
+}
+
+/// The options that were added or removed, and that a remount has not changed in the kernel's list.
+pub(super) fn not_applied<'a>(
+    wanted: &'a Entry,
+    old: Option<&'a Entry>,
+    live: &Entry,
+) -> Vec<&'a str> {
+    // The kernel lists only their opposites, or lists them by default.
+    const IMPLIED: [&str; 8] = [
+        "exec",
+        "suid",
+        "dev",
+        "async",
+        "atime",
+        "strictatime",
+        "relatime",
+        "rw",
+    ];
+    let is_in =
+        |entry: &Entry, option: &str| entry.options.split(',').any(|it| is_same(it, option));
+    // The kernel lists a share of the memory in bytes.
+    let added =
+        for_kernel(wanted).filter(|it| !old.is_some_and(|old| old.has(it)) && !it.ends_with('%'));
+    let removed = old
+        .into_iter()
+        .flat_map(for_kernel)
+        .filter(|it| !is_in(wanted, it));
+    let wrong = added
+        .filter(|it| !is_in(live, it))
+        .chain(removed.filter(|it| is_in(live, it)));
+    wrong.filter(|option| !IMPLIED.contains(option)).collect()
+}
+
+/// Whether two options are the same, as `size=1M` and `size=1024k` are.
+fn is_same(one: &str, other: &str) -> bool {
+    one == other || with_number(one).is_some_and(|one| Some(one) == with_number(other))
+}
+
+fn with_number(option: &str) -> Option<(&str, u64)> {
+    let (name, value) = option.split_once('=')?;
+    let digits = value.trim_end_matches(char::is_alphabetic);
+    let unit = value.strip_prefix(digits)?;
+    let power = ["", "k", "m", "g"]
+        .iter()
+        .position(|known| known.eq_ignore_ascii_case(unit))?;
+    Some((
+        name,
+        digits.parse::<u64>().ok()?.checked_mul(1 << (10 * power))?,
+    ))
+}
+
+/// A text without the passwords of network file systems.
+pub(super) fn redacted(text: &str) -> String {
+    const SEPARATORS: [char; 4] = [',', ' ', '\t', '\n'];
+    let hide = |part: &str| match part.split_once('=') {
+        Some((name, value)) if name.contains("pass") || name.ends_with("secret") => {
+            let separator = value.trim_start_matches(|letter| !SEPARATORS.contains(&letter));
+            [name, "=", REDACTED, separator].concat()
+        }
+        _ => part.into(),
+    };
+    text.split_inclusive(SEPARATORS).map(hide).collect()
+}
+
+/// A file without the passwords of network file systems, for a diff.
+pub(super) fn redacted_file(file: &[u8], _old: &[u8]) -> Vec<u8> {
+    redacted(&String::from_utf8_lossy(file)).into_bytes()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with(options: &str) -> Entry {
+        Entry::parse(&["none /a tmpfs ", options].concat()).unwrap()
+    }
+
+    #[test]
+    fn only_what_the_kernel_has_not_taken_is_named() {
+        let (old, live) = (with("size=1M,uid=7"), with("rw,size=2048k,uid=7"));
+        let wanted = with("nofail,exec,size=2M,mode=0700");
+        assert_eq!(
+            not_applied(&wanted, Some(&old), &live),
+            ["mode=0700", "uid=7"]
+        );
+    }
+
+    #[test]
+    fn a_password_is_hidden() {
+        assert_eq!(
+            redacted("cifs user=a,password=b=c 0"),
+            "cifs user=a,password=REDACTED 0"
+        );
+    }
+}

@@ -1,0 +1,171 @@
+//! The files that set a parameter at boot. Of several, the one that is read last wins.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Sysctl;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Context;
+use crate::resource::property::Ensure;
+use crate::resource::system::entries::{self, Entries};
+use crate::resource::system::text_file::{Edits, TextFile};
+use crate::text::kernel_parameter::{self, is_shown_as, spaced};
+
+/// What the next boot needs.
+#[derive(Default)]
+pub(super) struct Boot {
+    pub(super) edits: Edits<'static>,
+    pub(super) warnings: Vec<String>,
+}
+
+/// A parameter whose files are examined.
+struct Parameter<'a> {
+    cx: &'a Context<'a, Sysctl>,
+    host: &'a dyn Host,
+    /// Its path below `/proc/sys`.
+    key: String,
+    /// `None` if it must not be set.
+    value: Option<String>,
+    boot: Boot,
+}
+
+pub(super) fn plan(wanted: &Sysctl, cx: &Context<'_, Sysctl>, host: &dyn Host) -> Result<Boot> {
+    let mut parameter = Parameter {
+        cx,
+        host,
+        key: kernel_parameter::path(&cx.common.name),
+        value: (wanted.ensure == Ensure::Present).then(|| wanted.spaced_value()),
+        boot: Boot::default(),
+    };
+    if wanted.ensure == Ensure::Absent {
+        parameter.set(&wanted.file)?;
+        parameter.set(cx.known.layout(host).last_parameters)?;
+        parameter.name_remaining(&wanted.file);
+    } else if wanted.persist {
+        parameter.set(&wanted.file)?;
+        parameter.override_later(&wanted.file)?;
+    }
+    Ok(parameter.boot)
+}
+
+impl Parameter<'_> {
+    /// Gives a file the line of the parameter, or removes it.
+    fn set(&mut self, path: &str) -> Result<()> {
+        // With a dot in the name of a device, only slashes mean the same to every `sysctl`.
+        let name = if self.key.contains('.') {
+            &*self.key
+        } else {
+            &*self.cx.common.name
+        };
+        let line = self.value.as_ref().map(|value| format!("{name} = {value}"));
+        let file = TextFile::at(path, self.host)?;
+        if file
+            .parsed(self.cx.known, self.host, &parse)?
+            .get(&self.key)
+            != line.as_slice()
+        {
+            let key = self.key.clone();
+            let edit = move |old: &[u8]| Ok(entries::set(old, key_of, &key, line.as_deref()));
+            self.boot.edits.add(file, Box::new(edit));
+        }
+        Ok(())
+    }
+
+    /// Keeps the files that are read after ours from setting another value.
+    fn override_later(&mut self, own: &str) -> Result<()> {
+        let (cx, host) = (self.cx, self.host);
+        let last = cx.known.layout(host).last_parameters;
+        let is_own = |path: &String| path == own || host.is_same_inode(path, own);
+        let order = self.order(own);
+        // systemd reads /etc/sysctl.conf only through a link in one of its folders.
+        let has_systemd = host.stat_target("/run/systemd/system")?.is_some();
+        let is_read = |path: &String| !has_systemd || path != "/etc/sysctl.conf";
+        let Some(at) = order.iter().position(|path| is_read(path) && is_own(path)) else {
+            self.boot
+                .warnings
+                .push(format!("this system does not read {own} at boot"));
+            return Ok(());
+        };
+        for path in order.iter().skip(at).filter(|path| !is_own(path)) {
+            if !self.has_other_value(path) {
+                continue;
+            }
+            // An upgrade would take back a change in the file of a package.
+            if path == last || !path.starts_with("/etc/") {
+                self.set(last)?;
+            } else {
+                self.comment_out(path, own)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn comment_out(&mut self, path: &str, own: &str) -> Result<()> {
+        let file = TextFile::at(path, self.host)?;
+        let warning = format!(
+            "{} sets another value after {own}: its line becomes a comment",
+            file.path
+        );
+        if !self.boot.warnings.contains(&warning) {
+            self.boot.warnings.push(warning);
+        }
+        let key = self.key.clone();
+        let edit = move |old: &[u8]| Ok(entries::comment_out(old, key_of, &key));
+        self.boot.edits.add(file, Box::new(edit));
+        Ok(())
+    }
+
+    /// Warns of another file of the operator that sets a parameter that is to be absent.
+    fn name_remaining(&mut self, own: &str) {
+        let ours = [own, self.cx.known.layout(self.host).last_parameters];
+        let is_other = |path: &str| {
+            path.starts_with("/etc/") && !ours.iter().any(|our| self.host.is_same_inode(path, our))
+        };
+        let order = self.order(own);
+        if let Some(path) = order
+            .iter()
+            .rfind(|path| is_other(path) && self.has_other_value(path))
+        {
+            self.boot
+                .warnings
+                .push(format!("{path} still sets the parameter at boot"));
+        }
+    }
+
+    /// All files, in the order in which they are read.
+    fn order(&self, own: &str) -> Vec<String> {
+        let steps = self.cx.known.layout(self.host).parameters.iter();
+        steps
+            .flat_map(|files| files.paths(Some(own), self.host))
+            .collect()
+    }
+
+    fn has_other_value(&self, path: &str) -> bool {
+        let Ok(entries) = self.cx.known.parsed(path, self.host, &parse) else {
+            return false;
+        };
+        let found = entries
+            .get(&self.key)
+            .last()
+            .and_then(|line| line.split_once('='));
+        let is_wanted = |found| {
+            self.value
+                .as_ref()
+                .is_some_and(|it| is_shown_as(it, &spaced(found)))
+        };
+        found.is_some_and(|(_, found)| !is_wanted(found))
+    }
+}
+
+fn parse(file: &[u8]) -> Result<Entries> {
+    Ok(Entries::parse(file, key_of))
+}
+
+/// The parameter that a line sets. With `-` before its name, errors are ignored.
+fn key_of(line: &str) -> Option<String> {
+    let name = line.split_once('=')?.0.trim();
+    (!name.starts_with(['#', ';'])).then(|| kernel_parameter::path(name.trim_start_matches('-')))
+}

@@ -1,0 +1,239 @@
+//! `timezone`: the time zone of this machine.
+
+use alloc::borrow::Cow;
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Host};
+use crate::resource::property::read::Block;
+use crate::resource::property::{keywords, properties};
+use crate::resource::system::layout::Settings;
+use crate::resource::system::real_path::require_trust;
+use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::uci::{self, Setting};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::text::path;
+
+mod zone;
+
+use zone::Zone;
+
+properties! {
+    /// Sets the time zone of this machine.
+    ///
+    /// ```yaml
+    ///     - timezone:
+    ///         - Europe/Berlin: {}
+    /// ```
+    ///
+    /// `/etc/localtime` becomes a link to the zone. `/etc/timezone` and `/etc/TZ` are changed if
+    /// they exist. On OpenWrt the zone is stored in `/etc/config/system`, and must be known to LuCI
+    /// or come from a `zoneinfo` package. `UTC` needs no package anywhere.
+    pub struct Timezone {
+        /// the only possible state
+        ensure: Ensure = Ensure::Present,
+    }
+}
+
+keywords! {
+    /// The states of a time zone.
+    pub enum Ensure {
+        /// The machine has this time zone.
+        Present = "present",
+    }
+}
+
+/// What the C library reads.
+const LOCALTIME: &str = "/etc/localtime";
+/// The name, for the programs of Debian.
+const NAME: &str = "/etc/timezone";
+/// The rule, which OpenWrt and uClibc read first.
+const RULE: &str = "/etc/TZ";
+
+/// What is wrong.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct State {
+    localtime: bool,
+    files: bool,
+}
+
+impl Resource for Timezone {
+    const NAME: &'static str = "timezone";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    const DONE: &'static str = "is set";
+    type State = State;
+    type Action = State;
+
+    fn check(_: &mut Self, common: &Common, _: &Block<'_>) -> Result<()> {
+        let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_/+-".contains(&letter);
+        if common.name.bytes().all(is_plain) && !common.name.starts_with('/') {
+            return Ok(());
+        }
+        let text = format!(
+            "{:?} is not the name of a time zone, as Europe/Berlin",
+            &*common.name
+        );
+        Err(common.name_fault(text))
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let zone = Zone::named(&cx.common.name, host)?;
+        let is_right = match cx.known.layout(host).settings {
+            Settings::Files => is_local_time(&zone, host)?,
+            // The boot makes the link, if the zone is installed.
+            Settings::Uci => {
+                host.is_in_chroot() || !zone.is_installed || is_local_time(&zone, host)?
+            }
+        };
+        Ok(State {
+            localtime: !is_right,
+            files: !edits(cx, host)?.is_empty() || new_rule_link(zone.name, host).is_some(),
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<State> {
+        (seen.localtime || seen.files).then_some(*seen)
+    }
+
+    fn carry_out(
+        &self,
+        cx: &Context<'_, Self>,
+        wrong: &State,
+        host: &mut dyn Host,
+    ) -> Result<Done> {
+        self.foresee(cx, wrong, host)?;
+        if wrong.localtime {
+            let (zone, link) = (Zone::named(&cx.common.name, host)?, last_link(host)?);
+            if zone.is_installed {
+                host.make_link(&link, &zone.path)?;
+            } else {
+                host.remove(&link)?;
+            }
+        }
+        if let Some(target) = new_rule_link(&cx.common.name, host) {
+            host.make_link(RULE, &target)?;
+        }
+        edits(cx, host)?.write(host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, wrong: &State, host: &dyn Host) -> Result<()> {
+        let zone = Zone::named(&cx.common.name, host)?;
+        if wrong.localtime && !zone.is_installed && !zone.is_utc() {
+            return Err(zone.missing());
+        }
+        Ok(())
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        wrong: &State,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let link = format!("{} to {}", last_link(host).ok()?, cx.common.name);
+        let link = wrong.localtime.then(|| Difference::of_path("set", &link));
+        let files = edits(cx, host).ok()?.difference(host);
+        Some(Difference::joined(
+            link.into_iter().chain([files]).collect(),
+        ))
+    }
+
+    fn dry_run_message(_: &State) -> Cow<'static, str> {
+        "Would have set the time zone".into()
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Details {
+        let target = last_link(host).and_then(|link| host.read_link(&link));
+        let target = target.unwrap_or_default();
+        let zone = target
+            .split_once("zoneinfo/")
+            .map(|(_, zone)| zone.to_string());
+        let fields = [member("name", Some(&*cx.common.name)), member("zone", zone)];
+        Details::of(&fields)
+    }
+}
+
+/// Whether `/etc/localtime` gives a zone.
+fn is_local_time(zone: &Zone<'_>, host: &dyn Host) -> Result<bool> {
+    let link = last_link(host)?;
+    let is_default = zone.is_utc() && !zone.is_installed;
+    Ok(match host.stat(&link)?.map(|found| found.kind) {
+        Some(FileKind::Symlink) => {
+            host.read_link(&link)?
+                .ends_with(&format!("zoneinfo/{}", zone.name))
+                && (is_default || host.stat_target(&link)?.is_some())
+        }
+        // Alpine copies the file, so that the package with all zones can be removed.
+        Some(FileKind::Regular) => zone.is_installed && host.same(&link, &zone.path)?,
+        Some(FileKind::Directory | FileKind::Special(_)) => false,
+        None => is_default,
+    })
+}
+
+/// The path that must lead to the zone. `/etc/localtime` may be a link to it, on a data partition.
+fn last_link(host: &dyn Host) -> Result<String> {
+    let mut link = String::from(LOCALTIME);
+    for _ in 0..8 {
+        let Some(found) = host.stat(&link)?.filter(|it| it.kind == FileKind::Symlink) else {
+            return Ok(link);
+        };
+        let target = path::resolve(&path::parent(&link), &host.read_link(&link)?);
+        if target.contains("zoneinfo") {
+            return Ok(link);
+        }
+        require_trust(&link, found.uid, host)?;
+        link = target;
+    }
+    Err(Error::invalid(format!(
+        "{LOCALTIME} leads through too many symlinks"
+    )))
+}
+
+/// The new target of `/etc/TZ`, if it is a link to another of uClibc's zones.
+fn new_rule_link(name: &str, host: &dyn Host) -> Option<String> {
+    let target = host.read_link(RULE).ok()?;
+    let (folder, zone) = target.split_once("zoneinfo/uclibc/")?;
+    (zone != name).then(|| format!("{folder}zoneinfo/uclibc/{name}"))
+}
+
+/// The edits of the files that have the name or the rule of the zone.
+fn edits(cx: &Context<'_, Timezone>, host: &dyn Host) -> Result<Edits<'static>> {
+    let zone = Zone::named(&cx.common.name, host)?;
+    let (name_file, rule_file) = (TextFile::at(NAME, host)?, TextFile::at(RULE, host)?);
+    let mut edits = Edits::default();
+    // A link into the database of zones is not ours to write through.
+    let mut needs_rule = rule_file.exists && !rule_file.path.contains("zoneinfo");
+    if cx.known.layout(host).settings == Settings::Uci {
+        let options = [
+            ("zonename", Setting::Option(zone.name.into())),
+            ("timezone", Setting::Option(zone.rule(host)?)),
+        ];
+        edits = uci::system_edits(options.into(), cx.known, host)?;
+        needs_rule = (needs_rule || !zone.is_installed) && !host.is_in_chroot();
+    }
+    let mut hold = |file: TextFile, text: String| {
+        let edit = move |old: &[u8]| {
+            let is_right = old.trim_ascii() == text.as_bytes();
+            Ok(if is_right {
+                old.into()
+            } else {
+                format!("{text}\n").into_bytes()
+            })
+        };
+        edits.add_if_needed(file, Box::new(edit), host)
+    };
+    if name_file.exists {
+        hold(name_file, zone.name.into())?;
+    }
+    if needs_rule {
+        hold(rule_file, zone.rule(host)?)?;
+    }
+    Ok(edits)
+}

@@ -1,0 +1,75 @@
+//! What a machine knows of a time zone.
+
+use alloc::format;
+use alloc::string::String;
+
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Host};
+use crate::resource::system::text_file;
+use crate::text::lines;
+
+/// A time zone, which may not be installed.
+pub(super) struct Zone<'a> {
+    pub(super) name: &'a str,
+    /// The path of its TZif file.
+    pub(super) path: String,
+    pub(super) is_installed: bool,
+}
+
+impl<'a> Zone<'a> {
+    pub(super) fn named(name: &'a str, host: &dyn Host) -> Result<Self> {
+        let path = format!("/usr/share/zoneinfo/{name}");
+        let found = host.stat_target(&path)?;
+        let is_installed = found.is_some_and(|found| found.kind == FileKind::Regular);
+        Ok(Self {
+            name,
+            path,
+            is_installed,
+        })
+    }
+
+    /// Whether this is the zone that the C library uses without any file.
+    pub(super) fn is_utc(&self) -> bool {
+        matches!(self.name, "UTC" | "Etc/UTC")
+    }
+
+    /// The zone as a value of `TZ`: `CET-1CEST,M3.5.0,M10.5.0/3`.
+    pub(super) fn rule(&self, host: &dyn Host) -> Result<String> {
+        if self.is_utc() {
+            return Ok("UTC0".into());
+        }
+        // The rule is the last line of a TZif file.
+        let file = text_file::read(&self.path, host)?;
+        let footer = lines::split(&file).last().filter(|line| line.is_ascii());
+        let rule = footer.map(|line| lines::text(line).into_owned());
+        rule.or_else(|| self.rule_of_luci(host))
+            .ok_or_else(|| self.missing())
+    }
+
+    /// OpenWrt comes without TZif files, but its web interface has a table of names and rules.
+    fn rule_of_luci(&self, host: &dyn Host) -> Option<String> {
+        let in_line = |line: &str| {
+            let mut quoted = line.split('\'').skip(1).step_by(2);
+            let (name, rule) = (quoted.next()?, quoted.next()?);
+            (name.replace(' ', "_") == self.name).then(|| rule.into())
+        };
+        LUCI_TABLES.iter().find_map(|path| {
+            let table = text_file::read(path, host).ok()?;
+            String::from_utf8_lossy(&table).lines().find_map(in_line)
+        })
+    }
+
+    pub(super) fn missing(&self) -> Error {
+        let text = format!(
+            "{} does not exist: is the name right, and the package tzdata installed? \
+             On OpenWrt the packages have names such as zoneinfo-europe",
+            self.path
+        );
+        Error::invalid(text).with_missing(&self.path)
+    }
+}
+
+const LUCI_TABLES: [&str; 2] = [
+    "/usr/share/ucode/luci/zoneinfo.uc",
+    "/usr/lib/lua/luci/sys/zoneinfo/tzdata.lua",
+];

@@ -1,0 +1,33 @@
+//! Quoting for the POSIX shell, and for formats that quote as it does.
+
+use alloc::format;
+use alloc::string::String;
+
+/// A text in single quotes, in which nothing has a meaning.
+#[must_use]
+pub fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+/// A text as one word of a command line. It is quoted only if that is necessary.
+#[must_use]
+pub fn word(text: &str) -> String {
+    let is_plain = |letter: char| letter.is_alphanumeric() || "_-./:@%+,=".contains(letter);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        text.into()
+    } else {
+        quoted(text)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_is_quoted_only_if_a_shell_would_change_it() {
+        assert_eq!(word("/tmp/a-1"), "/tmp/a-1");
+        assert_eq!(word("/tmp/it's"), r"'/tmp/it'\''s'");
+        assert_eq!(word(""), "''");
+    }
+}

@@ -1,0 +1,74 @@
+//! The advisory lock of a file that is edited, as `uci` and `flock` take it.
+
+use std::fs::File;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use ccm_core::Result;
+use ccm_core::error::Cause;
+use ccm_core::host::FileLock;
+use nix::sys::stat::stat;
+use rustix::fs::{FlockOperation, flock};
+use rustix::io::Errno;
+
+use crate::os::errno::refusal;
+use crate::os::signals::{Signals, Woken};
+use crate::{Linux, open};
+
+struct Lock {
+    file: File,
+    signals: Rc<Signals>,
+}
+
+/// Locks the file that has a path once the lock is free: its holder may replace it.
+pub(super) fn take(machine: &Linux, path: &str) -> Result<Option<Box<dyn FileLock>>> {
+    let deadline = Instant::now() + PATIENCE;
+    while Instant::now() < deadline {
+        let Ok((file, opened)) = open::open_unfollowed(path) else {
+            return Ok(None);
+        };
+        let signals = machine.signals.clone();
+        let lock = Lock { file, signals };
+        match lock.acquire(deadline) {
+            Ok(()) if stat(path).is_ok_and(|now| now.st_ino != opened.st_ino) => {}
+            Ok(()) => return Ok(Some(Box::new(lock))),
+            Err(Errno::WOULDBLOCK) => break,
+            Err(_) => return Ok(None),
+        }
+    }
+    Err(refusal(
+        "lock",
+        path,
+        Cause::Busy,
+        "another program holds the lock",
+    ))
+}
+
+impl Lock {
+    fn acquire(&self, deadline: Instant) -> rustix::io::Result<()> {
+        loop {
+            match flock(&self.file, FlockOperation::NonBlockingLockExclusive) {
+                Err(Errno::WOULDBLOCK) if Instant::now() < deadline && self.pause() => {}
+                result => return result,
+            }
+        }
+    }
+
+    /// Waits a moment. `false` if this process was asked to stop.
+    fn pause(&self) -> bool {
+        let woken = self.signals.wait(&[], Some(Instant::now() + PAUSE), 0);
+        matches!(woken, Ok(Woken::TimedOut))
+    }
+}
+
+impl FileLock for Lock {
+    fn yield_to_waiters(&self) {
+        if flock(&self.file, FlockOperation::Unlock).is_ok() && self.pause() {
+            let _the_caller_reads_the_file_again = self.acquire(Instant::now() + PATIENCE);
+        }
+    }
+}
+
+/// How long another program may hold a lock.
+const PATIENCE: Duration = Duration::from_secs(15);
+const PAUSE: Duration = Duration::from_millis(5);
