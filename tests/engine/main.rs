@@ -13,6 +13,7 @@ mod registrations;
 mod resources;
 mod runs;
 mod secrets;
+mod services;
 mod sessions;
 mod together;
 mod typed;

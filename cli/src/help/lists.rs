@@ -115,6 +115,10 @@ const FILES: &[(&str, &str)] = &[
         "makes OpenWrt's `sysupgrade` keep `/etc/ccm-state`",
     ),
     (
+        "/var/run/ccm-jobs/",
+        "which services that leave no process were run or stopped since the boot",
+    ),
+    (
         "/run/ccm.lock",
         "keeps two runs apart; without `/run`, this file and the next two are in `/var/run`",
     ),

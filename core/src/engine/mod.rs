@@ -15,13 +15,15 @@
 //! A child manifest gets its own [`Run`], derived from that of its parent. All runs share the
 //! [`Stage`].
 //!
-//! `register` announces the services of resources that are in the wanted state.
+//! `register` announces the services of resources that are in the wanted state. `ending` looks at
+//! started daemons once more, after the last resource.
 //!
 //! Four modules look beyond a single resource: `pending` keeps refreshes that are due for the next
 //! run, `forecast` knows what a dry run would have created so far, `together` finds resources that
 //! can be changed in one step, and `nested` runs child manifests.
 
 pub mod api;
+mod ending;
 pub mod event;
 mod forecast;
 mod goss;
@@ -99,7 +101,8 @@ pub trait Observer {
     /// A provider was chosen for the resource that has begun last.
     fn provider(&mut self, _resource: &Ready, _provider: &'static str) {}
 
-    /// A resource is finished. `within` is the name of its manifest if that is a child.
+    /// A resource is finished. `within` is the name of its manifest if that is a child. The
+    /// event of a daemon that has died by the end of the run comes again, with the same id.
     fn event(&mut self, event: &Event, within: Option<&str>);
 
     /// Something else happened that the user should know.
@@ -244,6 +247,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         };
         tally.count(&event);
         record(&event, run, stage);
+        ending::note(&event, run, stage);
         if event.outcome.failed && plan.fail_on_error && !run.mode.health_only {
             let within = run.within.as_deref();
             stage.observer.note(&Note::Terminating { within });
@@ -252,8 +256,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     }
     let is_complete = tally.resources == plan.resources.len() as u64;
     if run.within.is_none() && run.mode.changes() {
-        let ended = stage.session.end(is_complete, &mut *stage.host);
-        warn(ended, stage);
+        ending::end(is_complete, &mut tally, stage);
     }
     tally
 }

@@ -12,6 +12,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::ending::Unfinished;
 use super::event::{Event, Record};
 use super::forecast::Forecast;
 use super::id::EventId;
@@ -50,6 +51,8 @@ pub struct Session {
     pub(super) forecast: Forecast,
     /// What was read for all resources at once.
     pub(super) known: Rc<Known>,
+    /// The resources that have left something for the end of the run.
+    pub(super) unfinished: Vec<Unfinished>,
 }
 
 /// The latest event under a name.
@@ -170,6 +173,30 @@ impl Session {
         self.own.count(&record);
         self.own.unique += u64::from(self.remember(&record));
         self.forecast.add(event);
+        self.write(event, files)
+    }
+
+    /// Turns an event that was recorded as a change into a failure.
+    pub(super) fn record_late_failure(
+        &mut self,
+        event: &Event,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        for summary in [&mut self.own, &mut self.summary] {
+            summary.changed = summary.changed.saturating_sub(1);
+            summary.failed += 1;
+            summary.errors += 1;
+        }
+        for name in [&event.name].into_iter().chain(&event.alias) {
+            let key = Key::new(Cow::Borrowed(event.kind.name), name.clone());
+            if let Some(past) = self.latest.get_mut(&key) {
+                past.met = false;
+            }
+        }
+        self.write(event, files)
+    }
+
+    fn write(&mut self, event: &Event, files: &mut dyn Files) -> Result<()> {
         let Some(directory) = &self.directory else {
             return Ok(());
         };

@@ -202,8 +202,20 @@ const START_LIMIT: Duration = Duration::from_secs(20);
 /// The agent promises to end within this time.
 const STOP_LIMIT: Duration = Duration::from_secs(5);
 /// Words of commands that change a service. A converged run must not use them.
-const CHANGES: [&str; 10] = [
-    "start", "stop", "restart", "enable", "disable", "add", "del", "defaults", "mv", "ln",
+const CHANGES: [&str; 13] = [
+    "start",
+    "reload",
+    "daemon-reload",
+    "reset-failed",
+    "stop",
+    "restart",
+    "enable",
+    "disable",
+    "add",
+    "del",
+    "defaults",
+    "mv",
+    "ln",
 ];
 const AGENT: &str = "/etc/choria/ccm/agent.yaml";
 

@@ -104,6 +104,8 @@ pub trait PropertyType: Sized + Clone + Debug + 'static {
     const SCHEMA: Schema;
     /// Whether the property can be omitted. Its value is then that of [`PropertyType::missing`].
     const OPTIONAL: bool = false;
+    /// A word that an `Option` of this type reads as `None`.
+    const NONE: Option<&'static str> = None;
     /// Whether a list of this type is evaluated when the resource runs, by
     /// [`PropertyType::resolve_items`].
     const DEFERRED: bool = false;
@@ -387,6 +389,14 @@ fn needed(block: &Block<'_>, key: &str, schema: Schema) -> Error {
     block.fault(key, format!("{key} is required{}", schema.choice(": ")))
 }
 
+/// The wanted state for events. It is empty for [`PropertyType::NONE`], so the written word is used.
+pub(crate) fn requested(ensure: Text, block: &Block<'_>) -> Text {
+    match &*ensure {
+        "" => block.filled("ensure").ok().flatten().unwrap_or(ensure),
+        _ => ensure,
+    }
+}
+
 pub(crate) fn word(ensure: &impl PropertyType) -> Text {
     match ensure.show(Purpose::Event) {
         Some(Value::Text(word)) => word,
@@ -428,6 +438,7 @@ macro_rules! keywords {
         pub enum $name:ident {
             $($(#[doc = $about:literal])+ $variant:ident = $word:literal,)+
         }
+        $(None = $none:literal)?
     ) => {
         $(#[$meta])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -443,7 +454,8 @@ macro_rules! keywords {
 
         impl $crate::resource::property::PropertyType for $name {
             const SCHEMA: $crate::resource::property::Schema =
-                $crate::resource::property::Schema::Words(&[$($word),+], None);
+                $crate::resource::property::Schema::Words(&[$($word),+ $(, $none)?], None);
+            $(const NONE: Option<&'static str> = Some($none);)?
             $crate::resource::property::ready!();
             fn read(at: &$crate::resource::property::read::Input<'_>) -> $crate::error::Result<Self> {
                 match &*at.text()? {

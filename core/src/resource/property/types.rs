@@ -292,7 +292,10 @@ impl<K: PropertyType> PropertyType for Option<K> {
     const OPTIONAL: bool = true;
     type Resolved = Option<K::Resolved>;
     fn read(at: &Input<'_>) -> Result<Self> {
-        K::read(at).map(Some)
+        match K::NONE {
+            Some(word) if *at.text()? == *word => Ok(None),
+            _ => K::read(at).map(Some),
+        }
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Self::Resolved> {
         let resolved = self

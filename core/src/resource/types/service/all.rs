@@ -6,16 +6,23 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::cell::RefCell;
 
 use super::init::{Boots, Init, Report, SCRIPTS};
+use super::inits::{procd, systemd};
+use super::later::Later;
 use super::unit::{ASK_TIMEOUT, MAX_SCRIPT};
 use crate::host::{Command, Host, Output};
 use crate::resource::{known, system::command};
-use crate::value::{Map, Text, Value, json};
+use crate::value::{Text, Value, json};
 
-/// The state of services by name.
+/// What a run knows about its services.
 #[derive(Debug, Default)]
-pub struct Known(known::Memo<BTreeMap<Text, Reported>>);
+pub struct Known {
+    /// The state of services by name.
+    states: known::Memo<BTreeMap<Text, Reported>>,
+    pub(super) later: RefCell<Later>,
+}
 
 /// What was reported of a service. `None` if it must be asked for alone.
 #[derive(Clone, Copy, Debug, Default)]
@@ -55,13 +62,16 @@ pub(super) fn reported(
     let Some(overview) = &init.all else {
         return Reported::default();
     };
-    let names = known.names("service");
-    // A single service is asked for as usual.
-    if names.len() < 2 {
-        return Reported::default();
-    }
-    let read = || read(overview, &names, init, host);
-    let states = known.services.0.get(init.offer.name, host, read);
+    let read = || {
+        let mut names = known.names("service");
+        names.retain(|name| !systemd::is_template(name));
+        // A single service is asked for as usual.
+        if names.len() < 2 {
+            return BTreeMap::new();
+        }
+        read(overview, &names, init, host)
+    };
+    let states = known.services.states.get(init.offer.name, host, read);
     states.get(name).copied().unwrap_or_default()
 }
 
@@ -75,10 +85,10 @@ fn read(
     let text = String::from_utf8_lossy(&output.stdout);
     let mut states = match overview.layout {
         _ if output.truncated => BTreeMap::new(),
-        Layout::Paragraphs => paragraphs(&text, names, init),
+        Layout::Paragraphs => paragraphs(&text, names),
         Layout::Lines => lines(&text, names, init),
         Layout::Table => table(&text, names, init, host),
-        Layout::Object => object(&text, names, init),
+        Layout::Object => object(&text, names),
     };
     if let Boots::Asked(question) = &init.boots
         && !question.line.contains("<name>")
@@ -107,28 +117,12 @@ fn ask(line: &str, names: &[Text], host: &dyn Host) -> Output {
     host.ask(&command).unwrap_or_default()
 }
 
-/// A unit that was not found, or whose files have changed, is asked for alone.
-fn paragraphs(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
+fn paragraphs(text: &str, names: &[Text]) -> BTreeMap<Text, Reported> {
     let paragraphs: Vec<&str> = text.trim().split("\n\n").collect();
     if paragraphs.len() != names.len() {
         return BTreeMap::new();
     }
-    let report = |paragraph: &str| {
-        let value = |key: &str| {
-            let mut lines = paragraph.lines().filter_map(|line| line.split_once('='));
-            lines.find(|(name, _)| *name == key).map(|(_, value)| value)
-        };
-        if value("LoadState") != Some("loaded") || value("NeedDaemonReload") != Some("no") {
-            return Reported::default();
-        }
-        let boots = match &init.boots {
-            Boots::Asked(question) => value("UnitFileState").and_then(|word| question.named(word)),
-            Boots::Linked(_) | Boots::Watched => None,
-        };
-        let runs = value("ActiveState").and_then(|word| init.runs.named(word));
-        Reported { runs, boots }
-    };
-    let states = paragraphs.into_iter().map(report);
+    let states = paragraphs.into_iter().map(systemd::reported);
     names.iter().cloned().zip(states).collect()
 }
 
@@ -163,32 +157,11 @@ fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> BTreeMap<T
     each(names, report)
 }
 
-fn object(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
+fn object(text: &str, names: &[Text]) -> BTreeMap<Text, Reported> {
     let Ok(Value::Map(services)) = json::parse(text) else {
         return BTreeMap::new();
     };
-    each(names, |name| {
-        init.runs.named(procd_state(services.get(name)))
-    })
-}
-
-/// The name of the state of a service of procd, as in its question.
-fn procd_state(service: Option<&Value>) -> &'static str {
-    let Some(service) = service else {
-        return "inactive";
-    };
-    let instances = service
-        .as_map()
-        .and_then(|map| map.get("instances")?.as_map());
-    let instances = instances.into_iter().flat_map(Map::iter);
-    let running: Vec<&Value> = instances
-        .filter_map(|(_, instance)| instance.as_map()?.get("running"))
-        .collect();
-    match running.contains(&&Value::Bool(true)) {
-        true => "running",
-        false if running.is_empty() => "active",
-        false => "ended",
-    }
+    each(names, |name| Some(procd::state(services.get(name))))
 }
 
 fn each(names: &[Text], runs: impl Fn(&Text) -> Option<Report>) -> BTreeMap<Text, Reported> {

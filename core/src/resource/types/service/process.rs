@@ -1,9 +1,12 @@
 //! Whether the process of a service runs, read from its pid file and from `/proc`.
 
+use alloc::format;
 use alloc::string::{String, ToString};
 
-use super::init::{Answer, Report};
-use super::script::Status;
+use super::init::{Answer, Question, Report, Sign};
+use super::script::{Script, Status};
+use super::unit::{Unit, exists, text_of};
+use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::processes::{has_name, is_running};
 use crate::text::path;
@@ -20,7 +23,9 @@ pub(super) fn recorded(pid_file: &str, host: &dyn Host) -> Option<u32> {
 pub(super) fn proven(status: &Status, host: &dyn Host) -> Option<Report> {
     let program = path::name(&status.program);
     let (word, answer) = match recorded(&status.pid_file, host) {
-        Some(pid) if has_name(&pid.to_string(), program, host) => ("running", Answer::Yes),
+        Some(pid) if has_name(&pid.to_string(), program, host) && is_alive(pid, host) => {
+            ("running", Answer::Yes)
+        }
         None if is_absent(program, host) => ("not running", Answer::No),
         _ => return None,
     };
@@ -32,3 +37,58 @@ fn is_absent(program: &str, host: &dyn Host) -> bool {
     let shows_processes = matches!(host.stat_target("/proc/self"), Ok(Some(_)));
     shows_processes && matches!(is_running(program, host), Ok(false))
 }
+
+/// Whether a service runs, if its script has no `status`. The pid file decides, or else the name of
+/// the process.
+pub(super) fn runs_unaided(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Report> {
+    match in_pid_file(&unit.name, script, host) {
+        Some(pid) if is_alive(pid, host) => Ok(Report::new("running", Answer::Yes)),
+        Some(_) => Ok(Report::DEAD),
+        None => {
+            let mut processes = unit.clone();
+            processes.name = script.processes.join(" ");
+            processes.ask(&BY_NAME, host)
+        }
+    }
+}
+
+/// The process in the pid file of a service that has a script.
+pub(super) fn of_script(unit: &Unit, host: &dyn Host) -> Option<u32> {
+    in_pid_file(&unit.name, &unit.read_script(host), host)
+}
+
+/// The process in the pid file of the script, or else in the usual one.
+fn in_pid_file(name: &str, script: &Script, host: &dyn Host) -> Option<u32> {
+    let usual = ["/run", "/var/run"].map(|folder| format!("{folder}/{name}.pid"));
+    script
+        .pid_files
+        .iter()
+        .chain(&usual)
+        .find_map(|file| recorded(file, host))
+}
+
+/// Whether a process exists and is not a zombie. A daemon that ccm has started is its child, and
+/// stays a zombie until the next command.
+pub(super) fn is_alive(pid: u32, host: &dyn Host) -> bool {
+    exists(&format!("/proc/{pid}"), host)
+        && !text_of(&format!("/proc/{pid}/status"), host).contains("\nState:\tZ")
+}
+
+/// The process id that follows a label in a text.
+pub(super) fn after(label: &str, text: &str) -> Option<u32> {
+    let (_, rest) = text.split_once(label)?;
+    rest.split(|letter: char| !letter.is_ascii_digit())
+        .next()?
+        .parse()
+        .ok()
+}
+
+/// Here `<name>` stands for all names that the process may have.
+const BY_NAME: Question = Question {
+    line: "pidof <name>",
+    parse: None,
+    answers: &[
+        (Sign::Code(0), "running", Answer::Yes),
+        (Sign::Code(1), "not running", Answer::No),
+    ],
+};

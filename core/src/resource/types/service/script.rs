@@ -7,6 +7,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use crate::text::path;
+
 /// What an init script reveals about the process of its service.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Script {
@@ -16,6 +18,13 @@ pub(super) struct Script {
     pub(super) processes: Vec<String>,
     /// What its `status` looks at, if that is one process only.
     pub(super) status: Option<Status>,
+    /// Whether it accepts `status`. Other scripts print their usage then, or even start something.
+    pub(super) knows_status: bool,
+    /// Whether it has the name of a program where that of a daemon is expected.
+    names_program: bool,
+    /// All words outside of comments, each between spaces.
+    words: String,
+    variables: Variables,
 }
 
 /// What decides the `status` of a script of Debian.
@@ -26,7 +35,20 @@ pub(super) struct Status {
 }
 
 /// The words that precede the name of the program.
-const BEFORE_PROGRAM: [&str; 7] = ["-x", "--exec", "-a", "--startas", "-n", "--name", "killall"];
+const BEFORE_PROGRAM: [&str; 10] = [
+    "-x",
+    "--exec",
+    "-a",
+    "--startas",
+    "-n",
+    "--name",
+    "killall",
+    "pkill",
+    "pidof",
+    "service_start",
+];
+/// The words that start or end a process in the background.
+const ABOUT_DAEMONS: &str = "& start-stop-daemon service_start kill killall killproc pkill pidof";
 /// Programs that run scripts. Their name does not identify a service.
 const RUNNERS: [&str; 4] = ["sh", "ash", "bash", "env"];
 
@@ -37,12 +59,13 @@ impl Script {
         let mut statuses = Vec::new();
         let mut pid_files = Vec::new();
         let mut processes = Vec::from([service.to_string()]);
+        let (mut all_words, mut names_program) = (String::from(" "), false);
         for line in text
             .lines()
             .filter(|line| !line.trim_start().starts_with('#'))
         {
             assign(line, &mut variables);
-            let separates = |letter: char| letter.is_whitespace() || "\"'=;()`".contains(letter);
+            let separates = |letter: char| letter.is_whitespace() || "\"'=;()`>".contains(letter);
             let words: Vec<String> = line
                 .split(separates)
                 .filter(|word| !word.is_empty())
@@ -50,6 +73,7 @@ impl Script {
                 .collect();
             let is_pid_file = |word: &&String| word.starts_with('/') && word.ends_with("pid");
             pid_files.extend(words.iter().filter(is_pid_file).cloned());
+            all_words.extend(words.iter().flat_map(|word| [word, " "]));
             statuses.extend(status(&words));
             for pair in words.windows(2) {
                 if pair[0] == "." && pair[1].starts_with("/etc/") {
@@ -63,6 +87,9 @@ impl Script {
                     && !program.is_empty()
                     && !program.starts_with(['-', '$'])
                     && !RUNNERS.contains(&program);
+                // `-x`, `-a` and `-n` are also operators of `test`.
+                let is_test = || words.iter().any(|word| word == "[" || word == "test");
+                names_program |= is_program && !(pair[0].starts_with('-') && is_test());
                 if is_program && !processes.iter().any(|known| known == program) {
                     processes.push(program.to_string());
                 }
@@ -76,7 +103,43 @@ impl Script {
             pid_files,
             processes,
             status: only,
+            // On Debian, a script may leave all commands to `init-d-script`.
+            knows_status: text.contains("status") || text.contains("init-d-script"),
+            names_program,
+            words: all_words,
+            variables,
         }
+    }
+
+    /// Whether the script has a word, or several in a row.
+    pub(super) fn has(&self, words: &str) -> bool {
+        self.words.contains(&[" ", words, " "].concat())
+    }
+
+    /// Whether the script has the path of a program with this name.
+    pub(super) fn has_program(&self, name: &str) -> bool {
+        let is_data = |word: &str| {
+            ["/etc/", "/run/", "/var/", "/dev/"]
+                .iter()
+                .any(|top| word.starts_with(top))
+        };
+        let mut paths = self.words.split(' ').filter(|word| word.starts_with('/'));
+        paths.any(|word| path::name(word) == name && !is_data(word))
+    }
+
+    /// The last value of a variable.
+    pub(super) fn value(&self, name: &str) -> Option<&str> {
+        self.variables.get(name).map(String::as_str)
+    }
+
+    /// Whether the script leaves a process running.
+    pub(super) fn has_daemon(&self) -> bool {
+        !self.pid_files.is_empty() || ABOUT_DAEMONS.split(' ').any(|word| self.has(word))
+    }
+
+    /// Whether the script leaves a process running, and says how to find it.
+    pub(super) fn names_daemon(&self) -> bool {
+        !self.pid_files.is_empty() || self.names_program && self.has_daemon()
     }
 }
 

@@ -1,0 +1,92 @@
+//! The end of a run: what services have left for it, and the refreshes that stay due.
+
+use alloc::vec::Vec;
+
+use super::event::Properties;
+use super::{Event, Note, Run, Stage, Tally, warn};
+use crate::resource::Ready;
+use crate::resource::service::later::{self, FollowUp};
+use crate::value::Text;
+
+/// A resource that was reported and can still fail.
+#[derive(Debug)]
+pub(super) struct Unfinished {
+    follow_up: FollowUp,
+    resource: Ready,
+    event: Event,
+    within: Option<Text>,
+}
+
+/// Keeps what the resource of an event leaves for the end.
+pub(super) fn note(event: &Event, run: &Run, stage: &mut Stage<'_>) {
+    if event.noop || !(event.outcome.changed || event.outcome.failed) {
+        return;
+    }
+    let mut later = later::of(&stage.session.known);
+    later.note_change(event.kind.name, &event.name);
+    if let Some(follow_up) = later.take()
+        && let Some(Properties::Resolved(resource)) = &event.properties
+        && (follow_up.ends_run() || !event.outcome.failed)
+    {
+        stage.session.unfinished.push(Unfinished {
+            follow_up,
+            resource: resource.clone(),
+            event: event.clone(),
+            within: run.within.clone(),
+        });
+    }
+}
+
+/// Ends the run of the outermost manifest.
+pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
+    if let Err(error) = later::of(&stage.session.known).load_new_units(&mut *stage.host) {
+        stage.observer.note(&Note::Fault(&error));
+    }
+    let mut last = Vec::new();
+    for unfinished in core::mem::take(&mut stage.session.unfinished) {
+        if unfinished.follow_up.ends_run() {
+            last.push(unfinished);
+        } else {
+            finish(unfinished, tally, stage);
+        }
+    }
+    // The restart of ccm's own service is written down first, or the next run would repeat it.
+    for unfinished in &last {
+        if stage.host.stop_requested().is_none() {
+            let saved = stage.session.done(&unfinished.resource, &mut *stage.host);
+            warn(saved, stage);
+        }
+    }
+    let ended = stage.session.end(is_complete, &mut *stage.host);
+    warn(ended, stage);
+    for unfinished in last {
+        finish(unfinished, tally, stage);
+    }
+}
+
+/// Carries out a follow-up. If that fails, the resource is reported again.
+fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
+    let Unfinished {
+        follow_up,
+        resource,
+        mut event,
+        within,
+    } = unfinished;
+    let result = follow_up.carry_out(&later::of(&stage.session.known), &mut *stage.host);
+    let (Err(error), None) = (result, stage.host.stop_requested()) else {
+        return;
+    };
+    if event.outcome.failed {
+        return stage.observer.note(&Note::Fault(&error));
+    }
+    event.fail(error, &resource.common);
+    (event.reached, event.status) = ("".into(), None);
+    tally.changed = tally.changed.saturating_sub(1);
+    tally.failed += 1;
+    if let Err(error) = stage.session.record_late_failure(&event, &mut *stage.host) {
+        stage
+            .observer
+            .note(&Note::Fault(&error.doing("saving the event")));
+    }
+    stage.observer.event(&event, within.as_deref());
+}

@@ -1,0 +1,209 @@
+//! Decides what to change about a service, and changes it.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::all::Reported;
+use super::init::{Answer, Boots};
+use super::later::{self, Step};
+use super::state::{State, observe};
+use super::unit::Unit;
+use super::{Ensure, OnChange, Service, mark};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::{Context, Done, Occasion};
+
+/// The changes that are necessary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Action {
+    pub(super) run: Option<Verb>,
+    pub(super) enable: Option<Boot>,
+    pub(super) mask: Option<bool>,
+}
+
+/// A change of whether the service starts at boot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Boot {
+    Enable,
+    /// The service is enabled, but its unit file has changed since.
+    Reenable,
+    Disable,
+}
+
+impl Boot {
+    pub(super) fn from_enable(enable: bool) -> Self {
+        if enable { Self::Enable } else { Self::Disable }
+    }
+}
+
+/// A change of whether the service runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Verb {
+    Start,
+    /// The service has crashed. Only OpenRC reports that.
+    StartCrashed,
+    Stop,
+    Restart,
+    Reload,
+}
+
+impl Verb {
+    /// The words for it in a command line of an init system.
+    pub(super) fn words(self) -> &'static str {
+        match self {
+            Self::Start => "start",
+            // OpenRC still counts a crashed service as started, and would do nothing.
+            Self::StartCrashed => "zap start",
+            Self::Stop => "stop",
+            Self::Restart => "restart",
+            Self::Reload => "reload",
+        }
+    }
+}
+
+impl Action {
+    /// What a dry run reports.
+    pub(super) fn would(self) -> String {
+        let run = self.run.map(|verb| match verb {
+            Verb::Start | Verb::StartCrashed => "started",
+            Verb::Stop => "stopped",
+            Verb::Restart => "restarted via subscribe",
+            Verb::Reload => "reloaded via subscribe",
+        });
+        let enable = self.enable.map(|enable| match enable {
+            Boot::Enable => "enabled",
+            Boot::Reenable => "re-enabled",
+            Boot::Disable => "disabled",
+        });
+        let mask = self
+            .mask
+            .map(|mask| if mask { "masked" } else { "unmasked" });
+        let parts: Vec<&str> = run.into_iter().chain(enable).chain(mask).collect();
+        format!("Would have {}", parts.join(", would have "))
+    }
+}
+
+/// Decides what to change.
+pub(super) fn decide(wanted: &Service, seen: &State, occasion: Occasion) -> Option<Action> {
+    let run = verb(wanted, seen.runs.answer, occasion.refresh);
+    let enable = wanted.enable.and_then(|enable| match seen.boots.answer {
+        Answer::Unknown | Answer::Always => None,
+        Answer::Outdated if enable => Some(Boot::Reenable),
+        Answer::Partly => Some(Boot::from_enable(enable)),
+        _ => (enable != seen.is_enabled()).then_some(Boot::from_enable(enable)),
+    });
+    // A mask that ends with the next boot is neither what `true` nor what `false` asks for.
+    let is_temporary = seen.boots.word == "masked-runtime";
+    let mask = wanted
+        .mask
+        .filter(|mask| *mask != seen.is_masked() || is_temporary);
+    let action = Action { run, enable, mask };
+    (run.is_some() || enable.is_some() || mask.is_some()).then_some(action)
+}
+
+/// A refresh restarts a service that runs, or is starting with its old configuration, and repeats a
+/// job. A service that must be started or stopped anyway needs no restart.
+fn verb(wanted: &Service, runs: Answer, refresh: bool) -> Option<Verb> {
+    use Answer::{Crashed, Ended, Failing, No, Skipped, Soon, Unknown, Unwatched, Yes};
+    use Ensure::{Running, Stopped};
+    match (wanted.ensure, runs) {
+        (_, Unknown | Skipped) | (Some(Stopped), No | Crashed | Unwatched | Ended) => None,
+        (Some(Stopped), _) => Some(Verb::Stop),
+        (_, Yes) if refresh && wanted.on_change == OnChange::Reload => Some(Verb::Reload),
+        (_, Yes | Soon) | (Some(Running), Ended | Failing) if refresh => Some(Verb::Restart),
+        (None, _) | (Some(Running), Yes | Ended) => None,
+        (Some(Running), Crashed) => Some(Verb::StartCrashed),
+        (Some(Running), _) => Some(Verb::Start),
+    }
+}
+
+/// Makes the changes.
+///
+/// # Errors
+/// When a command fails. The error has its exit code and the end of its output.
+pub(super) fn carry_out(
+    wanted: &Service,
+    cx: &Context<'_, Service>,
+    mut action: Action,
+    host: &mut dyn Host,
+) -> Result<Done> {
+    let (name, init) = (&cx.common.name, cx.provider);
+    if action.mask == Some(false) {
+        Unit::find(name, init, host)?.mask(false, host)?;
+        // The mask has hidden whether the service is enabled.
+        let seen = observe(wanted, name, init, Reported::default(), host)?;
+        match decide(wanted, &seen, cx.occasion) {
+            Some(rest) => action = rest,
+            None => return Ok(Done::default()),
+        }
+    }
+    let unit = Unit::find(name, init, host)?;
+    // runit can only start a service that is enabled.
+    if matches!(init.boots, Boots::Watched) {
+        change_boot(&unit, action.enable.take(), host)?;
+    }
+    let done = match action.run {
+        Some(verb) => change_run(&unit, verb, cx, host),
+        None => Ok(Done::default()),
+    };
+    // A service that does not start now may well start at the next boot.
+    let enabled = change_boot(&unit, action.enable, host);
+    let done = done?;
+    enabled?;
+    if action.mask == Some(true) {
+        unit.mask(true, host)?;
+    }
+    Ok(done)
+}
+
+fn change_boot(unit: &Unit, boot: Option<Boot>, host: &mut dyn Host) -> Result<()> {
+    let Some(boot) = boot else {
+        return Ok(());
+    };
+    if unit.init.rules.is_job(unit, host) {
+        mark::keep(unit, host)?;
+    }
+    unit.init.rules.enable(unit, boot != Boot::Disable, host)
+}
+
+/// Starts, stops, restarts or reloads a service, unless that must wait for the end of the run.
+fn change_run(
+    unit: &Unit,
+    verb: Verb,
+    cx: &Context<'_, Service>,
+    host: &mut dyn Host,
+) -> Result<Done> {
+    let rules = unit.init.rules;
+    let mut later = later::of(cx.known);
+    later.prepare(unit, host)?;
+    let is_start = matches!(verb, Verb::Start | Verb::StartCrashed);
+    if !is_start && rules.is_own(unit, host) {
+        later.add(unit, Step::Act(verb));
+        return Ok(postponed(verb, "runs ccm"));
+    }
+    if verb != Verb::Stop && rules.waits_for_run(unit, host) {
+        rules.act_detached(unit, verb, host)?;
+        later.add(unit, Step::Queued);
+        return Ok(postponed(verb, "is ordered after the unit that runs ccm"));
+    }
+    let done = rules.act(unit, verb, host)?;
+    if rules.is_job(unit, host) {
+        mark::set(unit, verb, host)?;
+    } else if verb != Verb::Stop {
+        let (since, process) = (host.monotonic(), rules.process(unit, host));
+        later.add(unit, Step::Check { since, process });
+    }
+    Ok(done)
+}
+
+fn postponed(verb: Verb, reason: &str) -> Done {
+    let warning = format!(
+        "the service {reason}, so its {} follows this run and is not checked",
+        verb.words()
+    );
+    Done {
+        warnings: Vec::from([warning]),
+        ..Done::default()
+    }
+}

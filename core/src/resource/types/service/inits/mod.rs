@@ -1,0 +1,92 @@
+//! The init systems. Each has a module with its row of [`INITS`] and its [`Rules`].
+
+use core::fmt::Debug;
+use core::panic::RefUnwindSafe;
+
+use super::action::Verb;
+use super::init::{Init, Report};
+use super::own;
+use super::unit::Unit;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Done;
+
+mod openrc;
+pub(super) mod procd;
+pub(super) mod runit;
+pub(super) mod systemd;
+mod sysv;
+
+/// The init systems. If several are installed, ccm uses the running one, or else the first.
+pub static INITS: [Init; 5] = [
+    systemd::INIT,
+    openrc::INIT,
+    procd::INIT,
+    sysv::INIT,
+    runit::INIT,
+];
+
+/// The behaviour of an init system beyond its command lines. The defaults only use those lines.
+pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
+    /// The service that a name stands for, which is another one if the name is an alias.
+    fn resolve(&self, unit: Unit, _host: &dyn Host) -> Unit {
+        unit
+    }
+
+    /// Whether a service runs. `reported` is the answer to the question for all services.
+    fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report>;
+
+    /// Whether a service starts at boot.
+    fn boots(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        unit.ask_boots(reported, host)
+    }
+
+    /// Whether a service leaves nothing that shows that it has run, so that it needs a mark.
+    fn is_job(&self, _unit: &Unit, _host: &dyn Host) -> bool {
+        false
+    }
+
+    /// The main process of a service.
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32>;
+
+    /// Whether the init system has started a service again after its process had ended. `first` is
+    /// the process after the start, unless another command may have restarted the service.
+    fn has_respawned(&self, _unit: &Unit, _first: Option<u32>, _host: &dyn Host) -> bool {
+        false
+    }
+
+    /// Whether stopping a service would end this run.
+    fn is_own(&self, unit: &Unit, host: &dyn Host) -> bool {
+        own::is_own(unit, &unit.script_text(host), host)
+    }
+
+    /// Whether the init system does not start a service before this run has ended.
+    fn waits_for_run(&self, _unit: &Unit, _host: &dyn Host) -> bool {
+        false
+    }
+
+    /// Makes an init system that keeps a copy of the service files read them again.
+    fn load_files(&self, _unit: &Unit, _host: &mut dyn Host) -> Result<()> {
+        Ok(())
+    }
+
+    /// Starts, stops, restarts or reloads a service.
+    fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
+        unit.act(verb, host).map(|_| Done::default())
+    }
+
+    /// As [`Rules::act`], but does not wait, and goes on after this process has ended.
+    fn act_detached(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
+        own::detach(unit, &unit.line(verb), host)
+    }
+
+    /// The words for a verb in a command line.
+    fn words(&self, verb: Verb) -> &'static str {
+        verb.words()
+    }
+
+    /// Makes a service start at boot, or prevents that.
+    fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        unit.enable(enable, host)
+    }
+}

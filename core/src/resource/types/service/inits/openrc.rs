@@ -1,0 +1,137 @@
+//! OpenRC: Alpine and Gentoo.
+
+use alloc::format;
+
+use super::Rules;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::Offer;
+use crate::resource::types::service::all::{Layout, Overview};
+use crate::resource::types::service::init::Answer::{
+    Crashed, Failing, Missing, No, Partly, Soon, Unknown, Yes,
+};
+use crate::resource::types::service::init::Sign::{Code, Holds};
+use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::process;
+use crate::resource::types::service::unit::{Unit, exists, text_of};
+
+pub(super) const INIT: Init = Init {
+    offer: Offer {
+        name: "openrc",
+        needs: &["rc-service", "rc-update"],
+        home: &["/run/openrc"],
+    },
+    act: "rc-service <name> <verb>",
+    has_scripts: false,
+    runs: Question {
+        line: "rc-service <name> status",
+        parse: None,
+        answers: &[
+            (Code(0), "started", Yes),
+            (Code(3), "stopped", No),
+            (Code(4), "stopping", Soon),
+            (Code(8), "starting", Soon),
+            // Started, and waiting for an event, such as a network cable.
+            (Code(16), "inactive", Yes),
+            (Code(32), "crashed", Crashed),
+            (Code(64), "unsupervised", Crashed),
+            (Holds("openrc did not boot"), "offline", Unknown),
+            (Holds("does not exist"), "not found", Missing),
+            // Debian runs SysV scripts under OpenRC, and these have their own exit codes.
+            (Code(1), "dead", No),
+            (Code(2), "dead", No),
+        ],
+    },
+    all: Some(Overview {
+        line: "rc-status --nocolor --servicelist",
+        layout: Layout::Table,
+    }),
+    explain: None,
+    boots: Boots::Asked(Question {
+        line: "rc-update show",
+        parse: Some(runlevels),
+        answers: &[(Code(0), "disabled", No)],
+    }),
+    enable: &["rc-update add <name> default"],
+    disable: &["rc-update -a del <name>"],
+    mask: None,
+    rules: &OpenRc,
+};
+
+/// The runlevels that every machine passes through.
+const USUAL: [&str; 4] = ["sysinit", "boot", "default", "shutdown"];
+const RUNLEVELS: &str = "/etc/runlevels";
+const ENABLED: Report = Report::new("enabled", Yes);
+
+#[derive(Debug)]
+struct OpenRc;
+
+impl Rules for OpenRc {
+    fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let report = unit.ask_runs(reported, host)?;
+        let Some(child) = child(unit, host).filter(|_| exists("/proc/1", host)) else {
+            return Ok(report);
+        };
+        match (report.word, process::is_alive(child, host)) {
+            // OpenRC only looks at the supervisor.
+            ("started", false) => Ok(Report::new("respawning", Failing)),
+            // A start would add a second process, and a stop would leave this one.
+            ("unsupervised", true) => Err(Error::invalid(format!(
+                "service {} has lost its supervisor, so OpenRC cannot stop it: end process {child}",
+                unit.name
+            ))),
+            _ => Ok(report),
+        }
+    }
+
+    fn boots(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let report = unit.ask_boots(reported, host)?;
+        let is_enabled = report.answer == Partly && is_in_custom_runlevel(&unit.name, host);
+        Ok(if is_enabled { ENABLED } else { report })
+    }
+
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+        child(unit, host).or_else(|| process::of_script(unit, host))
+    }
+
+    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> bool {
+        let respawns = supervised(unit, "start_count", host);
+        respawns.is_some_and(|count| count > 0) && child(unit, host) != first
+    }
+}
+
+/// The process that `supervise-daemon` has started last.
+fn child(unit: &Unit, host: &dyn Host) -> Option<u32> {
+    supervised(unit, "child_pid", host)
+}
+
+/// A number that `supervise-daemon` keeps about a service.
+fn supervised(unit: &Unit, key: &str, host: &dyn Host) -> Option<u32> {
+    process::recorded(&format!("/run/openrc/options/{}/{key}", unit.name), host)
+}
+
+/// Reads lines such as `web | default nonetwork`.
+fn runlevels(name: &str, text: &str) -> Option<Report> {
+    let mut rows = text.lines().filter_map(|line| line.split_once('|'));
+    let (_, levels) = rows.find(|(service, _)| service.trim() == name)?;
+    let is_usual = levels
+        .split_whitespace()
+        .any(|level| USUAL.contains(&level));
+    Some(if is_usual {
+        ENABLED
+    } else {
+        Report::new("in another runlevel", Partly)
+    })
+}
+
+/// Whether a service is in the runlevel that this machine has booted, or in one stacked on it.
+fn is_in_custom_runlevel(name: &str, host: &dyn Host) -> bool {
+    let folder = match text_of("/run/openrc/softlevel", host).trim() {
+        "" | "nonetwork" | "single" | "sysinit" | "boot" => format!("{RUNLEVELS}/default"),
+        current => format!("{RUNLEVELS}/{current}"),
+    };
+    let entries = host.list(&folder).unwrap_or_default();
+    entries
+        .iter()
+        .any(|entry| entry == name || exists(&format!("{folder}/{entry}/{name}"), host))
+}

@@ -1,0 +1,183 @@
+//! procd: OpenWrt.
+//!
+//! procd only knows the scripts that set `USE_PROCD`. Their `start` succeeds even if it has started
+//! nothing, so the instances that procd lists decide.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Rules;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Offer;
+use crate::resource::types::service::all::{Layout, Overview};
+use crate::resource::types::service::init::Answer::{
+    Ended, Failing, No, Outdated, Partly, Unknown, Yes,
+};
+use crate::resource::types::service::init::Sign::{Code, Holds};
+use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::script::Script;
+use crate::resource::types::service::unit::{Unit, order};
+use crate::resource::types::service::{mark, process};
+use crate::text::path;
+use crate::value::{Map, Value, json};
+
+pub(super) const INIT: Init = Init {
+    offer: Offer {
+        name: "procd",
+        needs: &["/sbin/procd", "ubus"],
+        home: &[],
+    },
+    act: "<script> <verb>",
+    has_scripts: true,
+    runs: Question {
+        line: r#"ubus call service list {"name":"<name>"}"#,
+        parse: Some(|name, text| Some(state(json::parse(text).ok()?.as_map()?.get(name)))),
+        answers: &[
+            (Holds("Failed to connect"), "offline", Unknown),
+            (Holds(r#""running": true"#), "running", Yes),
+            (Code(0), "inactive", No),
+        ],
+    },
+    all: Some(Overview {
+        line: "ubus call service list",
+        layout: Layout::Object,
+    }),
+    explain: None,
+    boots: Boots::Linked(&[LINKS]),
+    enable: &["<script> enable"],
+    disable: &["<script> disable"],
+    mask: None,
+    rules: &Procd,
+};
+
+const LINKS: &str = "/etc/rc.d";
+const INACTIVE: Report = Report::new("inactive", No);
+/// Started, and without an instance. That is right for a service that only applies settings.
+const ACTIVE: Report = Report::new("active", Yes);
+const ENDED: Report = Report::new("ended", Ended);
+
+#[derive(Debug)]
+struct Procd;
+
+impl Rules for Procd {
+    fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let report = unit.ask_runs(reported, host)?;
+        let script = unit.read_script(host);
+        match report {
+            INACTIVE if is_job(&script) => mark::state(unit, &script, host),
+            INACTIVE if !uses_procd(&script) => process::runs_unaided(unit, &script, host),
+            // A trigger of the service can still start it.
+            ACTIVE if has_command(&script) => Ok(Report::new("no instance", Partly)),
+            // procd no longer lists `respawn` once it has given up.
+            ENDED if script.has("respawn") => Ok(Report::DEAD),
+            _ => Ok(report),
+        }
+    }
+
+    fn boots(&self, unit: &Unit, _: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let script = unit.read_script(host);
+        let only_stops = script.value("START").is_none() && script.value("STOP").is_some();
+        let links = links(unit, if only_stops { 'K' } else { 'S' }, host);
+        Ok(match start_link(unit, &script) {
+            Some(wanted) if links.iter().any(|link| *link != wanted) => {
+                Report::new("linked", Outdated)
+            }
+            _ => Report::linked(!links.is_empty()),
+        })
+    }
+
+    fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
+        is_job(&unit.read_script(host))
+    }
+
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+        let listed = process::after("\"pid\": ", &unit.printed(INIT.runs.line, host));
+        listed.or_else(|| process::of_script(unit, host))
+    }
+
+    /// `enable` leaves the link of an earlier `START`, and `disable` only finds two digits.
+    fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        unit.enable(enable, host)?;
+        let mut left = links(unit, 'S', host);
+        if enable {
+            let wanted = start_link(unit, &unit.read_script(host));
+            let Some(at) = left.iter().position(|link| Some(link) == wanted.as_ref()) else {
+                return Ok(());
+            };
+            left.remove(at);
+        } else {
+            left.extend(links(unit, 'K', host));
+        }
+        left.iter()
+            .try_for_each(|link| host.remove(&format!("{LINKS}/{link}")))
+    }
+}
+
+/// The state of a service, given its member in the answer of `ubus`.
+pub(in crate::resource::types::service) fn state(service: Option<&Value>) -> Report {
+    let Some(service) = service else {
+        return INACTIVE;
+    };
+    let instances = service
+        .as_map()
+        .and_then(|map| map.get("instances")?.as_map());
+    let instances = instances.into_iter().flat_map(Map::iter);
+    let instances: Vec<&Map> = instances
+        .filter_map(|(_, instance)| instance.as_map())
+        .collect();
+    let any = |test: fn(&Map) -> bool| instances.iter().copied().any(test);
+    if instances.is_empty() {
+        ACTIVE
+    } else if any(|instance| instance.get("running") == Some(&Value::Bool(true))) {
+        Report::new("running", Yes)
+    } else if any(|instance| instance.get("respawn").is_some()) {
+        Report::new("respawning", Failing)
+    } else if any(|instance| instance.get("exit_code") != Some(&Value::from(0_i64))) {
+        Report::FAILED
+    } else {
+        ENDED
+    }
+}
+
+fn uses_procd(script: &Script) -> bool {
+    script.has("USE_PROCD") || script.has("start_service")
+}
+
+fn is_job(script: &Script) -> bool {
+    !uses_procd(script) && !script.names_daemon()
+}
+
+/// Whether a script gives procd a program to run.
+fn has_command(script: &Script) -> bool {
+    let calls = [
+        "procd_set_param command",
+        "procd_append_param command",
+        "procd_add_instance",
+    ];
+    calls.iter().any(|call| script.has(call))
+}
+
+/// The name of the link that `enable` makes.
+fn start_link(unit: &Unit, script: &Script) -> Option<String> {
+    let start = script
+        .value("START")
+        .filter(|start| start.parse::<u32>().is_ok())?;
+    Some(format!("S{start}{}", unit.name))
+}
+
+/// The names of the links that start (`S`) or stop (`K`) a service.
+fn links(unit: &Unit, letter: char, host: &dyn Host) -> Vec<String> {
+    // The name alone is ambiguous without a fixed number of digits: `S506in4`.
+    let leads_there = |link: &str| {
+        let target = host.read_link(&format!("{LINKS}/{link}"));
+        target.is_ok_and(|target| path::name(&target) == unit.name)
+    };
+    let mut links = host.list(LINKS).unwrap_or_default();
+    links.retain(|link| {
+        let may_be = link.starts_with(letter) && link.ends_with(&unit.name);
+        may_be && (order(link, &unit.name).is_some() || leads_there(link))
+    });
+    links
+}

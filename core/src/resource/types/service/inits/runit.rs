@@ -1,0 +1,197 @@
+//! runit: Void Linux, and containers.
+
+use alloc::format;
+use alloc::string::String;
+use core::time::Duration;
+
+use super::Rules;
+use crate::error::Result;
+use crate::host::{Attributes, Content, Host};
+use crate::resource::system::processes;
+use crate::resource::types::service::action::Verb;
+use crate::resource::types::service::all::{Layout, Overview};
+use crate::resource::types::service::init::Answer::{
+    Failing, Missing, No, Soon, Unknown, Unwatched, Yes,
+};
+use crate::resource::types::service::init::Sign::{Holds, Word};
+use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::unit::{POLL_INTERVAL, Unit, has_passed, text_of};
+use crate::resource::types::service::{own, process};
+use crate::resource::{Done, Offer};
+
+pub(super) const INIT: Init = Init {
+    offer: Offer {
+        name: "runit",
+        needs: &["sv"],
+        home: &["/run/runit"],
+    },
+    act: "sv <verb> <name>",
+    has_scripts: false,
+    runs: Question {
+        line: "sv status <name>",
+        parse: Some(wish),
+        answers: &[
+            (Word, "run", Yes),
+            (Word, "down", No),
+            (Word, "finish", Soon),
+            (
+                Holds("change to service directory"),
+                "not linked",
+                Unwatched,
+            ),
+            // runit notices a new link within five seconds.
+            (Holds("open supervise/ok"), NOT_WATCHED, Soon),
+            (Holds("runsv not running"), NOT_WATCHED, Soon),
+        ],
+    },
+    all: Some(Overview {
+        line: "sv status <names>",
+        layout: Layout::Lines,
+    }),
+    explain: None,
+    boots: Boots::Watched,
+    enable: &[],
+    disable: &[],
+    mask: None,
+    rules: &Runit,
+};
+
+/// The directory with all services of runit.
+const SERVICES: &str = "/etc/sv";
+/// The directories that runit may watch. The first one that exists is used.
+const WATCHED: [&str; 4] = [
+    "/var/service",
+    "/etc/service",
+    "/service",
+    "/etc/runit/runsvdir/default",
+];
+const NOT_WATCHED: &str = "not watched yet";
+/// How long a daemon may take to end, as with systemd.
+const STOP_TIMEOUT: Duration = Duration::from_secs(90);
+
+#[derive(Debug)]
+struct Runit;
+
+impl Rules for Runit {
+    fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let report = unit.ask_runs(reported, host)?;
+        let is_unlinked = report.answer == Unwatched;
+        let service = format!("{SERVICES}/{}", unit.name);
+        Ok(if is_unlinked && host.stat_target(&service)?.is_none() {
+            Report::new(report.word, Missing)
+        } else if (is_unlinked || report.word == NOT_WATCHED) && is_offline(host) {
+            Report::new("offline", Unknown)
+        } else {
+            report
+        })
+    }
+
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+        process::after("(pid ", without_logger(&unit.printed(INIT.runs.line, host)))
+    }
+
+    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> bool {
+        first.is_some() && self.process(unit, host) != first
+    }
+
+    fn is_own(&self, unit: &Unit, host: &dyn Host) -> bool {
+        let script = format!("{}/run", link(unit, host).unwrap_or_default());
+        own::is_own(unit, &text_of(&script, host), host)
+    }
+
+    /// `sv` gives up after seven seconds, while runit goes on. A longer limit for `sv` would also
+    /// delay the error for a daemon that does not start.
+    fn act(&self, unit: &Unit, mut verb: Verb, host: &mut dyn Host) -> Result<Done> {
+        let began = host.monotonic();
+        let mut output = unit.try_run(&unit.line(verb), host)?;
+        if output.code != 0 && is_ending(&String::from_utf8_lossy(&output.stdout)) {
+            while is_ending(&unit.printed(INIT.runs.line, host)) {
+                if has_passed(STOP_TIMEOUT, began, host) {
+                    return Err(unit.failure(verb, &output, host));
+                }
+                host.sleep(POLL_INTERVAL);
+            }
+            if verb == Verb::Restart {
+                verb = Verb::Start;
+            }
+            output = unit.try_run(&unit.line(verb), host)?;
+        }
+        unit.judge(verb, output, host).map(|_| Done::default())
+    }
+
+    fn words(&self, verb: Verb) -> &'static str {
+        if verb == Verb::Reload {
+            "hup"
+        } else {
+            verb.words()
+        }
+    }
+
+    /// Creates or removes the file `down`, and the link that makes runit watch the service.
+    fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        let link = link(unit, host)?;
+        let add_down = |folder: &str, host: &mut dyn Host| {
+            let file = format!("{folder}/down");
+            let written = host.write(&file, Content::Bytes(b""), &Attributes::default());
+            written.map(drop)
+        };
+        if !enable {
+            return add_down(&link, host);
+        }
+        if host.stat(&link)?.is_none() {
+            // runit starts a service when it finds the link, unless there is a file `down`. After
+            // that, the file does not matter until the next boot.
+            let service = format!("{SERVICES}/{}", unit.name);
+            add_down(&service, host)?;
+            unit.run(&format!("ln -s {service} {link}"), host)?;
+            unit.settled(None, host)?;
+        }
+        host.remove(&format!("{link}/down"))
+    }
+}
+
+/// Whether a service is linked, and not held down.
+pub(in crate::resource::types::service) fn is_enabled(
+    unit: &Unit,
+    host: &dyn Host,
+) -> Result<bool> {
+    let link = link(unit, host)?;
+    Ok(host.stat(&link)?.is_some() && host.stat(&format!("{link}/down"))?.is_none())
+}
+
+/// The path of the link that makes runit watch the service.
+fn link(unit: &Unit, host: &dyn Host) -> Result<String> {
+    for folder in WATCHED {
+        if host.stat_target(folder)?.is_some() {
+            return Ok(format!("{folder}/{}", unit.name));
+        }
+    }
+    Ok(format!("{}/{}", WATCHED[0], unit.name))
+}
+
+/// Whether nothing would notice a new link.
+fn is_offline(host: &dyn Host) -> bool {
+    host.is_in_chroot() || matches!(processes::is_running("runsvdir", host), Ok(false))
+}
+
+/// The state of a service that is not as runit was told.
+fn wish(_name: &str, status: &str) -> Option<Report> {
+    let status = without_logger(status);
+    if status.contains(", want up") {
+        return Some(Report::new("down, want up", Failing));
+    }
+    status
+        .contains(", want down")
+        .then_some(Report::new("run, want down", Soon))
+}
+
+/// Whether the old process of a service, or its script `finish`, still runs.
+fn is_ending(status: &str) -> bool {
+    let status = without_logger(status).trim_start_matches("timeout: ");
+    status.contains(", got TERM") || status.starts_with("finish:")
+}
+
+/// The status of a service is followed by that of its logger.
+fn without_logger(status: &str) -> &str {
+    status.split(';').next().unwrap_or_default()
+}

@@ -1,0 +1,166 @@
+//! The names of units, and the settings in their files. See systemd.unit(5).
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::host::Host;
+use crate::resource::types::service::unit::{exists, text_of};
+use crate::text::path;
+
+/// The directory of the administrator.
+pub(super) const LOCAL: &str = "/etc/systemd/system";
+/// The directory that is empty after a boot.
+pub(super) const RUNTIME: &str = "/run/systemd/system";
+/// The directories with unit files. The first file found is used.
+pub(super) const UNITS: [&str; 5] = [
+    LOCAL,
+    RUNTIME,
+    "/usr/local/lib/systemd/system",
+    "/usr/lib/systemd/system",
+    "/lib/systemd/system",
+];
+/// The endings of the names of units.
+const KINDS: &str = "service socket target timer path mount automount swap slice scope device";
+/// The longest chain of aliases that is followed.
+const MAX_ALIASES: usize = 8;
+
+/// The settings of a unit, with those of its drop-in files. Empty if it has no file.
+pub(super) struct UnitFile {
+    /// The name with its ending.
+    pub(super) name: String,
+    /// Keys such as `[Service]Type`, and their values, in the order of the files.
+    settings: Vec<(String, String)>,
+}
+
+impl UnitFile {
+    pub(super) fn read(name: &str, host: &dyn Host) -> Self {
+        let mut file = Self {
+            name: full_name(name),
+            settings: Vec::new(),
+        };
+        for path in find(&file.name, host)
+            .into_iter()
+            .chain(drop_ins(&file.name, host))
+        {
+            file.add(&text_of(&path, host));
+        }
+        file
+    }
+
+    fn add(&mut self, text: &str) {
+        let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+        let lines: Vec<&str> = lines.filter(|line| !line.starts_with(['#', ';'])).collect();
+        let text = lines.join("\n").replace("\\\n", " ");
+        let mut section = "";
+        for line in text.lines() {
+            if line.starts_with('[') {
+                section = line;
+            } else if let Some((key, value)) = line.split_once('=') {
+                self.settings
+                    .push(([section, key.trim()].concat(), value.trim().to_string()));
+            }
+        }
+    }
+
+    /// The words of a setting, those of the last line first. An empty value clears earlier ones.
+    pub(super) fn words(&self, key: &str) -> Vec<&str> {
+        let lines = self.settings.iter().rev().filter(|(name, _)| name == key);
+        let lines = lines.take_while(|(_, value)| !value.is_empty());
+        lines
+            .flat_map(|(_, value)| value.split_whitespace())
+            .collect()
+    }
+
+    /// Whether the unit is inactive again after a successful start.
+    pub(super) fn is_job(&self) -> bool {
+        let last = |key| self.words(key).first().unwrap_or(&"").to_ascii_lowercase();
+        let remains = last("[Service]RemainAfterExit");
+        last("[Service]Type") == "oneshot"
+            && !matches!(&*remains, "1" | "yes" | "y" | "true" | "t" | "on")
+    }
+
+    /// The lines such as `ConditionPathExists=/etc/web.conf`.
+    pub(super) fn conditions(&self) -> Vec<String> {
+        let line = |(key, value): &(String, String)| {
+            let kind = key.strip_prefix("[Unit]Condition")?;
+            Some(format!("Condition{kind}={value}"))
+        };
+        self.settings.iter().filter_map(line).collect()
+    }
+}
+
+/// A name with its ending: `php8.2-fpm.service`.
+pub(super) fn full_name(name: &str) -> String {
+    match name.rsplit_once('.') {
+        Some((_, ending)) if KINDS.split(' ').any(|kind| kind == ending) => name.to_string(),
+        _ => format!("{name}.service"),
+    }
+}
+
+/// Whether a name is that of a template, such as `getty@`.
+pub(in crate::resource::types::service) fn is_template(name: &str) -> bool {
+    instance(&full_name(name)) == Some("")
+}
+
+/// Whether a path is in a directory of unit files.
+pub(in crate::resource::types::service) fn is_unit_path(path: &str) -> bool {
+    UNITS.iter().any(|folder| path.starts_with(folder))
+}
+
+/// `tty1` of `getty@tty1.service`.
+fn instance(name: &str) -> Option<&str> {
+    Some(name.split_once('@')?.1.rsplit_once('.')?.0)
+}
+
+/// `getty@.service` for `getty@tty1.service`.
+pub(super) fn template(name: &str) -> Option<String> {
+    Some(format!(
+        "{}@.{}",
+        name.split_once('@')?.0,
+        name.rsplit_once('.')?.1
+    ))
+}
+
+/// The unit that an alias stands for; `None` if the name is not an alias.
+pub(super) fn aliased(name: &str, host: &dyn Host) -> Option<String> {
+    let follow = |name: &String| {
+        let link = find(name, host)?;
+        let target = path::clean(&path::resolve(
+            &path::parent(&link),
+            &host.read_link(&link).ok()?,
+        ));
+        let instance = format!("@{}.", instance(name).unwrap_or_default());
+        let other = path::name(&target).replace("@.", &instance);
+        (is_unit_path(&target) && other != *name).then_some(other)
+    };
+    core::iter::successors(follow(&full_name(name)), follow)
+        .take(MAX_ALIASES)
+        .last()
+}
+
+/// The paths that the file of a unit can have, the most important first.
+fn candidates(name: &str) -> Vec<String> {
+    let names = [name.to_string()].into_iter().chain(template(name));
+    names
+        .flat_map(|name| UNITS.map(|folder| format!("{folder}/{name}")))
+        .collect()
+}
+
+pub(super) fn find(name: &str, host: &dyn Host) -> Option<String> {
+    candidates(name).into_iter().find(|path| exists(path, host))
+}
+
+/// The drop-in files, sorted by name. Of those with the same name, the most important one counts.
+fn drop_ins(name: &str, host: &dyn Host) -> Vec<String> {
+    let mut files: Vec<String> = Vec::new();
+    for unit in candidates(name) {
+        for entry in host.list(&format!("{unit}.d")).unwrap_or_default() {
+            let place = files.binary_search_by(|file| path::name(file).cmp(&entry));
+            if let (Err(at), true) = (place, entry.ends_with(".conf")) {
+                files.insert(at, format!("{unit}.d/{entry}"));
+            }
+        }
+    }
+    files
+}

@@ -1,0 +1,125 @@
+//! Compares the links of a unit with its `[Install]` section, where the answer of `systemctl
+//! is-enabled` is not enough.
+//!
+//! Links that the section does not name are left alone: `systemctl add-wants` may have made them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::LOAD;
+use super::file::{self, LOCAL, RUNTIME, UNITS, UnitFile};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::types::service::init::Answer;
+use crate::resource::types::service::unit::{Unit, exists};
+
+/// The keys of the section, each with the ending of the folder in which it creates links.
+const KEYS: [(&str, &str); 3] = [
+    ("[Install]WantedBy", "wants"),
+    ("[Install]RequiredBy", "requires"),
+    ("[Install]UpheldBy", "upholds"),
+];
+
+/// The meaning of a word of `is-enabled` for a unit; `None` if its files add nothing.
+pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Option<Answer> {
+    let file = || UnitFile::read(name, host);
+    match word {
+        // One link is enough for this word, even if the section has changed since.
+        "enabled" => {
+            let is_anywhere = |link: &Link| UNITS.iter().any(|units| is_linked(units, link, host));
+            (!links(&file()).iter().all(is_anywhere)).then_some(Answer::Outdated)
+        }
+        "enabled-runtime" => has_runtime_link(&file(), host).then_some(Answer::Partly),
+        "indirect" => {
+            let links = links_with_others(&file(), host);
+            match links
+                .iter()
+                .filter(|link| is_linked(LOCAL, link, host))
+                .count()
+            {
+                _ if links.is_empty() => None,
+                0 => Some(Answer::No),
+                count if count == links.len() => Some(Answer::Yes),
+                _ => Some(Answer::Outdated),
+            }
+        }
+        _ => None,
+    }
+}
+
+/// Disables a unit, also for the time until the next boot.
+pub(super) fn disable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
+    let file = UnitFile::read(&unit.name, host);
+    let path = file::find(&file.name, host).unwrap_or_default();
+    let target = host.read_link(&path);
+    if has_runtime_link(&file, host) {
+        unit.run("systemctl disable --system --runtime <name>", host)?;
+    }
+    let disabled = unit.enable(false, host);
+    // If the unit file is itself a link, systemctl has removed that too.
+    if let (Ok(target), false) = (target, exists(&path, host)) {
+        host.make_link(&path, &target)?;
+        let _offline = unit.run(LOAD, host);
+    }
+    disabled
+}
+
+/// A link that enables a unit.
+struct Link {
+    /// Such as `multi-user.target.wants`.
+    folder: String,
+    unit: String,
+}
+
+/// The links that a unit asks for, except those with placeholders (`%i`).
+fn links(file: &UnitFile) -> Vec<Link> {
+    let mut links = Vec::new();
+    for (key, kind) in KEYS {
+        for target in file
+            .words(key)
+            .iter()
+            .filter(|target| !target.contains(['%', '@']))
+        {
+            let folder = format!("{}.{kind}", target.trim_matches(['"', '\'']));
+            links.push(Link {
+                folder,
+                unit: file.name.clone(),
+            });
+        }
+    }
+    links
+}
+
+/// The links of a unit and of those in its `Also`.
+fn links_with_others(file: &UnitFile, host: &dyn Host) -> Vec<Link> {
+    let stem = file.name.rsplit_once('.').map_or("", |(stem, _)| stem);
+    let (prefix, instance) = stem.split_once('@').unwrap_or((stem, ""));
+    let mut all = links(file);
+    for other in file.words("[Install]Also") {
+        let other = other
+            .replace("%N", stem)
+            .replace("%p", prefix)
+            .replace("%i", instance);
+        all.extend(links(&UnitFile::read(&other, host)));
+    }
+    all
+}
+
+fn has_runtime_link(file: &UnitFile, host: &dyn Host) -> bool {
+    links(file)
+        .iter()
+        .any(|link| is_linked(RUNTIME, link, host))
+}
+
+/// Whether a directory of units has a link. For a template, that of any instance counts.
+fn is_linked(units: &str, link: &Link, host: &dyn Host) -> bool {
+    let folder = format!("{units}/{}", link.folder);
+    if !file::is_template(&link.unit) {
+        return exists(&format!("{folder}/{}", link.unit), host);
+    }
+    let entries = host.list(&folder).unwrap_or_default();
+    entries
+        .iter()
+        .any(|entry| file::template(entry).as_ref() == Some(&link.unit))
+}

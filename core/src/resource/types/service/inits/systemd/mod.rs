@@ -1,0 +1,276 @@
+//! systemd.
+//!
+//! `file` reads unit files, `install` compares them with the links that enable units, and `order`
+//! finds out whether a start would wait for this run.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use super::Rules;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::types::service::action::Verb;
+use crate::resource::types::service::all::{Layout, Overview, Reported};
+use crate::resource::types::service::init::Answer::{
+    Always, Ended, Missing, No, Skipped, Soon, Unknown, Yes,
+};
+use crate::resource::types::service::init::Sign::{Holds, Word};
+use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::unit::Unit;
+use crate::resource::types::service::{mark, own};
+use crate::resource::{Done, Offer};
+use crate::text::printed::condensed;
+
+mod file;
+mod install;
+mod order;
+
+use file::UnitFile;
+pub(in crate::resource::types::service) use file::{is_template, is_unit_path};
+
+pub(super) const INIT: Init = Init {
+    offer: Offer {
+        name: "systemd",
+        needs: &["systemctl"],
+        home: &["/run/systemd/system"],
+    },
+    act: "systemctl <verb> --system <name>",
+    has_scripts: false,
+    runs: Question {
+        line: "systemctl is-active --system <name>",
+        parse: None,
+        answers: &[
+            (Holds("not been booted with systemd"), "offline", Unknown),
+            (Holds("Running in chroot"), "offline", Unknown),
+            (Word, "active", Yes),
+            (Word, "inactive", No),
+            (Word, "failed", No),
+            (Word, "activating", Soon),
+            (Word, "deactivating", Soon),
+            (Word, "reloading", Soon),
+            (Word, "refreshing", Soon),
+            (Word, "maintenance", Soon),
+            (Word, "unknown", Soon),
+        ],
+    },
+    all: Some(Overview {
+        line: "systemctl show --system \
+               --property=LoadState,ActiveState,UnitFileState,NeedDaemonReload \
+               --property=ExecMainCode,ExecMainStatus <names>",
+        layout: Layout::Paragraphs,
+    }),
+    // The last lines are the output of the service.
+    explain: Some("systemctl status --system --no-pager --full --lines=5 --output=cat <name>"),
+    boots: Boots::Asked(Question {
+        line: "systemctl is-enabled --system <name>",
+        parse: None,
+        answers: &[
+            (Word, "enabled", Yes),
+            // Enabled until the next boot, or by a generator at each boot.
+            (Word, "enabled-runtime", Unknown),
+            // Disabling an alias would only remove the name.
+            (Word, "alias", Always),
+            (Word, "generated", Always),
+            (Word, "transient", Always),
+            (Word, "static", Always),
+            // The unit starts others, or has another name. Enabling and disabling do not change
+            // this answer.
+            (Word, "indirect", Unknown),
+            (Word, "disabled", No),
+            (Word, "linked", No),
+            (Word, "linked-runtime", No),
+            (Word, "masked", No),
+            (Word, "masked-runtime", No),
+            (Word, "not-found", Missing),
+            // Before systemd 253.
+            (Holds("No such file or directory"), "not-found", Missing),
+        ],
+    }),
+    enable: &["systemctl enable --system <name>"],
+    disable: &["systemctl disable --system <name>"],
+    mask: Some("systemctl <verb> --system <name>"),
+    rules: &Systemd,
+};
+
+const LOAD: &str = "systemctl daemon-reload";
+const INACTIVE: Report = Report::new("inactive", No);
+const ENDED: Report = Report::new("ended", Ended);
+
+#[derive(Debug)]
+struct Systemd;
+
+impl Rules for Systemd {
+    fn resolve(&self, mut unit: Unit, host: &dyn Host) -> Unit {
+        if let Some(name) = file::aliased(&unit.name, host) {
+            unit.name = name;
+        }
+        unit
+    }
+
+    fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        if is_template(&unit.name) {
+            return Ok(Report::new("a template", No));
+        }
+        Ok(match unit.ask_runs(reported, host)? {
+            report @ (INACTIVE | ENDED) => why_inactive(unit, report, host),
+            // A job is activating for as long as it runs.
+            report if report.word == "activating" && contains_run(unit, host) => {
+                Report::new(report.word, Yes)
+            }
+            report => report,
+        })
+    }
+
+    fn boots(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let report = unit.ask_boots(reported, host)?;
+        let answer = install::answer(&unit.name, report.word, host);
+        Ok(Report::new(report.word, answer.unwrap_or(report.answer)))
+    }
+
+    fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
+        UnitFile::read(&unit.name, host).is_job()
+    }
+
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+        value(&show(unit, "MainPID", host), "MainPID").parse().ok()
+    }
+
+    fn has_respawned(&self, unit: &Unit, _: Option<u32>, host: &dyn Host) -> bool {
+        let shown = show(unit, "NRestarts,SubState,Result", host);
+        !matches!(value(&shown, "NRestarts"), "" | "0")
+            || !matches!(value(&shown, "Result"), "" | "success")
+            || value(&shown, "SubState").starts_with("auto-restart")
+    }
+
+    /// With `KillMode=process`, as for sshd and cron, only the main process is ended.
+    fn is_own(&self, unit: &Unit, host: &dyn Host) -> bool {
+        contains_run(unit, host)
+            && (value(&show(unit, "KillMode", host), "KillMode") != "process"
+                || own::is_own(unit, "", host))
+    }
+
+    fn waits_for_run(&self, unit: &Unit, host: &dyn Host) -> bool {
+        order::waits_for_run(unit, host)
+    }
+
+    /// `NeedDaemonReload` misses a first drop-in, a unit that hides another one, and the job of a
+    /// timer. So it only decides whether a refusal matters: a user may have the right to restart a
+    /// unit and no other.
+    fn load_files(&self, unit: &Unit, host: &mut dyn Host) -> Result<()> {
+        unit.run(LOAD, host).or_else(|error| {
+            let shown = show(unit, "NeedDaemonReload,LoadState", host);
+            let is_stale = value(&shown, "NeedDaemonReload") == "yes"
+                || value(&shown, "LoadState") == "not-found";
+            if is_stale { Err(error) } else { Ok(()) }
+        })
+    }
+
+    fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
+        forget_failures(unit, verb, host);
+        let said = condensed(&String::from_utf8_lossy(&unit.act(verb, host)?.stderr));
+        let mut done = Done::default();
+        // systemctl names the sockets, timers and paths that can start a stopped service again.
+        if said.contains("can still be activated") || said.contains("triggering units") {
+            done.warnings
+                .push(said.trim_start_matches("Warning: ").to_string());
+        }
+        Ok(done)
+    }
+
+    fn act_detached(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
+        forget_failures(unit, verb, host);
+        unit.run(&format!("{} --no-block", unit.line(verb)), host)
+    }
+
+    fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        if enable {
+            unit.enable(true, host)
+        } else {
+            install::disable(unit, host)
+        }
+    }
+}
+
+/// Reads the paragraph of `systemctl show` about one unit. A unit that was not found, or whose
+/// files have changed, is asked for alone.
+pub(in crate::resource::types::service) fn reported(shown: &str) -> Reported {
+    if value(shown, "LoadState") != "loaded" || value(shown, "NeedDaemonReload") != "no" {
+        return Reported::default();
+    }
+    let boots = match &INIT.boots {
+        Boots::Asked(question) => question.named(value(shown, "UnitFileState")),
+        Boots::Linked(_) | Boots::Watched => None,
+    };
+    let runs = match INIT.runs.named(value(shown, "ActiveState")) {
+        Some(INACTIVE) if has_succeeded(shown) => Some(ENDED),
+        runs => runs,
+    };
+    Reported { runs, boots }
+}
+
+/// Tells a stopped unit from a job that has run, and from a unit that systemd would skip.
+fn why_inactive(unit: &Unit, report: Report, host: &dyn Host) -> Report {
+    let file = UnitFile::read(&unit.name, host);
+    // systemd forgets an inactive unit that no other unit refers to.
+    let has_run = || {
+        report == ENDED
+            || mark::has_run(unit, host)
+            || has_succeeded(&show(unit, "ExecMainCode,ExecMainStatus", host))
+    };
+    if file.is_job() && has_run() {
+        ENDED
+    } else if unit.may_be_skipped && has_unmet_condition(unit, &file, host) {
+        Report::new("condition not met", Skipped)
+    } else {
+        INACTIVE
+    }
+}
+
+/// Whether the main process has exited (`CLD_EXITED` is 1) with status 0.
+fn has_succeeded(shown: &str) -> bool {
+    value(shown, "ExecMainCode") == "1" && value(shown, "ExecMainStatus") == "0"
+}
+
+/// Tests the conditions now. `ConditionResult` is that of the last start, and the manifest may have
+/// created what was missing then.
+fn has_unmet_condition(unit: &Unit, file: &UnitFile, host: &dyn Host) -> bool {
+    let conditions = file.conditions();
+    if conditions.is_empty() {
+        return false;
+    }
+    let mut command = unit.question("systemd-analyze condition", host);
+    // Placeholders need `--unit`, which is only known since systemd 250.
+    if conditions.iter().any(|condition| condition.contains('%')) {
+        command.arguments.push(format!("--unit={}", file.name));
+    } else {
+        command.arguments.extend(conditions);
+    }
+    let output = host.ask(&command).unwrap_or_default();
+    String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).contains("Conditions failed")
+}
+
+/// Lifts the limit on starts, and sets the count of restarts to zero.
+fn forget_failures(unit: &Unit, verb: Verb, host: &mut dyn Host) {
+    if verb != Verb::Stop {
+        let _not_loaded = unit.run("systemctl reset-failed --system <name>", host);
+    }
+}
+
+/// Whether this process belongs to a unit.
+fn contains_run(unit: &Unit, host: &dyn Host) -> bool {
+    order::own_unit(host) == Some(file::full_name(&unit.name))
+}
+
+fn show(unit: &Unit, properties: &str, host: &dyn Host) -> String {
+    unit.printed(
+        &format!("systemctl show --system --property={properties} <name>"),
+        host,
+    )
+}
+
+/// A property in the output of `systemctl show`; empty if it is missing.
+fn value<'a>(shown: &'a str, key: &str) -> &'a str {
+    let mut lines = shown.lines();
+    let found = lines.find_map(|line| line.strip_prefix(key)?.strip_prefix('='));
+    found.unwrap_or_default()
+}

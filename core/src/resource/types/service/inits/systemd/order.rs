@@ -1,0 +1,63 @@
+//! Whether a unit is ordered after the one that runs ccm.
+//!
+//! While that unit starts, as cloud-init does for as long as it runs, systemd holds back all units
+//! that come after it. To wait for one of them would be a deadlock.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::value;
+use crate::host::Host;
+use crate::resource::types::service::own::CONTROL_GROUPS;
+use crate::resource::types::service::unit::{Unit, text_of};
+use crate::value::Text;
+
+/// The service that this process belongs to.
+pub(super) fn own_unit(host: &dyn Host) -> Option<String> {
+    let groups = text_of(CONTROL_GROUPS, host);
+    let lines = groups.lines();
+    let lines = lines.filter(|line| line.starts_with("0::") || line.contains(":name=systemd:"));
+    let mut parts = lines.flat_map(|line| line.rsplit('/'));
+    parts
+        .find(|part| part.ends_with(".service"))
+        .map(String::from)
+}
+
+/// Searches the units that come before a unit, breadth first.
+pub(super) fn waits_for_run(unit: &Unit, host: &dyn Host) -> bool {
+    let show = |names: &str| {
+        let line = format!("systemctl show --system --property=ActiveState,Job,After -- {names}");
+        unit.printed(&line, host)
+    };
+    let Some(own) = own_unit(host).filter(|own| has_job(&show(own))) else {
+        return false;
+    };
+    let mut seen: BTreeSet<Text> = BTreeSet::new();
+    let mut next = earlier(&show(&unit.name));
+    while !next.is_empty() && !next.contains(&own) {
+        let shown = show(&next.join(" "));
+        // A unit that has started holds nothing back.
+        let may_wait = |shown: &&str| has_job(shown) || value(shown, "ActiveState") != "active";
+        next = shown
+            .split("\n\n")
+            .filter(may_wait)
+            .flat_map(earlier)
+            .collect();
+        next.retain(|name| seen.insert(name.as_str().into()));
+    }
+    !next.is_empty()
+}
+
+fn has_job(shown: &str) -> bool {
+    !matches!(value(shown, "Job"), "" | "0")
+}
+
+/// The units in `After`. A name with a backslash is shown in quotes.
+fn earlier(shown: &str) -> Vec<String> {
+    let names = value(shown, "After").split_whitespace();
+    names
+        .map(|name| name.trim_matches('"').replace(r"\\", r"\"))
+        .collect()
+}

@@ -1,0 +1,92 @@
+//! The scripts of SysV init, and those of BusyBox systems such as Buildroot.
+
+use alloc::format;
+
+use super::Rules;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Offer;
+use crate::resource::types::service::init::Answer::{No, Yes};
+use crate::resource::types::service::init::Sign::Code;
+use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
+use crate::resource::types::service::unit::Unit;
+use crate::resource::types::service::{mark, process};
+
+pub(super) const INIT: Init = Init {
+    offer: Offer {
+        name: "sysv",
+        needs: &["/etc/init.d/rcS"],
+        home: &["/run/initctl"],
+    },
+    act: "<script> <verb>",
+    has_scripts: true,
+    runs: Question {
+        line: "<script> status",
+        parse: None,
+        answers: &[
+            (Code(0), "running", Yes),
+            (Code(1), "dead", No),
+            (Code(2), "dead", No),
+            (Code(3), "not running", No),
+        ],
+    },
+    // Most states are read from pid files.
+    all: None,
+    explain: None,
+    boots: Boots::Linked(&[
+        "/etc/rcS.d",
+        "/etc/rc2.d",
+        "/etc/rc3.d",
+        "/etc/rc4.d",
+        "/etc/rc5.d",
+    ]),
+    // The first command creates missing links, the second turns stop links into start links.
+    enable: &["update-rc.d <name> defaults", "update-rc.d <name> enable"],
+    disable: &["update-rc.d <name> disable"],
+    mask: None,
+    rules: &SysV,
+};
+
+#[derive(Debug)]
+struct SysV;
+
+impl Rules for SysV {
+    /// The script itself is only asked if its pid file does not prove the answer.
+    fn runs(&self, unit: &Unit, _: Option<Report>, host: &dyn Host) -> Result<Report> {
+        let script = unit.read_script(host);
+        if script.knows_status {
+            let proven = script
+                .status
+                .and_then(|status| process::proven(&status, host));
+            return unit.ask_runs(proven, host);
+        }
+        let report = process::runs_unaided(unit, &script, host)?;
+        if report.answer == No && report != Report::DEAD && self.is_job(unit, host) {
+            return mark::state(unit, &script, host);
+        }
+        Ok(report)
+    }
+
+    /// A program with the name of the service may go into the background by itself.
+    fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
+        let script = unit.read_script(host);
+        let has_program = host.find(&unit.name).is_some() || script.has_program(&unit.name);
+        !script.knows_status && !script.has_daemon() && !has_program
+    }
+
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+        process::of_script(unit, host)
+    }
+
+    fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        let Some(entry) = unit.numbered_script() else {
+            return unit.enable(enable, host);
+        };
+        // BusyBox starts all scripts whose names begin with an S.
+        let letter = if enable { 'S' } else { 'K' };
+        unit.run(
+            &format!("mv <script> {SCRIPTS}/{letter}{}", &entry[1..]),
+            host,
+        )
+    }
+}

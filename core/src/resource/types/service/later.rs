@@ -1,0 +1,188 @@
+//! What services leave for the end of a run.
+//!
+//! Most init systems report a daemon as running before it has read its configuration, so each
+//! started daemon is looked at once more. All share one wait. The service that runs ccm is
+//! restarted after that.
+
+use alloc::format;
+use alloc::vec::Vec;
+use core::cell::RefMut;
+use core::time::Duration;
+
+use super::action::Verb;
+use super::init::{Answer, Init, Report};
+use super::inits::systemd;
+use super::unit::Unit;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::Known;
+use crate::value::Text;
+
+/// How long a daemon must have run before its start counts as a success.
+const PROBATION: Duration = Duration::from_secs(1);
+
+/// What the services of a run need to know about each other and about other resources.
+#[derive(Debug, Default)]
+pub(crate) struct Later {
+    /// What the current resource leaves.
+    current: Option<FollowUp>,
+    /// The services that were started or stopped, in order.
+    acted_on: Vec<Unit>,
+    /// The init system that has read its files since the last change of another resource.
+    loaded: Option<&'static Init>,
+    /// Whether a unit file has changed since then.
+    has_new_units: bool,
+    /// A service of an init system that runs.
+    online: Option<(Text, &'static Init)>,
+    /// How many resources have run commands that may stop or restart any service.
+    commands: usize,
+}
+
+/// What remains to be done for one service.
+#[derive(Debug)]
+pub(crate) struct FollowUp {
+    unit: Unit,
+    step: Step,
+    /// The length of [`Later::acted_on`] at that time.
+    acts: usize,
+    /// [`Later::commands`] at that time.
+    commands: usize,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Step {
+    /// To check that the daemon still runs.
+    Check {
+        since: Duration,
+        process: Option<u32>,
+    },
+    /// To run the command, which ends ccm.
+    Act(Verb),
+    /// Nothing: the init system starts the service when ccm has ended.
+    Queued,
+}
+
+/// The [`Later`] of a run.
+pub(crate) fn of(known: &Known) -> RefMut<'_, Later> {
+    known.services.later.borrow_mut()
+}
+
+impl Later {
+    /// Notes that the init system of a service runs.
+    pub(super) fn note_online(&mut self, name: &Text, init: &'static Init) {
+        self.online = Some((name.clone(), init));
+    }
+
+    /// Notes that a resource may have changed the machine.
+    pub(crate) fn note_change(&mut self, kind: &str, name: &str) {
+        if kind != "service" {
+            self.loaded = None;
+            self.has_new_units |= systemd::is_unit_path(name);
+            self.commands += usize::from(matches!(kind, "exec" | "package"));
+        }
+    }
+
+    /// Prepares a command that starts or stops a service.
+    pub(super) fn prepare(&mut self, unit: &Unit, host: &mut dyn Host) -> Result<()> {
+        self.acted_on.push(unit.clone());
+        if self.loaded != Some(unit.init) {
+            unit.init.rules.load_files(unit, host)?;
+            (self.loaded, self.has_new_units) = (Some(unit.init), false);
+        }
+        Ok(())
+    }
+
+    pub(super) fn add(&mut self, unit: &Unit, step: Step) {
+        self.current = Some(FollowUp {
+            unit: unit.clone(),
+            step,
+            acts: self.acted_on.len(),
+            commands: self.commands,
+        });
+    }
+
+    /// Whether the current service is only started or stopped after the run.
+    pub(super) fn is_postponed(&self) -> bool {
+        let step = self.current.as_ref().map(|current| current.step);
+        matches!(step, Some(Step::Act(_) | Step::Queued))
+    }
+
+    /// Whether the command for the current resource is still to be run.
+    pub(crate) fn owes_command(&self) -> bool {
+        self.current.as_ref().is_some_and(FollowUp::ends_run)
+    }
+
+    /// Takes what the current resource leaves.
+    pub(crate) fn take(&mut self) -> Option<FollowUp> {
+        self.current.take()
+    }
+
+    /// Has the init system read the unit files that have changed since the last start of a service.
+    pub(crate) fn load_new_units(&mut self, host: &mut dyn Host) -> Result<()> {
+        match (&self.online, core::mem::take(&mut self.has_new_units)) {
+            (Some((name, init)), true) => {
+                init.rules.load_files(&Unit::find(name, init, host)?, host)
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+impl FollowUp {
+    /// Whether nothing can be done after it.
+    pub(crate) fn ends_run(&self) -> bool {
+        matches!(self.step, Step::Act(_))
+    }
+
+    /// Does what remains, unless a later resource has started or stopped the same service.
+    ///
+    /// # Errors
+    /// When the daemon has died, or a command fails.
+    pub(crate) fn carry_out(&self, later: &Later, host: &mut dyn Host) -> Result<()> {
+        // `enable` may have renamed the script. A service that was removed since needs nothing.
+        let Ok(unit) = &Unit::find(&self.unit.name, self.unit.init, host) else {
+            return Ok(());
+        };
+        let is_same = |other: &Unit| {
+            other.name.trim_end_matches(".service") == unit.name.trim_end_matches(".service")
+        };
+        if later.acted_on.iter().skip(self.acts).any(is_same) {
+            return Ok(());
+        }
+        match self.step {
+            Step::Queued => Ok(()),
+            Step::Act(verb) => unit.init.rules.act_detached(unit, verb, host),
+            Step::Check { since, process } => {
+                host.sleep(
+                    since
+                        .saturating_add(PROBATION)
+                        .saturating_sub(host.monotonic()),
+                );
+                check(unit, process, later.commands == self.commands, host)
+            }
+        }
+    }
+}
+
+/// Checks that a daemon has survived its start. Unless it was left alone since, a command may have
+/// stopped, restarted or removed it on purpose, so only a crash counts.
+fn check(unit: &Unit, process: Option<u32>, was_left_alone: bool, host: &dyn Host) -> Result<()> {
+    let report = match unit.runs(host) {
+        Err(_) if !was_left_alone => return Ok(()),
+        report => report?,
+    };
+    let first = process.filter(|_| was_left_alone);
+    let word = match report.answer {
+        Answer::Yes | Answer::Soon if unit.init.rules.has_respawned(unit, first, host) => {
+            "respawning"
+        }
+        Answer::Crashed | Answer::Failing => report.word,
+        Answer::No | Answer::Partly if was_left_alone => report.word,
+        _ if matches!(report, Report::DEAD | Report::FAILED) => report.word,
+        _ => return Ok(()),
+    };
+    let text = format!(
+        "failed to reach desired state: service has stopped again ({word}), expected running"
+    );
+    Err(Error::invalid(text).with_output(unit.explain(host)))
+}

@@ -1,0 +1,67 @@
+//! Remembers until the next boot whether a job has run, where its init system does not.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::action::Verb;
+use super::init::{Answer, Report};
+use super::script::Script;
+use super::unit::{Unit, text_of};
+use crate::error::Result;
+use crate::host::{Attributes, Content, Host};
+
+/// A file for each job. Not every system has `/run`.
+const MARKS: &str = "/var/run/ccm-jobs";
+const HAS_RUN: Report = Report::new("has run", Answer::Yes);
+const STOPPED: Report = Report::new("not started", Answer::No);
+/// Somebody may have started the script by hand.
+const UNTRACKED: Report = Report::new("not tracked", Answer::Partly);
+const ALL: [Report; 3] = [HAS_RUN, STOPPED, UNTRACKED];
+
+/// The state of a script that leaves no process. If it is enabled, the boot has run it.
+pub(super) fn state(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Report> {
+    Ok(match read(unit, host) {
+        Some(report) => report,
+        None if unit.boots(host)?.answer != Answer::No => HAS_RUN,
+        None if script.has("stop {") => UNTRACKED,
+        None => STOPPED,
+    })
+}
+
+pub(super) fn has_run(unit: &Unit, host: &dyn Host) -> bool {
+    read(unit, host) == Some(HAS_RUN)
+}
+
+/// Remembers a command that has succeeded.
+pub(super) fn set(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
+    write(
+        unit,
+        if verb == Verb::Stop { STOPPED } else { HAS_RUN },
+        host,
+    )
+}
+
+/// Remembers the state of a job before it is enabled or disabled. Its links then no longer show
+/// whether the boot has run it.
+pub(super) fn keep(unit: &Unit, host: &mut dyn Host) -> Result<()> {
+    match unit.runs(host)? {
+        report if ALL.contains(&report) => write(unit, report, host),
+        _ => Ok(()),
+    }
+}
+
+fn read(unit: &Unit, host: &dyn Host) -> Option<Report> {
+    let word = text_of(&path(unit), host);
+    ALL.into_iter().find(|report| report.word == word)
+}
+
+fn write(unit: &Unit, report: Report, host: &mut dyn Host) -> Result<()> {
+    host.make_directories(MARKS, &Attributes::of_mode(0o755))?;
+    let word = Content::Bytes(report.word.as_bytes());
+    host.write(&path(unit), word, &Attributes::of_mode(0o644))
+        .map(drop)
+}
+
+fn path(unit: &Unit) -> String {
+    format!("{MARKS}/{}", unit.name)
+}

@@ -1,0 +1,66 @@
+//! The service that runs ccm itself, such as that of the agent.
+//!
+//! To restart it ends the run, and with it the command that was to start the service again. So that
+//! command comes last, and is detached from ccm.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::process;
+use super::script::Script;
+use super::unit::{Unit, succeed, text_of};
+use crate::error::Result;
+use crate::host::Host;
+use crate::text::path;
+
+pub(super) const CONTROL_GROUPS: &str = "/proc/self/cgroup";
+const SHELLS: [&str; 4] = ["sh", "ash", "dash", "bash"];
+const MAX_ANCESTORS: usize = 16;
+/// Runs its arguments in the background, after ccm has had the time to report.
+const DETACH: &str = r#"(sleep 1; exec "$@") </dev/null >/dev/null 2>&1 &"#;
+/// With `rc_cgroup_cleanup`, OpenRC kills all processes in the control group of a stopped service.
+const LEAVE_GROUP: &str = "for root in . unified openrc; do list=/sys/fs/cgroup/$root/cgroup.procs; \
+                           [ -w $list ] && echo $$ >$list; done; ";
+
+/// Whether the process of a service is ccm or a shell around it, or the script of the service
+/// starts the agent of this run. Other ancestors, such as sshd and cron, leave their children
+/// running when they stop.
+pub(super) fn is_own(unit: &Unit, script: &str, host: &dyn Host) -> bool {
+    let own = text_of("/proc/self/cmdline", host);
+    let ccm = program(&own);
+    let script = Script::read(script, &unit.name, &|_| String::new());
+    let starts_agent = script.has("agent") && (script.has(ccm) || script.has_program(ccm));
+    let main = unit.init.rules.process(unit, host);
+    let mut next = process::after("\nPid:\t", &text_of("/proc/self/status", host));
+    for _ in 0..MAX_ANCESTORS {
+        let Some(pid) = next else { break };
+        let line = text_of(&format!("/proc/{pid}/cmdline"), host);
+        if program(&line) != ccm && !SHELLS.contains(&program(&line)) {
+            break;
+        }
+        if main == Some(pid) || starts_agent && line.contains("\0agent\0") {
+            return true;
+        }
+        next = process::after("\nPPid:\t", &text_of(&format!("/proc/{pid}/status"), host));
+    }
+    false
+}
+
+/// The name of the program in a command line from `/proc`.
+fn program(line: &str) -> &str {
+    path::name(line.split('\0').next().unwrap_or_default())
+}
+
+/// Starts a command that outlives this process and its service.
+pub(super) fn detach(unit: &Unit, line: &str, host: &mut dyn Host) -> Result<()> {
+    let is_in_group = text_of(CONTROL_GROUPS, host).contains(&unit.name);
+    let script = [if is_in_group { LEAVE_GROUP } else { "" }, DETACH].concat();
+    let mut command = unit.command(line, host);
+    let program = core::mem::replace(&mut command.program, "/bin/sh".into());
+    let program = host.find(&program).unwrap_or(program);
+    let mut arguments = Vec::from(["-c".into(), script, "sh".into(), program]);
+    arguments.append(&mut command.arguments);
+    command.arguments = arguments;
+    succeed(&command, host)
+}

@@ -1,0 +1,179 @@
+//! Reads the state of a service, before and after a change.
+
+use alloc::format;
+use alloc::string::String;
+use core::time::Duration;
+
+use super::action::{Action, Boot, Verb, decide};
+use super::all::Reported;
+use super::init::{Answer, Init, Report};
+use super::unit::{POLL_INTERVAL, SETTLE_TIMEOUT, Unit, has_passed};
+use super::{Ensure, Service};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::Occasion;
+
+/// The state of a service.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct State {
+    pub(super) init: &'static Init,
+    pub(super) runs: Report,
+    pub(super) boots: Report,
+}
+
+impl State {
+    /// The state of a service that does not exist.
+    fn missing(init: &'static Init) -> Self {
+        Self {
+            init,
+            runs: Report::MISSING,
+            boots: Report::MISSING,
+        }
+    }
+
+    pub(super) fn is_masked(&self) -> bool {
+        self.boots.word.starts_with("masked")
+    }
+
+    /// `running` or `stopped`.
+    #[must_use]
+    pub fn ensure(&self) -> &'static str {
+        if self.runs.answer == Answer::Yes {
+            "running"
+        } else {
+            "stopped"
+        }
+    }
+
+    pub(super) fn is_enabled(&self) -> bool {
+        matches!(
+            self.boots.answer,
+            Answer::Yes | Answer::Outdated | Answer::Always | Answer::Unknown
+        )
+    }
+
+    /// A warning if the service cannot be started.
+    pub(super) fn remark(&self) -> Option<String> {
+        let name = self.init.offer.name;
+        if self.runs.answer == Answer::Skipped {
+            return Some(
+                "the service is not started, because a condition of its unit is not met".into(),
+            );
+        }
+        (self.runs.answer == Answer::Unknown).then(|| {
+            format!("{name} does not run here: services are only enabled and disabled, not started or stopped")
+        })
+    }
+}
+
+/// How long the init system may take to report a service as running after its start. For a stop,
+/// the limit is [`SETTLE_TIMEOUT`].
+const START_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Reads the state. Waits while the service is starting, stopping or reloading.
+///
+/// # Errors
+/// When the service does not exist, the answer of the init system is unknown, or the wanted state
+/// is impossible.
+pub(super) fn observe(
+    wanted: &Service,
+    name: &str,
+    init: &'static Init,
+    reported: Reported,
+    host: &dyn Host,
+) -> Result<State> {
+    if wanted.mask.is_some() && init.mask.is_none() {
+        let text = format!("{} cannot mask services", init.offer.name);
+        return Err(Error::invalid(text).about("mask"));
+    }
+    // What does not exist does not run, and does not start at boot.
+    let must_run = wanted.ensure == Some(Ensure::Running);
+    let is_unwanted = wanted.ensure == Some(Ensure::Stopped) || wanted.enable == Some(false);
+    let may_miss = is_unwanted && !must_run && wanted.enable != Some(true);
+    let mut unit = match Unit::find(name, init, host) {
+        Err(error) if may_miss && error.missing().is_some() => return Ok(State::missing(init)),
+        unit => unit?,
+    };
+    let exists = |report: Report| match report.answer {
+        Answer::Missing if may_miss => Ok(Report::MISSING),
+        Answer::Missing => {
+            let fault = Error::invalid(format!("service {name} not found"));
+            Err(fault.with_missing(name))
+        }
+        _ => Ok(report),
+    };
+    let boots = exists(init.rules.boots(&unit, reported.boots, host)?)?;
+    // A new service is always tried, since a unit that it pulls in may meet its condition.
+    unit.may_be_skipped = must_run && wanted.enable == Some(true) && boots.answer != Answer::No;
+    let runs = exists(unit.settled(reported.runs, host)?)?;
+    if boots.answer == Answer::Always && wanted.enable == Some(false) && wanted.mask != Some(true) {
+        return Err(Error::invalid(format!(
+            "service {name} is {} and cannot be disabled: leave `enable` out",
+            boots.word
+        ))
+        .about("enable"));
+    }
+    if runs.answer == Answer::Unwatched && must_run && wanted.enable != Some(true) {
+        return Err(Error::invalid(format!(
+            "service {name} is {} and cannot be started: `enable: true` links it",
+            runs.word
+        )));
+    }
+    Ok(State { init, runs, boots })
+}
+
+/// Reads the state until the service is in the wanted one, up to a time limit.
+///
+/// # Errors
+/// When the service is not in the wanted state in time. The error has the answer of the init
+/// system.
+pub(super) fn verify(
+    wanted: &Service,
+    name: &str,
+    init: &'static Init,
+    host: &dyn Host,
+) -> Result<State> {
+    let began = host.monotonic();
+    let must_run = wanted.ensure == Some(Ensure::Running);
+    let timeout = if must_run {
+        START_TIMEOUT
+    } else {
+        SETTLE_TIMEOUT
+    };
+    loop {
+        let mut state = observe(wanted, name, init, Reported::default(), host)?;
+        // The init system has just created the right links.
+        if state.boots.answer == Answer::Outdated {
+            state.boots.answer = Answer::Yes;
+        }
+        let Some(remaining) = decide(wanted, &state, Occasion::default()) else {
+            return Ok(state);
+        };
+        if has_passed(timeout, began, host) {
+            return Err(not_reached(remaining, &state, name, host));
+        }
+        host.sleep(POLL_INTERVAL);
+    }
+}
+
+/// The error for a service that is still not in the wanted state.
+#[cold]
+fn not_reached(remaining: Action, state: &State, name: &str, host: &dyn Host) -> Error {
+    let (found, report, expected) = match remaining.run {
+        Some(Verb::Stop) => (state.ensure(), state.runs, "stopped"),
+        Some(_) => (state.ensure(), state.runs, "running"),
+        None if remaining.mask == Some(true) => ("not masked", state.boots, "masked"),
+        None if remaining.mask == Some(false) => ("masked", state.boots, "not masked"),
+        None if remaining.enable == Some(Boot::Disable) => ("enabled", state.boots, "disabled"),
+        None => ("disabled", state.boots, "enabled"),
+    };
+    let explanation = match remaining.run {
+        Some(_) => Unit::find(name, state.init, host).map(|unit| unit.explain(host)),
+        None => Ok(String::new()),
+    };
+    Error::invalid(format!(
+        "failed to reach desired state: service is {found} ({}), expected {expected}",
+        report.word
+    ))
+    .with_output(explanation.unwrap_or_default())
+}

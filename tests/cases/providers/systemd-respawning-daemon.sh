@@ -1,0 +1,14 @@
+# Starts a daemon that systemd keeps restarting, one that cannot start, and one that a later command stops.
+# Right: the first two fail and are still enabled; the third is no failure.
+. "$DATA/lib.sh"
+boot_systemd
+unit loop.service '[Service]' 'ExecStart=/bin/sh -c "sleep 0.6; exit 1"' Restart=always '[Install]' WantedBy=multi-user.target
+unit broken.service '[Service]' Type=exec ExecStart=/missing '[Install]' WantedBy=multi-user.target
+unit brief.service '[Service]' 'ExecStart=/bin/sleep 900'
+manifest <<EOF
+- service: [loop: {enable: true}, broken: {enable: true}, brief: {ensure: running}]
+- exec: {name: systemctl stop brief}
+EOF
+fails_with 'loop failed'
+grep -q 'Failed Resources: 2' out.txt || fail "$(grep failed out.txt)"
+systemctl -q is-enabled loop && systemctl -q is-enabled broken || fail "not enabled"

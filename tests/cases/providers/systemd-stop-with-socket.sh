@@ -1,0 +1,10 @@
+# Stops a service whose socket still listens.
+# Right: a warning names the socket.
+. "$DATA/lib.sh"
+boot_systemd
+unit cards.socket '[Socket]' ListenStream=/run/cards
+unit cards.service '[Service]' 'ExecStart=/bin/sleep 900'
+systemctl start cards.socket cards.service
+one_service 'cards: {ensure: stopped}'
+applies
+grep cards.socket out.txt || fail "no warning"
