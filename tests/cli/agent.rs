@@ -256,6 +256,7 @@ fn context(folder: &Folder, port: u16, name: &str, password: &str) {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn the_permissions_of_the_page_about_a_fleet_are_enough_for_the_agent() {
     let page = blocks(include_str!("../../docs/network.md"));
     let (_, configuration) = page

@@ -324,8 +324,9 @@ fn the_agent_refuses_older_bundles_and_those_for_other_machines() {
     agent(&folder, "nas.ccm", "is for the machine nas");
 }
 
-/// If minisign is installed: it reads our keys and signatures, and we read its.
+/// minisign reads our keys and signatures, and we read its.
 #[test]
+#[ignore = "needs minisign"]
 fn minisign_and_ccm_read_each_other() {
     let folder = site();
     let minisign = |line: &str| {
@@ -333,22 +334,19 @@ fn minisign_and_ccm_read_each_other() {
             .args(line.split(' '))
             .current_dir(folder.path(""))
             .output()
-            .ok()?;
+            .unwrap();
         assert!(
             output.status.success(),
             "{line}: {}",
             String::from_utf8_lossy(&output.stderr)
         );
-        Some(())
     };
     Command::new("tar")
         .args(["-xf", "site.ccm"])
         .current_dir(folder.path(""))
         .status()
         .unwrap();
-    if minisign("-V -p p -m bundle.index").is_none() {
-        return;
-    }
+    minisign("-V -p p -m bundle.index");
     minisign("-S -s s -m probe");
     minisign("-V -p p -m probe");
     // With -W, it does not ask for a password.

@@ -1,11 +1,14 @@
 //! Calls the binary in a clean environment.
 
+use std::ffi::OsString;
+use std::fs::File;
 use std::io::Write;
+use std::os::fd::AsRawFd;
 use std::os::unix::fs::MetadataExt;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use std::sync::Once;
+use std::sync::{LazyLock, Once};
 
 use super::support::{Folder, signals};
 
@@ -22,9 +25,7 @@ pub(crate) struct Ended {
 pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
     static ONCE: Once = Once::new();
     ONCE.call_once(signals::heed);
-    // `cargo xtask emulate` names the binary of another processor.
-    let built = env!("CARGO_BIN_EXE_ccm").into();
-    let mut command = Command::new(std::env::var_os("CCM_BINARY").unwrap_or(built));
+    let mut command = Command::new(program());
     command
         .args(arguments)
         .current_dir(folder.path(""))
@@ -34,6 +35,21 @@ pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
         .env("TMPDIR", folder.path(""))
         .env("XDG_RUNTIME_DIR", folder.path(""));
     command
+}
+
+/// The binary under test. `cargo xtask emulate` names that of another processor.
+fn program() -> OsString {
+    const BUILT: &str = env!("CARGO_BIN_EXE_ccm");
+    static OPEN: LazyLock<File> = LazyLock::new(|| File::open(BUILT).unwrap());
+    let is_private = |path: &Path| path.metadata().unwrap().mode() & 1 == 0;
+    match std::env::var_os("CCM_BINARY") {
+        Some(named) => named,
+        // The calls of `user` cannot reach a checkout below /root by its path.
+        None if is_root() && Path::new(BUILT).ancestors().any(is_private) => {
+            format!("/proc/self/fd/{}", OPEN.as_raw_fd()).into()
+        }
+        None => BUILT.into(),
+    }
 }
 
 /// A call by a user whose configuration and state are in the folder. Those of root are the

@@ -351,17 +351,15 @@ fn the_clock_is_set_up_under_the_names_of_each_system() {
     }
 }
 
-/// If cloud-init is installed, it accepts the user data.
 #[test]
+#[ignore = "needs cloud-init"]
 fn cloud_init_accepts_the_user_data() {
     let folder = Folder::new();
     let file = folder.file("user-data", example("cloud-init/user-data"));
-    let Ok(output) = Command::new("cloud-init")
+    let output = Command::new("cloud-init")
         .args(["schema", "--config-file", &file])
         .output()
-    else {
-        return;
-    };
+        .unwrap();
     let said = [output.stdout, output.stderr].concat();
     assert!(
         output.status.success(),
@@ -370,19 +368,12 @@ fn cloud_init_accepts_the_user_data() {
     );
 }
 
-/// If cloud-init is installed, it does what the tests above assume. Only root can give it a system
-/// to write to.
+/// cloud-init does what the tests above assume.
 #[test]
+#[ignore = "needs cloud-init, overlay"]
 fn cloud_init_brings_a_machine_to_its_state() {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/support/cloud-init.sh");
     let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/cloud-init/user-data");
-    if Command::new("cloud-init")
-        .arg("--version")
-        .output()
-        .is_err()
-    {
-        return;
-    }
     let mut command = Command::new("unshare");
     command
         .args(["-m", "-u", "sh"])
@@ -391,13 +382,9 @@ fn cloud_init_brings_a_machine_to_its_state() {
         .arg(data);
     let output = command.output().unwrap();
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    match output.status.code() {
-        Some(0) => assert_eq!(said, "Welcome to cloudy.\n"),
-        // unshare or the overlay is not permitted.
-        Some(77) => {}
-        Some(1) if said.is_empty() => {}
-        _ => panic!("{said}{}", String::from_utf8_lossy(&output.stderr)),
-    }
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{said}{errors}");
+    assert_eq!(said, "Welcome to cloudy.\n");
 }
 
 #[test]

@@ -164,6 +164,7 @@ fn manual_pages() -> Vec<(String, String)> {
 }
 
 #[test]
+#[ignore = "needs groff"]
 fn the_manual_pages_are_valid() {
     let pages = manual_pages();
     let names: Vec<&str> = pages.iter().map(|(name, _)| &**name).collect();
@@ -172,12 +173,10 @@ fn the_manual_pages_are_valid() {
     for (name, text) in &pages {
         assert!(text.is_ascii(), "{name} must not depend on an encoding");
         let file = folder.file(name, text);
-        let program = Command::new("groff")
+        let output = Command::new("groff")
             .args(["-ww", "-man", "-Tutf8", &file])
-            .output();
-        let Ok(output) = program else {
-            return;
-        };
+            .output()
+            .unwrap();
         let complaints = String::from_utf8_lossy(&output.stderr).into_owned();
         assert!(
             output.status.success() && complaints.is_empty(),
@@ -266,22 +265,23 @@ fn bash_offers_the_fixed_values_of_flags_and_arguments() {
 }
 
 #[test]
-fn every_installed_shell_accepts_its_script() {
+#[ignore = "needs zsh, fish"]
+fn every_shell_accepts_its_script() {
     let folder = Folder::new();
     for (shell, check) in [("bash", "-n"), ("zsh", "-n"), ("fish", "--no-execute")] {
         let script = said(&[&format!("--completion-script-{shell}")]);
         let file = folder.file(shell, &script);
-        if let Ok(output) = Command::new(shell).args([check, &file]).output() {
-            assert!(
-                output.status.success(),
-                "{shell}: {}",
-                String::from_utf8_lossy(&output.stderr)
-            );
-        }
+        let output = Command::new(shell).args([check, &file]).output().unwrap();
+        assert!(
+            output.status.success(),
+            "{shell}: {}",
+            String::from_utf8_lossy(&output.stderr)
+        );
     }
 }
 
 #[test]
+#[ignore = "needs fish"]
 fn fish_offers_commands_flags_and_fixed_values() {
     let folder = Folder::new();
     folder.file("ccm.fish", said(&["--completion-script-fish"]));
@@ -291,17 +291,15 @@ fn fish_offers_commands_flags_and_fixed_values() {
         fish.args(["--private", "--no-config", "-c", &program])
             .current_dir(folder.path(""))
             .env("HOME", folder.path(""));
-        let output = fish.output().ok()?;
+        let output = fish.output().unwrap();
         let problems = String::from_utf8_lossy(&output.stderr);
         assert_eq!(problems.lines().next(), None);
-        Some(String::from_utf8_lossy(&output.stdout).into_owned())
+        String::from_utf8_lossy(&output.stdout).into_owned()
     };
-    let Some(offered) = ask("ccm ensure fi") else {
-        return;
-    };
+    let offered = ask("ccm ensure fi");
     assert!(offered.starts_with("file\t"), "{offered}");
-    assert!(ask("ccm ensure file --mo").unwrap().starts_with("--mode\t"));
+    assert!(ask("ccm ensure file --mo").starts_with("--mode\t"));
     // The value of a flag does not count as an argument.
     let offered = ask("ccm ensure service --alias a x st");
-    assert_eq!(offered.unwrap().trim_end(), "stopped");
+    assert_eq!(offered.trim_end(), "stopped");
 }

@@ -39,6 +39,7 @@ fn run(folder: &Folder, text: &str, fails: bool) {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn the_examples_in_the_documentation_of_meshes_work() {
     let folder = Folder::new();
     let page = include_str!("../../docs/mesh.md");
@@ -64,12 +65,8 @@ fn the_examples_in_the_documentation_of_meshes_work() {
 }
 
 /// Runs each command on a machine of its own, whose `/etc` is below the folder, and returns the
-/// hosts files. Other users than root skip this, since the files belong to root.
+/// hosts files. The files belong to root.
 fn machines(folder: &Folder, text: &str) -> Vec<String> {
-    use std::os::unix::fs::MetadataExt;
-    if std::fs::metadata(folder.path("mesh.yaml")).unwrap().uid() != 0 {
-        return Vec::new();
-    }
     let mut hosts = Vec::new();
     for (at, command) in text.lines().enumerate() {
         let root = folder.path(&format!("machine{at}"));

@@ -85,6 +85,7 @@ impl Site {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn data_comes_from_a_key() {
     let mut site = Site::new();
     site.put_key("site/app.yaml", "data: {a: 1}\n");
@@ -100,6 +101,7 @@ fn data_comes_from_a_key() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_template_reads_a_value_and_does_not_evaluate_it() {
     let mut site = Site::new();
     site.put_key("motd", "hello {{ 1 + 1 }}");
@@ -110,6 +112,7 @@ fn a_template_reads_a_value_and_does_not_evaluate_it() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_signed_bundle_is_applied_from_an_object() {
     let mut site = Site::new();
     std::fs::create_dir(site.folder.path("site")).unwrap();
@@ -126,6 +129,7 @@ fn a_signed_bundle_is_applied_from_an_object() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_manifest_applies_a_tarball_from_an_object() {
     let mut site = Site::new();
     let manifest = "ccm: {resources: [exec: {name: /bin/echo one}]}\n";
@@ -148,6 +152,7 @@ fn a_manifest_applies_a_tarball_from_an_object() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn errors_name_what_is_missing() {
     let site = Site::new();
     let parse = |source| ["hiera", "parse", source];
@@ -162,6 +167,7 @@ fn errors_name_what_is_missing() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_dead_server_is_reported_in_time_with_its_address() {
     let mut site = Site::new();
     site.server.kill().unwrap();

@@ -114,6 +114,7 @@ impl Page {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn the_page_about_a_fleet_does_what_it_says() {
     let mut page = Page {
         folder: Folder::new(),

@@ -1,8 +1,7 @@
 //! The README, the guide and the cookbook, run as their readers would.
 //!
 //! Each page is run on a machine of its own: `/etc`, `/root`, `/srv` and what ccm keeps are private
-//! copies, so the commands are root's and harmless. Only root can make such a machine; for other
-//! users these tests end at once.
+//! copies, so the commands are root's and harmless.
 //!
 //! | block | meaning |
 //! |---|---|
@@ -28,25 +27,34 @@ fn the_readme_shows_the_first_example() {
     let example = fs::read_to_string(root.join(name)).unwrap();
     let block = format!("```yaml {name}\n{example}```\n");
     assert!(readme.contains(&block), "README.md and {name} differ");
+}
+
+#[test]
+#[ignore = "needs mounts"]
+fn the_readme_does_what_it_says() {
     follow("README.md");
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn the_guide_does_what_it_says() {
     follow("docs/guide.md");
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn the_recipes_do_what_they_say() {
     follow("docs/cookbook.md");
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn the_agent_does_what_its_page_says() {
     follow("docs/agent.md");
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn health_checks_do_what_their_page_says() {
     follow("docs/checks.md");
 }
@@ -59,9 +67,7 @@ fn follow(page: &str) {
     let is_true = |seen: &String| timeless(seen) == timeless(&text);
     let mut seen = text.clone();
     for _ in 0..3 {
-        let Some(machine) = Machine::new() else {
-            return;
-        };
+        let machine = Machine::new();
         seen = run(page, &text, &machine);
         if is_true(&seen) {
             return;
@@ -152,14 +158,9 @@ const PRIVATE: [(&str, &str); 6] = [
 struct Machine(Folder);
 
 impl Machine {
-    /// A machine called `web1`; `None` for who may not make one.
-    fn new() -> Option<Self> {
+    /// A machine called `web1`.
+    fn new() -> Self {
         let machine = Self(Folder::new());
-        let is_root = fs::metadata("/proc/self")
-            .is_ok_and(|own| std::os::unix::fs::MetadataExt::uid(&own) == 0);
-        if !is_root {
-            return None;
-        }
         for (name, at) in PRIVATE {
             fs::create_dir_all(at).unwrap();
             fs::create_dir(machine.0.path(name)).unwrap();
@@ -170,7 +171,7 @@ impl Machine {
             .unwrap();
         assert!(copied.success());
         fs::copy(env!("CARGO_BIN_EXE_ccm"), machine.0.path("bin/ccm")).unwrap();
-        Some(machine)
+        machine
     }
 
     /// Writes a file of the page into the reader's folder, or into `/etc` or `/srv`.

@@ -10,10 +10,10 @@ use super::support::Folder;
 const STRANGER: u32 = 54321;
 
 /// A folder in which a file of this name belongs to another user. Only root can make one.
-fn planted(name: &str, content: &str) -> Option<Folder> {
+fn planted(name: &str, content: &str) -> Folder {
     let folder = Folder::new();
-    chown(folder.file(name, content), Some(STRANGER), None).ok()?;
-    Some(folder)
+    chown(folder.file(name, content), Some(STRANGER), None).unwrap();
+    folder
 }
 
 fn ensure(folder: &Folder, content: &str) -> (Ended, String) {
@@ -23,10 +23,9 @@ fn ensure(folder: &Folder, content: &str) -> (Ended, String) {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn env_of_another_user_is_ignored_with_a_warning() {
-    let Some(folder) = planted(".env", "A=planted\n") else {
-        return;
-    };
+    let folder = planted(".env", "A=planted\n");
     let (ended, written) = ensure(&folder, "[{{ Environ.A }}]");
     assert_eq!(
         (ended.code, written.as_str()),
@@ -46,10 +45,9 @@ fn env_of_another_user_is_ignored_with_a_warning() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn hiera_data_of_another_user_is_ignored_with_a_warning() {
-    let Some(folder) = planted(".hiera", "data: {a: planted}\n") else {
-        return;
-    };
+    let folder = planted(".hiera", "data: {a: planted}\n");
     let (ended, written) = ensure(&folder, "{{ lookup('data.a', 'none') }}");
     assert_eq!(
         (ended.code, written.as_str()),
@@ -67,21 +65,20 @@ fn hiera_data_of_another_user_is_ignored_with_a_warning() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_symlink_of_another_user_is_not_followed_though_its_target_is_roots() {
     let folder = Folder::new();
     folder.file("data", "A=planted\n");
     symlink("data", folder.path(".env")).unwrap();
     assert_eq!(ensure(&folder, "[{{ Environ.A }}]").1, "[planted]");
-    if std::os::unix::fs::lchown(folder.path(".env"), Some(STRANGER), None).is_ok() {
-        assert_eq!(ensure(&folder, "[{{ Environ.A }}]").1, "[]");
-    }
+    std::os::unix::fs::lchown(folder.path(".env"), Some(STRANGER), None).unwrap();
+    assert_eq!(ensure(&folder, "[{{ Environ.A }}]").1, "[]");
 }
 
 #[test]
+#[ignore = "needs root"]
 fn the_mesh_of_another_user_is_ignored_with_a_warning() {
-    let Some(folder) = planted("mesh.yaml", "machines: {a: {}}\n") else {
-        return;
-    };
+    let folder = planted("mesh.yaml", "machines: {a: {}}\n");
     let ended = ccm(&folder, &["mesh", "check"]);
     assert_eq!(ended.code, 1);
     assert!(

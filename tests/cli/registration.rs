@@ -48,6 +48,7 @@ impl Site {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn the_stream_is_that_of_the_reference_and_can_be_read_directly() {
     let mut site = Site::new();
     let init = ["registration", "init", "--max-age", "2m"];
@@ -129,6 +130,7 @@ fn a_dead_server_is_an_error_and_no_empty_list() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn errors_say_what_to_do() {
     let site = Site::new();
     let init = "stream REGISTRATION does not exist: `ccm registration init` creates it";

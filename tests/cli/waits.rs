@@ -125,6 +125,7 @@ fn a_program_without_open_streams_and_dev_null_starts() {
 }
 
 #[test]
+#[ignore = "needs mounts, fuse"]
 fn the_resources_after_a_dead_mount_still_run() {
     let folder = Folder::new();
     let dead = "file: {name: @dead/file, ensure: present, owner: root, group: root, mode: '0644'}";
@@ -132,9 +133,9 @@ fn the_resources_after_a_dead_mount_still_run() {
     manifest(&folder, &[dead, creates, &shell("next", "echo >@next")]);
     // A FUSE file system without a server. It ends with the last process that has its device open.
     let script = format!(
-        "[ $(id -u) = 0 ] && [ -e /dev/fuse ] || exit 4
+        "set -e
         mkdir dead && ln -s dead link && exec 3<>/dev/fuse
-        mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 none dead || exit 4
+        mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 none dead
         exec {} apply m.yaml",
         env!("CARGO_BIN_EXE_ccm")
     );
@@ -146,12 +147,10 @@ fn the_resources_after_a_dead_mount_still_run() {
     let run = ended(run.unwrap());
     assert_eq!(run.code, 4, "{}{}", run.stdout, run.stderr);
     assert!(begun.elapsed() < Duration::from_secs(12));
-    if !run.stdout.is_empty() {
-        assert!(
-            folder.names().contains(&"next".to_owned()),
-            "{}",
-            run.stdout
-        );
-        assert!(run.stdout.contains("does not answer"), "{}", run.stdout);
-    }
+    assert!(
+        folder.names().contains(&"next".to_owned()),
+        "{}",
+        run.stdout
+    );
+    assert!(run.stdout.contains("does not answer"), "{}", run.stdout);
 }

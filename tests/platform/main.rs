@@ -1,8 +1,6 @@
 //! What only root can show of the Linux host: mounts, owners, links that others put in the way.
-//!
-//! Each test passes over itself when it is not run by root, or when mounting is not allowed.
 
-#![allow(clippy::unwrap_used, clippy::expect_used, clippy::print_stderr)]
+#![allow(clippy::unwrap_used, clippy::expect_used)]
 
 mod archives;
 #[path = "../support/mod.rs"]
@@ -27,14 +25,6 @@ const NOTHING: Attributes = Attributes {
     mode: None,
 };
 
-fn is_root() -> bool {
-    let root = nix::unistd::geteuid().is_root();
-    if !root {
-        eprintln!("passed over: not root");
-    }
-    root
-}
-
 fn machine() -> Linux {
     Linux::new().without_sync()
 }
@@ -54,16 +44,10 @@ fn cause(error: &ccm_core::Error) -> Option<Cause> {
 struct Mount(String);
 
 impl Mount {
-    fn new(options: &[&str], on: &str) -> Option<Self> {
-        let mounted = Command::new("mount")
-            .args(options)
-            .arg(on)
-            .output()
-            .is_ok_and(|output| output.status.success());
-        if !mounted {
-            eprintln!("passed over: no mounting here");
-        }
-        mounted.then(|| Self(on.to_owned()))
+    fn new(options: &[&str], on: &str) -> Self {
+        let status = Command::new("mount").args(options).arg(on).status();
+        assert!(status.unwrap().success());
+        Self(on.to_owned())
     }
 }
 
@@ -74,35 +58,25 @@ impl Drop for Mount {
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_bind_mounted_file_is_written_in_place() {
     let folder = Folder::new();
     let path = folder.file("hosts", "old and longer\n");
-    if !is_root() {
-        return;
-    }
-    let Some(_mount) = Mount::new(&["--bind", &path], &path) else {
-        return;
-    };
+    let _mount = Mount::new(&["--bind", &path], &path);
     assert_eq!(write(&path, "new\n").unwrap(), Written::InPlace);
     assert_eq!(fs::read_to_string(&path).unwrap(), "new\n");
     assert_eq!(folder.names(), ["hosts"]);
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_writable_mount_in_a_read_only_directory_is_written_in_place() {
     let (folder, outside) = (Folder::new(), Folder::new());
     let path = folder.file("hosts", "old\n");
-    if !is_root() {
-        return;
-    }
-    let Some(_directory) = Mount::new(&["-t", "tmpfs", "none"], &folder.path("")) else {
-        return;
-    };
+    let _directory = Mount::new(&["-t", "tmpfs", "none"], &folder.path(""));
     folder.file("hosts", "");
     folder.file("other", "");
-    let Some(_file) = Mount::new(&["--bind", &outside.file("hosts", "old\n")], &path) else {
-        return;
-    };
+    let _file = Mount::new(&["--bind", &outside.file("hosts", "old\n")], &path);
     assert!(
         Command::new("mount")
             .args(["-o", "remount,ro", &folder.path("")])
@@ -118,30 +92,19 @@ fn a_writable_mount_in_a_read_only_directory_is_written_in_place() {
 }
 
 #[test]
+#[ignore = "needs kernel-settings"]
 fn a_file_of_the_kernel_is_written_in_place() {
     let path = "/proc/sys/kernel/hostname";
-    if !is_root() {
-        return;
-    }
     let name = fs::read_to_string(path).unwrap();
-    if fs::write(path, &name).is_err() {
-        eprintln!("passed over: no writing to /proc/sys here");
-        return;
-    }
     assert_eq!(write(path, &name).unwrap(), Written::InPlace);
     assert_eq!(fs::read_to_string(path).unwrap(), name);
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_full_disk_fails_the_write_and_leaves_the_old_file_alone() {
     let folder = Folder::new();
-    if !is_root() {
-        return;
-    }
-    let Some(_mount) = Mount::new(&["-t", "tmpfs", "-o", "size=64k", "none"], &folder.path(""))
-    else {
-        return;
-    };
+    let _mount = Mount::new(&["-t", "tmpfs", "-o", "size=64k", "none"], &folder.path(""));
     let path = folder.file("f", "old");
     assert_eq!(
         cause(&write(&path, &"x".repeat(1 << 20)).unwrap_err()),
@@ -152,22 +115,16 @@ fn a_full_disk_fails_the_write_and_leaves_the_old_file_alone() {
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_full_disk_leaves_the_old_content_of_a_file_that_can_only_be_written_in_place() {
     let folder = Folder::new();
     let target = folder.file("target", "");
     fs::create_dir(folder.path("disk")).unwrap();
-    if !is_root() {
-        return;
-    }
     let disk = ["-t", "tmpfs", "-o", "size=64k", "none"];
-    let Some(_disk) = Mount::new(&disk, &folder.path("disk")) else {
-        return;
-    };
+    let _disk = Mount::new(&disk, &folder.path("disk"));
     let old = "o".repeat(20_000);
     folder.file("disk/rest", vec![0; 36_000]);
-    let Some(_mount) = Mount::new(&["--bind", &folder.file("disk/real", &old)], &target) else {
-        return;
-    };
+    let _mount = Mount::new(&["--bind", &folder.file("disk/real", &old)], &target);
     let error = write(&target, &"n".repeat(50_000)).unwrap_err();
     assert_eq!(cause(&error), Some(Cause::Full), "{error}");
     assert!(fs::read_to_string(&target).unwrap() == old);
@@ -179,9 +136,7 @@ fn refuse_to_remove_a_tree_around_a_mount(options: &[&str]) {
     let folder = Folder::new();
     fs::create_dir_all(folder.path("tree/disk")).unwrap();
     folder.file("tree/a", "");
-    let Some(_mount) = Mount::new(options, &folder.path("tree/disk")) else {
-        return;
-    };
+    let _mount = Mount::new(options, &folder.path("tree/disk"));
     folder.file("tree/disk/precious", "");
     for path in ["tree", "tree/disk"].map(|name| folder.path(name)) {
         let error = machine().remove_directory(&path, true).unwrap_err();
@@ -196,43 +151,35 @@ fn refuse_to_remove_a_tree_around_a_mount(options: &[&str]) {
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_tree_with_another_disk_in_it_is_left_complete() {
-    if is_root() {
-        refuse_to_remove_a_tree_around_a_mount(&["-t", "tmpfs", "none"]);
-    }
+    refuse_to_remove_a_tree_around_a_mount(&["-t", "tmpfs", "none"]);
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_tree_with_a_bind_mount_of_the_same_disk_in_it_is_left_complete() {
     let elsewhere = Folder::new();
-    if is_root() {
-        refuse_to_remove_a_tree_around_a_mount(&["--bind", &elsewhere.path("")]);
-    }
+    refuse_to_remove_a_tree_around_a_mount(&["--bind", &elsewhere.path("")]);
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn a_tree_with_a_mounted_file_in_it_is_left_complete() {
     let (folder, elsewhere) = (Folder::new(), Folder::new());
     fs::create_dir(folder.path("tree")).unwrap();
     folder.file("tree/a", "");
-    if !is_root() {
-        return;
-    }
     let file = elsewhere.file("precious", "");
-    let Some(_mount) = Mount::new(&["--bind", &file], &folder.file("tree/b", "")) else {
-        return;
-    };
+    let _mount = Mount::new(&["--bind", &file], &folder.file("tree/b", ""));
     let error = machine().remove_directory(&folder.path("tree"), true);
     assert_eq!(cause(&error.unwrap_err()), Some(Cause::Busy));
     assert!(fs::exists(folder.path("tree/a")).unwrap());
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_link_of_somebody_else_on_the_way_is_not_followed() {
     let (folder, victim) = (Folder::new(), Folder::new());
-    if !is_root() {
-        return;
-    }
     symlink(victim.path(""), folder.path("way")).unwrap();
     lchown(folder.path("way"), Some(SOMEBODY), Some(SOMEBODY)).unwrap();
     let error = write(&folder.path("way/passwd"), "x").unwrap_err();
@@ -249,12 +196,10 @@ fn a_link_of_somebody_else_on_the_way_is_not_followed() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_directory_swapped_for_a_link_leads_nobody_astray() {
     let (folder, victim) = (Folder::new(), Folder::new());
     victim.file("f", "untouched");
-    if !is_root() {
-        return;
-    }
     let [way, real, link] = ["way", "real", "link"].map(|name| folder.path(name));
     fs::create_dir(&way).unwrap();
     symlink(victim.path(""), &link).unwrap();
@@ -290,12 +235,10 @@ fn a_directory_swapped_for_a_link_leads_nobody_astray() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_replaced_file_keeps_its_owner_and_a_new_owner_keeps_special_bits() {
     let folder = Folder::new();
     let path = folder.file("tool", "old");
-    if !is_root() {
-        return;
-    }
     chown(&path, Some(SOMEBODY), Some(SOMEBODY)).unwrap();
     fs::set_permissions(&path, fs::Permissions::from_mode(0o4755)).unwrap();
     write(&path, "new").unwrap();
@@ -318,11 +261,9 @@ fn a_replaced_file_keeps_its_owner_and_a_new_owner_keeps_special_bits() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_directory_appears_with_its_owner() {
     let folder = Folder::new();
-    if !is_root() {
-        return;
-    }
     let attributes = Attributes {
         uid: Some(SOMEBODY),
         gid: Some(SOMEBODY),
@@ -352,10 +293,8 @@ fn planted(plant: impl FnOnce(&str, &str)) -> (Folder, Folder, String) {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_link_that_a_user_has_put_in_his_folder_shows_no_file_of_root() {
-    if !is_root() {
-        return;
-    }
     let soft = planted(|secret, path| symlink(secret, path).unwrap());
     let hard = planted(|secret, path| fs::hard_link(secret, path).unwrap());
     for (home, _secrets, path) in [soft, hard] {
@@ -374,11 +313,9 @@ fn a_link_that_a_user_has_put_in_his_folder_shows_no_file_of_root() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_link_of_a_user_to_his_own_file_is_read() {
     let home = Folder::new();
-    if !is_root() {
-        return;
-    }
     let own = home.file("own", "text");
     symlink(&own, home.path("link")).unwrap();
     for path in [home.path("link"), own, home.path("")] {
@@ -388,10 +325,8 @@ fn a_link_of_a_user_to_his_own_file_is_read() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_hard_link_to_a_file_of_root_does_not_give_it_away() {
-    if !is_root() {
-        return;
-    }
     let (_home, secrets, path) = planted(|secret, path| fs::hard_link(secret, path).unwrap());
     let attributes = Attributes {
         uid: Some(SOMEBODY),
@@ -429,12 +364,10 @@ fn access_list(user: u32) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn the_access_list_of_another_user_does_not_outlive_his_ownership() {
     const LIST: &str = "system.posix_acl_access";
     let folder = Folder::new();
-    if !is_root() {
-        return;
-    }
     let roots = Attributes {
         uid: Some(0),
         gid: Some(0),
@@ -445,16 +378,14 @@ fn the_access_list_of_another_user_does_not_outlive_his_ownership() {
     let with_list = |name: &str, owner: u32| {
         let path = folder.file(name, "old");
         chown(&path, Some(owner), Some(owner)).unwrap();
-        rustix::fs::setxattr(&path, LIST, &list, rustix::fs::XattrFlags::empty()).map(|()| path)
+        rustix::fs::setxattr(&path, LIST, &list, rustix::fs::XattrFlags::empty()).unwrap();
+        path
     };
-    let (Ok(written), Ok(changed), Ok(own)) = (
+    let (written, changed, own) = (
         with_list("written", SOMEBODY),
         with_list("changed", SOMEBODY),
         with_list("own", 0),
-    ) else {
-        eprintln!("passed over: no access lists here");
-        return;
-    };
+    );
     for path in [&written, &own] {
         machine()
             .write(path, Content::Bytes(b"secret"), &roots)
@@ -468,17 +399,12 @@ fn the_access_list_of_another_user_does_not_outlive_his_ownership() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn the_default_access_list_of_a_users_folder_does_not_open_a_file_of_root() {
     let home = Folder::new();
-    if !is_root() {
-        return;
-    }
     chown(home.path(""), Some(SOMEBODY), None).unwrap();
     let (name, flags) = ("system.posix_acl_default", rustix::fs::XattrFlags::empty());
-    if rustix::fs::setxattr(home.path(""), name, &access_list(SOMEBODY), flags).is_err() {
-        eprintln!("passed over: no access lists here");
-        return;
-    }
+    rustix::fs::setxattr(home.path(""), name, &access_list(SOMEBODY), flags).unwrap();
     let path = home.path("secret");
     let attributes = Attributes {
         mode: Some(0o660),

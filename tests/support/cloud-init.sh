@@ -1,13 +1,13 @@
 #!/bin/sh
 # Runs the real cloud-init on a copy of this system that is gone afterwards: cloud-init.sh CCM USER-DATA, as root, in
-# namespaces of its own (unshare -m -u). Ends with 77 where this machine lets nobody lay one file system over another.
+# namespaces of its own (unshare -m -u).
 set -e
 ccm=$1 user_data=$2
-mount -t tmpfs none /mnt 2>/dev/null || exit 77
+mount -t tmpfs none /mnt
 root=/mnt/root
 mkdir /mnt/upper /mnt/work $root
-mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/upper,workdir=/mnt/work $root 2>/dev/null || exit 77
-mount -t proc proc $root/proc || exit 77
+mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/upper,workdir=/mnt/work $root
+mount -t proc proc $root/proc
 mount --bind /dev $root/dev
 mount -t tmpfs none $root/run
 

@@ -19,18 +19,8 @@ pub struct Flags {
 }
 
 pub fn run(flags: Flags) -> Outcome {
-    let mut command = shell::cargo();
-    command.args([
-        "test",
-        "--quiet",
-        "--profile",
-        "fast",
-        "--package",
-        "ccm-core",
-        "--test",
-        "fuzz",
-        "--",
-    ]);
+    let mut command = shell::cargo_for_tests("test");
+    command.args(["--test", "fuzz", "--"]);
     command.args(["--inputs", &flags.inputs.to_string()]);
     command.args(["--stack", &flags.stack.to_string()]);
     command.args(flags.seed.iter().flat_map(|seed| ["--seed", seed]));

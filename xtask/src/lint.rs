@@ -1,8 +1,10 @@
-//! `cargo xtask lint`: formatting, structure, clippy, documentation, and `core` without std.
+//! `cargo xtask lint`: formatting, structure, clippy for both editions, documentation, and `core`
+//! without std.
 
-use anyhow::ensure;
+use std::path::Path;
+use std::process::Command;
 
-use crate::support::shell;
+use crate::support::{rust_src, shell};
 use crate::{Outcome, tidy};
 
 /// A target without std. `ccm-core` must compile for it.
@@ -11,51 +13,46 @@ const BARE: &str = "x86_64-unknown-none";
 pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
     tidy::run()?;
-    shell::run(shell::cargo().args([
-        "clippy",
-        "--quiet",
-        "--workspace",
-        "--all-targets",
-        "--",
-        "-D",
-        "warnings",
-    ]))?;
-    shell::run(shell::cargo().env("RUSTDOCFLAGS", "-D warnings").args([
-        "doc",
-        "--quiet",
-        "--workspace",
-        "--exclude",
-        "xtask",
-        "--no-deps",
-        "--document-private-items",
-    ]))?;
+    clippy(&["--workspace", "--all-targets"])?;
+    // This is `ccm-mini`.
+    clippy(&["--package", "ccm", "--no-default-features"])?;
+    documentation()?;
     bare()
+}
+
+/// A task of cargo in the profile of xtask itself, whose macros are compiled already.
+fn cargo(task: &str) -> Command {
+    let mut command = shell::cargo();
+    command.args([task, "--quiet", "--profile", "tasks"]);
+    command
+}
+
+fn clippy(packages: &[&str]) -> Outcome {
+    shell::run(
+        cargo("clippy")
+            .args(packages)
+            .args(["--", "-D", "warnings"]),
+    )
+}
+
+fn documentation() -> Outcome {
+    let mut command = cargo("doc");
+    command.args(["--workspace", "--exclude", "xtask"]);
+    command.args(["--no-deps", "--document-private-items"]);
+    shell::run(command.env("RUSTDOCFLAGS", "-D warnings"))
 }
 
 /// Checks `ccm-core` for a machine without an operating system. If rustup's target is not
 /// installed, `core` and `alloc` are compiled from source.
 fn bare() -> Outcome {
-    let sysroot = shell::output(std::process::Command::new("rustc").args(["--print", "sysroot"]))?;
-    let lib = std::path::Path::new(sysroot.trim()).join("lib/rustlib");
-    let mut command = shell::cargo();
-    command.args([
-        "check",
-        "--quiet",
-        "--package",
-        "ccm-core",
-        "--lib",
-        "--target",
-        BARE,
-    ]);
-    if !lib.join(BARE).exists() {
-        ensure!(
-            lib.join("src/rust/library").exists(),
-            "core on a bare target: neither the target nor rust-src is installed; `rustup target add {BARE}` or \
-                 `cargo xtask rust-src` gets it"
-        );
-        command
-            .env("RUSTC_BOOTSTRAP", "1")
-            .args(["-Z", "build-std=core,alloc"]);
+    let sysroot = shell::output(Command::new("rustc").args(["--print", "sysroot"]))?;
+    let targets = Path::new(sysroot.trim()).join("lib/rustlib");
+    let mut command = cargo("check");
+    command.args(["--package", "ccm-core", "--lib", "--target", BARE]);
+    if !targets.join(BARE).exists() {
+        rust_src::run()?;
+        command.env("RUSTC_BOOTSTRAP", "1");
+        command.args(["-Z", "build-std=core,alloc"]);
     }
     shell::run(&mut command)
 }

@@ -4,6 +4,7 @@
 //! built binary.
 
 mod bench;
+mod cases;
 mod dist;
 mod docs;
 mod fuzz;
@@ -22,15 +23,18 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 
-use crate::support::flags;
+use crate::support::{flags, left_out};
 
 /// The result of a task.
 type Outcome = anyhow::Result<()>;
 
 const USAGE: &str = "usage: cargo xtask TASK
-  lint                     formatting, structure, clippy, documentation, core without std
+  lint                     formatting, structure, clippy for both editions, documentation, core without std
   tidy                     the structure alone: order of modules, sizes of files
-  test [--system]          all tests; with --system also those that need minutes or virtual machines
+  test [--system] [--only PART]…
+                           all tests; with --system also those that need minutes or virtual machines
+  cases [--ccm BIN] [-v] [--system] [PATH…]
+                           scripts in which real programs judge ccm (default tests/cases)
   bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN]]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script
@@ -50,7 +54,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            builds an initramfs with initramfs-tools and dracut, and boots it
   inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
                            services and the agent under real init systems
-  packages                 installs, upgrades and removes our packages with the real package managers
+  packages [--ccm BIN] [--only MANAGER]…
+                           installs, upgrades and removes our packages with the real package managers
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [TARGET…]
                            damaged input, a million of each kind
   pictures                 draws the pictures of the README: real output, and the figures of `compare`
@@ -73,7 +78,7 @@ fn main() -> ExitCode {
         }
         [task, ref rest @ ..] => (task, rest),
     };
-    match run(task, rest) {
+    match run(task, rest).and(left_out::report()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
             eprintln!("xtask {task}: {reason:#}");
@@ -85,6 +90,7 @@ fn main() -> ExitCode {
 fn run(task: &str, rest: &[&str]) -> Outcome {
     match task {
         "bench" => bench::run(flags::read(rest)?),
+        "cases" => cases::run(flags::read(rest)?),
         "compare" => bench::compare::run(flags::read(rest)?),
         "dist" => dist::run(flags::read(rest)?),
         "emulate" => system::emulate::run(flags::read(rest)?),
@@ -95,7 +101,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "lint" => flags::none(rest).and_then(|()| lint::run()),
         "tidy" => flags::none(rest).and_then(|()| tidy::run()),
         bench::MEASURE => bench::measure_child(rest),
-        "packages" => flags::none(rest).and_then(|()| system::packages::run()),
+        "packages" => system::packages::run(flags::read(rest)?),
         "powercut" => powercut::run(flags::read(rest)?),
         "pictures" => flags::none(rest).and_then(|()| docs::pictures::run()),
         "reference" => flags::none(rest).and_then(|()| docs::reference::run()),

@@ -14,18 +14,8 @@ pub struct Flags {
 }
 
 pub fn run(flags: Flags) -> Outcome {
-    let mut command = shell::cargo();
-    command.args([
-        "test",
-        "--quiet",
-        "--profile",
-        "fast",
-        "--package",
-        "ccm-core",
-        "--test",
-        "conformance",
-        "--",
-    ]);
+    let mut command = shell::cargo_for_tests("test");
+    command.args(["--test", "conformance", "--"]);
     if let Some(folder) = &flags.folder {
         let folder = Path::new(folder)
             .canonicalize()

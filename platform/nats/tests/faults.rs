@@ -142,6 +142,7 @@ fn a_missing_server_is_tried_again_until_the_deadline() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn an_application_can_cancel_what_it_waits_for() -> Test {
     let server = Server::start()?;
     let mut options = server.options()?;
@@ -160,6 +161,7 @@ fn an_application_can_cancel_what_it_waits_for() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_subscription_survives_a_restart_of_the_server() -> Test {
     let mut server = Server::start()?;
     let mut client = server.client()?;
@@ -179,6 +181,7 @@ fn a_subscription_survives_a_restart_of_the_server() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn the_next_server_of_the_list_takes_over() -> Test {
     let (mut first, second) = (Server::start()?, Server::start()?);
     let mut client = Client::new(Options::new(&format!("{},{}", first.url(), second.url()))?);
@@ -194,6 +197,7 @@ fn the_next_server_of_the_list_takes_over() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_stopped_server_is_noticed_by_a_waiting_client() -> Test {
     let server = Server::start()?;
     let mut options = server.options()?;
@@ -210,6 +214,7 @@ fn a_stopped_server_is_noticed_by_a_waiting_client() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_request_is_not_lost_on_a_connection_that_died_while_idle() -> Test {
     let mut server = Server::start()?;
     let mut client = server.client()?;

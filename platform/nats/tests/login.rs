@@ -22,6 +22,7 @@ fn is_refused(result: &Result<(), Error>) -> bool {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_user_logs_in_by_password_and_a_wrong_one_is_reported_at_once() -> Test {
     let server = Server::with("authorization { user: me, password: \"p@ss\" }")?;
     login(&server, Credentials::password("me", "p@ss"))?;
@@ -33,6 +34,7 @@ fn a_user_logs_in_by_password_and_a_wrong_one_is_reported_at_once() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn credentials_of_one_url_are_not_sent_to_another_server() -> Test {
     let server = Server::with("authorization { user: me, password: secret }")?;
     let url = format!(
@@ -45,6 +47,7 @@ fn credentials_of_one_url_are_not_sent_to_another_server() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_user_logs_in_by_token() -> Test {
     let server = Server::with("authorization { token: secret }")?;
     login(&server, Credentials::token("secret"))?;
@@ -57,6 +60,7 @@ fn a_user_logs_in_by_token() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_user_logs_in_by_key() -> Test {
     let seed = Seed::from_bytes([7; 32]);
     let users = format!("[{{ nkey: {} }}]", seed.public_key());
@@ -68,6 +72,7 @@ fn a_user_logs_in_by_key() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_forbidden_subject_is_reported_and_the_connection_stays() -> Test {
     let user = "{ user: me, password: x, permissions: { publish: a } }";
     let server = Server::with(&format!("authorization {{ users: [{user}] }}"))?;

@@ -8,6 +8,7 @@ use ccm_nats::{Client, Error, Headers};
 use crate::support::{NONE, Server, Test, milliseconds, soon};
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_message_reaches_its_subscription_with_headers() -> Test {
     let server = Server::start()?;
     let mut client = server.client()?;
@@ -25,6 +26,7 @@ fn a_message_reaches_its_subscription_with_headers() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn waiting_for_a_reply_loses_no_message_of_another_subscription() -> Test {
     let server = Server::start()?;
     let mut client = server.client()?;
@@ -58,6 +60,7 @@ fn answer_after_publishing(mut client: Client) -> Result<Service, Error> {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_request_that_nobody_answers_ends_at_once_or_at_its_deadline() -> Test {
     let server = Server::start()?;
     let mut client = server.client()?;
@@ -71,6 +74,7 @@ fn a_request_that_nobody_answers_ends_at_once_or_at_its_deadline() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_late_reply_is_not_taken_for_the_next_one() -> Test {
     let server = Server::start()?;
     let (mut client, mut other) = (server.client()?, server.client()?);
@@ -98,6 +102,7 @@ fn a_late_reply_is_not_taken_for_the_next_one() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn one_request_can_have_many_replies() -> Test {
     let server = Server::start()?;
     let (mut client, mut other) = (server.client()?, server.client()?);
@@ -127,6 +132,7 @@ fn one_request_can_have_many_replies() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_full_queue_is_reported_and_does_not_stop_the_client() -> Test {
     let server = Server::start()?;
     let mut options = server.options()?;
@@ -151,6 +157,7 @@ fn a_full_queue_is_reported_and_does_not_stop_the_client() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_message_that_the_server_would_refuse_is_not_sent() -> Test {
     let server = Server::start()?;
     let mut client = server.client()?;

@@ -26,6 +26,7 @@ fn client(server: &Server, fault: Fault) -> Result<Client, Box<dyn std::error::E
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_download_survives_a_connection_that_breaks_again_and_again() -> Test {
     let (server, content) = server_with_object()?;
     let mut client = client(&server, Fault::Cut(700_000))?;
@@ -34,6 +35,7 @@ fn a_download_survives_a_connection_that_breaks_again_and_again() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_download_over_a_slow_connection_is_complete() -> Test {
     let (server, content) = server_with_object()?;
     let mut client = client(&server, Fault::Delay(Duration::from_millis(2)))?;
@@ -42,6 +44,7 @@ fn a_download_over_a_slow_connection_is_complete() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn damaged_bytes_give_an_error_or_the_right_content() -> Test {
     let (server, content) = server_with_object()?;
     let (mut complete, mut failed) = (0, 0);
@@ -69,6 +72,7 @@ fn damaged_bytes_give_an_error_or_the_right_content() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_watch_over_a_breaking_connection_repeats_and_loses_nothing() -> Test {
     let server = Server::start()?;
     let mut direct = server.client()?;
@@ -91,6 +95,7 @@ fn a_watch_over_a_breaking_connection_repeats_and_loses_nothing() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn an_upload_over_a_breaking_connection_fails_and_keeps_the_old_object() -> Test {
     let (server, content) = server_with_object()?;
     // Enough for the start of the upload: the server only sends acknowledgements.

@@ -28,6 +28,7 @@ fn refusal(client: &mut Client) -> String {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn tls_starts_after_the_greeting() -> Test {
     let certificates = Certificates::new()?;
     let server = Server::with(&certificates.configuration(""))?;
@@ -41,6 +42,7 @@ fn tls_starts_after_the_greeting() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn tls_starts_before_the_greeting_if_both_sides_are_configured_so() -> Test {
     let certificates = Certificates::new()?;
     let server = Server::with(&certificates.configuration("handshake_first: true"))?;
@@ -52,6 +54,7 @@ fn tls_starts_before_the_greeting_if_both_sides_are_configured_so() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn tls_is_not_given_up_when_the_server_does_not_offer_it() -> Test {
     let certificates = Certificates::new()?;
     let plain = Server::start()?;
@@ -67,6 +70,7 @@ fn tls_is_not_given_up_when_the_server_does_not_offer_it() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_certificate_for_another_name_or_by_another_authority_is_refused() -> Test {
     let certificates = Certificates::new()?;
     let server = Server::with(&certificates.configuration(""))?;
@@ -82,6 +86,7 @@ fn a_certificate_for_another_name_or_by_another_authority_is_refused() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_missing_or_broken_configuration_is_reported() -> Test {
     let certificates = Certificates::new()?;
     let server = Server::with(&certificates.configuration(""))?;
@@ -93,6 +98,7 @@ fn a_missing_or_broken_configuration_is_reported() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_client_certificate_is_sent_where_the_server_asks_for_it() -> Test {
     let certificates = Certificates::new()?;
     let server = Server::with(&certificates.configuration("verify: true"))?;
@@ -104,6 +110,7 @@ fn a_client_certificate_is_sent_where_the_server_asks_for_it() -> Test {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_download_over_tls_continues_after_the_server_was_killed() -> Test {
     let certificates = Certificates::new()?;
     let mut server = Server::with(&certificates.configuration(""))?;

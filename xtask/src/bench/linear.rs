@@ -33,17 +33,8 @@ pub fn run() -> Outcome {
          --dump-after=linear::counted --callgrind-out-file={}'",
         counts.display()
     );
-    let mut test = shell::cargo();
-    test.args([
-        "test",
-        "--quiet",
-        "--profile",
-        "fast",
-        "--package",
-        "ccm-core",
-        "--test",
-        "linear",
-    ]);
+    let mut test = shell::cargo_for_tests("test");
+    test.args(["--test", "linear"]);
     // The C library merges freed blocks at times that do not depend on the input.
     test.args(["--config", &runner])
         .env("GLIBC_TUNABLES", "glibc.malloc.mxfast=0");

@@ -50,18 +50,8 @@ use disk::Disk;
 use machine::Machine;
 use play::{Depth, Event, Report, play};
 
+use crate::Outcome;
 use crate::support::{flags, shell};
-use crate::{Outcome, scenarios};
-
-/// The replays alone, where this machine allows them.
-pub fn quick() -> Outcome {
-    if scenarios::have_namespaces() && shell::have("strace") {
-        run(flags::read(&["--quick"])?)
-    } else {
-        eprintln!("power cuts are not tried: that needs root, mount namespaces and strace");
-        Ok(())
-    }
-}
 
 #[derive(argh::FromArgs)]
 pub struct Flags {

@@ -24,9 +24,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context, Result, anyhow, ensure};
 
 use crate::Outcome;
-use crate::support::{flags, shell};
-
-pub use process::have_namespaces;
+use crate::support::{flags, left_out, needs, shell};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -53,6 +51,7 @@ pub struct Flags {
 /// The choices of one run.
 pub struct Options {
     pub ccm: PathBuf,
+    tools: process::Tools,
     /// The features of the program, separated by commas, if it does not have all.
     pub have: Option<String>,
     pub filter: Option<regex::Regex>,
@@ -70,6 +69,7 @@ pub struct Options {
 pub enum Verdict {
     Passed,
     Failed(Vec<String>),
+    /// This machine lacks a need.
     Skipped(String),
 }
 
@@ -179,9 +179,9 @@ fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tal
                 tally.failed += 1;
                 println!("FAIL {id}: {what}\n     {}", reasons.join("\n     "));
             }
-            (Verdict::Skipped(reason), _) => {
+            (Verdict::Skipped(need), _) => {
                 tally.skipped += 1;
-                println!("SKIP {id}: {reason}");
+                left_out::note(&format!("scenario {id}"), &need);
             }
         }
     }
@@ -195,10 +195,15 @@ fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tal
 
 /// Runs scenarios, several at a time, and gives their verdicts in the same order.
 fn play(scenarios: &[Scenario], options: &Options) -> Result<Vec<Verdict>> {
-    let tools = process::Tools::new(&options.temporary)?;
+    // Tools are built before the first scenario measures time.
+    for scenario in scenarios {
+        if let Scenario::Net(scenario) = scenario {
+            scenario.missing();
+        }
+    }
     let next = AtomicUsize::new(0);
     let run = |scenario: &Scenario| match scenario {
-        Scenario::Plain(scenario) => scenario::run(scenario, options, &tools),
+        Scenario::Plain(scenario) => scenario::run(scenario, options, &options.tools),
         Scenario::Net(scenario) => net::run(scenario, options),
     };
     let work = || {
@@ -234,9 +239,11 @@ impl Options {
 
 fn options(flags: Flags) -> Result<(PathBuf, Options)> {
     ensure!(flags.jobs > 0, "--jobs must be at least 1");
-    let have_namespaces = have_namespaces();
+    let have_namespaces = needs::get("mounts");
+    let tools = process::Tools::new(&flags.tmp)?;
     let options = Options {
-        ccm: shell::ccm(flags.ccm)?,
+        ccm: tools.reachable(shell::ccm(flags.ccm)?)?,
+        tools,
         have: flags.have,
         filter: flags.filter,
         jobs: if flags.verbose { 1 } else { flags.jobs },

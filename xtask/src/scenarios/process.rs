@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, Ordering};
 
@@ -29,6 +28,21 @@ impl Tools {
             top: folder(temporary, "ccmfarm")?,
             made: Mutex::default(),
         })
+    }
+
+    /// The path of a program, or of a copy if other users cannot reach it, as below `/root`.
+    pub fn reachable(&self, program: PathBuf) -> Result<PathBuf> {
+        let is_open = |path: &Path| {
+            path.metadata()
+                .is_ok_and(|stat| stat.permissions().mode() & 1 == 1)
+        };
+        if program.ancestors().all(is_open) {
+            return Ok(program);
+        }
+        let copy = self.top.join("ccm");
+        fs::copy(program, &copy)?;
+        fs::set_permissions(&copy, fs::Permissions::from_mode(0o755))?;
+        Ok(copy)
     }
 
     /// The folder without these tools.
@@ -83,24 +97,6 @@ pub fn folder(parent: &Path, prefix: &str) -> std::io::Result<PathBuf> {
             Err(error) => return Err(error),
         }
     }
-}
-
-/// Whether this process may make mount namespaces.
-pub fn have_namespaces() -> bool {
-    nix::unistd::geteuid().is_root()
-        && Command::new("/usr/bin/unshare")
-            .args([
-                "-m",
-                "--propagation",
-                "private",
-                "/bin/sh",
-                "-c",
-                "mount -t tmpfs tmpfs /mnt",
-            ])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .status()
-            .is_ok_and(|status| status.success())
 }
 
 /// Orphans of the scenarios become our children, so that none outlives the run unseen.

@@ -43,10 +43,10 @@ const DIRECTORIES: &[(&str, u32)] = &[
 
 pub fn run(scenario: &Scenario, options: &Options, tools: &Tools) -> Verdict {
     if scenario.needs_root && !nix::unistd::geteuid().is_root() {
-        return Verdict::Skipped("needs root".to_owned());
+        return Verdict::Skipped("root".to_owned());
     }
     if scenario.needs_ns && !options.have_namespaces {
-        return Verdict::Skipped("needs mount namespaces".to_owned());
+        return Verdict::Skipped("mounts".to_owned());
     }
     let sandbox = match Sandbox::new(scenario, options, tools) {
         Ok(sandbox) => sandbox,

@@ -24,13 +24,15 @@ impl Suite {
         }
         let addresses = shell::output(Command::new("apt-get").args([
             "indextargets",
+            // Also before the first `apt-get update`.
+            "--no-release-info",
             "--format",
             "$(REPO_URI)",
         ]))?;
         let address = addresses
             .lines()
             .find(|line| line.trim_end_matches('/').ends_with("/debian"))
-            .context("apt has no Debian archive in its sources; run apt-get update first")?;
+            .context("apt has no Debian archive in its sources")?;
         let key = "/usr/share/keyrings/debian-archive-keyring.gpg";
         let place = |name: &str| folder.join(name).display().to_string();
         fs::write(

@@ -2,7 +2,9 @@
 
 pub mod debian;
 pub mod flags;
+pub mod left_out;
 pub mod machine;
+pub mod needs;
 pub mod rust_src;
 pub mod servers;
 pub mod shell;

@@ -49,6 +49,32 @@ pub fn output(command: &mut Command) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
+/// The folder of the programs that are built for the tests.
+pub fn tools() -> PathBuf {
+    target().join("tools")
+}
+
+/// Where tests look for programs: our tools, `PATH`, and the folders that only root's `PATH` has.
+pub fn search_path() -> Vec<PathBuf> {
+    let mut folders = vec![tools()];
+    folders.extend(
+        std::env::var_os("PATH")
+            .iter()
+            .flat_map(std::env::split_paths),
+    );
+    folders.extend(["/usr/sbin", "/sbin"].map(PathBuf::from));
+    folders
+}
+
+/// A task of cargo for the program and its tests. Tasks choose targets, not packages: other packages
+/// would need other features, and cargo would compile everything again.
+pub fn cargo_for_tests(task: &str) -> Command {
+    let mut command = cargo();
+    command.args([task, "--quiet", "--profile", "fast"]);
+    command.args(["--workspace", "--exclude", "xtask"]);
+    command
+}
+
 /// Whether a program is on the search path.
 pub fn have(program: &str) -> bool {
     find(program).is_some()
@@ -56,20 +82,22 @@ pub fn have(program: &str) -> bool {
 
 /// Finds a program on the search path.
 pub fn find(program: &str) -> Option<PathBuf> {
-    std::env::split_paths(&std::env::var_os("PATH")?)
+    search_path()
+        .into_iter()
         .map(|folder| folder.join(program))
         .find(|path| path.is_file())
 }
 
 /// Builds the `ccm` that tests use: quick to build, and with checks for overflow.
 pub fn build_ccm() -> Result<PathBuf> {
-    run(cargo().args(["build", "--quiet", "--profile", "fast", "--package", "ccm"]))?;
+    // With the examples, cargo chooses the features that it chooses for the tests.
+    run(cargo_for_tests("build").args(["--bin", "ccm", "--examples"]))?;
     Ok(target().join("fast/ccm"))
 }
 
 /// The directory that cargo builds in.
 pub fn target() -> PathBuf {
-    std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), PathBuf::from)
+    root().join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
 /// The whole path of the binary that `--ccm` names. Without the flag, the binary is built.

@@ -1,10 +1,10 @@
 //! Programs that the tests need and few machines have, built into `target/tools`.
 
+use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
-use std::sync::Mutex;
 
-use anyhow::{Result, anyhow};
+use anyhow::{Context, Result};
 
 use super::shell;
 
@@ -42,28 +42,53 @@ impl Tool {
         if let Some(path) = std::env::var_os(self.variable) {
             return Ok(path.into());
         }
-        // Scenarios ask from several threads.
-        static BUILDING: Mutex<()> = Mutex::new(());
-        let _alone = BUILDING.lock();
-        let folder = shell::target().join("tools");
-        let path = folder.join(self.name);
-        let found = shell::output(Command::new(&path).arg("--version"));
-        if found.is_ok_and(|text| text.contains(self.version)) {
+        let is_right = |path: &PathBuf| {
+            let printed = shell::output(Command::new(path).arg("--version"));
+            printed.is_ok_and(|text| text.contains(self.version))
+        };
+        if let Some(path) = shell::find(self.name).filter(is_right) {
             return Ok(path);
         }
-        let module = format!("{}@v{}", self.module, self.version);
-        shell::run(
-            Command::new("go")
-                .args(["install", &module])
-                .env("GOBIN", folder),
-        )
-        .map_err(|reason| {
-            let (name, variable) = (self.name, self.variable);
-            anyhow!(
-                "{reason:#}; install Go, or name {name} {} in {variable}",
-                self.version
-            )
-        })?;
-        Ok(path)
+        let mut go = Command::new("go");
+        go.args(["install", &format!("{}@v{}", self.module, self.version)]);
+        shell::run(go.env("GOBIN", shell::tools())).with_context(|| self.advice())?;
+        Ok(shell::tools().join(self.name))
     }
+
+    /// How to get the program.
+    pub fn advice(&self) -> String {
+        format!(
+            "install Go, or name {} {} in {}",
+            self.name, self.version, self.variable
+        )
+    }
+}
+
+/// The commit of the last release.
+pub const RELEASED: &str = "a662cb8315212337e91e17d6ae29dbbc291d23f9";
+
+/// Unpacks the source of the last release from the git history, and returns its directory.
+pub fn released_source() -> Result<PathBuf> {
+    let source = shell::target().join("released").join(RELEASED);
+    let tarball = source.with_extension("tar");
+    fs::create_dir_all(&source)?;
+    let mut git = Command::new("git");
+    git.current_dir(shell::root());
+    shell::output(git.args(["archive", RELEASED, "--output"]).arg(&tarball))?;
+    tar::Archive::new(fs::File::open(tarball)?).unpack(&source)?;
+    Ok(source)
+}
+
+/// Builds the last release as `ccm-released`.
+pub fn build_released() -> Result<()> {
+    let source = released_source()?;
+    let mut cargo = shell::cargo();
+    cargo.args(["build", "--quiet", "--locked", "--package", "ccm"]);
+    shell::run(cargo.args(["--target-dir", "target"]).current_dir(&source))?;
+    fs::create_dir_all(shell::tools())?;
+    fs::copy(
+        source.join("target/debug/ccm"),
+        shell::tools().join("ccm-released"),
+    )?;
+    Ok(())
 }

@@ -14,7 +14,7 @@ use anyhow::{Context, Result, bail, ensure};
 use crate::dist::{Target, WHOLE, build, cargo, targets, write};
 use crate::support::flags::choose;
 use crate::support::{shell, tools};
-use crate::{Outcome, scenarios};
+use crate::{Outcome, scenarios, test};
 
 /// The test suites, in the order in which they run.
 const SUITES: &[&str] = &["units", "vectors", "scenarios", "network"];
@@ -127,6 +127,9 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
         .arg(shell::target().join("emulate"));
     // A failing test unwinds.
     command.args(["--config", "unstable.build-std=[\"std\", \"panic_unwind\"]"]);
+    if tests.contains(&"--lib") {
+        command.arg("--").args(test::crates::selection(false)?);
+    }
     let name = target.triple.to_uppercase().replace('-', "_");
     count(command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?))
 }
@@ -134,9 +137,9 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
 /// Runs the tests of HTTPS and NATS, except the known ones. Only `ccm` is emulated, not the
 /// servers.
 fn network(ccm: &Path, known: &[String]) -> Result<(u64, u64)> {
-    let mut command = shell::cargo();
-    command.args(["test", "--quiet", "--profile", "fast", "--package", "ccm"]);
+    let mut command = shell::cargo_for_tests("test");
     command.args(["--test", "cli", "--no-fail-fast", "--", "web::", "nats::"]);
+    command.arg("--include-ignored");
     for name in known.iter().filter(|name| name.contains("::")) {
         command.args(["--skip", name]);
     }

@@ -13,33 +13,29 @@ use anyhow::{Context, Result, bail, ensure};
 
 use super::vm::{Guest, PC, folder, init, kernel};
 use crate::support::flags::choose;
-use crate::support::shell;
+use crate::support::{left_out, shell};
 use crate::{Outcome, dist};
 
 /// A tool that builds an initramfs.
 struct Tool {
     name: &'static str,
-    /// The program, and the command that installs it.
     program: &'static str,
-    brings: &'static str,
 }
 
 const TOOLS: &[Tool] = &[
     Tool {
         name: "initramfs-tools",
         program: "mkinitramfs",
-        brings: "apt-get install initramfs-tools-core busybox-static",
     },
     Tool {
         name: "dracut",
         program: "dracut",
-        brings: "apt-get install dracut-core",
     },
 ];
 
 /// Other programs that are needed, and their Debian packages.
 const PROGRAMS: &[(&str, &str)] = &[
-    (PC.qemu, PC.brings),
+    (PC.qemu, "qemu-system-x86"),
     ("unshare", "util-linux"),
     ("depmod", "kmod"),
     ("udevadm", "udev"),
@@ -75,18 +71,14 @@ pub fn run(flags: Flags) -> Outcome {
     let disk = disk(&folder)?;
     let (mut passed, mut failed, mut skipped) = (0, 0, 0);
     for tool in tools {
-        if !shell::have(tool.program) {
-            println!(
-                "{}: skipped, {} is missing: {}",
-                tool.name, tool.program, tool.brings
-            );
+        if !left_out::can_run(tool.name, &[tool.program, "busybox"]) {
             skipped += 1;
             continue;
         }
         let started = Instant::now();
         let image = folder.join(format!("{}.img", tool.name));
         if !made(tool, &ccm, &folder.join("out"), &image)? {
-            println!("{}: skipped, mounting is not allowed here", tool.name);
+            left_out::note(tool.name, "overlay");
             skipped += 1;
             continue;
         }

@@ -10,12 +10,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Result, anyhow, ensure};
 
 use crate::dist::archive::{Entry, Style, gzip, tar};
 use crate::support::debian::Suite;
 use crate::support::flags::choose;
-use crate::support::shell;
+use crate::support::{left_out, shell};
 use crate::{Outcome, dist};
 
 /// A kind of machine that qemu emulates.
@@ -25,8 +25,6 @@ pub struct Machine {
     /// The same target for zig, which compiles the init.
     zig: &'static [&'static str],
     pub qemu: &'static str,
-    /// The Debian package of `qemu`.
-    pub brings: &'static str,
     options: &'static [&'static str],
     append: &'static str,
     /// Debian's names of the architecture and of the kernel package.
@@ -38,7 +36,6 @@ pub const PC: &Machine = &Machine {
     triple: "x86_64-unknown-linux-musl",
     zig: &["x86_64-linux-musl"],
     qemu: "qemu-system-x86_64",
-    brings: "qemu-system-x86",
     options: &[],
     append: "console=ttyS0",
     architecture: "amd64",
@@ -51,7 +48,6 @@ const MALTA: &Machine = &Machine {
     triple: "mipsel-unknown-linux-musl",
     zig: &["mipsel-linux-musleabi", "-mcpu=mips32r2+soft_float"],
     qemu: "qemu-system-mipsel",
-    brings: "qemu-system-mips",
     options: &["-M", "malta"],
     append: "console=ttyS0 nokaslr",
     architecture: "mipsel",
@@ -62,7 +58,6 @@ const ARM: &Machine = &Machine {
     triple: "armv7-unknown-linux-musleabihf",
     zig: &["arm-linux-musleabihf"],
     qemu: "qemu-system-arm",
-    brings: "qemu-system-arm",
     options: &["-M", "virt"],
     append: "console=ttyAMA0",
     architecture: "armhf",
@@ -227,18 +222,14 @@ pub struct Flags {
 
 pub fn run(flags: Flags) -> Outcome {
     let chosen = choose(CASES, |case| case.name, &flags.only)?;
-    let (mut passed, mut failed, mut missing) = (0, 0, Vec::new());
+    let (mut passed, mut failed) = (0, 0);
     for machine in [PC, MALTA, ARM] {
         let here = |case: &&Case| case.machine.triple == machine.triple;
         let cases: Vec<&Case> = chosen.iter().copied().filter(here).collect();
         if cases.is_empty() {
             continue;
         }
-        if !shell::have(machine.qemu) {
-            missing.push(format!(
-                "{}: apt-get install {}",
-                machine.qemu, machine.brings
-            ));
+        if !left_out::can_run(&format!("vm {}", machine.architecture), &[machine.qemu]) {
             continue;
         }
         let folder = folder(machine)?;
@@ -274,11 +265,8 @@ pub fn run(flags: Flags) -> Outcome {
         }
     }
     println!("{passed} passed, {failed} failed");
-    match (failed, missing.is_empty()) {
-        (0, true) => Ok(()),
-        (0, false) => bail!("skipped, missing: {}", missing.join("; ")),
-        _ => bail!("some machines failed"),
-    }
+    ensure!(failed == 0, "some machines failed");
+    Ok(())
 }
 
 /// The peak memory of each command, as init printed it.

@@ -25,8 +25,8 @@ use super::running::{Ended, Running};
 use super::text::Tokens;
 use super::{Options, Verdict, http, process};
 use crate::Outcome;
+use crate::support::needs;
 use crate::support::servers::{free_port, nats};
-use crate::support::shell;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -145,8 +145,8 @@ struct Run<'a> {
 const AGENT: &str = "agent";
 
 pub fn run(scenario: &Scenario, options: &Options) -> Verdict {
-    if let Some(missing) = scenario.needs.iter().find(|need| !have(need)) {
-        return Verdict::Skipped(format!("needs {missing}"));
+    if let Some(missing) = scenario.missing() {
+        return Verdict::Skipped(missing.to_owned());
     }
     let work = match process::folder(&options.temporary, "ccm-net") {
         Ok(work) => work,
@@ -163,21 +163,15 @@ pub fn run(scenario: &Scenario, options: &Options) -> Verdict {
     }
 }
 
-fn have(need: &str) -> bool {
-    let unshared = |flag: &str| {
-        let mut unshare = Command::new("unshare");
-        unshare
-            .args([flag, "true"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null());
-        unshare.status().is_ok_and(|status| status.success())
-    };
-    match need {
-        "root" => nix::unistd::geteuid().is_root(),
-        "netns" => unshared("-n"),
-        "mountns" => unshared("-m"),
-        "ip" => shell::have("ip"),
-        _ => false,
+impl Scenario {
+    /// Gets what the scenario needs, and returns the first need that stays missing.
+    pub fn missing(&self) -> Option<&str> {
+        let named = self.needs.iter().map(|need| match need.as_str() {
+            "mountns" => "mounts",
+            need => need,
+        });
+        let servers = self.nats.iter().flat_map(|_| ["nats-server", "nats"]);
+        named.chain(servers).find(|need| !needs::get(need))
     }
 }
 

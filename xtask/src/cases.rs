@@ -1,0 +1,120 @@
+//! `cargo xtask cases`: scripts in which real programs judge ccm. `tests/cases/run` runs them; this
+//! module gets what they need, and notes those that were skipped.
+
+use std::io::{BufRead, BufReader};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use anyhow::{Context, Result, ensure};
+
+use crate::Outcome;
+use crate::support::{left_out, needs, shell, tools};
+
+/// What the runner itself needs.
+pub const NEEDS: &[&str] = &["root", "overlay", "apt-get", "ip"];
+/// The exit code of the runner if cases were skipped and none failed.
+const SKIPPED: i32 = 77;
+
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(switch, short = 'v')]
+    verbose: bool,
+    /// also the cases of `test --system`
+    #[argh(switch)]
+    system: bool,
+    #[argh(positional)]
+    paths: Vec<PathBuf>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let cases = select(&flags)?;
+    if !left_out::can_run("all cases", NEEDS) {
+        return Ok(());
+    }
+    let mut runner = runner(&cases)?;
+    runner.args(flags.verbose.then_some("-v"));
+    let wants_all = flags.system || !flags.paths.is_empty();
+    follow(runner.arg(shell::ccm(flags.ccm)?).args(cases), wants_all)
+}
+
+/// Runs the cases of a folder. They find the folder `files` at `/files`.
+pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
+    if !left_out::can_run(&folder.display().to_string(), NEEDS) {
+        return Ok(());
+    }
+    let mut runner = runner(&shell::files(folder, "sh")?)?;
+    follow(runner.arg("-f").args([files, ccm, folder]), true)
+}
+
+/// The scripts that the flags choose.
+fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
+    let mut cases = Vec::new();
+    for path in &flags.paths {
+        if path.is_file() {
+            cases.push(path.clone());
+        } else {
+            cases.extend(shell::files(path, "sh")?);
+        }
+    }
+    if flags.paths.is_empty() {
+        let folder = shell::root().join("tests/cases");
+        cases = shell::files(&folder, "sh")?;
+        cases.retain(|case| flags.system || !case.starts_with(folder.join("upgrade")));
+    }
+    ensure!(!cases.is_empty(), "no case was found");
+    Ok(cases)
+}
+
+/// The runner, with the tools and packages that these scripts mention.
+fn runner(cases: &[PathBuf]) -> Result<Command> {
+    let mut text = String::new();
+    for case in cases {
+        text += &String::from_utf8_lossy(&std::fs::read(case)?);
+        text += &std::fs::read_to_string(case.with_file_name("lib.sh")).unwrap_or_default();
+    }
+    if text.contains("ccm-released") {
+        needs::get("ccm-released");
+    }
+    let mut path = shell::search_path();
+    for (name, tool) in [("nats", tools::NATS), ("nats-server", tools::NATS_SERVER)] {
+        if text.contains(name) && needs::get(name) {
+            path.extend(tool.get()?.parent().map(Path::to_owned));
+        }
+    }
+    let mut runner = Command::new(shell::root().join("tests/cases/run"));
+    runner.env("PATH", std::env::join_paths(path)?);
+    runner.args(["-j", "2"]);
+    for package in needs::missing_packages(&text) {
+        runner.args(["-i", package]);
+    }
+    Ok(runner)
+}
+
+/// Passes on what the runner prints, and notes the cases that it skips. Those of `test --system`
+/// count only with `wants_all`.
+fn follow(runner: &mut Command, wants_all: bool) -> Outcome {
+    let mut runner = runner.stdout(Stdio::piped()).spawn()?;
+    let printed = runner.stdout.take().context("the runner has no output")?;
+    for line in BufReader::new(printed).split(b'\n') {
+        let line = String::from_utf8_lossy(&line?).into_owned();
+        println!("{line}");
+        if let Some((case, need)) = skipped(&line)
+            && (wants_all || !needs::is_for_system(need))
+        {
+            left_out::note(&format!("case {case}"), need);
+        }
+    }
+    ensure!(
+        matches!(runner.wait()?.code(), Some(0 | SKIPPED)),
+        "some cases failed"
+    );
+    Ok(())
+}
+
+/// The case and its need, in a line such as `skip  jobs/zip: needs zip`.
+fn skipped(line: &str) -> Option<(&str, &str)> {
+    let (case, reason) = line.strip_prefix("skip  ")?.split_once(": ")?;
+    Some((case, reason.trim_start_matches("needs ")))
+}

@@ -1,0 +1,186 @@
+//! What tests need of a machine, and how to get it.
+//!
+//! A need has a name, usually that of a program. Rust tests give it in `#[ignore = "needs …"]`, and
+//! cases after `need`. To add one, add a row to [`NEEDS`].
+
+use std::collections::BTreeMap;
+use std::process::{Command, Stdio};
+use std::sync::{Mutex, Once, PoisonError};
+
+use self::Source::{ByHand, ForCases, Go, History, Package, Permission};
+use super::shell;
+use super::tools::{self, Tool};
+use crate::Outcome;
+
+/// Where a need comes from.
+#[derive(Clone, Copy)]
+enum Source {
+    /// Root has it if this shell command succeeds.
+    Permission(&'static str),
+    /// A Debian package that brings no daemon. Root installs it on this machine.
+    Package(&'static str),
+    /// A Debian package that is installed only in the throw-away copies of cases.
+    ForCases(&'static str),
+    Go(&'static Tool),
+    /// The last release, built from the git history.
+    History,
+    /// The developer gets it in this way. Only `test --system` asks for it.
+    ByHand(&'static str),
+}
+
+const OVERLAY: &str = "unshare -muinpf sh -ec 'mount -t tmpfs none /mnt; cd /mnt; mkdir u w r
+    mount -t overlay -o lowerdir=/,upperdir=u,workdir=w overlay r; mount -t proc proc r/proc'";
+
+const NEEDS: &[(&str, Source)] = &[
+    ("root", Permission("true")),
+    ("mounts", Permission("unshare -mu mount -t tmpfs none /mnt")),
+    ("netns", Permission("unshare -n true")),
+    ("overlay", Permission(OVERLAY)),
+    ("fuse", Permission(": </dev/fuse")),
+    (
+        "kernel-settings",
+        Permission("test -w /proc/sys/kernel/hostname"),
+    ),
+    ("nats", Go(&tools::NATS)),
+    ("nats-server", Go(&tools::NATS_SERVER)),
+    ("ccm-released", History),
+    ("busybox", Package("busybox")),
+    ("bzip2", Package("bzip2")),
+    ("dropbear", Package("dropbear-bin")),
+    ("fish", Package("fish")),
+    ("groff", Package("groff-base")),
+    ("gzip", Package("gzip")),
+    ("ip", Package("iproute2")),
+    ("kill", Package("procps")),
+    ("minisign", Package("minisign")),
+    ("mmdebstrap", Package("mmdebstrap")),
+    ("strace", Package("strace")),
+    ("tar", Package("tar")),
+    ("unzip", Package("unzip")),
+    ("valgrind", Package("valgrind")),
+    ("xz", Package("xz-utils")),
+    ("zip", Package("zip")),
+    ("zsh", Package("zsh")),
+    ("zstd", Package("zstd")),
+    ("/usr/share/zoneinfo/UTC", ForCases("tzdata")),
+    ("createrepo_c", ForCases("createrepo-c")),
+    ("cron", ForCases("cron")),
+    ("curl", ForCases("curl")),
+    ("dnf", ForCases("dnf")),
+    ("dpkg-scanpackages", ForCases("dpkg-dev")),
+    ("jq", ForCases("jq")),
+    ("openssl", ForCases("openssl")),
+    ("python3", ForCases("python3")),
+    ("rpmbuild", ForCases("rpm")),
+    ("runsv", ForCases("runit")),
+    ("ssh", ForCases("openssh-client")),
+    ("sshd", ForCases("openssh-server")),
+    ("systemctl", ForCases("systemd")),
+    ("apk", ByHand("build it from the source of apk-tools")),
+    (
+        "cargo-zigbuild",
+        ByHand("pip install ziglang cargo-zigbuild"),
+    ),
+    (
+        "cloud-init",
+        ByHand("apt-get install cloud-init; it runs at boot"),
+    ),
+    ("dracut", ByHand("apt-get install dracut-core")),
+    (
+        "mkinitramfs",
+        ByHand("apt-get install initramfs-tools-core"),
+    ),
+    ("opkg", ByHand("build it from the source of OpenWrt")),
+    ("qemu-system-arm", ByHand("apt-get install qemu-system-arm")),
+    (
+        "qemu-system-mipsel",
+        ByHand("apt-get install qemu-system-mips"),
+    ),
+    (
+        "qemu-system-x86_64",
+        ByHand("apt-get install qemu-system-x86"),
+    ),
+    ("uci", ByHand("build it from the source of OpenWrt")),
+];
+
+fn source(need: &str) -> Option<Source> {
+    let row = NEEDS.iter().find(|(name, _)| *name == need);
+    row.map(|(_, source)| *source)
+}
+
+pub fn is_known(need: &str) -> bool {
+    source(need).is_some()
+}
+
+/// Whether tests with this need belong to `test --system`.
+pub fn is_for_system(need: &str) -> bool {
+    matches!(source(need), Some(History | ByHand(_)))
+}
+
+/// Whether this machine has it, after one attempt to get it.
+pub fn get(need: &str) -> bool {
+    static ANSWERS: Mutex<BTreeMap<String, bool>> = Mutex::new(BTreeMap::new());
+    let mut answers = ANSWERS.lock().unwrap_or_else(PoisonError::into_inner);
+    *answers
+        .entry(need.to_owned())
+        .or_insert_with(|| attempt(need))
+}
+
+fn attempt(need: &str) -> bool {
+    let is_root = nix::unistd::geteuid().is_root();
+    let outcome = match source(need) {
+        Some(Permission(probe)) => {
+            return is_root && shell::output(Command::new("sh").args(["-c", probe])).is_ok();
+        }
+        Some(Go(tool)) => tool.get().map(drop),
+        _ if shell::have(need) => Ok(()),
+        Some(History) => tools::build_released(),
+        Some(Package(package)) if is_root && shell::have("apt-get") => install(package),
+        Some(Package(_) | ForCases(_) | ByHand(_)) | None => return false,
+    };
+    outcome
+        .inspect_err(|reason| eprintln!("cannot get {need}: {reason:#}"))
+        .is_ok()
+}
+
+fn install(package: &str) -> Outcome {
+    static UPDATE: Once = Once::new();
+    let apt = |words: &[&str]| {
+        let mut apt = Command::new("apt-get");
+        apt.env("DEBIAN_FRONTEND", "noninteractive");
+        // needrestart would restart the daemons of this machine.
+        apt.env("NEEDRESTART_SUSPEND", "1");
+        apt.stdin(Stdio::null()).stdout(Stdio::null());
+        shell::run(
+            apt.args(["-qq", "-o", "DPkg::Lock::Timeout=60"])
+                .args(words),
+        )
+    };
+    // If a source fails, the others may still have the package.
+    UPDATE.call_once(|| drop(apt(&["update"])));
+    apt(&["install", "--no-install-recommends", "--no-remove", package])
+}
+
+/// The Debian packages that this machine lacks, and whose programs a text mentions. Those that are
+/// only for cases always count, since cases also use their files.
+pub fn missing_packages(text: &str) -> Vec<&'static str> {
+    let missing = NEEDS.iter().filter(|(name, _)| !shell::have(name));
+    let packages = missing.filter_map(|(name, source)| match source {
+        Package(package) => text.contains(name).then_some(*package),
+        ForCases(package) => Some(*package),
+        Permission(_) | Go(_) | History | ByHand(_) => None,
+    });
+    packages.collect()
+}
+
+/// What the developer can do about a missing need.
+pub fn advice(need: &str) -> String {
+    match source(need) {
+        Some(Permission(_)) => "run as root; a container must be privileged".to_owned(),
+        Some(Package(package) | ForCases(package)) => format!("apt-get install {package}"),
+        Some(Go(tool)) => tool.advice(),
+        Some(History) => "it is built from the history: git fetch --unshallow".to_owned(),
+        Some(ByHand(how)) => how.to_owned(),
+        None => "install it, or use a machine that has it".to_owned(),
+    }
+}

@@ -1,0 +1,145 @@
+//! The tests that cargo runs.
+//!
+//! A test that needs root or a program is marked `#[ignore = "needs root, zip"]`, so plain
+//! `cargo test` shows it as ignored. This module reads these marks, gets what they name, and runs
+//! the tests that then have everything.
+
+use anyhow::{Result, ensure};
+use regex::Regex;
+
+use crate::Outcome;
+use crate::support::{left_out, needs, shell, tools};
+
+/// Compares our NATS client with another one. It is not a member of the workspace, and says why.
+const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";
+
+pub fn build() -> Outcome {
+    shell::run(shell::cargo_for_tests("test").arg("--no-run"))
+}
+
+/// Runs the tests of the program; with `system` also those that need rare programs.
+pub fn run(system: bool) -> Outcome {
+    let mut cargo = shell::cargo_for_tests("test");
+    cargo.args(["--tests", "--no-fail-fast", "--"]);
+    cargo.args(selection(system)?);
+    if needs::get("nats-server") {
+        cargo.env("NATS_SERVER", tools::NATS_SERVER.get()?);
+    }
+    cargo.env("PATH", std::env::join_paths(shell::search_path())?);
+    ensure!(cargo.status()?.success(), "some tests failed");
+    Ok(())
+}
+
+/// The flags that make a test binary run all tests that can run here.
+pub fn selection(system: bool) -> Result<Vec<String>> {
+    let mut flags = vec!["--include-ignored".to_owned()];
+    for test in ignored(&sources()?)? {
+        if !test.can_run(system) {
+            // One word, or tests with their own `main` would take the name for a filter.
+            flags.push(format!("--skip={}", test.name));
+        }
+    }
+    Ok(flags)
+}
+
+pub fn documentation() -> Outcome {
+    shell::run(shell::cargo_for_tests("test").args(["--doc", "--no-fail-fast"]))
+}
+
+/// Our own tests, in the profile in which our packages are compiled already.
+pub fn xtask() -> Outcome {
+    let mut cargo = shell::cargo();
+    shell::run(cargo.args(["test", "--quiet", "--profile=tasks", "--package=xtask"]))
+}
+
+pub fn nats_clients() -> Outcome {
+    let mut cargo = shell::cargo();
+    cargo.args(["test", "--quiet", "--manifest-path", COMPARISON]);
+    cargo
+        .arg("--target-dir")
+        .arg(shell::target().join("comparison"));
+    shell::run(cargo.env("NATS_SERVER", tools::NATS_SERVER.get()?))
+}
+
+/// A test that plain `cargo test` does not run.
+#[derive(Debug)]
+struct Ignored<'a> {
+    name: &'a str,
+    /// Empty if it is ignored for another reason. It then runs only by hand.
+    needs: Vec<&'a str>,
+}
+
+impl Ignored<'_> {
+    fn can_run(&self, system: bool) -> bool {
+        let is_wanted = system || !self.needs.iter().any(|need| needs::is_for_system(need));
+        is_wanted
+            && !self.needs.is_empty()
+            && left_out::can_run(&format!("test {}", self.name), &self.needs)
+    }
+}
+
+/// All Rust source of the program and its tests.
+fn sources() -> Result<String> {
+    let mut text = String::new();
+    for folder in ["core", "platform", "cli", "tests"] {
+        for path in shell::files(&shell::root().join(folder), "rs")? {
+            text += &std::fs::read_to_string(path)?;
+        }
+    }
+    Ok(text)
+}
+
+fn ignored(source: &str) -> Result<Vec<Ignored<'_>>> {
+    let mark = Regex::new(r#"(?ms)^ *#\[ignore(?: = "needs )?([^"\]]*).*?fn (\w+)"#)?;
+    let test = Regex::new(r"(?ms)^ *#\[test\].*?fn (\w+)")?;
+    let all: Vec<[&str; 1]> = test
+        .captures_iter(source)
+        .map(|found| found.extract().1)
+        .collect();
+    let mut tests = Vec::new();
+    for (whole, [list, name]) in mark.captures_iter(source).map(|found| found.extract()) {
+        let needs = list.split(", ").filter(|_| whole.contains("\"needs "));
+        let needs: Vec<&str> = needs.collect();
+        for need in &needs {
+            ensure!(
+                needs::is_known(need),
+                "{name} needs {need:?}: add it to xtask/src/support/needs.rs"
+            );
+        }
+        let alike = all.iter().filter(|[other]| other.contains(name));
+        ensure!(
+            alike.count() == 1,
+            "rename {name}: skipping it would skip another test whose name contains it"
+        );
+        tests.push(Ignored { name, needs });
+    }
+    Ok(tests)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MARKED: &str = "#[test]\n#[ignore = \"needs root, zip\"]\nfn packs() {}\n";
+
+    #[test]
+    fn a_mark_names_what_its_test_needs() {
+        let tests = ignored(MARKED).unwrap();
+        assert_eq!(tests[0].name, "packs");
+        assert_eq!(tests[0].needs, ["root", "zip"]);
+    }
+
+    #[test]
+    fn a_test_that_is_ignored_for_another_reason_does_not_run() {
+        for mark in ["#[ignore]", "#[ignore = \"prints figures\"]"] {
+            let source = format!("#[test]\n{mark}\nfn slow() {{}}");
+            assert!(!ignored(&source).unwrap()[0].can_run(true));
+        }
+    }
+
+    #[test]
+    fn an_unknown_need_and_an_ambiguous_name_are_refused() {
+        ignored(&MARKED.replace("zip", "zap")).unwrap_err();
+        ignored(&format!("{MARKED}#[test]\nfn unpacks() {{}}")).unwrap_err();
+    }
+}

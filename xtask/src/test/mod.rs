@@ -1,0 +1,93 @@
+//! `cargo xtask test`: all tests, after getting what they need.
+//!
+//! Every part runs, also after another has failed. What this machine cannot run is listed at the
+//! end. To add a part, add a row to [`USUAL`] or [`SYSTEM`].
+
+pub mod crates;
+
+use std::time::Instant;
+
+use anyhow::ensure;
+
+use crate::bench::{fleet, linear};
+use crate::support::flags::{choose, read};
+use crate::support::left_out;
+use crate::system::{initramfs, inits, packages, vm};
+use crate::{Outcome, cases, powercut, scenarios};
+
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(switch)]
+    system: bool,
+    #[argh(option)]
+    only: Vec<String>,
+}
+
+/// The name of a part, what all of it needs, and its task.
+type Part = (&'static str, &'static [&'static str], fn() -> Outcome);
+
+/// The parts that run for every change.
+#[rustfmt::skip]
+const USUAL: &[Part] = &[
+    ("build", &[], crates::build),
+    ("crates", &[], || crates::run(false)),
+    ("doc-tests", &[], crates::documentation),
+    ("xtask", &[], crates::xtask),
+    // The limits of time are those of the released program on an idle machine.
+    ("scenarios", &[], || scenarios::run(read(&["--slow", "3"])?)),
+    ("cases", cases::NEEDS, || cases::run(read(&[])?)),
+    ("linear", &["valgrind"], linear::run),
+    ("powercut", REPLAY, || powercut::run(read(&["--quick"])?)),
+];
+
+/// The parts of `--system`. They replace usual parts of the same name.
+#[rustfmt::skip]
+const SYSTEM: &[Part] = &[
+    ("crates", &[], || crates::run(true)),
+    ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
+    ("powercut", REPLAY, || powercut::run(read(&[])?)),
+    ("nats-clients", &["nats-server"], crates::nats_clients),
+    ("fleet", &["mounts", "nats-server", "nats"], || fleet::run(read(&["--faults"])?)),
+    ("packages", &["root", ZIG], || packages::run(read(&[])?)),
+    ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
+    ("vm", &[ZIG], || vm::run(read(&[])?)),
+    ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
+];
+
+const REPLAY: &[&str] = &["root", "mounts", "strace"];
+const ZIG: &str = "cargo-zigbuild";
+
+pub fn run(flags: Flags) -> Outcome {
+    let mut parts = USUAL.to_vec();
+    if flags.system {
+        parts.retain(|(usual, ..)| SYSTEM.iter().all(|(name, ..)| name != usual));
+        parts.extend(SYSTEM);
+    }
+    let (mut table, mut failed) = (String::new(), Vec::new());
+    for part @ (name, ..) in choose(&parts, |(name, ..)| name, &flags.only)? {
+        println!("\n== {name}");
+        let began = Instant::now();
+        let verdict = play(part).unwrap_or_else(|reason| {
+            eprintln!("{name}: {reason:#}");
+            failed.push(*name);
+            "FAILED".to_owned()
+        });
+        table += &format!("\n{name:<14}{:>5} s  {verdict}", began.elapsed().as_secs());
+    }
+    println!("{table}");
+    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
+    Ok(())
+}
+
+/// Runs a part, and says how much of it ran.
+fn play((name, needs, run): &Part) -> anyhow::Result<String> {
+    if !left_out::can_run(&format!("the whole part {name}"), needs) {
+        return Ok("left out".to_owned());
+    }
+    let before = left_out::count();
+    run()?;
+    Ok(match left_out::count() - before {
+        0 => "passed".to_owned(),
+        count => format!("passed, but {count} left out"),
+    })
+}
