@@ -16,6 +16,13 @@ pub struct Entry {
     pub data: Vec<u8>,
 }
 
+impl Entry {
+    pub fn new(path: &str, mode: u32, data: impl Into<Vec<u8>>) -> Self {
+        let (path, data) = (path.to_owned(), data.into());
+        Self { path, mode, data }
+    }
+}
+
 /// The variants of tar that package managers need.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Style {

@@ -9,46 +9,24 @@ mod build;
 mod package;
 pub mod release;
 mod sbom;
+mod service;
 mod sizes;
+mod targets;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use sha2::{Digest, Sha256};
 
 pub use build::{build, cargo};
 pub use package::Package;
+pub use targets::{Target, target, targets};
 
 use crate::Outcome;
 use crate::docs::reference;
 use crate::support::flags::choose;
-use crate::support::shell;
-
-/// The targets. `cross/config.toml` has the flags that they are built with.
-#[rustfmt::skip]
-const TARGETS: &[Target] = &[
-    Target { triple: "x86_64-unknown-linux-musl", debian: "amd64", openwrt: "x86_64", alpine: "x86_64", emulator: "qemu-x86_64-static" },
-    Target { triple: "aarch64-unknown-linux-musl", debian: "arm64", openwrt: "aarch64_generic", alpine: "aarch64", emulator: "qemu-aarch64-static" },
-    Target { triple: "armv7-unknown-linux-musleabihf", debian: "armhf", openwrt: "arm_cortex-a7_vfpv4", alpine: "armv7", emulator: "qemu-arm-static" },
-    Target { triple: "armv5te-unknown-linux-musleabi", debian: "armel", openwrt: "arm_arm926ej-s", alpine: "armel", emulator: "qemu-arm-static -cpu arm926" },
-    Target { triple: "mipsel-unknown-linux-musl", debian: "mipsel", openwrt: "mipsel_24kc", alpine: "mipsel", emulator: "qemu-mipsel-static" },
-    Target { triple: "riscv64gc-unknown-linux-musl", debian: "riscv64", openwrt: "riscv64_riscv64", alpine: "riscv64", emulator: "qemu-riscv64-static" },
-    Target { triple: "i686-unknown-linux-musl", debian: "i386", openwrt: "i386_pentium4", alpine: "x86", emulator: "qemu-i386-static" },
-    Target { triple: "mips-unknown-linux-musl", debian: "mips", openwrt: "mips_24kc", alpine: "mips", emulator: "qemu-mips-static" },
-];
-
-/// A kind of machine.
-pub struct Target {
-    /// Its name in Rust.
-    pub triple: &'static str,
-    /// Its names in packages.
-    pub debian: &'static str,
-    pub openwrt: &'static str,
-    pub alpine: &'static str,
-    /// The command that runs its programs on this machine.
-    pub emulator: &'static str,
-}
+use crate::support::{needs, shell};
 
 /// What a binary contains.
 pub struct Edition {
@@ -57,8 +35,6 @@ pub struct Edition {
     pub summary: &'static str,
     /// The flags that choose its features.
     features: &'static [&'static str],
-    /// The size that it should have on x86_64 at most.
-    goal: u64,
 }
 
 /// With everything.
@@ -66,15 +42,13 @@ pub const WHOLE: Edition = Edition {
     name: "ccm",
     summary: "Configuration manager in one small static binary",
     features: &[],
-    goal: 2_500_000,
 };
 
 /// For machines with very little flash.
-const MINI: Edition = Edition {
+pub const MINI: Edition = Edition {
     name: "ccm-mini",
     summary: "Configuration manager in one small static binary, without the network",
     features: &["--no-default-features"],
-    goal: 1_500_000,
 };
 
 const EDITIONS: [&Edition; 2] = [&WHOLE, &MINI];
@@ -101,7 +75,8 @@ pub struct Flags {
 pub fn run(flags: Flags) -> Outcome {
     let targets = targets(&flags.target)?;
     let editions = choose(&EDITIONS, |edition| edition.name, &flags.edition)?;
-    let release = release()?;
+    ensure!(needs::get("xz"), "needs xz: {}", needs::advice("xz"));
+    let release = release(&shell::build_ccm()?)?;
     let out = shell::root().join("dist").join(&release.version);
     fs::create_dir_all(&out).with_context(|| out.display().to_string())?;
     let mut sizes = sizes::Sizes::new();
@@ -109,7 +84,8 @@ pub fn run(flags: Flags) -> Outcome {
         for edition in &editions {
             let binary = fs::read(build(target, edition)?)?;
             let name = format!("{}-{}-{}", edition.name, release.version, target.triple);
-            write(&out.join(name), &binary, 0o755)?;
+            let path = out.join(name);
+            write(&path, &binary, 0o755)?;
             let package = Package {
                 release: &release,
                 edition,
@@ -118,7 +94,11 @@ pub fn run(flags: Flags) -> Outcome {
             };
             package.write_all(&out)?;
             let size = binary.len() as u64;
-            println!("{:<9} {:<34} {size:>9} bytes", edition.name, target.triple);
+            let packed = sizes::after_xz(&path)?;
+            println!(
+                "{:<9} {:<34} {size:>9} bytes, {packed:>9} after xz",
+                edition.name, target.triple
+            );
             sizes.insert((edition.name.to_owned(), target.triple.to_owned()), size);
         }
     }
@@ -131,22 +111,12 @@ pub fn run(flags: Flags) -> Outcome {
     sizes::check(&sizes, flags.record)
 }
 
-/// The targets of these names; all when there are none.
-pub fn targets(names: &[String]) -> Result<Vec<&'static Target>> {
-    choose(TARGETS, |target| target.triple, names)
-}
-
-/// The target of this name.
-pub fn target(name: &str) -> Result<&'static Target> {
-    Ok(targets(&[name.to_owned()])?[0])
-}
-
-/// The release of this commit.
-pub fn release() -> Result<Release> {
+/// The release of this commit. `ccm` is a binary for this machine.
+pub fn release(ccm: &Path) -> Result<Release> {
     Ok(Release {
         version: version()?,
         time: commit_time(),
-        extras: extras()?,
+        extras: extras(ccm)?,
     })
 }
 
@@ -171,9 +141,8 @@ fn commit_time() -> u64 {
 }
 
 /// The files besides the binary. The program itself prints its manual pages and its completions.
-fn extras() -> Result<Vec<archive::Entry>> {
-    let ccm = shell::build_ccm()?;
-    let printed = |flag: &str| shell::output(std::process::Command::new(&ccm).arg(flag));
+fn extras(ccm: &Path) -> Result<Vec<archive::Entry>> {
+    let printed = |flag: &str| shell::output(std::process::Command::new(ccm).arg(flag));
     let file = |name: &str| fs::read(shell::root().join(name)).with_context(|| name.to_string());
     let entry = |path: &str, data: Vec<u8>| archive::Entry {
         path: path.to_owned(),
@@ -185,7 +154,7 @@ fn extras() -> Result<Vec<archive::Entry>> {
         let path = format!("usr/share/man/man{section}/{name}.gz");
         entry(&path, archive::gzip(text.as_bytes()))
     };
-    let manuals = reference::pages(&ccm, "--help-man-pages")?;
+    let manuals = reference::pages(ccm, "--help-man-pages")?;
     let mut entries: Vec<_> = manuals.into_iter().map(manual).collect();
     entries.extend([
         entry(

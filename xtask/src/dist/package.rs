@@ -6,6 +6,7 @@ use anyhow::Result;
 use sha2::{Digest, Sha256};
 
 use super::archive::{Entry, Style, ar, gzip, tar};
+use super::service::{APK, DPKG, OPENRC, OPKG, PROCD, SYSTEMD, Service};
 use super::{Edition, Release, Target, WHOLE, hex, write};
 use crate::Outcome;
 
@@ -19,44 +20,56 @@ pub struct Package<'a> {
     pub binary: &'a [u8],
 }
 
-/// The service of the agent for the init system of each kind of package. Nothing starts it unasked.
-const SYSTEMD: &[u8] = include_bytes!("../../../examples/agent/ccm-agent.service");
-const OPENRC: &[u8] = include_bytes!("../../../examples/agent/ccm-agent.openrc");
-const PROCD: &[u8] = include_bytes!("../../../examples/agent/ccm-agent.procd");
-
-fn service(path: &str, mode: u32, data: &[u8]) -> Entry {
-    Entry {
-        path: path.to_owned(),
-        mode,
-        data: data.to_vec(),
-    }
+/// The files of a package as a compressed tarball, and their installed size in KiB.
+struct Data {
+    bytes: Vec<u8>,
+    installed: usize,
 }
 
 impl Package<'_> {
-    /// Writes a tarball, a `.deb`, an `.ipk` and an `.apk`.
+    /// Writes a tarball, and the packages of Debian, Alpine and OpenWrt.
     pub fn write_all(&self, out: &Path) -> Outcome {
-        let (name, version, target) = (self.edition.name, &self.release.version, self.target);
-        let files = [
-            (
-                format!("{name}-{version}-{}.tar.gz", target.triple),
-                self.tarball()?,
-            ),
-            (
-                format!("{name}_{version}_{}.deb", target.debian),
-                self.deb()?,
-            ),
-            (
-                format!("{name}_{version}_{}.ipk", target.openwrt),
-                self.ipk()?,
-            ),
-            (
-                format!("{name}-{version}-r0.{}.apk", target.alpine),
-                self.apk()?,
-            ),
-        ];
-        files
-            .iter()
-            .try_for_each(|(name, bytes)| write(&out.join(name), bytes, 0o644))
+        let (name, version) = (self.edition.name, &self.release.version);
+        let Target {
+            triple,
+            debian,
+            alpine,
+            ..
+        } = self.target;
+        let save = |file: String, bytes: Vec<u8>| write(&out.join(file), &bytes, 0o644);
+        save(format!("{name}-{version}-{triple}.tar.gz"), self.tarball()?)?;
+        save(format!("{name}_{version}_{debian}.deb"), self.deb()?)?;
+        let data = self.data(self.entries(), &OPENRC, Style::ApkData)?;
+        let apk = self.apk(alpine, &OPENRC, &data)?;
+        save(format!("{name}-{version}-r0.{alpine}.apk"), apk)?;
+        self.write_for_openwrt(out)
+    }
+
+    /// Writes an `.ipk` and, for OpenWrt 25.12 and later, an `.apk` under each name of the target.
+    /// They have no documentation, because flash is small.
+    fn write_for_openwrt(&self, out: &Path) -> Outcome {
+        let stem = format!("{}_{}", self.edition.name, self.release.version);
+        let for_opkg = self.data(vec![self.program()], &PROCD, Style::Dotted)?;
+        let for_apk = self.data(vec![self.program()], &PROCD, Style::ApkData)?;
+        for arch in self.target.openwrt {
+            let ipk = self.ipk(arch, &for_opkg)?;
+            write(&out.join(format!("{stem}_{arch}.ipk")), &ipk, 0o644)?;
+            let apk = self.apk(arch, &PROCD, &for_apk)?;
+            write(&out.join(format!("{stem}_openwrt_{arch}.apk")), &apk, 0o644)?;
+        }
+        Ok(())
+    }
+
+    fn data(&self, mut entries: Vec<Entry>, service: &Service, style: Style) -> Result<Data> {
+        entries.extend(service.files());
+        Ok(Data {
+            bytes: self.packed(&entries, style)?,
+            installed: installed(&entries),
+        })
+    }
+
+    fn packed(&self, entries: &[Entry], style: Style) -> Result<Vec<u8>> {
+        Ok(gzip(&tar(entries, self.release.time, style)?))
     }
 
     fn entries(&self) -> Vec<Entry> {
@@ -66,11 +79,7 @@ impl Package<'_> {
     }
 
     fn program(&self) -> Entry {
-        Entry {
-            path: "usr/bin/ccm".into(),
-            mode: 0o755,
-            data: self.binary.to_vec(),
-        }
+        Entry::new("usr/bin/ccm", 0o755, self.binary)
     }
 
     /// The lines by which a package manager installs only one of the editions. `{ccm}` is the
@@ -107,17 +116,12 @@ impl Package<'_> {
             };
             entry.path = format!("{top}/{name}");
         }
-        Ok(gzip(&tar(&entries, self.release.time, Style::Plain)?))
+        self.packed(&entries, Style::Plain)
     }
 
     fn deb(&self) -> Result<Vec<u8>> {
-        let mut entries = self.entries();
-        entries.push(service(
-            "usr/lib/systemd/system/ccm-agent.service",
-            0o644,
-            SYSTEMD,
-        ));
-        let control = format!(
+        let data = self.data(self.entries(), &SYSTEMD, Style::Dotted)?;
+        let fields = format!(
             "Package: {}\nVersion: {}\nArchitecture: {}\nMaintainer: {MAINTAINER}\nInstalled-Size: {}\n{}\
              Section: admin\nPriority: optional\nDescription: {}\n \
              Brings a machine to the state that a YAML manifest describes, on systems\n \
@@ -125,85 +129,65 @@ impl Package<'_> {
             self.edition.name,
             self.release.version,
             self.target.debian,
-            installed(&entries),
+            data.installed,
             self.relations("Provides: {ccm}\nConflicts: {ccm}\nReplaces: {ccm}\n"),
             self.edition.summary,
         );
-        let control = [text("control", control)];
-        let time = self.release.time;
+        let mut control = SYSTEMD.scripts(DPKG);
+        control.push(Entry::new("control", 0o644, fields));
         let members = [
             ("debian-binary", b"2.0\n".to_vec()),
-            ("control.tar.gz", gzip(&tar(&control, time, Style::Dotted)?)),
-            ("data.tar.gz", gzip(&tar(&entries, time, Style::Dotted)?)),
+            ("control.tar.gz", self.packed(&control, Style::Dotted)?),
+            ("data.tar.gz", data.bytes),
         ];
-        Ok(ar(&members, time))
+        Ok(ar(&members, self.release.time))
     }
 
-    /// OpenWrt: like Debian's, but a tarball instead of an ar archive, and only with the binary
-    /// and its service, because flash is small.
-    fn ipk(&self) -> Result<Vec<u8>> {
-        let control = format!(
+    /// Like Debian's package, but a tarball instead of an ar archive.
+    fn ipk(&self, arch: &str, data: &Data) -> Result<Vec<u8>> {
+        let fields = format!(
             "Package: {}\nVersion: {}\nDepends:\n{}Source: ccm\nLicense: Apache-2.0\nSection: admin\n\
              Architecture: {}\nMaintainer: {MAINTAINER}\nInstalled-Size: {}\nDescription: {}\n",
             self.edition.name,
             self.release.version,
             self.relations("Provides: {ccm}\nConflicts: {ccm}\n"),
-            self.target.openwrt,
+            arch,
             self.binary.len(),
             self.edition.summary,
         );
-        let time = self.release.time;
-        let packed = |entries: &[Entry]| tar(entries, time, Style::Dotted).map(|tar| gzip(&tar));
-        let member = |path: &str, data: Vec<u8>| Entry {
-            path: path.into(),
-            mode: 0o644,
-            data,
-        };
+        let mut control = PROCD.scripts(OPKG);
+        control.push(Entry::new("control", 0o644, fields));
+        let control = self.packed(&control, Style::Dotted)?;
         let members = [
-            member("debian-binary", b"2.0\n".to_vec()),
-            member("control.tar.gz", packed(&[text("control", control)])?),
-            member(
-                "data.tar.gz",
-                packed(&[
-                    self.program(),
-                    service("etc/init.d/ccm-agent", 0o755, PROCD),
-                ])?,
-            ),
+            Entry::new("debian-binary", 0o644, "2.0\n"),
+            Entry::new("control.tar.gz", 0o644, control),
+            Entry::new("data.tar.gz", 0o644, data.bytes.clone()),
         ];
-        Ok(gzip(&tar(&members, time, Style::Dotted)?))
+        self.packed(&members, Style::Dotted)
     }
 
-    /// Alpine: two gzip streams, one after the other. It is not signed, so `apk` needs
-    /// `--allow-untrusted`.
-    fn apk(&self) -> Result<Vec<u8>> {
-        let mut entries = self.entries();
-        entries.push(service("etc/init.d/ccm-agent", 0o755, OPENRC));
+    /// Version 2 of the format, which apk 2 and 3 read: two gzip streams, one after the other. It is
+    /// not signed, so `apk` needs `--allow-untrusted`.
+    fn apk(&self, arch: &str, service: &Service, data: &Data) -> Result<Vec<u8>> {
         let Release { version, time, .. } = self.release;
-        let data = gzip(&tar(&entries, *time, Style::ApkData)?);
         let info = format!(
             "pkgname = {}\npkgver = {version}-r0\npkgdesc = {}\nbuilddate = {time}\n\
              packager = {MAINTAINER}\nsize = {}\narch = {}\norigin = ccm\n{}\
              license = Apache-2.0\ndatahash = {}\n",
             self.edition.name,
             self.edition.summary,
-            installed(&entries) * 1024,
-            self.target.alpine,
+            data.installed * 1024,
+            arch,
             self.relations(&format!(
                 "provides = {{ccm}}={version}-r0\nreplaces = {{ccm}}\n"
             )),
-            hex(&Sha256::digest(&data))
+            hex(&Sha256::digest(&data.bytes))
         );
-        let mut out = gzip(&tar(&[text(".PKGINFO", info)], *time, Style::ApkControl)?);
-        out.extend(data);
+        let mut control = service.scripts(APK);
+        control.push(Entry::new(".PKGINFO", 0o644, info));
+        let mut out = self.packed(&control, Style::ApkControl)?;
+        out.extend(&data.bytes);
         Ok(out)
-    }
-}
-
-fn text(path: &str, text: String) -> Entry {
-    Entry {
-        path: path.into(),
-        mode: 0o644,
-        data: text.into_bytes(),
     }
 }
 

@@ -1,26 +1,37 @@
-//! Compares the sizes of the binaries with those in `cross/sizes.tsv`, so that growth is noticed.
+//! Compares the sizes of the binaries with their ceilings, and with `cross/sizes.tsv`, so that
+//! growth is noticed.
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::path::Path;
+use std::process::Command;
 
-use anyhow::bail;
+use anyhow::{Result, bail, ensure};
 
-use super::EDITIONS;
+use super::{MINI, WHOLE};
 use crate::Outcome;
 use crate::support::shell;
 
 /// A binary may grow by a fiftieth.
 const SLACK: u64 = 50;
 
-/// The target with goals.
 const PC: &str = "x86_64-unknown-linux-musl";
+const ARMV7: &str = "armv7-unknown-linux-musleabihf";
+
+/// The most bytes that an edition may have for a target, also with `--record`.
+const CEILINGS: [(&str, &str, u64); 4] = [
+    (WHOLE.name, PC, 4_400_000),
+    (MINI.name, PC, 2_800_000),
+    (WHOLE.name, ARMV7, 2_900_000),
+    (MINI.name, ARMV7, 1_900_000),
+];
 
 /// Bytes by the names of edition and target.
 pub type Sizes = BTreeMap<(String, String), u64>;
 
 /// Compares new sizes with the record, or changes the record.
 pub fn check(sizes: &Sizes, record: bool) -> Outcome {
-    compare_with_goals(sizes);
+    check_ceilings(sizes)?;
     let path = shell::root().join("cross/sizes.tsv");
     let text = fs::read_to_string(&path).unwrap_or_default();
     let mut recorded: Sizes = text.lines().filter_map(read).collect();
@@ -54,13 +65,40 @@ fn read(line: &str) -> Option<((String, String), u64)> {
     Some(((edition.to_owned(), target.to_owned()), size.parse().ok()?))
 }
 
-/// Says which edition is larger on x86_64 than the project wants it to be.
-fn compare_with_goals(sizes: &Sizes) {
-    for edition in EDITIONS {
-        let size = sizes.get(&(edition.name.to_owned(), PC.to_owned()));
-        if let Some(over) = size.and_then(|size| size.checked_sub(edition.goal)) {
-            let (name, goal) = (edition.name, edition.goal);
-            println!("{name} is {over} bytes over its goal of {goal} on x86_64");
+fn check_ceilings(sizes: &Sizes) -> Outcome {
+    let above = CEILINGS.into_iter().filter_map(|(edition, target, most)| {
+        let size = *sizes.get(&(edition.to_owned(), target.to_owned()))?;
+        (size > most).then(|| format!("\n{edition} for {target}: {size} bytes, at most {most}"))
+    });
+    let above: String = above.collect();
+    ensure!(above.is_empty(), "binaries are above their ceiling{above}");
+    Ok(())
+}
+
+/// The size of a file after `xz -9`: about what it takes in the firmware image of a router.
+pub fn after_xz(path: &Path) -> Result<usize> {
+    let mut xz = Command::new("xz");
+    let packed = xz.args(["-9", "-T1", "--stdout"]).arg(path).output()?;
+    ensure!(
+        packed.status.success(),
+        "xz {}: {}",
+        path.display(),
+        packed.status
+    );
+    Ok(packed.stdout.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_byte_above_a_ceiling_fails() {
+        for (edition, target, most) in CEILINGS {
+            let target = crate::dist::target(target).unwrap().triple;
+            let sizes = |size| Sizes::from([((edition.to_owned(), target.to_owned()), size)]);
+            check_ceilings(&sizes(most)).unwrap();
+            check_ceilings(&sizes(most + 1)).unwrap_err();
         }
     }
 }

@@ -63,7 +63,7 @@ const INITS: &[Init] = &[
             "--customize-hook=rm $1/etc/runlevels/sysinit/*",
         ],
         ready: "rc-status --runlevel | grep default && ! pidof openrc",
-        install: "tar -xzf /ccm/*.apk -C / --exclude .PKGINFO",
+        install: "tar -xzf /ccm/ccm-*.apk -C / etc usr",
         start: "rc-update add ccm-agent; rc-service ccm-agent start",
         reload: "rc-service ccm-agent reload",
         stop: "rc-service ccm-agent stop",
@@ -127,7 +127,7 @@ pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
     let folder = shell::target().join("inits");
     let ours = folder.join("ccm");
     let _nothing_there = fs::remove_dir_all(&ours);
-    packages::write(&dist::release()?, &ccm, &ours)?;
+    packages::write(&dist::release(&ccm)?, &ccm, &ours)?;
     copy(&shell::root().join("examples/agent"), &ours.join("agent"))?;
     let mut failed = 0;
     for init in inits {

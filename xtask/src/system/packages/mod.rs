@@ -2,212 +2,98 @@
 //!
 //! Each manager installs a version into a directory, upgrades it and removes it. Then `ccm ensure
 //! package` makes it do the same. We make no package for dnf, so a small one is built for it.
+//!
+//! The cases in `tests/packages` then install the packages beside a running agent.
+
+mod managers;
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, bail, ensure};
 use sha2::{Digest, Sha256};
 
-use crate::Outcome;
+use self::managers::{MANAGERS, Manager};
 use crate::dist::{self, Package, Release};
-use crate::support::shell;
-
-/// A package manager. `ROOT` is replaced by the directory that it installs into.
-struct Manager {
-    name: &'static str,
-    /// How to install it on Debian.
-    brings: &'static str,
-    /// Its programs, and the options that make each of them use that directory.
-    programs: &'static [(&'static str, &'static str)],
-    folders: &'static [&'static str],
-    files: &'static [(&'static str, &'static str)],
-    /// The file name of a package is `ccm-VERSION`, revision, ending; `arch` is the manager's name
-    /// of x86_64.
-    ending: &'static str,
-    arch: &'static str,
-    revision: &'static str,
-    install: &'static str,
-    list: &'static str,
-    remove: &'static str,
-    /// The command that indexes the packages, if it cannot read the format of Debian's index.
-    /// `FILES` at its end is replaced by the packages.
-    index: Option<&'static str>,
-    update: &'static str,
-    /// It can install another version than the newest.
-    chooses: bool,
-}
+use crate::support::flags::choose;
+use crate::support::{left_out, shell};
+use crate::{Outcome, cases};
 
 const TARGET: &str = "x86_64-unknown-linux-musl";
 
-const APT: &str = "-o Dir=ROOT -o Dir::State::status=ROOT/var/lib/dpkg/status -o APT::Sandbox::User=root \
-                   -o Dpkg::Options::=--root=ROOT -o Dpkg::Options::=--force-not-root -o Dpkg::Options::=--log=/dev/null";
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    only: Vec<String>,
+}
 
-const MANAGERS: &[Manager] = &[
-    Manager {
-        name: "apt",
-        brings: "apt-get install apt dpkg",
-        programs: &[
-            ("dpkg", "--root=ROOT --force-not-root --log=/dev/null"),
-            ("dpkg-query", "--admindir=ROOT/var/lib/dpkg"),
-            ("apt-get", APT),
-            ("apt-cache", APT),
-        ],
-        folders: &[
-            "etc/apt/apt.conf.d",
-            "etc/apt/preferences.d",
-            "var/cache/apt/archives/partial",
-            "var/lib/apt/lists/partial",
-            "var/lib/dpkg/info",
-            "var/lib/dpkg/updates",
-            "var/log/apt",
-        ],
-        files: &[
-            (
-                "etc/apt/sources.list",
-                "deb [trusted=yes] file:ROOT/source ./\n",
-            ),
-            ("var/lib/dpkg/available", ""),
-            ("var/lib/dpkg/status", ""),
-        ],
-        ending: ".deb",
-        arch: "amd64",
-        revision: "",
-        install: "dpkg --install",
-        list: "dpkg --listfiles ccm",
-        remove: "dpkg --purge ccm",
-        index: None,
-        update: "apt-get update",
-        chooses: true,
-    },
-    Manager {
-        name: "dnf",
-        brings: "apt-get install dnf rpm createrepo-c",
-        programs: &[
-            (
-                "dnf",
-                "--installroot=ROOT --releasever=1 --setopt=reposdir=ROOT/etc/yum.repos.d \
-                 --setopt=module_platform_id=platform:none",
-            ),
-            ("rpm", "--root=ROOT"),
-            ("createrepo_c", "--quiet"),
-            ("rpmbuild", ""),
-        ],
-        folders: &["etc/yum.repos.d"],
-        files: &[(
-            "etc/yum.repos.d/ours.repo",
-            "[ours]\nname=ours\nbaseurl=file://ROOT/source\ngpgcheck=0\nmetadata_expire=0\n",
-        )],
-        ending: ".rpm",
-        arch: "x86_64",
-        revision: "-1",
-        install: "dnf install -y",
-        list: "rpm -ql ccm",
-        remove: "dnf remove -y ccm",
-        index: Some("createrepo_c ROOT/source"),
-        update: "dnf makecache",
-        chooses: true,
-    },
-    Manager {
-        name: "opkg",
-        brings: "build it from the source of OpenWrt",
-        programs: &[("opkg", "-f ROOT/etc/opkg.conf -o ROOT")],
-        folders: &["etc", "tmp", "var/lock", "usr/lib/opkg"],
-        files: &[(
-            "etc/opkg.conf",
-            "dest root /\narch all 1\narch x86_64 10\nlists_dir ext /tmp/lists\nsrc ours file://ROOT/source\n",
-        )],
-        ending: ".ipk",
-        arch: "x86_64",
-        revision: "",
-        install: "opkg install",
-        list: "opkg files ccm",
-        remove: "opkg remove ccm",
-        index: None,
-        update: "opkg update",
-        chooses: false,
-    },
-    Manager {
-        name: "apk",
-        brings: "build it from the source of apk-tools",
-        programs: &[(
-            "apk",
-            "--arch x86_64 --no-network --allow-untrusted --root ROOT",
-        )],
-        folders: &["etc/apk"],
-        files: &[("etc/apk/repositories", "ROOT/source\n")],
-        ending: ".apk",
-        arch: "x86_64",
-        revision: "-r0",
-        install: "apk add --initdb",
-        list: "apk info -L ccm",
-        remove: "apk del ccm",
-        index: Some("apk index --output ROOT/source/x86_64/APKINDEX.tar.gz FILES"),
-        update: "apk update",
-        chooses: true,
-    },
-];
-
-pub fn run() -> Outcome {
-    let ccm = build()?;
-    let folder = shell::root().join("target/packages");
-    let now = dist::release()?;
-    let later = Release {
-        version: format!("{}.1", now.version),
-        time: now.time,
-        extras: now.extras.clone(),
-    };
-    for release in [&now, &later] {
-        let out = folder.join(&release.version);
-        write(release, &ccm, &out)?;
-        if shell::have("rpmbuild") {
-            write_rpm(release, &ccm, &out)?;
-        }
-    }
-    let (mut passed, mut failed, mut missing) = (0, 0, Vec::new());
-    for manager in MANAGERS {
-        if let Some((program, _)) = manager
-            .programs
-            .iter()
-            .find(|(program, _)| !shell::have(program))
-        {
-            missing.push(format!("{program}: {}", manager.brings));
+pub fn run(flags: Flags) -> Outcome {
+    let managers = choose(MANAGERS, |manager| manager.name, &flags.only)?;
+    let ccm = shell::ccm(Some(flags.ccm.map_or_else(build, Ok)?))?;
+    let folder = shell::target().join("packages");
+    let [now, later] = write_releases(&ccm, &folder)?;
+    let mut failed = Vec::new();
+    for manager in managers {
+        let name = manager.name;
+        let programs: Vec<&str> = manager.programs.iter().map(|(name, _)| *name).collect();
+        if !left_out::can_run(&format!("packages with {name}"), &programs) {
             continue;
         }
         let trial = Trial {
             manager,
-            root: folder.join(manager.name),
+            root: folder.join(name),
             folder: &folder,
             releases: [&now, &later],
         };
-        match trial
-            .prepare()
-            .and_then(|()| trial.by_hand())
-            .and_then(|()| trial.by_ccm(&ccm))
-        {
-            Ok(()) => {
-                passed += 1;
-                let version = trial.call(&format!("{} --version", manager.programs[0].0), &[])?;
-                let version = version.lines().next().unwrap_or("");
-                println!(
-                    "{}: installed, ran, upgraded, removed, by hand and by ccm ({version})",
-                    manager.name
-                );
-            }
+        match trial.run(&ccm) {
+            Ok(version) => println!("{name}: passed, by hand and by ccm ({version})"),
             Err(reason) => {
-                failed += 1;
-                println!("{}: {reason:#}", manager.name);
+                failed.push(name);
+                println!("{name}: {reason:#}");
             }
         }
     }
-    println!("{passed} passed, {failed} failed");
-    match (failed, missing.is_empty()) {
-        (0, true) => Ok(()),
-        (0, false) => bail!("skipped, missing: {}", missing.join("; ")),
-        _ => bail!("a package manager does not work with our package"),
+    if flags.only.is_empty() {
+        write_labels(&now, &folder.join("labels"))?;
+        cases::run_with_files(&shell::root().join("tests/packages"), &ccm, &folder)?;
     }
+    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
+    Ok(())
+}
+
+/// Writes the packages of this version and of a later one. The links `old` and `new` lead to them.
+fn write_releases(ccm: &Path, folder: &Path) -> Result<[Release; 2]> {
+    let _nothing_there = fs::remove_dir_all(folder);
+    let (now, mut later) = (dist::release(ccm)?, dist::release(ccm)?);
+    later.version += ".1";
+    for (release, link) in [(&now, "old"), (&later, "new")] {
+        let out = folder.join(&release.version);
+        write(release, ccm, &out)?;
+        symlink(&release.version, folder.join(link))?;
+        if shell::have("rpmbuild") {
+            write_rpm(release, ccm, &out)?;
+        }
+    }
+    Ok([now, later])
+}
+
+/// Writes the packages of all targets, with the name of the target in place of the binary.
+fn write_labels(release: &Release, out: &Path) -> Outcome {
+    fs::create_dir_all(out)?;
+    for target in dist::targets(&[])? {
+        let package = Package {
+            release,
+            edition: &dist::MINI,
+            target,
+            binary: target.triple.as_bytes(),
+        };
+        package.write_all(out)?;
+    }
+    Ok(())
 }
 
 /// Builds `ccm` as the packages contain it.
@@ -231,7 +117,7 @@ pub fn write(release: &Release, ccm: &Path, out: &Path) -> Outcome {
 fn write_rpm(release: &Release, ccm: &Path, out: &Path) -> Outcome {
     let spec = out.join("ccm.spec");
     let content = format!(
-        "Name: ccm\nVersion: {}\nRelease: 1\nSummary: ccm\nLicense: Apache-2.0\n%description\nccm\n\
+        "Name: ccm\nVersion: {}\nRelease: 1\nSummary: ccm\nLicense: Apache-2.0\nAutoReq: no\n%description\nccm\n\
          %install\ninstall -D {} %{{buildroot}}/usr/bin/ccm\n%files\n/usr/bin/ccm\n",
         release.version,
         ccm.display()
@@ -262,6 +148,15 @@ struct Trial<'a> {
 }
 
 impl Trial<'_> {
+    /// Returns the version of the manager.
+    fn run(&self, ccm: &Path) -> Result<String> {
+        self.prepare()?;
+        self.by_hand()?;
+        self.by_ccm(ccm)?;
+        let version = self.call(&format!("{} --version", self.manager.programs[0].0), &[])?;
+        Ok(version.lines().next().unwrap_or_default().to_owned())
+    }
+
     /// Empties the directory, and creates scripts in `bin` that call the programs with their
     /// options.
     fn prepare(&self) -> Outcome {
@@ -341,7 +236,9 @@ impl Trial<'_> {
         let found = entries
             .flatten()
             .map(|entry| entry.path())
-            .find(|path| path.to_string_lossy().ends_with(ending));
+            .filter(|path| path.to_string_lossy().ends_with(ending))
+            // Alpine's package comes before that of OpenWrt.
+            .min();
         found.with_context(|| format!("there is no {ending}"))
     }
 
