@@ -104,6 +104,7 @@ fn in_streams(program: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs zip"]
 fn files_of_zip_are_unpacked() {
     round_trip(&[
         "zip -qr - in",
@@ -128,6 +129,7 @@ fn files_of_tar_and_gzip_are_unpacked() {
 }
 
 #[test]
+#[ignore = "needs xz"]
 fn files_of_xz_are_unpacked() {
     round_trip(&[
         "tar c in | xz -0 --check sha256 --block-size 100000",
@@ -139,6 +141,7 @@ fn files_of_xz_are_unpacked() {
 
 #[test]
 #[cfg(feature = "zstd")]
+#[ignore = "needs zstd"]
 fn files_of_zstd_are_unpacked() {
     round_trip(&[
         "tar c in | zstd --long --no-check",
@@ -149,6 +152,7 @@ fn files_of_zstd_are_unpacked() {
 
 #[test]
 #[cfg(feature = "bzip2")]
+#[ignore = "needs bzip2"]
 fn files_of_bzip2_are_unpacked() {
     round_trip(&["tar c in | bzip2 -1", &in_streams("bzip2")]);
 }
