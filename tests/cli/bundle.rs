@@ -347,6 +347,7 @@ fn minisign_and_ccm_read_each_other() {
         .status()
         .unwrap();
     minisign("-V -p p -m bundle.index");
+    folder.file("probe", "text");
     minisign("-S -s s -m probe");
     minisign("-V -p p -m probe");
     // With -W, it does not ask for a password.
