@@ -16,10 +16,10 @@ use super::Resource;
 use super::system::layout::Layout;
 use super::system::parsed::ParsedFiles;
 use super::system::text_file;
-use super::types::{package, service};
+use super::types::{cron, package, service};
 use crate::error::Result;
 use crate::host::Host;
-use crate::value::Text;
+use crate::value::{NameMap, Text};
 
 /// The types that are asked for with all their names.
 const ASKED_TOGETHER: [&str; 2] = [package::Package::NAME, service::Service::NAME];
@@ -29,6 +29,8 @@ const ASKED_TOGETHER: [&str; 2] = [package::Package::NAME, service::Service::NAM
 pub struct Known {
     /// The names of the resources of each type in the manifests that have been read.
     names: RefCell<BTreeMap<&'static str, BTreeSet<Text>>>,
+    /// For the name of each cron job, whether several resources have it.
+    jobs: RefCell<NameMap<bool>>,
     /// The installed packages.
     pub(super) packages: package::Known,
     /// The state of the services.
@@ -45,6 +47,16 @@ impl Known {
             let mut names = self.names.borrow_mut();
             names.entry(kind).or_default().insert(name.clone());
         }
+        if kind == cron::Cron::NAME {
+            let mut jobs = self.jobs.borrow_mut();
+            let is_repeated = jobs.get(name).is_some();
+            jobs.insert(name.clone(), is_repeated);
+        }
+    }
+
+    /// Whether several resources manage a cron job of this name.
+    pub(super) fn is_repeated_job(&self, name: &str) -> bool {
+        self.jobs.borrow().get(name) == Some(&true)
     }
 
     /// Where this kind of system reads its settings.

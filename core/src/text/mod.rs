@@ -6,6 +6,7 @@
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
 //! - [`mount_table`], [`os_release`] and [`shell`]: formats of the system, without I/O
+//! - [`passwd`] reads the files of users and groups
 //! - [`path`] cleans and joins paths
 //! - [`printed`] makes the output of a program readable
 //! - [`region`] edits a marked region of a file
@@ -33,6 +34,7 @@ pub mod literal;
 pub mod mount_table;
 pub mod nearest;
 pub mod os_release;
+pub mod passwd;
 pub mod path;
 pub mod pattern;
 pub mod pow;

@@ -6,11 +6,13 @@
 
 pub(crate) mod lock;
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::Result;
 use ccm_core::host::AccountLock;
+use ccm_core::text::passwd::{self, ID, NAME};
+use ccm_core::value::NameMap;
 use nix::unistd::{getegid, geteuid};
 
 use crate::Linux;
@@ -69,32 +71,29 @@ impl ccm_core::host::Accounts for Linux {
     }
 
     fn home(&self, uid: u32) -> Option<String> {
-        let passwd = std::fs::read("/etc/passwd").ok()?;
-        let passwd = String::from_utf8_lossy(&passwd);
-        let of = |line: &str| {
-            let mut fields = line.split(':').skip(2);
-            let is_its = fields.next()?.parse() == Ok(uid);
-            fields
-                .nth(2)
-                .filter(|home| is_its && home.starts_with('/'))
-                .map(str::to_owned)
-        };
-        passwd.lines().find_map(of)
+        self.accounts.users.borrow_mut().by_id(uid)?.home.clone()
     }
 
     fn lock_accounts(&mut self) -> Result<AccountLock> {
+        // The files are about to change, and behind a symlink they can have any name.
+        self.accounts.doubt();
         Ok(Box::new(lock::take(self)?))
     }
 }
 
-/// Names and numbers of one file, in its order.
+/// The accounts of one file. Of several with the same name or number, the first counts.
 struct Table {
     path: &'static str,
-    entries: Vec<(String, u32)>,
+    ids: NameMap<u32>,
+    /// The keys are the numbers in decimal.
+    accounts: NameMap<Account>,
     stamp: Option<Stamp>,
     doubted: bool,
-    /// The entry found last: a run asks for the same few names again and again.
-    last: Cell<usize>,
+}
+
+struct Account {
+    name: String,
+    home: Option<String>,
 }
 
 /// Enough to notice that a file is another one or was rewritten.
@@ -110,16 +109,16 @@ impl Table {
     fn of(path: &'static str) -> Self {
         Self {
             path,
-            entries: Vec::new(),
+            ids: NameMap::default(),
+            accounts: NameMap::default(),
             stamp: None,
             doubted: true,
-            last: Cell::new(0),
         }
     }
 
     fn number(&mut self, name: &str) -> Result<Option<u32>> {
         self.refresh()?;
-        if let Some(id) = self.find(|(known, _)| known == name).map(|(_, id)| *id) {
+        if let Some(&id) = self.ids.get(name) {
             return Ok(Some(id));
         }
         // The highest number means "leave as it is" to chown.
@@ -133,27 +132,13 @@ impl Table {
     }
 
     fn name(&mut self, id: u32) -> Option<String> {
-        let known = self.refresh().is_ok();
-        let found = if known {
-            self.find(|&(_, number)| number == id)
-                .map(|(name, _)| name.clone())
-        } else {
-            None
-        };
+        let found = self.by_id(id).map(|account| account.name.clone());
         found.or_else(|| (id == 0).then(|| "root".to_owned()))
     }
 
-    fn find(&self, fits: impl Fn(&(String, u32)) -> bool) -> Option<&(String, u32)> {
-        if let Some(entry) = self
-            .entries
-            .get(self.last.get())
-            .filter(|entry| fits(entry))
-        {
-            return Some(entry);
-        }
-        let at = self.entries.iter().position(fits)?;
-        self.last.set(at);
-        self.entries.get(at)
+    fn by_id(&mut self, id: u32) -> Option<&Account> {
+        self.refresh().ok()?;
+        self.accounts.get(&id.to_string())
     }
 
     fn refresh(&mut self) -> Result<()> {
@@ -171,47 +156,33 @@ impl Table {
             Err(error) => return Err(io_fault("stat", self.path, &error)),
         };
         if stamp != self.stamp || stamp.is_none() {
-            self.entries = match stamp {
-                Some(_) => parse(
-                    &std::fs::read(self.path)
-                        .map_err(|error| io_fault("read", self.path, &error))?,
-                ),
-                None => Vec::new(),
-            };
-            self.last.set(0);
+            let file = stamp.map_or(Ok(Vec::new()), |_| std::fs::read(self.path));
+            self.load(&file.map_err(|error| io_fault("read", self.path, &error))?);
         }
         self.stamp = stamp;
         self.doubted = false;
         Ok(())
     }
-}
 
-/// `name:password:number:…` a line; anything else, such as the `+` of network accounts, is passed
-/// over.
-fn parse(bytes: &[u8]) -> Vec<(String, u32)> {
-    let entry = |line: &str| {
-        let mut fields = line.split(':');
-        let name = fields
-            .next()
-            .filter(|name| !name.is_empty() && !name.starts_with(['+', '-', '#']))?;
-        Some((name.to_owned(), fields.nth(1)?.parse().ok()?))
-    };
-    String::from_utf8_lossy(bytes)
-        .lines()
-        .filter_map(entry)
-        .collect()
+    fn load(&mut self, file: &[u8]) {
+        (self.ids, self.accounts) = Default::default();
+        // Backwards, so that an earlier entry replaces a later one.
+        for entry in passwd::entries(file).rev() {
+            let Some(id) = entry.number(ID) else { continue };
+            let account = Account {
+                name: entry.text(NAME).to_owned(),
+                home: entry.home().map(str::to_owned),
+            };
+            self.ids.insert(entry.text(NAME).into(), id);
+            self.accounts.insert(id.to_string().into(), account);
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use ccm_core::host::Accounts as _;
-
-    #[test]
-    fn odd_lines_are_passed_over() {
-        let parsed = parse(b"root:x:0:0::/root:/bin/sh\n+::::::\nbad\nx:y:z\ndaemon:*:1:");
-        assert_eq!(parsed, [("root".to_owned(), 0), ("daemon".to_owned(), 1)]);
-    }
 
     #[test]
     fn digits_are_a_number_and_the_highest_is_none() {

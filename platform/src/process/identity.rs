@@ -6,6 +6,7 @@
 //! other threads are not affected.
 
 use ccm_core::Result;
+use ccm_core::text::passwd::{self, GID, ID};
 use nix::errno::Errno;
 use nix::unistd::getegid;
 use rustix::process::{Gid, Uid};
@@ -24,23 +25,17 @@ impl Identity {
     /// Looks up the groups of a user. One that no file lists has a group of the same number.
     pub(super) fn of(uid: u32) -> Result<Self> {
         let read = |path: &str| match std::fs::read(path) {
-            // Full names need not be UTF-8.
-            Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
+            Ok(bytes) => Ok(bytes),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Vec::new()),
             Err(error) => Err(io_fault("read", path, &error)),
         };
-        let (passwd, group) = (read("/etc/passwd")?, read("/etc/group")?);
-        let fields = |line: &str| line.split(':').map(str::to_owned).collect::<Vec<_>>();
-        let is_user =
-            |entry: &Vec<String>| entry.get(2).and_then(|id| id.parse().ok()) == Some(uid);
-        let user = passwd.lines().map(fields).find(is_user).unwrap_or_default();
-        let gid = user.get(3).and_then(|gid| gid.parse().ok()).unwrap_or(uid);
-        let name = user.first().map_or("", |name| name);
-        let groups = group.lines().map(fields).filter_map(|entry| {
-            let is_member = entry.get(3)?.split(',').any(|member| member == name);
-            let gid = entry.get(2)?.parse().ok()?;
-            (is_member && !name.is_empty()).then(|| Gid::from_raw(gid))
-        });
+        let (users, groups) = (read("/etc/passwd")?, read("/etc/group")?);
+        let user = passwd::by_id(&users, uid).unwrap_or_default();
+        let gid = user.number(GID).unwrap_or(uid);
+        let groups = passwd::entries(&groups)
+            .filter(|group| group.includes(user))
+            .filter_map(|group| group.number(ID).filter(|other| *other != gid))
+            .map(Gid::from_raw);
         if uid == u32::MAX || gid == u32::MAX {
             return Err(fault("run as", format!("user {uid}"), Errno::EINVAL));
         }

@@ -108,3 +108,34 @@ fn a_user_takes_the_group_that_was_made_for_it() {
     converge("user: {name: app}", &mut host);
     assert!(passwd(&host).contains(":502::/home/app"));
 }
+
+#[test]
+fn text_that_is_not_a_key_is_refused() {
+    for key in [
+        "",
+        "two words",
+        "[ssh-rsa AAAA1]",
+        "[ssh-rsa AAAA1 ann ssh-rsa AAAA2 bob]",
+        "example.org ssh-rsa AAAA1",
+        "from=10.0.0.1 ssh-rsa AAAA1",
+        "command=\"date ssh-rsa AAAA1",
+        "---- BEGIN SSH2 PUBLIC KEY ----",
+    ] {
+        let text = refusal(&format!("user: {{name: ann, authorized_keys: ['{key}']}}"));
+        assert!(text.contains("item 1 of authorized_keys"), "{key}: {text}");
+    }
+}
+
+#[test]
+fn a_new_entry_comes_before_network_accounts() {
+    let mut host = machine().with_file("/etc/group", "+:::\n");
+    converge("group: {name: g, gid: 7, members: [a, b, a]}", &mut host);
+    assert_eq!(host.text("/etc/group"), Some("g:x:7:a,b\n+:::\n"));
+}
+
+#[test]
+fn the_home_that_stands_for_none_is_not_created() {
+    let mut host = machine();
+    converge("user: {name: app, home: /nonexistent}", &mut host);
+    assert_eq!(host.attributes("/nonexistent"), None);
+}

@@ -16,6 +16,7 @@ use crate::host::{Command, FileKind, Host, Special, Stat};
 use crate::resource::exec;
 use crate::resource::system::processes;
 use crate::resource::{self, Details};
+use crate::text::passwd::{self, GID, HOME, ID, NAME, SHELL};
 use crate::text::{hex, kernel_parameter, mount_table, path};
 use crate::value::{Map, Value};
 
@@ -330,51 +331,29 @@ fn process(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
 
 fn user(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let name = subject(name, "username", given);
-    let accounts = lines("/etc/passwd", host);
-    let Some(fields) = entry(name, &accounts) else {
+    let accounts = host.read("/etc/passwd", LARGEST).unwrap_or_default();
+    let Some(user) = passwd::by_name(&accounts, name) else {
         return Ok(Answers::of(Vec::from([("exists", false.into())])));
     };
-    let field = |index: usize| fields.get(index).copied().unwrap_or("");
-    let id = |index: usize| Seen::Value(field(index).parse::<u64>().unwrap_or(0).into());
-    let groups = lines("/etc/group", host);
-    let is_member = |line: &&String| {
-        let mut fields = line.split(':').skip(2);
-        let is_primary = fields.next() == Some(field(3));
-        is_primary
-            || fields
-                .next()
-                .unwrap_or("")
-                .split(',')
-                .any(|member| member == name)
-    };
-    let groups = groups
-        .iter()
-        .filter(is_member)
-        .filter_map(|line| line.split(':').next());
+    let id = |field| u64::from(user.number(field).unwrap_or(0)).into();
+    let groups = host.read("/etc/group", LARGEST).unwrap_or_default();
+    let groups = passwd::entries(&groups).filter(|group| group.includes(user));
     Ok(Answers::of(Vec::from([
         ("exists", true.into()),
-        ("uid", id(2)),
-        ("gid", id(3)),
-        ("groups", texts(groups)),
-        ("home", field(5).into()),
-        ("shell", field(6).into()),
+        ("uid", id(ID)),
+        ("gid", id(GID)),
+        ("groups", texts(groups.map(|group| group.text(NAME)))),
+        ("home", user.text(HOME).into()),
+        ("shell", user.text(SHELL).into()),
     ])))
 }
 
 fn group(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
-    let groups = lines("/etc/group", host);
-    let found = entry(subject(name, "groupname", given), &groups);
-    let gid = found
-        .as_ref()
-        .and_then(|fields| fields.get(2)?.parse::<u64>().ok());
+    let groups = host.read("/etc/group", LARGEST).unwrap_or_default();
+    let found = passwd::by_name(&groups, subject(name, "groupname", given));
+    let gid = found.and_then(|group| group.number(ID));
     Ok(Answers::of(Vec::from([
         ("exists", found.is_some().into()),
-        ("gid", gid.unwrap_or(0).into()),
+        ("gid", u64::from(gid.unwrap_or(0)).into()),
     ])))
-}
-
-/// The fields of an account.
-fn entry<'a>(name: &str, lines: &'a [String]) -> Option<Vec<&'a str>> {
-    let mut entries = lines.iter().map(|line| line.split(':').collect::<Vec<_>>());
-    entries.find(|fields| fields.first() == Some(&name))
 }

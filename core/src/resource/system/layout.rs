@@ -118,13 +118,11 @@ const SYSCTL_CONF: BootFiles = File("/etc/sysctl.conf");
 static LAYOUTS: [Layout; 5] = [
     Layout {
         ids: &["debian"],
-        cron_tables: &["/var/spool/cron/crontabs"],
         modules: &[MODULES_LOAD, MODULES],
         ..OTHER
     },
     Layout {
         ids: &["fedora", "rhel"],
-        cron_tables: &["/var/spool/cron"],
         modules: &[MODULES_LOAD],
         ..OTHER
     },
@@ -154,7 +152,11 @@ static LAYOUTS: [Layout; 5] = [
     },
     Layout {
         ids: &["buildroot"],
-        cron_tables: &["/etc/cron/crontabs", "/var/spool/cron/crontabs"],
+        cron_tables: &[
+            "/etc/cron/crontabs",
+            "/etc/crontabs",
+            "/var/spool/cron/crontabs",
+        ],
         modules: &[MODULES_LOAD],
         parameters: &[
             SYSCTL_D,

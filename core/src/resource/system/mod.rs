@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod command;
+pub(crate) mod crontabs;
 pub mod diff;
 pub(crate) mod download;
 pub(crate) mod entries;

@@ -2,15 +2,16 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
-use crate::resource::system::accounts::{Action, File, Tables, check_name};
+use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
 
 properties! {
@@ -23,11 +24,12 @@ properties! {
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
-        /// the number; by default the next free one. If it changes, files keep the old number
+        /// the number; by default the next free one in the range of /etc/login.defs. If it changes,
+        /// files keep the old number
         gid: Option<i32>,
         /// users that are members; others stay as they are
         members: Vec<Text>,
-        /// take the number of a new group from those for services, below 1000
+        /// take the number of a new group from those for services, usually below 1000
         system: bool = false,
     }
 }
@@ -66,9 +68,9 @@ impl Resource for Group {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &*cx.common.name;
-        let found = Tables::read(host)?;
+        let found = Tables::read(cx.known, host)?;
         let mut wanted = found.clone();
-        self.change(name, &mut wanted)?;
+        self.change(name, &mut wanted, host)?;
         let exists = found.entry(File::Group, name).is_some();
         Ok(State {
             found,
@@ -122,22 +124,23 @@ impl Resource for Group {
 
     fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
         let name = &*cx.common.name;
-        let entry = seen.found.entry(File::Group, name).unwrap_or_default();
+        let entry = seen.found.entry(File::Group, name);
         let fields = [
             member("name", Some(name)),
-            member("gid", entry.get(2).map(|gid| &**gid)),
-            member("members", entry.get(3).map(|members| &**members)),
+            member("gid", entry.map(|entry| entry.text(ID))),
+            member("members", entry.map(|entry| entry.text(MEMBERS))),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 
 impl Group {
-    fn change(&self, name: &str, tables: &mut Tables) -> Result<()> {
-        let entry = tables.entry(File::Group, name);
+    fn change(&self, name: &str, tables: &mut Tables, host: &dyn Host) -> Result<()> {
+        let old_gid = tables
+            .entry(File::Group, name)
+            .map(|entry| entry.text(ID).to_string());
         if self.ensure == Ensure::Absent {
-            let gid = entry.and_then(|entry| entry.get(2)?.parse().ok());
-            if let Some(user) = gid.and_then(|gid: u32| tables.user_of_group(gid)) {
+            if let Some(user) = old_gid.and_then(|gid| tables.user_of_group(&gid)) {
                 let text = format!("group {name} is the primary group of user {user}");
                 return Err(Error::invalid(text));
             }
@@ -145,53 +148,21 @@ impl Group {
             tables.remove(File::Gshadow, name);
             return Ok(());
         }
-        let mut entry = match entry {
-            Some(entry) => entry,
-            None => new_group(name, self.gid, self.system, tables)?,
-        };
-        if let (Some(gid), Some(field)) = (self.gid, entry.get_mut(2))
-            && *field != gid.to_string()
-        {
-            move_users(field, tables.require_free(File::Group, gid)?, tables);
-            *field = gid.to_string();
+        match (old_gid, self.gid) {
+            (None, Some(gid)) => tables.add_group(name, tables.require_free(File::Group, gid)?),
+            (None, None) => {
+                let gid = Rules::read(host)?.free_id(File::Group, self.system, tables)?;
+                tables.add_group(name, gid);
+            }
+            (Some(old), Some(gid)) if old != gid.to_string() => {
+                let new = tables.require_free(File::Group, gid)?.to_string();
+                tables.move_users(&old, &new);
+                tables.set(File::Group, name, ID, &new);
+            }
+            (Some(_), _) => {}
         }
-        tables.set(File::Group, &entry);
-        for user in &self.members {
-            tables.join(name, user, true);
-        }
+        let members: Vec<&str> = self.members.iter().map(|name| &**name).collect();
+        tables.join(name, &members);
         Ok(())
     }
-}
-
-/// Gives users the new number of their primary group.
-fn move_users(old: &str, new: u32, tables: &mut Tables) {
-    for mut user in tables.select(File::Passwd, 3, old).collect::<Vec<_>>() {
-        user.splice(3..4, [new.to_string()]);
-        tables.set(File::Passwd, &user);
-    }
-}
-
-/// The fields of a new group. Adds it to the file of passwords.
-///
-/// # Errors
-/// When another group has the number.
-pub(super) fn new_group(
-    name: &str,
-    gid: Option<i32>,
-    is_system: bool,
-    tables: &mut Tables,
-) -> Result<Vec<String>> {
-    let gid = match gid {
-        Some(gid) => tables.require_free(File::Group, gid)?,
-        None => tables.free_id(is_system)?,
-    };
-    let secret = ["!", "", ""].map(ToString::to_string);
-    let secret: Vec<String> = [name.to_string()].into_iter().chain(secret).collect();
-    tables.set(File::Gshadow, &secret);
-    Ok(Vec::from([
-        name.to_string(),
-        "x".to_string(),
-        gid.to_string(),
-        String::new(),
-    ]))
 }

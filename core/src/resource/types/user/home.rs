@@ -1,71 +1,36 @@
-//! The home directory of a user, and the public keys in it.
+//! The home directory of a user.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::User;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host};
-use crate::resource::system::accounts::{File, Tables};
+use crate::resource::system::accounts::{File, Rules, Tables};
 use crate::resource::system::paths::make_parents;
-use crate::value::Text;
+use crate::text::passwd::{GID, HOME, ID};
 
 impl User {
-    /// The content that the file of public keys must get; `None` if it has all keys.
-    pub(super) fn missing_keys(&self, home: &str, host: &dyn Host) -> Result<Option<String>> {
-        if self.authorized_keys.is_empty() && !self.only_keys {
-            return Ok(None);
-        }
-        let path = format!("{home}/{KEYS}");
-        let found = host.stat(&path)?;
-        // SSH ignores a file that other users can change.
-        let is_ignored =
-            found.as_ref().is_some_and(|it| it.mode & 0o022 != 0) && host.modeless(&path).is_none();
-        let old = match found {
-            Some(_) => host.read_unfollowed(&path, 1 << 20)?,
-            None => Vec::new(),
-        };
-        let old = String::from_utf8_lossy(&old);
-        let mut lines: Vec<&str> = old.lines().collect();
-        // SSH uses any line that has the key, so an old line would undo new restrictions.
-        lines.retain(|line| {
-            let mut wanted = self.authorized_keys.iter();
-            let is_same_key =
-                |other: &Text| key_in(line).is_some_and(|key| key_in(other) == Some(key));
-            let is_replaced = self.only_keys || wanted.clone().any(is_same_key);
-            !is_replaced || wanted.any(|key| &**key == *line)
-        });
-        for key in &self.authorized_keys {
-            if !lines.contains(&&**key) {
-                lines.push(key);
-            }
-        }
-        let new: String = lines.into_iter().flat_map(|line| [line, "\n"]).collect();
-        Ok((new != old || is_ignored).then_some(new))
+    /// Whether a home directory is created if it is missing.
+    pub(super) fn needs_home(&self, home: &str) -> bool {
+        // Accounts of services have homes that were never meant to exist.
+        let is_used =
+            self.home.is_some() || home.starts_with("/home/") || !self.authorized_keys.is_empty();
+        self.create_home && is_used && !NO_HOMES.contains(&home.trim_end_matches('/'))
     }
 }
 
-/// The key in a line of `authorized_keys`, without its options and comment.
-fn key_in(line: &str) -> Option<&str> {
-    let mut words = line.split_ascii_whitespace();
-    words
-        .find(|word| word.starts_with("AAAA"))
-        .filter(|_| !line.starts_with('#'))
-}
-
-pub(super) fn home_of(name: &str, tables: &Tables) -> String {
+pub(super) fn home_of<'a>(name: &str, tables: &'a Tables) -> &'a str {
     let entry = tables.entry(File::Passwd, name).unwrap_or_default();
-    let home = entry.get(5).filter(|home| home.starts_with('/'));
-    home.cloned().unwrap_or_else(|| "/".to_string())
+    entry.home().unwrap_or("/")
 }
 
 pub(super) fn owner_of(name: &str, tables: &Tables) -> Attributes {
     let entry = tables.entry(File::Passwd, name).unwrap_or_default();
-    let number = |at: usize| entry.get(at)?.parse().ok();
     Attributes {
-        uid: number(2),
-        gid: number(3),
+        uid: entry.number(ID),
+        gid: entry.number(GID),
         mode: None,
     }
 }
@@ -76,22 +41,18 @@ pub(super) fn owner_of(name: &str, tables: &Tables) -> Attributes {
 /// When the directory belongs to somebody else: the home of `daemon` may be `/usr/sbin`.
 pub(super) fn own_home(name: &str, tables: &Tables, host: &dyn Host) -> Result<Option<String>> {
     let home = home_of(name, tables);
-    let is_inside = |other: &String| {
-        format!("{other}/").starts_with(&format!("{}/", home.trim_end_matches('/')))
-    };
+    let is_inside =
+        |other: &str| format!("{other}/").starts_with(&format!("{}/", home.trim_end_matches('/')));
     let users = tables.entries(File::Passwd);
-    let is_shared = users
-        .filter(|user| user.get(5).is_some_and(is_inside))
-        .count()
-        > 1;
-    match host.stat(&home)? {
+    let is_shared = users.filter(|user| is_inside(user.text(HOME))).count() > 1;
+    match host.stat(home)? {
         None => Ok(None),
         Some(found) if Some(found.uid) == owner_of(name, tables).uid && found.uid != 0 => {
             if is_shared {
                 let text = format!("another user has a home in {home}, so it is not removed");
                 return Err(Error::invalid(text));
             }
-            Ok(Some(home))
+            Ok(Some(home.into()))
         }
         Some(_) => {
             let text = format!("{home} does not belong to {name}, so it is not removed");
@@ -102,13 +63,13 @@ pub(super) fn own_home(name: &str, tables: &Tables, host: &dyn Host) -> Result<O
 
 /// Makes the home directory with the files that each user starts with.
 pub(super) fn make_home(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<()> {
-    let with_mode = |mode| Attributes {
-        mode: Some(mode),
+    let attributes = Attributes {
+        mode: Some(Rules::read(host)?.unsigned("HOME_MODE", 0o700) & 0o7777),
         ..*owner
     };
     let roots = Attributes::of_mode(0o755);
     make_parents(home, &roots, host)?;
-    host.make_filled_directory(home, &with_mode(0o700), &|host, new_home| match host
+    host.make_filled_directory(home, &attributes, &|host, new_home| match host
         .stat_target(SKELETON)?
     {
         Some(_) => copy_skeleton(new_home, owner, host),
@@ -145,28 +106,8 @@ fn copy_skeleton(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<
     Ok(())
 }
 
-/// Writes the public keys. SSH ignores a file that other users can change.
-pub(super) fn write_keys(
-    home: &str,
-    keys: &str,
-    owner: &Attributes,
-    host: &mut dyn Host,
-) -> Result<()> {
-    let with_mode = |mode| Attributes {
-        mode: Some(mode),
-        ..*owner
-    };
-    let folder = format!("{home}/.ssh");
-    if host.stat(&folder)?.is_none() {
-        host.make_directory(&folder, &with_mode(0o700))?;
-    }
-    let path = format!("{home}/{KEYS}");
-    host.write(&path, Content::Bytes(keys.as_bytes()), &with_mode(0o600))?;
-    Ok(())
-}
-
-/// The file of public keys, below the home directory.
-const KEYS: &str = ".ssh/authorized_keys";
+/// The paths that stand for "no home directory". Many accounts share them.
+const NO_HOMES: [&str; 2] = ["/nonexistent", "/dev/null"];
 
 /// The directory with the first files of each home directory.
 const SKELETON: &str = "/etc/skel";

@@ -4,21 +4,30 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::group::new_group;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
+use crate::resource::system::crontabs;
 use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::value::Text;
 
+mod account;
 mod home;
+mod key;
+mod key_file;
+mod login;
+mod password;
 
-use home::{home_of, make_home, own_home, owner_of, write_keys};
+use home::{home_of, make_home, own_home, owner_of};
+use key_file::KeyFile;
+use login::Login;
+use password::is_hash;
 
 properties! {
     /// Manages a user account.
@@ -31,6 +40,14 @@ properties! {
     ///             authorized_keys: ["ssh-ed25519 AAAA… ann"]
     ///         - backup: {system: true, locked: true, home: /var/backups}
     /// ```
+    ///
+    /// A new user follows /etc/login.defs: the ranges of numbers, the ages of passwords, `HOME_MODE`,
+    /// and subordinate ids if /etc/subuid exists. `absent` also removes the user's crontab.
+    ///
+    /// Keys go to ~/.ssh/authorized_keys; those of root on OpenWrt to /etc/dropbear/authorized_keys.
+    /// If SSH would ignore the file or its directory, their owner and mode are corrected. If the
+    /// home directory is the reason, the resource fails. A key that is cut off gives a warning, and
+    /// no working key is removed in its favour.
     pub struct User {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -46,11 +63,11 @@ properties! {
         comment: Option<Text>,
         /// the home directory; by default /home/NAME
         home: Option<Path>,
-        /// create the home directory, with the files of /etc/skel
+        /// create the home directory, with the files of /etc/skel; never /nonexistent
         create_home: bool = true,
         /// the login shell; by default /bin/sh
         shell: Option<Path>,
-        /// take the number of a new user from those for services, below 1000
+        /// take the number of a new user from those for services, usually below 1000
         system: bool = false,
         /// the hash of the password, as in /etc/shadow
         #[secret]
@@ -58,9 +75,9 @@ properties! {
         /// whether the password is locked; an sshd without PAM then refuses keys too. A new user
         /// without a password can only log in with a key
         locked: Option<bool>,
-        /// public keys for SSH
+        /// public keys for SSH: each item has one or more lines, as in a .pub file
         authorized_keys: Vec<Text>,
-        /// remove all other public keys
+        /// remove all other public keys, also from authorized_keys2
         only_keys: bool = false,
         /// with absent: also remove the home directory
         remove_home: bool = false,
@@ -75,8 +92,10 @@ pub struct State {
     exists: bool,
     /// The home directory must be created.
     is_homeless: bool,
-    /// The wanted content of the file of public keys, if it differs.
-    keys: Option<String>,
+    /// The files of public keys that must change.
+    key_files: Vec<KeyFile>,
+    /// Why SSH refuses the keys, if the reason is one that this type does not correct.
+    obstacle: Option<String>,
     /// The home directory that must be removed.
     leftover: Option<String>,
 }
@@ -112,26 +131,20 @@ impl Resource for User {
             let text = "password must be a hash as in /etc/shadow, which `openssl passwd -6` makes";
             return Err(block.fault("password", text));
         }
-        let is_key = |key: &Text| !key.contains(['\n', '\r']) && key.contains(' ');
-        if !read.authorized_keys.iter().all(is_key) {
-            let text =
-                "each of authorized_keys must be one line: the type of the key, then the key";
-            return Err(block.fault("authorized_keys", text));
-        }
-        Ok(())
+        key::check(&read.authorized_keys).map_err(|text| block.fault("authorized_keys", text))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &*cx.common.name;
-        let found = Tables::read(host)?;
+        let found = Tables::read(cx.known, host)?;
         let mut wanted = found.clone();
-        let entry = found.entry(File::Passwd, name);
         let mut state = State {
-            exists: entry.is_some(),
+            exists: found.entry(File::Passwd, name).is_some(),
             is_homeless: false,
-            keys: None,
+            key_files: Vec::new(),
+            obstacle: None,
             leftover: None,
-            wanted: found.clone(),
+            wanted: Tables::default(),
             found,
         };
         if self.ensure == Ensure::Absent {
@@ -140,27 +153,29 @@ impl Resource for User {
                     "root is not removed: locked: true locks its password",
                 ));
             }
-            remove(name, &mut wanted);
-            if self.remove_home && entry.is_some() {
+            account::remove(name, &mut wanted);
+            if self.remove_home && state.exists {
                 state.leftover = own_home(name, &state.found, host)?;
             }
         } else {
             self.change(name, &mut wanted, host)?;
             let home = home_of(name, &wanted);
-            // Accounts of services have homes such as /nonexistent.
-            let needs_home = self.home.is_some()
-                || home.starts_with("/home/")
-                || !self.authorized_keys.is_empty();
-            state.is_homeless =
-                self.create_home && needs_home && host.stat_target(&home)?.is_none();
-            state.keys = self.missing_keys(&home, host)?;
+            state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
+            let login = Login::of(name, &wanted);
+            state.key_files = self.key_files(&login, cx.known, host)?;
+            if !self.authorized_keys.is_empty() && !state.is_homeless {
+                state.obstacle = login.obstacle(cx.known, host)?;
+            }
         }
         state.wanted = wanted;
         Ok(state)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
-        let differs = seen.found != seen.wanted || seen.is_homeless || seen.keys.is_some();
+        let differs = seen.found != seen.wanted
+            || seen.is_homeless
+            || !seen.key_files.is_empty()
+            || seen.obstacle.is_some();
         differs.then_some(match (self.ensure, seen.exists) {
             (Ensure::Absent, _) => Action::Remove,
             (Ensure::Present, true) => Action::Change,
@@ -175,27 +190,37 @@ impl Resource for User {
         if let Some(home) = &state.leftover {
             host.remove_directory(home, true)?;
         }
+        if self.ensure == Ensure::Absent && state.exists {
+            // A later user of this name would inherit the jobs.
+            crontabs::remove_table(name, cx.known, host)?;
+        }
         state.wanted.write(&File::ALL, &state.found, host)?;
         drop(lock);
         if self.ensure == Ensure::Absent {
             return Ok(Done::default());
         }
-        let home = home_of(name, &state.wanted);
-        let owner = owner_of(name, &state.wanted);
-        if state.is_homeless {
-            make_home(&home, &owner, host)?;
+        self.furnish(cx, &state, host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
+        let state = self.observe(cx, host)?;
+        let name = &*cx.common.name;
+        let Some(text) = state
+            .obstacle
+            .as_ref()
+            .filter(|_| state.old_uid(name).is_none())
+        else {
+            return Ok(());
+        };
+        // An earlier resource may make the home directory, or correct it.
+        Err(Error::invalid(text).with_missing(home_of(name, &state.wanted)))
+    }
+
+    fn cautions(&self, _: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        match self.ensure {
+            Ensure::Present => self.login_warnings(host),
+            Ensure::Absent => Vec::new(),
         }
-        if let Some(keys) = &state.keys {
-            write_keys(&home, keys, &owner, host)?;
-        }
-        let mut done = Done::default();
-        let old = owner_of(name, &state.found).uid;
-        if let Some(old) = old.filter(|old| Some(*old) != owner.uid) {
-            done.warnings.push(format!(
-                "the files of {name} still belong to uid {old}: change them with chown"
-            ));
-        }
-        Ok(done)
     }
 
     fn difference(
@@ -222,7 +247,7 @@ impl Resource for User {
             || missing.strip_prefix("user ") == Some(name)
             || missing.strip_prefix("group ") == Some(name)
             // The home directory can be anywhere.
-|| missing.starts_with('/')
+            || missing.starts_with('/')
     }
 
     fn state_name(seen: &State) -> Text {
@@ -231,234 +256,57 @@ impl Resource for User {
 
     fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
         let name = &*cx.common.name;
-        let entry = seen.found.entry(File::Passwd, name).unwrap_or_default();
-        let field = |at: usize| entry.get(at).map(|text| &**text);
-        let groups = seen.found.groups_of(name).join(",");
+        let entry = seen.found.entry(File::Passwd, name);
+        let field = |at: usize| entry.map(|entry| entry.text(at));
+        let groups = seen.found.groups_of(name).into_iter();
+        let groups = groups
+            .map(|group| group.text(NAME))
+            .collect::<Vec<_>>()
+            .join(",");
         let fields = [
             member("name", Some(name)),
-            member("uid", field(2)),
-            member("gid", field(3)),
+            member("uid", field(ID)),
+            member("gid", field(GID)),
             member("groups", seen.exists.then_some(&*groups)),
-            member("home", field(5)),
-            member("shell", field(6)),
+            member("home", field(HOME)),
+            member("shell", field(SHELL)),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 
 impl User {
-    /// Puts the wanted account into the tables.
-    fn change(&self, name: &str, tables: &mut Tables, host: &dyn Host) -> Result<()> {
-        let old = tables.entry(File::Passwd, name);
-        let gid = self.primary_group(name, old.as_deref(), tables)?;
-        let is_new = old.is_none();
-        let old_uid = old.as_ref().and_then(|entry| entry.get(2)?.parse().ok());
-        if let Some(uid) = self.uid.filter(|uid| Some(*uid) != old_uid) {
-            tables.require_free(File::Passwd, uid)?;
+    /// Gives an account that has been written its home directory and its keys.
+    fn furnish(&self, cx: &Context<'_, Self>, state: &State, host: &mut dyn Host) -> Result<Done> {
+        let name = &*cx.common.name;
+        let login = Login::of(name, &state.wanted);
+        let has_keys = !self.authorized_keys.is_empty();
+        let mut done = Done::default();
+        if state.is_homeless {
+            make_home(login.home, &login.owner, host)?;
         }
-        let mut entry = match old {
-            Some(entry) => entry,
-            None => {
-                let uid = self.new_uid(&gid, tables)?;
-                let home = format!("/home/{name}");
-                let fields = [name, "x", &uid, &gid, "", &home, "/bin/sh"];
-                fields.map(ToString::to_string).to_vec()
+        if let Some(old) = state.old_uid(name) {
+            if has_keys {
+                login.take_home(old, host)?;
             }
-        };
-        entry.resize(7, String::new());
-        let uid = self.uid.map(|uid| Text::from(uid.to_string()));
-        let wanted = [
-            (2, uid.as_deref()),
-            (3, Some(&*gid)),
-            (4, self.comment.as_deref()),
-            (5, self.home.as_deref()),
-            (6, self.shell.as_deref()),
-        ];
-        for (at, text) in wanted {
-            if let (Some(text), Some(field)) = (text, entry.get_mut(at)) {
-                *field = text.into();
-            }
+            done.warnings.push(format!(
+                "the files of {name} still belong to uid {old}: change them with chown"
+            ));
         }
-        // Without a file for them, the passwords are in the list of users.
-        let has_shadow = tables.has(File::Shadow);
-        let mut secret = match tables.entry(File::Shadow, name) {
-            Some(secret) => secret,
-            None => new_secret(name, host),
-        };
-        let hash = |secret: &[String]| Some(secret.get(1)?.trim_start_matches('!').to_string());
-        let old_hash = hash(&secret);
-        let field = if has_shadow {
-            secret.get_mut(1)
-        } else {
-            entry.get_mut(1)
-        };
-        if let Some(field) = field {
-            if !has_shadow && is_new {
-                *field = NO_PASSWORD.into();
-            }
-            self.set_password(field);
-        }
-        if hash(&secret) != old_hash
-            && let Some(changed) = secret.get_mut(2)
-        {
-            *changed = today(host);
-        }
-        tables.set(File::Passwd, &entry);
-        tables.set(File::Shadow, &secret);
-        self.join_groups(name, tables)
-    }
-
-    fn new_uid(&self, gid: &str, tables: &Tables) -> Result<String> {
-        // A user and its own group have the same number, if that is free.
-        let is_free =
-            |gid: &u32| self.group.is_none() && tables.by_id(File::Passwd, *gid).is_none();
-        let given = self.uid.and_then(|uid| u32::try_from(uid).ok());
-        let uid = given.or(gid.parse().ok().filter(is_free));
-        Ok(uid
-            .map_or_else(|| tables.free_id(self.system), Ok)?
-            .to_string())
-    }
-
-    /// The number of the primary group. A new user gets a group of its own name.
-    fn primary_group(
-        &self,
-        name: &str,
-        old: Option<&[String]>,
-        tables: &mut Tables,
-    ) -> Result<String> {
-        let number = |entry: &[String]| entry.get(2).cloned().unwrap_or_default();
-        match (&self.group, old) {
-            (Some(group), _) => {
-                if let Some(entry) = tables.entry(File::Group, group) {
-                    return Ok(number(&entry));
-                }
-                if group.bytes().all(|digit| digit.is_ascii_digit()) {
-                    return Ok(group.to_string());
-                }
-                let missing = format!("group {group}");
-                let text = format!("{missing} does not exist");
-                Err(Error::invalid(text).with_missing(&missing))
-            }
-            (None, Some(entry)) => Ok(entry.get(3).cloned().unwrap_or_default()),
-            (None, None) => {
-                if let Some(entry) = tables.entry(File::Group, name) {
-                    return self.own_group(name, number(&entry));
-                }
-                let is_free = |uid: &i32| tables.require_free(File::Group, *uid).is_ok();
-                let gid = self.uid.filter(is_free);
-                let entry = new_group(name, gid, self.system, tables)?;
-                tables.set(File::Group, &entry);
-                Ok(number(&entry))
-            }
-        }
-    }
-
-    /// Accepts an existing group with the name of a new user, unless it may give rights, as `sudo`.
-    fn own_group(&self, name: &str, gid: String) -> Result<String> {
-        // Distributions reserve the numbers below 100 for such groups.
-        if gid
-            .parse()
-            .is_ok_and(|gid: i32| gid >= 100 || Some(gid) == self.uid)
-        {
-            return Ok(gid);
-        }
-        Err(Error::invalid(format!(
-            "{name} is a group of the system: choose the primary group with `group`"
-        )))
-    }
-
-    /// Sets the field with the hash. A locked password has a `!` before it.
-    fn set_password(&self, field: &mut String) {
-        // A lock that an administrator has set stays, unless the manifest says otherwise.
-        let was_locked = field.starts_with("!$");
-        if let Some(password) = &self.password {
-            *field = password.to_string();
-        }
-        match self
-            .locked
-            .or((was_locked && field.starts_with('$')).then_some(true))
-        {
-            Some(true) if !field.starts_with('!') => field.insert(0, '!'),
-            // An empty field would let anybody in.
-            Some(false) if !field.trim_start_matches('!').is_empty() => {
-                *field = field.trim_start_matches('!').into();
-            }
-            _ => {}
-        }
-    }
-
-    fn join_groups(&self, name: &str, tables: &mut Tables) -> Result<()> {
-        for group in &self.groups {
-            if tables.entry(File::Group, group).is_none() {
-                let missing = format!("group {group}");
-                let text = format!("{missing} does not exist");
-                return Err(Error::invalid(text).with_missing(&missing));
-            }
-            tables.join(group, name, true);
-        }
-        if self.only_groups {
-            for group in tables.groups_of(name) {
-                if !self.groups.iter().any(|wanted| **wanted == *group) {
-                    tables.join(&group, name, false);
-                }
-            }
-        }
-        Ok(())
+        let obstacle = login.obstacle(cx.known, host)?.filter(|_| has_keys);
+        // The files are read again, because /etc/skel may have brought keys. They are written in
+        // spite of an obstacle: a key that must go would work again when that is removed.
+        let files = self.key_files(&login, cx.known, host)?;
+        let written = files.iter().try_for_each(|file| file.write(host));
+        obstacle.map_or(written, |text| Err(Error::invalid(text)))?;
+        Ok(done)
     }
 }
 
-/// Matches no password. With `!`, an sshd without PAM would refuse the keys too.
-const NO_PASSWORD: &str = "*";
-
-fn remove(name: &str, tables: &mut Tables) {
-    for group in tables.groups_of(name) {
-        tables.join(&group, name, false);
+impl State {
+    /// The old number of the user, if it changes.
+    fn old_uid(&self, name: &str) -> Option<u32> {
+        let [old, new] = [&self.found, &self.wanted].map(|tables| owner_of(name, tables).uid);
+        old.filter(|_| old != new)
     }
-    let gid = tables
-        .entry(File::Passwd, name)
-        .and_then(|entry| entry.get(3).cloned());
-    tables.dismiss(name);
-    tables.remove(File::Passwd, name);
-    tables.remove(File::Shadow, name);
-    // The group of the same name goes too, unless somebody else uses it.
-    let own = tables.entry(File::Group, name).unwrap_or_default();
-    let is_own = gid.is_some() && own.get(2) == gid.as_ref();
-    let is_empty = own.get(3).is_none_or(String::is_empty);
-    let user = gid.and_then(|gid| tables.user_of_group(gid.parse().ok()?));
-    if is_own && is_empty && user.is_none() {
-        tables.remove(File::Group, name);
-        tables.remove(File::Gshadow, name);
-    }
-}
-
-/// The line of a new user in `/etc/shadow`, without a password that works.
-fn new_secret(name: &str, host: &dyn Host) -> Vec<String> {
-    let fields = [
-        name,
-        NO_PASSWORD,
-        &today(host),
-        "0",
-        "99999",
-        "7",
-        "",
-        "",
-        "",
-    ];
-    fields.map(ToString::to_string).to_vec()
-}
-
-/// The day on which a password was changed, as `/etc/shadow` has it.
-fn today(host: &dyn Host) -> String {
-    // A clock that starts in 1970 would force the user to change the password at once.
-    match host.now().seconds / 86_400 {
-        ..=10_000 => String::new(),
-        days => days.to_string(),
-    }
-}
-
-/// Whether a text is a hash such as `$6$salt$…`, or a mark for no password. Hashes of DES are
-/// refused, because they cannot be told from a password of 13 letters.
-fn is_hash(text: &str) -> bool {
-    let hash = text.trim_start_matches(['!', '*']);
-    hash.is_empty() && !text.is_empty() || hash.starts_with('$') && hash.matches('$').count() >= 3
 }

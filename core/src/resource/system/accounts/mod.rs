@@ -1,0 +1,325 @@
+//! The account files: `/etc/passwd`, `/etc/group`, their shadow files and the subordinate ids.
+//!
+//! [`Tables`] has the lines of all of them. `user` and `group` change a copy in memory, and compare
+//! it with the files. A file is only copied when one of its lines changes.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::real_path;
+use super::text_file::TextFile;
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, Host};
+use crate::resource::{Difference, Known};
+use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
+use crate::value::{NameMap, Text};
+
+mod rules;
+mod table;
+
+pub(crate) use rules::Rules;
+use table::Table;
+
+/// What is to be done with a user or a group.
+#[derive(Debug)]
+pub enum Action {
+    /// Add it.
+    Create,
+    /// Change it, or what belongs to it.
+    Change,
+    /// Remove it.
+    Remove,
+}
+
+/// An account file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum File {
+    Gshadow,
+    Group,
+    Subuid,
+    Subgid,
+    Shadow,
+    Passwd,
+}
+
+impl File {
+    /// All files, in the order in which a user is written. A user appears last, when its group and
+    /// password exist. It is removed last too, so that a run that was interrupted can be repeated.
+    pub(crate) const ALL: [Self; 6] = [
+        Self::Gshadow,
+        Self::Group,
+        Self::Subuid,
+        Self::Subgid,
+        Self::Shadow,
+        Self::Passwd,
+    ];
+
+    fn path(self) -> &'static str {
+        match self {
+            Self::Passwd => "/etc/passwd",
+            Self::Shadow => "/etc/shadow",
+            Self::Group => "/etc/group",
+            Self::Gshadow => "/etc/gshadow",
+            Self::Subuid => "/etc/subuid",
+            Self::Subgid => "/etc/subgid",
+        }
+    }
+
+    fn is_public(self) -> bool {
+        !matches!(self, Self::Shadow | Self::Gshadow)
+    }
+}
+
+/// The lines of the account files. `None` for a file that this machine does not use.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Tables([Option<Rc<Table>>; 6]);
+
+impl Tables {
+    pub(crate) fn read(known: &Known, host: &dyn Host) -> Result<Self> {
+        let mut tables = Self::default();
+        for file in File::ALL {
+            let text = TextFile::at(file.path(), host)?;
+            if text.exists {
+                let table = text.parsed(known, host, &|bytes| Ok(Table::parse(bytes)))?;
+                tables.0[file as usize] = Some(table);
+            }
+        }
+        // A system without any accounts also gets a shadow file, so that hashes are private.
+        let shadow = (!tables.has(File::Passwd)).then_some(File::Shadow);
+        for file in [File::Passwd, File::Group].into_iter().chain(shadow) {
+            tables.0[file as usize].get_or_insert_default();
+        }
+        Ok(tables)
+    }
+
+    /// Writes those of the files that differ from the old ones, in this order.
+    pub(crate) fn write(&self, files: &[File], old: &Self, host: &mut dyn Host) -> Result<()> {
+        for &file in files.iter().filter(|file| self.differs(**file, old)) {
+            let TextFile { path, exists, .. } = TextFile::at(file.path(), host)?;
+            let mode = if file.is_public() { 0o644 } else { 0o600 };
+            let attributes = if exists {
+                Attributes::default()
+            } else {
+                Attributes::of_mode(mode)
+            };
+            host.write(&path, Content::Bytes(&self.text(file)), &attributes)?;
+        }
+        Ok(())
+    }
+
+    /// What [`Tables::write`] would change. Files with hashes of passwords are only named.
+    pub(crate) fn difference(&self, old: &Self, host: &dyn Host) -> Difference {
+        let mut files = File::ALL.to_vec();
+        files.retain(|file| self.differs(*file, old));
+        Difference::in_directory(&[], &files, |&file| {
+            let mut entries = self.entries(file).chain(old.entries(file));
+            let is_private = !file.is_public()
+                || file == File::Passwd && entries.any(|user| user.text(PASSWORD).len() > 2);
+            let path = real_path::of(file.path(), host).unwrap_or_else(|_| file.path().into());
+            Difference::of_content(&path, Some(self.text(file)), is_private, host)
+        })
+    }
+
+    fn differs(&self, file: File, other: &Self) -> bool {
+        self.table(file) != other.table(file)
+    }
+
+    fn text(&self, file: File) -> Vec<u8> {
+        self.table(file).map(Table::to_bytes).unwrap_or_default()
+    }
+
+    fn table(&self, file: File) -> Option<&Table> {
+        self.0[file as usize].as_deref()
+    }
+
+    fn table_mut(&mut self, file: File) -> Option<&mut Table> {
+        self.0[file as usize].as_mut().map(Rc::make_mut)
+    }
+
+    fn find(&self, file: File, field: usize, item: &str) -> Vec<usize> {
+        self.table(file)
+            .map_or_else(Vec::new, |table| table.find(field, item))
+    }
+
+    fn edit(&mut self, file: File, at: usize, field: usize, change: &dyn Fn(&[u8]) -> Vec<u8>) {
+        if let Some(table) = self.table_mut(file) {
+            table.edit(at, field, change);
+        }
+    }
+
+    /// Whether this machine uses a file.
+    pub(crate) fn has(&self, file: File) -> bool {
+        self.table(file).is_some()
+    }
+
+    /// All entries of a file.
+    pub(crate) fn entries(&self, file: File) -> impl Iterator<Item = Entry<'_>> {
+        let entries = self.table(file).into_iter().flat_map(Table::entries);
+        entries.map(|(_, entry)| entry)
+    }
+
+    /// The first entry in which a field is this item.
+    fn first(&self, file: File, field: usize, item: &str) -> Option<Entry<'_>> {
+        self.table(file)?
+            .entry(*self.find(file, field, item).first()?)
+    }
+
+    /// The entry with this name.
+    pub(crate) fn entry(&self, file: File, name: &str) -> Option<Entry<'_>> {
+        self.first(file, NAME, name)
+    }
+
+    /// The user or group with this number.
+    pub(crate) fn by_id(&self, file: File, id: u32) -> Option<Entry<'_>> {
+        self.first(file, ID, &id.to_string())
+    }
+
+    /// Adds an entry, unless one of this name exists. `fields` are those after the name.
+    pub(crate) fn add(&mut self, file: File, name: &str, fields: &str) {
+        if self.entry(file, name).is_none()
+            && let Some(table) = self.table_mut(file)
+        {
+            table.add(format!("{name}:{fields}").into());
+        }
+    }
+
+    /// Adds a group without members.
+    pub(crate) fn add_group(&mut self, name: &str, gid: u32) {
+        // The members of an earlier group of this name must not get the rights of the new one.
+        self.remove(File::Gshadow, name);
+        self.add(File::Gshadow, name, "!::");
+        self.add(File::Group, name, &format!("x:{gid}:"));
+    }
+
+    /// Sets a field of an entry, if the entry exists.
+    pub(crate) fn set(&mut self, file: File, name: &str, field: usize, text: &str) {
+        let old = self
+            .entry(file, name)
+            .and_then(|entry| entry.fields().nth(field));
+        if old != Some(text.as_bytes())
+            && let Some(&at) = self.find(file, NAME, name).first()
+        {
+            self.edit(file, at, field, &|_| text.into());
+        }
+    }
+
+    /// Removes an entry.
+    pub(crate) fn remove(&mut self, file: File, name: &str) {
+        if self.entry(file, name).is_some()
+            && let Some(table) = self.table_mut(file)
+        {
+            table.remove(name);
+        }
+    }
+
+    /// Checks that a number can be given to a user or group that does not have it yet.
+    pub(crate) fn require_free(&self, file: File, id: i32) -> Result<u32> {
+        let (key, kind) = if file == File::Group {
+            ("gid", "group")
+        } else {
+            ("uid", "user")
+        };
+        let fault = |text| Error::invalid(text).about(key);
+        let id = u32::try_from(id).map_err(|_| fault(format!("{key} cannot be negative")))?;
+        match self.by_id(file, id).map(|other| other.text(NAME)) {
+            Some(other) => Err(fault(format!(
+                "{key} {id} belongs to {kind} {other} already"
+            ))),
+            None => Ok(id),
+        }
+    }
+
+    /// A user whose primary group has this number.
+    pub(crate) fn user_of_group(&self, gid: &str) -> Option<&str> {
+        Some(self.first(File::Passwd, GID, gid)?.text(NAME))
+    }
+
+    /// Gives users the new number of their primary group.
+    pub(crate) fn move_users(&mut self, old_gid: &str, new_gid: &str) {
+        for at in self.find(File::Passwd, GID, old_gid) {
+            self.edit(File::Passwd, at, GID, &|_| new_gid.into());
+        }
+    }
+
+    /// The groups that list a user as a member.
+    pub(crate) fn groups_of(&self, user: &str) -> Vec<Entry<'_>> {
+        let lines = self.find(File::Group, MEMBERS, user).into_iter();
+        lines
+            .filter_map(|at| self.table(File::Group)?.entry(at))
+            .collect()
+    }
+
+    /// Adds users to a group.
+    pub(crate) fn join(&mut self, group: &str, users: &[&str]) {
+        for file in [File::Group, File::Gshadow] {
+            let Some(&at) = self.find(file, NAME, group).first() else {
+                continue;
+            };
+            let mut seen = NameMap::default();
+            let mut new = users.to_vec();
+            new.retain(|&user| {
+                let is_member = self.find(file, MEMBERS, user).binary_search(&at).is_ok();
+                !is_member && seen.insert(user.into(), ()).is_none()
+            });
+            if !new.is_empty() {
+                self.edit(file, at, MEMBERS, &|old| edited_list(old, "", &new));
+            }
+        }
+    }
+
+    /// Removes a user from the members of all groups but these.
+    pub(crate) fn leave_all(&mut self, user: &str, except: &[Text]) {
+        for file in [File::Group, File::Gshadow] {
+            for at in self.find(file, MEMBERS, user) {
+                let group = self.table(file).and_then(|table| table.entry(at));
+                let name = group.unwrap_or_default().text(NAME);
+                if !except.iter().any(|kept| **kept == *name) {
+                    self.edit(file, at, MEMBERS, &|old| edited_list(old, user, &[]));
+                }
+            }
+        }
+    }
+
+    /// Removes a user from the administrators of all groups.
+    pub(crate) fn dismiss(&mut self, user: &str) {
+        const ADMINISTRATORS: usize = 2;
+        for at in self.find(File::Gshadow, ADMINISTRATORS, user) {
+            self.edit(File::Gshadow, at, ADMINISTRATORS, &|old| {
+                edited_list(old, user, &[])
+            });
+        }
+    }
+}
+
+/// A list with commas, without one name and with some others.
+fn edited_list(old: &[u8], removed: &str, added: &[&str]) -> Vec<u8> {
+    let names = old.split(|byte| *byte == b',').map(<[u8]>::trim_ascii);
+    let kept = names.filter(|name| !name.is_empty() && *name != removed.as_bytes());
+    let all: Vec<&[u8]> = kept
+        .chain(added.iter().map(|name| name.as_bytes()))
+        .collect();
+    all.join(&b',')
+}
+
+/// Checks the name of a user or group.
+pub(crate) fn check_name(name: &str) -> Result<(), String> {
+    let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_-.".contains(&letter);
+    let begins = name.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_');
+    let plain = name.strip_suffix('$').unwrap_or(name);
+    if begins && plain.bytes().all(is_plain) && name.len() <= 32 {
+        return Ok(());
+    }
+    Err(format!(
+        "{name:?} is not a valid name: it must start with a letter, have only letters, digits and _-., and at most 32 of them"
+    ))
+}
+
+/// Checks a text that becomes a field of an account file.
+pub(crate) fn check_field(key: &str, text: &str) -> Result<(), String> {
+    if text.contains([':', '\n', '\r', '\0']) {
+        return Err(format!("{key} cannot have a colon or a line end"));
+    }
+    Ok(())
+}

@@ -1,0 +1,111 @@
+//! One account file in memory. Lines and fields that are not changed keep their bytes.
+
+use alloc::vec::Vec;
+use core::cell::OnceCell;
+
+use crate::text::lines;
+use crate::text::passwd::{Entry, NAME};
+use crate::value::NameMap;
+
+/// The lines of an account file.
+#[derive(Debug, Default)]
+pub(super) struct Table {
+    lines: Vec<Vec<u8>>,
+    /// For each of the first fields, the numbers of the lines by the items of that field. A changed
+    /// table has no indices, because it is searched only a few times.
+    indices: Vec<OnceCell<NameMap<Vec<usize>>>>,
+}
+
+impl Table {
+    pub(super) fn parse(file: &[u8]) -> Self {
+        let lines = lines::split(file);
+        Self {
+            lines: lines.map(|line| line.trim_ascii_end().to_vec()).collect(),
+            indices: (0..INDEXED_FIELDS).map(|_| OnceCell::new()).collect(),
+        }
+    }
+
+    pub(super) fn to_bytes(&self) -> Vec<u8> {
+        let mut bytes = self.lines.join(&b'\n');
+        bytes.extend(self.lines.last().map(|_| b'\n'));
+        bytes
+    }
+
+    /// The entries with the numbers of their lines.
+    pub(super) fn entries(&self) -> impl Iterator<Item = (usize, Entry<'_>)> {
+        (0..self.lines.len()).filter_map(|at| Some((at, self.entry(at)?)))
+    }
+
+    pub(super) fn entry(&self, at: usize) -> Option<Entry<'_>> {
+        Entry::parse(self.lines.get(at)?)
+    }
+
+    /// The numbers of the lines in which a field is this item, or lists it.
+    pub(super) fn find(&self, field: usize, item: &str) -> Vec<usize> {
+        if let Some(index) = self.indices.get(field) {
+            let index = index.get_or_init(|| self.index(field));
+            return index.get(item).cloned().unwrap_or_default();
+        }
+        self.entries()
+            .filter(|(_, entry)| entry.list(field).any(|other| other == item))
+            .map(|(at, _)| at)
+            .collect()
+    }
+
+    fn index(&self, field: usize) -> NameMap<Vec<usize>> {
+        let mut index = NameMap::<Vec<usize>>::default();
+        for (at, entry) in self.entries() {
+            for item in entry.list(field) {
+                match index.get_mut(item) {
+                    Some(lines) => lines.push(at),
+                    None => drop(index.insert(item.into(), Vec::from([at]))),
+                }
+            }
+        }
+        index
+    }
+
+    /// Adds a line at the end, but before the `+` of network accounts.
+    pub(super) fn add(&mut self, line: Vec<u8>) {
+        self.indices.clear();
+        let end = self.lines.iter().position(|line| line.starts_with(b"+"));
+        self.lines.insert(end.unwrap_or(self.lines.len()), line);
+    }
+
+    /// Replaces a field of a line by a function of its old bytes.
+    pub(super) fn edit(&mut self, at: usize, field: usize, change: &dyn Fn(&[u8]) -> Vec<u8>) {
+        self.indices.clear();
+        let Some(entry) = self.entry(at) else { return };
+        let mut fields: Vec<&[u8]> = entry.fields().collect();
+        fields.resize(fields.len().max(field + 1), b"");
+        let new = change(fields[field]);
+        fields[field] = &new;
+        self.lines[at] = fields.join(&b':');
+    }
+
+    /// Removes all entries of this name.
+    pub(super) fn remove(&mut self, name: &str) {
+        self.indices.clear();
+        self.lines
+            .retain(|line| Entry::parse(line).is_none_or(|entry| entry.text(NAME) != name));
+    }
+}
+
+// A table is only copied to be changed, so the copy needs no indices.
+impl Clone for Table {
+    fn clone(&self) -> Self {
+        Self {
+            lines: self.lines.clone(),
+            indices: Vec::new(),
+        }
+    }
+}
+
+impl PartialEq for Table {
+    fn eq(&self, other: &Self) -> bool {
+        core::ptr::eq(self, other) || self.lines == other.lines
+    }
+}
+
+/// Names, numbers and members are in the first four fields.
+const INDEXED_FIELDS: usize = 4;

@@ -1,0 +1,57 @@
+//! Writes a command so that the shell gets it from a daemon unchanged.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::daemon::Dialect;
+use crate::error::{Error, Result};
+
+/// A command in a dialect.
+pub(super) fn translate(command: &str, dialect: Dialect) -> Result<String> {
+    let command = command.trim();
+    if command.is_empty() || command.contains(['\n', '\r', '\0']) {
+        let text = "command must be a single line that is not empty";
+        return Err(Error::invalid(text).about("command"));
+    }
+    // A last backslash would join the command to the mark, or to the next line.
+    let is_open = command.ends_with('\\');
+    if dialect == Dialect::BusyBox {
+        // BusyBox ends the line at a #, also in quotes.
+        let is_cut = is_open || command.contains('#');
+        return Ok(if is_cut {
+            encode(command)
+        } else {
+            command.into()
+        });
+    }
+    // The others end the command at a % without a backslash. People who know that type `\%`.
+    let parts = command
+        .split(TWO_BACKSLASHES)
+        .map(|part| part.replace("\\%", "%"));
+    let command = parts.collect::<Vec<_>>().join(TWO_BACKSLASHES);
+    // Debian's cron makes one backslash of two, and cronie does not.
+    let is_changed = is_open || command.contains(TWO_BACKSLASHES);
+    Ok(if is_changed {
+        encode(&command)
+    } else {
+        command.replace('%', "\\%")
+    })
+}
+
+/// A command that runs another one, in which all special characters are octal escapes.
+fn encode(command: &str) -> String {
+    let mut escaped = String::new();
+    for letter in command.chars() {
+        match letter {
+            '#' => escaped.push_str("\\043"),
+            '%' => escaped.push_str("\\045"),
+            '\'' => escaped.push_str("\\047"),
+            '\\' => escaped.push_str("\\134"),
+            _ => escaped.push(letter),
+        }
+    }
+    format!("eval \"$(printf '{escaped}')\"")
+}
+
+const TWO_BACKSLASHES: &str = "\\\\";

@@ -1,0 +1,123 @@
+//! Finds out which cron a machine has, and where it reads jobs.
+
+use alloc::format;
+
+use crate::error::{Error, Result};
+use crate::host::{Host, Stat};
+use crate::resource::Known;
+use crate::resource::system::layout::Settings;
+
+/// The cron of a machine.
+pub(super) struct Daemon {
+    pub(super) dialect: Dialect,
+    /// The path of the program; `None` if there are only directories for jobs.
+    pub(super) program: Option<&'static str>,
+    /// Whether it reads [`FOLDER`].
+    pub(super) reads_folder: bool,
+    /// The directory with the tables of users, if they can have jobs of ccm.
+    pub(super) tables: Option<&'static str>,
+}
+
+/// How a daemon reads a line.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Dialect {
+    /// Debian's version of Vixie cron.
+    Debian,
+    /// Fedora's version of Vixie cron, and daemons that ccm does not know.
+    Cronie,
+    BusyBox,
+}
+
+impl Daemon {
+    pub(super) fn of(known: &Known, host: &dyn Host) -> Self {
+        let exists = |path: &&str| stat(path, host).is_some();
+        let has_folder = exists(&FOLDER);
+        if exists(&DEBIAN) && (has_folder || exists(&"/etc/crontab")) {
+            return Self {
+                dialect: Dialect::Debian,
+                program: Some(DEBIAN),
+                reads_folder: true,
+                tables: None,
+            };
+        }
+        let folders = known.layout(host).cron_tables.iter().copied();
+        let tables = folders.clone().find(exists);
+        let program = OTHERS.into_iter().find(exists);
+        let size = |path| stat(path, host).map(|file| file.size);
+        let is_busybox = match program {
+            // It can be a symlink, a hard link or a copy.
+            Some(program) => size(program) == size(BUSYBOX),
+            // Packages also create /etc/cron.d on machines with BusyBox, which does not read it.
+            None => !has_folder || tables.is_some_and(|folder| folder.starts_with("/etc/")),
+        };
+        if !is_busybox {
+            return Self {
+                dialect: Dialect::Cronie,
+                program,
+                reads_folder: has_folder,
+                tables,
+            };
+        }
+        let mut folders = folders.filter(|folder| folder.ends_with("/crontabs"));
+        let tables = folders.clone().find(exists).or_else(|| {
+            let code = host.read(program?, LARGEST_PROGRAM).unwrap_or_default();
+            folders
+                .clone()
+                .find(|folder| contains(&code, folder))
+                .or(folders.next())
+        });
+        Self {
+            dialect: Dialect::BusyBox,
+            // A script can start `busybox crond` without a link.
+            program: program.or(Some(BUSYBOX).filter(exists)),
+            reads_folder: false,
+            tables,
+        }
+    }
+
+    /// Checks that the daemon can run a job at boot, which depends on how BusyBox was built.
+    pub(super) fn require_boot_jobs(&self, known: &Known, host: &dyn Host) -> Result<()> {
+        if self.dialect != Dialect::BusyBox {
+            return Ok(());
+        }
+        let code = host.read(BUSYBOX, LARGEST_PROGRAM).unwrap_or_default();
+        // These are the letters of the options of crond. A build that has the words but not the
+        // option -d crashes when it reads one of them, and then runs no job at all.
+        let is_able = if contains(&code, "fbSc:") {
+            contains(&code, "annually") && contains(&code, "fbSc:d:")
+        } else {
+            known.layout(host).settings != Settings::Uci
+        };
+        let text = "the crond of this BusyBox cannot run @reboot: use a service, or a line in /etc/rc.local";
+        is_able
+            .then_some(())
+            .ok_or_else(|| Error::invalid(text).about("schedule"))
+    }
+
+    /// The error for a machine that has no place for jobs.
+    pub(super) fn missing() -> Error {
+        let text = format!("cron is not installed: neither {FOLDER} nor /etc/crontabs exists");
+        Error::invalid(text).with_missing(FOLDER)
+    }
+}
+
+fn stat(path: &str, host: &dyn Host) -> Option<Stat> {
+    host.stat_target(path).ok()?
+}
+
+fn contains(code: &[u8], text: &str) -> bool {
+    code.windows(text.len()).any(|part| part == text.as_bytes())
+}
+
+/// The directory with files of jobs for any user.
+pub(super) const FOLDER: &str = "/etc/cron.d";
+const DEBIAN: &str = "/usr/sbin/cron";
+const BUSYBOX: &str = "/bin/busybox";
+const OTHERS: [&str; 5] = [
+    "/usr/sbin/crond",
+    "/sbin/crond",
+    "/usr/bin/crond",
+    "/bin/crond",
+    "/lib/systemd/system-generators/systemd-crontab-generator",
+];
+const LARGEST_PROGRAM: u64 = 4 << 20;

@@ -1,0 +1,280 @@
+//! `cron`: a command that runs at certain times.
+//!
+//! Where cron reads `/etc/cron.d`, each job has a file there. BusyBox has only a table for each
+//! user. A job is written in the dialect of the daemon, and removed from all other places.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, properties};
+use crate::resource::system::accounts::check_name;
+use crate::resource::system::processes;
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::value::Text;
+
+mod command;
+mod daemon;
+mod place;
+mod schedule;
+mod table;
+
+use daemon::{Daemon, Dialect};
+use place::{Place, users_in};
+
+properties! {
+    /// Runs a command at certain times.
+    ///
+    /// ```yaml
+    ///     - cron:
+    ///         - backup:
+    ///             schedule: "30 2 * * *"
+    ///             command: /usr/local/bin/backup
+    /// ```
+    ///
+    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the table of the user. In a file with
+    /// other lines it ends with `# ccm NAME`, and the other lines stay. If /etc/cron.d/NAME has only
+    /// one line, that line is taken to be the job. When `user` changes, the job moves.
+    ///
+    /// What the daemon would misread is translated: `0/15`, `22-6`, `sunday`, the weekday 7, `@daily`,
+    /// and special characters of the command. Debian's cron cannot run a command of more than 998
+    /// bytes, and most builds of BusyBox cannot run `@reboot`: both are refused. As a day of the
+    /// month, `*/2` means the even days to BusyBox and the odd days to the others; `1-31/2` is the
+    /// same everywhere.
+    ///
+    /// The daemon is not started. OpenWrt starts it at boot only if there is a job, so add a
+    /// `service` for cron after the first one.
+    pub struct Cron<T> {
+        /// the wanted state
+        ensure: Ensure = Ensure::Present,
+        /// minute, hour, day, month and day of the week, or a word such as @daily
+        schedule: Option<Text>,
+        /// the command line, for /bin/sh; % and # need no backslash
+        command: Option<T>,
+        /// the user who runs it
+        user: Text = "root".into(),
+    }
+}
+
+/// Whether a job is as it must be.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    path: String,
+    /// The files that must change.
+    wrong: Vec<String>,
+    exists: bool,
+    ensure: Ensure,
+    warning: Option<String>,
+}
+
+impl Resource for Cron {
+    const NAME: &'static str = "cron";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    const DONE: &'static str = "is set";
+    type State = State;
+    type Action = State;
+
+    fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
+        if !common.name.bytes().all(is_name_letter) {
+            let text = "the name of a job can have letters, digits, _ and -; cron ignores files with others";
+            return Err(common.name_fault(text));
+        }
+        check_name(&read.user).map_err(|text| block.fault("user", text))?;
+        if read.ensure == Ensure::Absent {
+            return Ok(());
+        }
+        if read.command.is_none() {
+            return Err(block.fault("command", "command is required"));
+        }
+        let schedule = read.schedule.as_deref().unwrap_or_default();
+        schedule::translate(schedule, Dialect::Debian)
+            .map(drop)
+            .ok_or_else(|| block.fault("schedule", schedule::expected()))
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let daemon = Daemon::of(cx.known, host);
+        let own = self.own_place(&daemon, cx, host)?;
+        let (path, exists) = (own.path.clone(), own.has_job());
+        let warning = self.warning(&daemon, &own);
+        let wrong = self.wrong_places(own, &daemon, cx, host)?;
+        Ok(State {
+            exists: exists || wrong.iter().any(Place::has_job),
+            wrong: wrong.into_iter().map(|place| place.path).collect(),
+            ensure: self.ensure,
+            path,
+            warning,
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<State> {
+        (!seen.wrong.is_empty()).then(|| seen.clone())
+    }
+
+    fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
+        self.foresee(cx, to, host)?;
+        let daemon = Daemon::of(cx.known, host);
+        let own = self.own_place(&daemon, cx, host)?;
+        let is_first =
+            self.ensure == Ensure::Present && !own.job.has_own_file && !own.table.has_jobs();
+        let mut done = Done::default();
+        for place in self.wrong_places(own, &daemon, cx, host)? {
+            done.warnings.extend(place.write(host)?);
+        }
+        if is_first
+            && !host.is_in_chroot()
+            && matches!(processes::is_running("crond", host), Ok(false))
+        {
+            done.warnings
+                .push("crond is not running yet: start its service after this job".into());
+        }
+        Ok(done)
+    }
+
+    fn foresee(&self, _: &Context<'_, Self>, _: &State, host: &dyn Host) -> Result<()> {
+        if self.ensure == Ensure::Present && host.user(&self.user)?.is_none() {
+            let missing = format!("user {}", self.user);
+            return Err(Error::invalid(format!("unknown {missing}")).with_missing(&missing));
+        }
+        Ok(())
+    }
+
+    fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
+        let daemon = Daemon::of(cx.known, host);
+        let own = self.own_place(&daemon, cx, host).ok()?;
+        let wrong = self.wrong_places(own, &daemon, cx, host).ok()?;
+        let each = wrong.iter().filter_map(|place| place.difference(host));
+        Some(Difference::joined(each.collect()))
+    }
+
+    fn remark(seen: &State) -> Option<String> {
+        seen.warning.clone()
+    }
+
+    fn dry_run_message(to: &State) -> Cow<'static, str> {
+        match to.ensure {
+            Ensure::Present => "Would have set the job".into(),
+            Ensure::Absent => "Would have removed the job".into(),
+        }
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
+    }
+
+    fn state_name(seen: &State) -> Text {
+        if seen.exists { "present" } else { "absent" }.into()
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
+        let fields = [
+            member("name", Some(&*cx.common.name)),
+            member("path", Some(&*seen.path)),
+        ];
+        Details::of(&fields)
+    }
+}
+
+impl Cron {
+    /// The file that the job belongs in.
+    fn own_place<'a>(
+        &self,
+        daemon: &Daemon,
+        cx: &Context<'a, Self>,
+        host: &dyn Host,
+    ) -> Result<Place<'a>> {
+        let tables = daemon.tables.filter(|_| !daemon.reads_folder);
+        let owner = tables.map(|folder| (folder, String::from(&*self.user)));
+        let mut place = Place::read(&cx.common.name, owner, cx.known, host)?;
+        if self.ensure == Ensure::Absent {
+            return Ok(place);
+        }
+        self.require_support(daemon, cx, host)?;
+        let typed = self.schedule.as_deref().unwrap_or_default();
+        let schedule = schedule::translate(typed, daemon.dialect)
+            .ok_or_else(|| Error::invalid(schedule::expected()))?;
+        let command =
+            command::translate(self.command.as_deref().unwrap_or_default(), daemon.dialect)?;
+        place.job.line = Some(match tables {
+            Some(_) => format!("{schedule} {command}"),
+            None => format!("{schedule} {} {command}", self.user),
+        });
+        let length = command.len() + place.table.mark_length(&place.job);
+        if daemon.dialect == Dialect::Debian && length > LONGEST_ON_DEBIAN {
+            let text = format!(
+                "command needs {length} bytes, and this cron reads only {LONGEST_ON_DEBIAN}: put it in a script"
+            );
+            return Err(Error::invalid(text).about("command"));
+        }
+        Ok(place)
+    }
+
+    /// Refuses a job that the daemon cannot run, however it is written.
+    fn require_support(
+        &self,
+        daemon: &Daemon,
+        cx: &Context<'_, Self>,
+        host: &dyn Host,
+    ) -> Result<()> {
+        if !daemon.reads_folder && daemon.tables.is_none() {
+            return Err(Daemon::missing());
+        }
+        if daemon.dialect == Dialect::BusyBox && self.user.contains('.') {
+            let text = "the crond of BusyBox ignores the table of a user with a dot in the name";
+            return Err(Error::invalid(text).about("user"));
+        }
+        if self.schedule.as_deref() == Some(schedule::AT_BOOT) {
+            daemon.require_boot_jobs(cx.known, host)?;
+        }
+        Ok(())
+    }
+
+    /// The files that must change. Those that lose the job come first, so that it never runs twice.
+    fn wrong_places<'a>(
+        &self,
+        own: Place<'a>,
+        daemon: &Daemon,
+        cx: &Context<'a, Self>,
+        host: &dyn Host,
+    ) -> Result<Vec<Place<'a>>> {
+        let (name, is_right) = (own.job.name, own.is_right(host)?);
+        let mut wrong = Vec::new();
+        // The other copies were removed before a line of this form was written.
+        if is_right && own.table.lines_of(&own.job).len() == 1 {
+            return Ok(wrong);
+        }
+        if let Some(folder) = daemon.tables {
+            // Several users can each have a job of this name.
+            let is_shared = cx.known.is_repeated_job(name);
+            for user in users_in(folder, host) {
+                if !is_shared || *user == *self.user {
+                    wrong.push(Place::read(name, Some((folder, user)), cx.known, host)?);
+                }
+            }
+        }
+        wrong.push(Place::read(name, None, cx.known, host)?);
+        wrong.retain(|place| place.path != own.path && place.has_job());
+        wrong.extend((!is_right).then_some(own));
+        Ok(wrong)
+    }
+
+    fn warning(&self, daemon: &Daemon, own: &Place<'_>) -> Option<String> {
+        if self.ensure == Ensure::Present && daemon.program.is_none() {
+            return Some("no cron daemon is installed, so nothing runs the job".into());
+        }
+        let has_only_others = own.job.has_own_file && !own.has_job() && own.table.has_jobs();
+        has_only_others.then(|| format!("{} has jobs without a mark of ccm; they stay", own.path))
+    }
+}
+
+fn is_name_letter(letter: u8) -> bool {
+    letter.is_ascii_alphanumeric() || b"_-".contains(&letter)
+}
+
+/// Debian's cron ignores a whole file because of one longer command.
+const LONGEST_ON_DEBIAN: usize = 998;

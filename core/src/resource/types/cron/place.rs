@@ -1,0 +1,129 @@
+//! A file that has a job or must get it: a file in `/etc/cron.d`, or the table of a user.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::daemon::FOLDER;
+use super::table::{Job, Table};
+use crate::error::Result;
+use crate::host::{Attributes, FileKind, Host, Stat};
+use crate::resource::system::crontabs::announce;
+use crate::resource::system::text_file::TextFile;
+use crate::resource::{Difference, Known};
+
+/// A file of jobs, and what it must have of one job.
+pub(super) struct Place<'a> {
+    /// The path that cron reads, which may be a symlink.
+    pub(super) path: String,
+    pub(super) job: Job<'a>,
+    pub(super) table: Rc<Table>,
+    file: TextFile,
+    /// The directory and the user, if this is the table of a user.
+    owner: Option<(&'static str, String)>,
+}
+
+impl<'a> Place<'a> {
+    /// Reads the table of a user, or else the file named after a job. At first the job is not wanted.
+    pub(super) fn read(
+        name: &'a str,
+        owner: Option<(&'static str, String)>,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Result<Self> {
+        let (path, mode) = match &owner {
+            Some((folder, user)) => (format!("{folder}/{user}"), 0o600),
+            None => (format!("{FOLDER}/{name}"), 0o644),
+        };
+        let mut file = TextFile::at(&path, host)?;
+        file.attributes = Attributes {
+            uid: Some(0),
+            gid: Some(0),
+            mode: Some(mode),
+        };
+        Ok(Self {
+            table: file.parsed(known, host, &|bytes| Ok(Table::parse(bytes)))?,
+            job: Job {
+                name,
+                has_own_file: owner.is_none(),
+                line: None,
+            },
+            path,
+            file,
+            owner,
+        })
+    }
+
+    pub(super) fn has_job(&self) -> bool {
+        !self.table.lines_of(&self.job).is_empty()
+    }
+
+    pub(super) fn is_right(&self, host: &dyn Host) -> Result<bool> {
+        Ok(self.table.is_right(&self.job) && !self.is_ignored(host)?)
+    }
+
+    /// Whether cron ignores a wanted job because a user other than root can change the file.
+    fn is_ignored(&self, host: &dyn Host) -> Result<bool> {
+        let is_unsafe = |file: Stat| file.mode & 0o022 != 0 || file.uid != 0;
+        Ok(self.job.line.is_some() && host.stat(&self.file.path)?.is_some_and(is_unsafe))
+    }
+
+    fn edit(&self, old: &[u8]) -> Result<Vec<u8>> {
+        Ok(Table::parse(old).with(&self.job))
+    }
+
+    /// Whether the file goes with the job. The file behind a symlink stays.
+    fn is_removed(&self) -> bool {
+        self.job.has_own_file
+            && self.path == self.file.path
+            && self.table.with(&self.job).is_empty()
+    }
+
+    pub(super) fn difference(&self, host: &dyn Host) -> Option<Difference> {
+        if self.is_removed() {
+            return Some(Difference::of_content(&self.path, None, false, host));
+        }
+        self.file.difference(&|old| self.edit(old), host)
+    }
+
+    /// Changes the file, and returns warnings.
+    pub(super) fn write(&self, host: &mut dyn Host) -> Result<Vec<String>> {
+        if self.is_removed() {
+            return host.remove(&self.path).map(|()| Vec::new());
+        }
+        // BusyBox may read the old table between these steps. It is notified before them too, in
+        // case the run ends after the change.
+        self.announce(host)?;
+        if self.is_ignored(host)? {
+            host.set_attributes(&self.file.path, &self.file.attributes)?;
+        }
+        let warnings = self.file.write(&|old| self.edit(old), host)?;
+        self.announce(host)?;
+        Ok(warnings)
+    }
+
+    fn announce(&self, host: &mut dyn Host) -> Result<()> {
+        match &self.owner {
+            Some((folder, user)) => announce(folder, user, host),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The users that have a table in a directory.
+pub(super) fn users_in(folder: &str, host: &dyn Host) -> Vec<String> {
+    let mut names = host.list(folder).unwrap_or_default();
+    // A name of no user is a backup or a temporary file.
+    names.retain(|name| {
+        let file = host.stat_target(&format!("{folder}/{name}"));
+        matches!(
+            file,
+            Ok(Some(Stat {
+                kind: FileKind::Regular,
+                ..
+            }))
+        ) && matches!(host.user(name), Ok(Some(_)))
+    });
+    names
+}

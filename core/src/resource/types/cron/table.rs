@@ -1,0 +1,178 @@
+//! A file of jobs, and which of its lines belong to ccm.
+//!
+//! A job has the mark `# ccm NAME` at the end of its line, so that neither can be moved or deleted
+//! without the other. Two forms without it belong to ccm too, as version 0.1.0 wrote them: the line
+//! below a mark, and the only line of `/etc/cron.d/NAME`.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::text::lines;
+use crate::value::NameMap;
+
+/// A file of jobs.
+pub(super) struct Table {
+    /// The lines with their ends.
+    lines: Vec<Vec<u8>>,
+    /// For each name, the numbers of its lines in rising order.
+    marked: NameMap<Vec<usize>>,
+}
+
+/// A job, as one file must have it.
+pub(super) struct Job<'a> {
+    pub(super) name: &'a str,
+    /// Whether the file is named after the job.
+    pub(super) has_own_file: bool,
+    /// The line without a mark and an end; `None` if the file must not have the job.
+    pub(super) line: Option<String>,
+}
+
+impl Table {
+    pub(super) fn parse(file: &[u8]) -> Self {
+        let mut marked = NameMap::<Vec<usize>>::default();
+        let mut above: Option<String> = None;
+        for (at, line) in lines::split(file).enumerate() {
+            let line = lines::text(line);
+            let (owner, before) = match split_mark(&line) {
+                Some((before, name)) if before.is_empty() || is_job(before) => {
+                    (Some(name.into()), before)
+                }
+                _ => (above.take().filter(|_| is_job(&line)), &*line),
+            };
+            above = owner.clone().filter(|_| before.is_empty());
+            if let Some(name) = owner {
+                match marked.get_mut(&name) {
+                    Some(numbers) => numbers.push(at),
+                    None => drop(marked.insert(name.into(), Vec::from([at]))),
+                }
+            }
+        }
+        Self {
+            lines: lines::split(file).map(Into::into).collect(),
+            marked,
+        }
+    }
+
+    /// The numbers of the lines that belong to a job.
+    pub(super) fn lines_of(&self, job: &Job<'_>) -> Vec<usize> {
+        match self.marked.get(job.name) {
+            Some(numbers) => numbers.clone(),
+            None if job.has_own_file => self.unmarked(job).into_iter().collect(),
+            None => Vec::new(),
+        }
+    }
+
+    /// The line of a job in its own file. If somebody has added other lines, it is the one that is
+    /// right already, or the only one with the same user and command.
+    fn unmarked(&self, job: &Job<'_>) -> Option<usize> {
+        if is_lone_job(&self.lines.concat()) {
+            return Some(0);
+        }
+        let wanted = job.line.as_deref()?;
+        let text = |at: &usize| lines::text(&self.lines[*at]);
+        let is_similar =
+            |at: &usize| is_job(&text(at)) && after_schedule(&text(at)).eq(after_schedule(wanted));
+        match &*(0..self.lines.len()).filter(is_similar).collect::<Vec<_>>() {
+            [only] => Some(*only),
+            several => several.iter().copied().find(|at| text(at) == wanted),
+        }
+    }
+
+    /// Whether any line is a job.
+    pub(super) fn has_jobs(&self) -> bool {
+        self.lines.iter().any(|line| is_job(&lines::text(line)))
+    }
+
+    /// Whether the file needs no change for a job.
+    pub(super) fn is_right(&self, job: &Job<'_>) -> bool {
+        let numbers = self.lines_of(job);
+        let Some(line) = &job.line else {
+            return numbers.is_empty();
+        };
+        let found: Vec<u8> = numbers
+            .iter()
+            .flat_map(|at| &self.lines[*at])
+            .copied()
+            .collect();
+        let below_mark = format!("{MARK}{}\n{line}\n", job.name);
+        let is_found =
+            found == self.written(job, line, &numbers).as_bytes() || found == below_mark.as_bytes();
+        // Debian's cron ignores a file whose last line has no end.
+        is_found && self.lines.last().is_some_and(|last| last.ends_with(b"\n"))
+    }
+
+    /// The content with a job as it must be. The job keeps its place, because the variables above
+    /// it apply to it.
+    pub(super) fn with(&self, job: &Job<'_>) -> Vec<u8> {
+        let numbers = self.lines_of(job);
+        let mut wanted = job
+            .line
+            .as_ref()
+            .map(|line| self.written(job, line, &numbers));
+        let mut new = Vec::new();
+        for (at, line) in self.lines.iter().enumerate() {
+            match numbers.binary_search(&at) {
+                Ok(_) => new.extend(wanted.take().unwrap_or_default().bytes()),
+                Err(_) => new.extend(line),
+            }
+        }
+        lines::append(&mut new, wanted.unwrap_or_default().as_bytes());
+        if job.has_own_file && job.line.is_none() && is_lone_job(&new) {
+            // The next run would take the line that is left for its own.
+            lines::push(&mut new, "# The job above is not managed by ccm.");
+        }
+        new
+    }
+
+    /// The text that replaces the lines with these numbers.
+    fn written(&self, job: &Job<'_>, line: &str, numbers: &[usize]) -> String {
+        let bare = format!("{line}\n");
+        if job.has_own_file && numbers.len() == self.lines.len() && is_lone_job(bare.as_bytes()) {
+            return bare;
+        }
+        format!("{line} {MARK}{}\n", job.name)
+    }
+
+    /// How many bytes the mark adds to the command of a job.
+    pub(super) fn mark_length(&self, job: &Job<'_>) -> usize {
+        let length = |line: &String| {
+            self.written(job, line, &self.lines_of(job))
+                .trim_end()
+                .len()
+                - line.len()
+        };
+        job.line.as_ref().map_or(0, length)
+    }
+}
+
+/// The text before the mark of a line, and the name in the mark.
+fn split_mark(line: &str) -> Option<(&str, &str)> {
+    let parts = line.trim_end().rsplit_once(MARK);
+    parts.filter(|(_, name)| name.bytes().all(super::is_name_letter))
+}
+
+/// Whether a line is neither empty, nor a comment, nor a variable.
+fn is_job(line: &str) -> bool {
+    let line = line.trim_start();
+    let is_variable =
+        line.starts_with(|first: char| first.is_alphabetic() || first == '_') && line.contains('=');
+    !line.is_empty() && !line.starts_with('#') && !is_variable
+}
+
+/// Whether a file has one job and nothing else, without the tabs that people align fields with.
+fn is_lone_job(file: &[u8]) -> bool {
+    lines::split(file).count() == 1 && is_job(&lines::text(file)) && !file.contains(&b'\t')
+}
+
+/// The words of the user and the command.
+fn after_schedule(line: &str) -> impl Iterator<Item = &str> {
+    let fields = if line.trim_start().starts_with('@') {
+        1
+    } else {
+        5
+    };
+    line.split_ascii_whitespace().skip(fields)
+}
+
+const MARK: &str = "# ccm ";

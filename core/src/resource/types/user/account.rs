@@ -1,0 +1,144 @@
+//! The entries of a user in the account files.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use super::User;
+use super::password::{NO_PASSWORD, SHADOWED};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::system::accounts::{File, Rules, Tables};
+use crate::text::passwd::{COMMENT, GID, HOME, ID, MEMBERS, SHELL};
+
+impl User {
+    /// Puts the wanted account into the tables.
+    pub(super) fn change(&self, name: &str, tables: &mut Tables, host: &dyn Host) -> Result<()> {
+        let gid = self
+            .group
+            .as_deref()
+            .map(|group| gid_of(group, tables))
+            .transpose()?;
+        let old = tables.entry(File::Passwd, name);
+        let old_uid = old.and_then(|entry| entry.text(ID).parse().ok());
+        let uid = self.uid.filter(|uid| Some(*uid) != old_uid);
+        let uid = uid
+            .map(|uid| tables.require_free(File::Passwd, uid))
+            .transpose()?;
+        if old.is_none() {
+            self.add(name, uid, &Rules::read(host)?, tables)?;
+        }
+        let uid = uid.map(|uid| uid.to_string());
+        let wanted = [
+            (ID, uid.as_deref()),
+            (GID, gid.as_deref()),
+            (COMMENT, self.comment.as_deref()),
+            (HOME, self.home.as_deref()),
+            (SHELL, self.shell.as_deref()),
+        ];
+        for (field, text) in wanted {
+            if let Some(text) = text {
+                tables.set(File::Passwd, name, field, text);
+            }
+        }
+        self.set_password(name, tables, host)?;
+        self.join_groups(name, tables)
+    }
+
+    /// Adds the entry of a new user, with the default of each field.
+    fn add(&self, name: &str, uid: Option<u32>, rules: &Rules, tables: &mut Tables) -> Result<()> {
+        let own_gid = self.own_group(name, tables)?;
+        // A user and its own group have the same number, if that is free.
+        let uid = match uid.or(own_gid.filter(|gid| tables.by_id(File::Passwd, *gid).is_none())) {
+            Some(uid) => uid,
+            None => rules.free_id(File::Passwd, self.system, tables)?,
+        };
+        let mut gid = own_gid.unwrap_or(uid);
+        if self.group.is_none() && own_gid.is_none() {
+            let is_allowed =
+                self.uid.is_some() || rules.ids(File::Group, self.system).contains(&gid);
+            if !is_allowed || tables.by_id(File::Group, gid).is_some() {
+                gid = rules.free_id(File::Group, self.system, tables)?;
+            }
+            tables.add_group(name, gid);
+        }
+        if !self.system && rules.ids(File::Passwd, false).contains(&uid) {
+            rules.add_subordinate_ids(name, tables);
+        }
+        let password = if tables.has(File::Shadow) {
+            SHADOWED
+        } else {
+            NO_PASSWORD
+        };
+        let fields = format!("{password}:{uid}:{gid}::/home/{name}:/bin/sh");
+        tables.add(File::Passwd, name, &fields);
+        Ok(())
+    }
+
+    /// The existing group that a new user gets because it has the same name.
+    ///
+    /// # Errors
+    /// When the group may give rights, as `sudo` does.
+    fn own_group(&self, name: &str, tables: &Tables) -> Result<Option<u32>> {
+        let Some(group) = tables
+            .entry(File::Group, name)
+            .filter(|_| self.group.is_none())
+        else {
+            return Ok(None);
+        };
+        match group.number(ID) {
+            // Distributions reserve the numbers below 100 for such groups.
+            Some(gid) if gid >= 100 || gid.try_into().ok() == self.uid => Ok(Some(gid)),
+            _ => Err(Error::invalid(format!(
+                "{name} is a group of the system: choose the primary group with `group`"
+            ))),
+        }
+    }
+
+    fn join_groups(&self, name: &str, tables: &mut Tables) -> Result<()> {
+        for group in &self.groups {
+            tables
+                .entry(File::Group, group)
+                .ok_or_else(|| missing_group(group))?;
+            tables.join(group, &[name]);
+        }
+        if self.only_groups {
+            tables.leave_all(name, &self.groups);
+        }
+        Ok(())
+    }
+}
+
+/// The number of a group that is given by name or number.
+fn gid_of(group: &str, tables: &Tables) -> Result<String> {
+    let gid = match tables.entry(File::Group, group) {
+        Some(entry) => entry.number(ID),
+        None => group.parse().ok(),
+    };
+    Ok(gid.ok_or_else(|| missing_group(group))?.to_string())
+}
+
+fn missing_group(name: &str) -> Error {
+    let missing = format!("group {name}");
+    Error::invalid(format!("{missing} does not exist")).with_missing(&missing)
+}
+
+/// Removes a user from the tables.
+pub(super) fn remove(name: &str, tables: &mut Tables) {
+    let gid = tables
+        .entry(File::Passwd, name)
+        .map(|user| user.text(GID).to_string());
+    tables.leave_all(name, &[]);
+    tables.dismiss(name);
+    for file in [File::Passwd, File::Shadow, File::Subuid, File::Subgid] {
+        tables.remove(file, name);
+    }
+    // The group of the same name goes too, unless somebody else uses it.
+    if let (Some(gid), Some(own)) = (gid, tables.entry(File::Group, name))
+        && own.text(ID) == gid
+        && own.list(MEMBERS).next().is_none()
+        && tables.user_of_group(&gid).is_none()
+    {
+        tables.remove(File::Group, name);
+        tables.remove(File::Gshadow, name);
+    }
+}

@@ -1,0 +1,167 @@
+//! The files of public keys of a user: which lines they get, and with which owner and mode.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::User;
+use super::key::{self, Key};
+use super::login::Login;
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, Host};
+use crate::resource::Known;
+use crate::resource::system::text_file::TextFile;
+use crate::text::{lines, path};
+use crate::value::NameMap;
+
+/// The change of a file of public keys.
+#[derive(Debug, PartialEq)]
+pub(super) struct KeyFile {
+    path: String,
+    content: Vec<u8>,
+    attributes: Attributes,
+    /// The directory and its attributes, if it must be made or corrected.
+    directory: Option<(String, Attributes)>,
+}
+
+impl KeyFile {
+    pub(super) fn write(&self, host: &mut dyn Host) -> Result<()> {
+        if let Some((directory, attributes)) = &self.directory {
+            match host.stat(directory)? {
+                Some(_) => drop(host.set_attributes(directory, attributes)?),
+                None => host.make_directory(directory, attributes)?,
+            }
+        }
+        host.write(&self.path, Content::Bytes(&self.content), &self.attributes)
+            .map(drop)
+    }
+}
+
+impl User {
+    /// The files of public keys that must change.
+    pub(super) fn key_files(
+        &self,
+        login: &Login<'_>,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Result<Vec<KeyFile>> {
+        let mut files = Vec::new();
+        if self.authorized_keys.is_empty() && !self.only_keys {
+            return Ok(files);
+        }
+        for path in login.key_paths(known, host) {
+            files.extend(self.key_file(&path, Missing::Added, login, host)?);
+            if self.only_keys {
+                // OpenSSH reads this file too.
+                files.extend(self.key_file(&format!("{path}2"), Missing::Ignored, login, host)?);
+            }
+        }
+        Ok(files)
+    }
+
+    fn key_file(
+        &self,
+        path: &str,
+        missing: Missing,
+        login: &Login<'_>,
+        host: &dyn Host,
+    ) -> Result<Option<KeyFile>> {
+        let directory = path::parent(path);
+        let file = TextFile::at(path, host)?;
+        let (old, is_link) = (file.read(host)?, file.path != path);
+        let path = file.path;
+        let found = host.stat(&path)?;
+        let content = self.with_keys(&old, missing)?;
+        let is_used = missing == Missing::Added && !self.authorized_keys.is_empty();
+        let needs_repair = |path: &str| -> Result<bool> {
+            Ok(is_used
+                && host
+                    .stat(path)?
+                    .is_none_or(|it| login.must_take(path, &it, host)))
+        };
+        let directory = needs_repair(&directory)?.then_some(directory);
+        let is_ignored = needs_repair(&path)?;
+        if content == old && !is_ignored && directory.is_none() {
+            return Ok(None);
+        }
+        let private = |mode| Attributes {
+            mode: Some(mode),
+            ..login.owner
+        };
+        // A file behind a symlink may serve other users too, so its owner stays.
+        let attributes = match found {
+            Some(found) if login.is_of_housemate(&found) => Attributes::default(),
+            _ if !is_link => private(0o600),
+            Some(_) if !is_ignored => Attributes::default(),
+            _ => Attributes::of_mode(0o644),
+        };
+        Ok(Some(KeyFile {
+            path,
+            content,
+            attributes,
+            directory: directory.map(|directory| (directory, private(0o700))),
+        }))
+    }
+
+    /// The content of a file with the wanted keys. The lines that stay keep their bytes.
+    fn with_keys(&self, old: &[u8], missing: Missing) -> Result<Vec<u8>> {
+        let (mut is_written, mut wanted_keys) = (NameMap::default(), NameMap::default());
+        for line in self.key_lines() {
+            is_written.insert(line.into(), false);
+            if let Some(key) = Key::parse(line) {
+                wanted_keys.insert(key.encoded.into(), ());
+            }
+        }
+        let (mut new, mut loses_key) = (Vec::new(), false);
+        for bytes in lines::split(old) {
+            let line = String::from_utf8_lossy(bytes);
+            let key = Key::parse(&line);
+            // SSH uses any line that has the key, so an old line would undo new restrictions.
+            let is_replaced = key
+                .as_ref()
+                .is_some_and(|key| wanted_keys.get(key.encoded).is_some());
+            if let Some(is_written) = is_written.get_mut(line.trim_ascii()) {
+                *is_written = true;
+            } else if is_replaced || self.only_keys {
+                loses_key |= key.is_some_and(|key| key.is_intact());
+                continue;
+            }
+            new.extend(bytes);
+        }
+        if loses_key && let Some(text) = self.damaged_key() {
+            return Err(
+                Error::invalid(format!("{text}; no key was removed")).about("authorized_keys")
+            );
+        }
+        for line in self.key_lines().filter(|_| missing == Missing::Added) {
+            if is_written.insert(line.into(), true) == Some(false) {
+                lines::push(&mut new, line);
+            }
+        }
+        Ok(new)
+    }
+
+    fn key_lines(&self) -> impl Iterator<Item = &str> {
+        self.authorized_keys.iter().flat_map(key::lines)
+    }
+
+    /// The message about a wanted key that SSH cannot read.
+    pub(super) fn damaged_key(&self) -> Option<String> {
+        let is_damaged = |item| {
+            key::lines(item)
+                .filter_map(Key::parse)
+                .any(|key| !key.is_intact())
+        };
+        let number = self.authorized_keys.iter().position(is_damaged)? + 1;
+        Some(format!(
+            "item {number} of authorized_keys is cut off or not of its stated type, so SSH ignores it"
+        ))
+    }
+}
+
+/// What happens to the wanted keys that a file does not have.
+#[derive(Clone, Copy, PartialEq)]
+enum Missing {
+    Added,
+    Ignored,
+}

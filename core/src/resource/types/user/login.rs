@@ -1,0 +1,221 @@
+//! What OpenSSH and Dropbear need before they accept the keys of a user.
+//!
+//! The file, its directory and the home directory must belong to the user or root, nobody else may
+//! be able to change them, and the user must be able to read the file.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::User;
+use super::home::{home_of, owner_of};
+use crate::error::Result;
+use crate::host::{Attributes, FileKind, Host, Stat};
+use crate::resource::Known;
+use crate::resource::system::accounts::{File, Tables};
+use crate::resource::system::layout::BootFiles;
+use crate::resource::system::text_file;
+use crate::text::passwd::{ID, NAME};
+use crate::text::{lines, path};
+
+/// A user as an SSH server sees it.
+pub(super) struct Login<'a> {
+    name: &'a str,
+    pub(super) home: &'a str,
+    pub(super) owner: Attributes,
+    tables: &'a Tables,
+}
+
+impl<'a> Login<'a> {
+    pub(super) fn of(name: &'a str, tables: &'a Tables) -> Self {
+        Self {
+            name,
+            home: home_of(name, tables),
+            owner: owner_of(name, tables),
+            tables,
+        }
+    }
+
+    /// The files in which the servers of this machine look for keys.
+    pub(super) fn key_paths(&self, known: &Known, host: &dyn Host) -> Vec<String> {
+        let special = known
+            .layout(host)
+            .root_keys
+            .filter(|_| self.owner.uid == Some(0));
+        let at_home = (special.is_none() || exists(OPENSSH, host)).then(|| self.keys_at_home());
+        special.map(Into::into).into_iter().chain(at_home).collect()
+    }
+
+    fn keys_at_home(&self) -> String {
+        path::join(&[self.home, KEYS])
+    }
+
+    /// Whether the file of keys or its directory must get another owner or mode.
+    pub(super) fn must_take(&self, path: &str, found: &Stat, host: &dyn Host) -> bool {
+        found.kind != FileKind::Symlink
+            && !self.is_of_housemate(found)
+            && self.fault(path, found, host).is_some()
+    }
+
+    /// Whether something belongs to another user with the same home, who must not be locked out.
+    pub(super) fn is_of_housemate(&self, found: &Stat) -> bool {
+        let owner = || self.tables.by_id(File::Passwd, found.uid);
+        self.is_foreign(found) && owner().is_some_and(|other| other.home() == Some(self.home))
+    }
+
+    /// Gives the home directory itself to a user whose number has changed.
+    pub(super) fn take_home(&self, old_uid: u32, host: &mut dyn Host) -> Result<()> {
+        let is_old = |home: Stat| home.kind == FileKind::Directory && home.uid == old_uid;
+        if old_uid != 0 && host.stat(self.home)?.is_some_and(is_old) {
+            host.set_attributes(
+                self.home,
+                &Attributes {
+                    gid: None,
+                    ..self.owner
+                },
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Why SSH refuses the keys because of the home directory. Its owner and mode are not corrected,
+    /// since it may be a directory such as `/var/www`.
+    pub(super) fn obstacle(&self, known: &Known, host: &dyn Host) -> Result<Option<String>> {
+        let Self { name, home, .. } = self;
+        if !self.key_paths(known, host).contains(&self.keys_at_home()) {
+            return Ok(None);
+        }
+        let Some(mut found) = host.stat_target(home)? else {
+            return Ok(Some(format!(
+                "the keys of {name} need the home directory {home}, which does not exist"
+            )));
+        };
+        // Debian's OpenSSH accepts a group that has no other member.
+        let group = self
+            .tables
+            .by_id(File::Group, found.gid)
+            .unwrap_or_default();
+        if group.text(NAME) == *name && exists("/etc/debian_version", host) && exists(OPENSSH, host)
+        {
+            found.mode &= !0o020;
+        }
+        let is_strict = || sshd_setting("strictmodes", host).as_deref() != Some("no");
+        let fault = self.fault(home, &found, host).filter(|_| is_strict());
+        Ok(fault.map(|fault| format!("SSH ignores the keys of {name}, because {home} {fault}")))
+    }
+
+    /// What SSH does not accept about a file or directory.
+    fn fault(&self, path: &str, found: &Stat, host: &dyn Host) -> Option<&'static str> {
+        let fault = if self.is_foreign(found) {
+            "belongs to another user: change its owner"
+        } else if found.mode & 0o022 != 0 {
+            "can be changed by other users: use chmod go-w"
+        } else if !self.can_use(found) {
+            "is closed to the user: change its owner or mode"
+        } else {
+            return None;
+        };
+        host.modeless(path).is_none().then_some(fault)
+    }
+
+    fn is_foreign(&self, found: &Stat) -> bool {
+        found.uid != 0 && Some(found.uid) != self.owner.uid
+    }
+
+    /// Whether the user can enter a directory, or read a file.
+    fn can_use(&self, found: &Stat) -> bool {
+        let mut groups = self
+            .tables
+            .groups_of(self.name)
+            .into_iter()
+            .map(|group| group.number(ID));
+        let rights = if Some(found.uid) == self.owner.uid {
+            found.mode >> 6
+        } else if Some(found.gid) == self.owner.gid || groups.any(|gid| gid == Some(found.gid)) {
+            found.mode >> 3
+        } else {
+            found.mode
+        };
+        let needed = if found.kind == FileKind::Directory {
+            0o1
+        } else {
+            0o4
+        };
+        self.owner.uid == Some(0) || rights & needed != 0
+    }
+}
+
+impl User {
+    /// Reasons why a login may fail. They are not errors, since a later resource may remove them.
+    pub(super) fn login_warnings(&self, host: &dyn Host) -> Vec<String> {
+        let mut warnings = Vec::from_iter(self.shell_warning(host));
+        warnings.extend(self.damaged_key());
+        if !self.authorized_keys.is_empty() {
+            let places = sshd_setting("authorizedkeysfile", host);
+            if places.is_some_and(|files| !files.contains(KEYS)) {
+                warnings.push(format!(
+                    "sshd does not read ~/{KEYS}, because AuthorizedKeysFile names other files"
+                ));
+            }
+        }
+        warnings
+    }
+
+    fn shell_warning(&self, host: &dyn Host) -> Option<String> {
+        // These shells are meant to prevent a login.
+        let is_real = |shell: &&str| !shell.ends_with("/nologin") && !shell.ends_with("/false");
+        let shell = self
+            .shell
+            .as_deref()
+            .filter(|shell| !shell.is_empty())
+            .filter(is_real)?;
+        if !exists(shell, host) {
+            return Some(format!(
+                "the shell {shell} does not exist, so the user cannot log in"
+            ));
+        }
+        if !exists(DROPBEAR, host) || exists(OPENSSH, host) {
+            return None;
+        }
+        // Without the file, the C library has a list of its own.
+        let shells = host
+            .read("/etc/shells", 1 << 16)
+            .unwrap_or_else(|_| "/bin/sh\n/bin/csh".into());
+        let is_listed = lines::split(&shells).any(|line| lines::text(line).trim() == shell);
+        (!is_listed).then(|| {
+            format!("the shell {shell} is not in /etc/shells, so Dropbear refuses the user")
+        })
+    }
+}
+
+/// The first value of a keyword of OpenSSH outside of `Match` blocks, in lower case.
+fn sshd_setting(keyword: &str, host: &dyn Host) -> Option<String> {
+    let mut paths = BootFiles::Folders(&["/etc/ssh/sshd_config.d"], ".conf").paths(None, host);
+    paths.push("/etc/ssh/sshd_config".into());
+    for path in paths {
+        let file = text_file::read(&path, host)
+            .unwrap_or_default()
+            .to_ascii_lowercase();
+        for line in lines::split(&file).map(lines::text) {
+            match line.trim().split_once(SEPARATORS) {
+                Some(("match", _)) => break,
+                Some((word, value)) if word == keyword => {
+                    return Some(value.trim_matches(SEPARATORS).into());
+                }
+                _ => {}
+            }
+        }
+    }
+    None
+}
+
+fn exists(path: &str, host: &dyn Host) -> bool {
+    matches!(host.stat_target(path), Ok(Some(_)))
+}
+
+/// The file of public keys, below the home directory.
+const KEYS: &str = ".ssh/authorized_keys";
+const OPENSSH: &str = "/usr/sbin/sshd";
+const DROPBEAR: &str = "/usr/sbin/dropbear";
+/// What can be between a keyword of OpenSSH and its value.
+const SEPARATORS: [char; 3] = [' ', '\t', '='];

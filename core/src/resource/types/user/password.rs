@@ -1,0 +1,120 @@
+//! The password of a user: its hash, its lock and its age.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use super::User;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::system::accounts::{File, Rules, Tables};
+use crate::text::passwd::PASSWORD;
+
+impl User {
+    /// Sets the password and its lock. A managed hash moves from `/etc/passwd` to `/etc/shadow`:
+    /// programs disagree on which of two hashes counts.
+    pub(super) fn set_password(
+        &self,
+        name: &str,
+        tables: &mut Tables,
+        host: &dyn Host,
+    ) -> Result<()> {
+        let public = field_of(File::Passwd, name, tables);
+        if public != SHADOWED && self.password.is_none() && self.locked.is_none() {
+            return Ok(());
+        }
+        if !tables.has(File::Shadow) {
+            tables.set(File::Passwd, name, PASSWORD, &self.wanted_field(&public));
+            return Ok(());
+        }
+        if tables.entry(File::Shadow, name).is_none() {
+            tables.add(File::Shadow, name, &self.new_shadow_fields(host)?);
+        }
+        let private = field_of(File::Shadow, name, tables);
+        let new = self.wanted_field(if public == SHADOWED {
+            &private
+        } else {
+            &public
+        });
+        if unlocked(&new) != unlocked(&private) {
+            tables.set(File::Shadow, name, LAST_CHANGE, &today(host));
+        }
+        tables.set(File::Shadow, name, PASSWORD, &new);
+        tables.set(File::Passwd, name, PASSWORD, SHADOWED);
+        Ok(())
+    }
+
+    /// The field with the hash. A locked password has a `!` before it.
+    fn wanted_field(&self, old: &str) -> String {
+        let field = self.password.as_deref().unwrap_or(old);
+        // A lock that an administrator has set stays, unless the manifest says otherwise.
+        let stays_locked =
+            old.starts_with('!') && unlocked(old).starts_with('$') && field.starts_with('$');
+        match self.locked.or(stays_locked.then_some(true)) {
+            Some(true) if !field.starts_with('!') => format!("!{field}"),
+            Some(false) if field.starts_with('!') => unlocked(field).into(),
+            _ => field.into(),
+        }
+    }
+
+    /// The fields of a new entry of `/etc/shadow`, without a password that works.
+    fn new_shadow_fields(&self, host: &dyn Host) -> Result<String> {
+        let rules = Rules::read(host)?;
+        let changed = today(host);
+        // As with useradd, the password of a service does not expire. One without a date must not
+        // either: PAM would count its age from 1970.
+        let expires = !self.system && !changed.is_empty();
+        let [min, max, warn] = AGES.map(|(key, default)| {
+            match rules.number(key).filter(|_| expires).unwrap_or(default) {
+                ..0 => String::new(),
+                days => days.to_string(),
+            }
+        });
+        Ok(format!("{NO_PASSWORD}:{changed}:{min}:{max}:{warn}:::"))
+    }
+}
+
+fn field_of(file: File, name: &str, tables: &Tables) -> String {
+    let field = tables
+        .entry(file, name)
+        .and_then(|entry| entry.fields().nth(PASSWORD));
+    field.map_or(NO_PASSWORD.into(), |field| {
+        String::from_utf8_lossy(field).into()
+    })
+}
+
+/// A field without its lock. It is never empty, because that would let anybody in.
+fn unlocked(field: &str) -> &str {
+    match field.trim_start_matches('!') {
+        "" => NO_PASSWORD,
+        hash => hash,
+    }
+}
+
+/// The day on which a password was changed, as `/etc/shadow` has it.
+fn today(host: &dyn Host) -> String {
+    // A clock that starts in 1970 would force the user to change the password at once.
+    match host.now().seconds / 86_400 {
+        ..=10_000 => String::new(),
+        days => days.to_string(),
+    }
+}
+
+/// Whether a text is a hash such as `$6$salt$…`, or a mark for no password. Hashes of DES are
+/// refused, because they cannot be told from a password of 13 letters.
+pub(super) fn is_hash(text: &str) -> bool {
+    let hash = text.trim_start_matches(['!', '*']);
+    hash.is_empty() && !text.is_empty() || hash.starts_with('$') && hash.matches('$').count() >= 3
+}
+
+/// Matches no password. With `!`, an sshd without PAM would refuse the keys too.
+pub(super) const NO_PASSWORD: &str = "*";
+/// In `/etc/passwd`: the hash is in `/etc/shadow`.
+pub(super) const SHADOWED: &str = "x";
+/// The field of `/etc/shadow` with the day of the last change.
+const LAST_CHANGE: usize = 2;
+/// The settings of `/etc/login.defs` for the next three fields, and their defaults.
+const AGES: [(&str, i64); 3] = [
+    ("PASS_MIN_DAYS", 0),
+    ("PASS_MAX_DAYS", 99_999),
+    ("PASS_WARN_AGE", 7),
+];
