@@ -13,6 +13,7 @@ use core::fmt::{self, Debug};
 
 use super::property::Properties;
 use super::property::read::Block;
+use super::system::paths::at_new_home;
 use super::types::apply;
 use super::{
     Common, Context, Details, Difference, Done, Fields, Known, Occasion, Provider, Purpose,
@@ -333,10 +334,16 @@ impl Planned {
     /// # Errors
     /// When an expression fails.
     pub fn resolve(&self, env: &Env<'_>) -> Result<Ready> {
+        let mut common = self.common.clone();
+        if self.kind.is_path
+            && let Some(name) = at_new_home(&common.name, env)?
+        {
+            Arc::make_mut(&mut common).name = name.into();
+        }
         Ok(Ready {
             kind: self.kind,
-            common: self.common.clone(),
-            own: self.own.resolve(&self.common, env)?,
+            own: self.own.resolve(&common, env)?,
+            common,
         })
     }
 

@@ -9,6 +9,7 @@ use super::{PropertyType, Purpose, Schema, ready};
 use crate::error::Result;
 use crate::render::{Env, Field, literal, literals};
 use crate::resource::Reference;
+use crate::resource::system::paths::at_new_home;
 use crate::text::secret::Secrets;
 use crate::value::{Map, Text, Value};
 
@@ -135,7 +136,11 @@ impl<T: TextValue> PropertyType for Path<T> {
         Ok(Self::new(T::read(at)?, at.env()))
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Path> {
-        Ok(Path::new(self.0.resolve(key, env)?, env))
+        let path = self.0.resolve(key, env)?;
+        Ok(Path::new(
+            at_new_home(&path, env)?.map_or(path, Into::into),
+            env,
+        ))
     }
     fn show(&self, purpose: Purpose) -> Option<Value> {
         self.0.show(purpose)

@@ -4,15 +4,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::accounts::check_name;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Files, Host};
+use crate::render::Env;
 use crate::resource::Common;
 use crate::text::path;
 
 /// Requires an absolute path without `.` and `..`.
 pub(crate) fn require_path(common: &Common) -> Result<()> {
     let name = &*common.name;
-    if !path::is_absolute(name) {
+    if !is_anchored(name) {
         let hint = match name {
             "null" => "; ~ alone means null in YAML, write ~/",
             _ => "",
@@ -24,6 +26,31 @@ pub(crate) fn require_path(common: &Common) -> Result<()> {
         return Err(common.name_fault(format!("file path must be canonical: {clean}, not {name}")));
     }
     Ok(())
+}
+
+/// Whether a path is absolute, or will be when the user of its `~name` exists.
+pub(crate) fn is_anchored(path: &str) -> bool {
+    path::is_absolute(path) || awaited_user(path).is_some()
+}
+
+/// Replaces a `~name` when its resource runs, since an earlier resource may have made the user.
+/// `None` if the path has none.
+///
+/// # Errors
+/// When the user is still unknown.
+pub(crate) fn at_new_home(path: &str, env: &Env<'_>) -> Result<Option<String>> {
+    let unknown = |user| {
+        let missing = format!("user {user}");
+        Error::invalid(format!("unknown {missing} in {path}")).with_missing(&missing)
+    };
+    awaited_user(path)
+        .map(|user| env.at_home(path).ok_or_else(|| unknown(user)))
+        .transpose()
+}
+
+fn awaited_user(path: &str) -> Option<&str> {
+    let user = path.strip_prefix('~')?.split('/').next();
+    user.filter(|user| check_name(user).is_ok())
 }
 
 /// The directories above a path that do not exist, the nearest first.

@@ -11,6 +11,7 @@ use crate::error::Result;
 use crate::render::Env;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::resource::system::paths::is_anchored;
 use crate::text::path;
 use crate::value::{Text, Value};
 
@@ -41,7 +42,7 @@ pub(super) fn check(read: &Archive, name: &str, block: &Block<'_>) -> Result<()>
 
 fn check_path(key: &str, path: Option<&str>, block: &Block<'_>) -> Result<()> {
     let Some(path) = path else { return Ok(()) };
-    if !path::is_absolute(path) {
+    if !is_anchored(path) {
         return Err(block.fault(key, format!("{key} must be an absolute path, found {path}")));
     }
     if !path::is_clean(path) {

@@ -14,6 +14,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
 use crate::resource::system::diff::Difference;
+use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
@@ -117,7 +118,7 @@ impl Resource for Line {
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
         let path = read.path.as_deref().unwrap_or(&common.name);
         let key = if read.path.is_some() { "path" } else { "name" };
-        if !path::is_absolute(path) {
+        if !is_anchored(path) {
             let text = format!("{key}: the path of the file must be absolute, found {path}");
             return Err(block.fault(key, text));
         }

@@ -17,6 +17,7 @@ use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
+use crate::resource::system::paths::is_anchored;
 use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
 use crate::text::path;
 use crate::value::{Map, Text, Value};
@@ -98,7 +99,7 @@ impl Resource for Scaffold {
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
         let name = &*common.name;
-        if !path::is_absolute(name) || !path::is_clean(name) || name == "/" {
+        if !is_anchored(name) || !path::is_clean(name) || name == "/" {
             let text =
                 format!("name must be an absolute, canonical path of a directory, found {name}");
             return Err(block.fault("name", text));
