@@ -202,3 +202,13 @@ fn resources_that_no_test_can_run_are_valid() {
     }
     assert!(checked > 20, "{checked}");
 }
+
+#[test]
+fn the_resource_in_the_table_for_users_of_puppet_is_valid() {
+    let page = fs::read_to_string(root().join("docs/coming-from.md")).unwrap();
+    let resource = between(&page, "`- ", "`").next().unwrap();
+    let folder = Folder::new();
+    folder.file("m.yaml", format!("ccm:\n resources:\n - {resource}\n"));
+    let ended = ccm(&folder, &["apply", "--render", "m.yaml"]);
+    assert_eq!(ended.code, 0, "{}", ended.stderr);
+}
