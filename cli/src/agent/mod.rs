@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::render::{Env, World};
+use ccm_core::text::address::{has_scheme, is_remote};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
@@ -118,7 +119,7 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
         } else {
             text.to_string()
         };
-        let source = if is_remote(&source) || source.starts_with("file:") {
+        let source = if has_scheme(&source) {
             source
         } else {
             absolute(&source)?
@@ -128,11 +129,6 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
         }
     }
     Ok((config, sources))
-}
-
-/// Whether a source is on another machine.
-fn is_remote(source: &str) -> bool {
-    source.contains("://") && !source.starts_with("file:")
 }
 
 /// Makes sure that no second agent uses the same cache.

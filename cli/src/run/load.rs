@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use ccm_core::engine::Loaded;
 use ccm_core::span::Source;
+use ccm_core::text::address::{has_scheme, is_remote};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Kept;
@@ -122,10 +123,6 @@ impl Loader {
     }
 }
 
-fn has_scheme(name: &str) -> bool {
-    name.starts_with("file:") || name.contains("://")
-}
-
 /// Reads a source. The log says so, and shows how long it takes to download one.
 pub(crate) fn read<T>(
     console: &Console,
@@ -134,8 +131,7 @@ pub(crate) fn read<T>(
 ) -> Result<T> {
     console.diagnose(Level::Info, "reading", &[("source", name.into())]);
     let began = Instant::now();
-    let is_remote = name.contains("://") && !name.starts_with("file:");
-    let result = if is_remote {
+    let result = if is_remote(name) {
         console.during(format!("downloading {name}"), read)
     } else {
         read()

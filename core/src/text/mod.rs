@@ -7,7 +7,7 @@
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
 //! - [`mount_table`], [`os_release`] and [`shell`]: formats of the system, without I/O
 //! - [`passwd`] reads the files of users and groups
-//! - [`path`] cleans and joins paths
+//! - [`path`] cleans and joins paths; [`address`] tells them from addresses
 //! - [`printed`] makes the output of a program readable
 //! - [`region`] edits a marked region of a file
 //! - [`secret`] removes secrets from text before it is shown
@@ -22,6 +22,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
+pub mod address;
 pub mod case;
 pub mod cursor;
 pub mod diff;

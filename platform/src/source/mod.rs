@@ -27,8 +27,6 @@ mod remote;
 
 use address::Address;
 pub use address::check_address;
-#[cfg(feature = "http")]
-pub(crate) use address::percent_decoded;
 use input::{Input, Summed};
 pub use remote::{Remote, load_newer};
 

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use ccm_core::Result;
 use ccm_core::agent::{Action, Agent, Backoff, Config, Event, Origin, Reason, Target, Timing};
 use ccm_core::text::Timestamp;
+use ccm_core::text::address;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::duration;
 use ccm_core::value::json::{self, JsonStyle};
@@ -111,9 +112,9 @@ impl<'a> Service<'a> {
             console.diagnose(Level::Error, &problem_line(&error), &[]);
         }
         let cache = Cache::at(&config.cache_dir);
-        let origins = sources.iter().map(|source| match source.split_once("://") {
+        let origins = sources.iter().map(|source| match address::scheme(source) {
             _ if !is_remote(source) => (Origin::Local, true),
-            Some(("obj", _)) => (Origin::Announced, cache.newest(source).is_some()),
+            Some("obj") => (Origin::Announced, cache.newest(source).is_some()),
             _ => (Origin::Polled, cache.newest(source).is_some()),
         });
         let origins: Vec<(Origin, bool)> = origins.collect();
@@ -217,11 +218,12 @@ impl<'a> Service<'a> {
     }
 
     fn watch_files(&mut self) {
-        let local = |source: &str| match source.strip_prefix("file:") {
-            Some(path) => path.strip_prefix("//").unwrap_or(path).to_owned(),
-            // No directory has this name, so nothing is watched.
-            None if is_remote(source) => String::new(),
-            None => source.to_owned(),
+        // No directory has an empty name, so nothing is watched for a remote source.
+        let local = |source: &str| {
+            address::local_path(source)
+                .ok()
+                .flatten()
+                .unwrap_or_default()
         };
         let files = self
             .manifests

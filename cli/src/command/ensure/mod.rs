@@ -9,7 +9,7 @@ mod flags;
 
 use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::resource::Type;
-use ccm_core::text::path;
+use ccm_core::text::{address, path};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
@@ -173,7 +173,8 @@ impl Ensure {
             to.insert("content", text(file, host)?);
         }
         if let Some(source) = flags.value("source")
-            && host.stat_target(source)?.is_none()
+            && let Some(path) = address::local_path(source)?
+            && host.stat_target(&path)?.is_none()
         {
             let text = format!("--source: {source} does not exist");
             return Err(Error::invalid(text));

@@ -134,10 +134,9 @@ impl Memory {
 
     /// The file of a download: one on a server, or one of this machine.
     fn fetched(&self, download: &Download<'_>) -> Result<Vec<u8>> {
-        let bytes = if download.address.contains("://") {
-            self.download(download.address)?
-        } else {
-            self.bytes(download.address, true)?
+        let bytes = match crate::text::address::local_path(download.address)? {
+            Some(path) => self.bytes(&path, true)?,
+            None => self.download(download.address)?,
         };
         if bytes.len() as u64 > download.limit {
             return Err(Error::limit("the download is too large"));

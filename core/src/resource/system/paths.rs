@@ -9,7 +9,8 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
-use crate::text::path;
+use crate::text::{address, path};
+use crate::value::Text;
 
 /// Requires an absolute path without `.` and `..`.
 pub(crate) fn require_path(common: &Common) -> Result<()> {
@@ -51,6 +52,17 @@ pub(crate) fn at_new_home(path: &str, env: &Env<'_>) -> Result<Option<String>> {
 fn awaited_user(path: &str) -> Option<&str> {
     let user = path.strip_prefix('~')?.split('/').next();
     user.filter(|user| check_name(user).is_ok())
+}
+
+/// A source as the host needs it: the path of a local one, or the address of a remote one.
+pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
+    if !source.is_empty() && !address::has_scheme(source) {
+        return Ok(env.locate(source).into());
+    }
+    Ok(address::local_path(source)?
+        .as_deref()
+        .unwrap_or(source)
+        .into())
 }
 
 /// The directories above a path that do not exist, the nearest first.

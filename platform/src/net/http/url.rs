@@ -3,9 +3,8 @@
 use std::fmt;
 
 use base64ct::{Base64, Encoding};
+use ccm_core::text::address::percent_decoded;
 use ccm_core::{Error, Result};
-
-use crate::source::percent_decoded;
 
 /// An `http` or `https` address.
 #[derive(Clone)]

@@ -18,7 +18,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
 use crate::resource::system::{download, owner};
 use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
-use crate::text::path;
+use crate::text::{address, path};
 use crate::value::{Map, Text};
 
 mod read;
@@ -179,9 +179,8 @@ impl Resource for Archive {
             let text = format!("directory {parent} does not exist");
             return Err(Error::invalid(text).with_missing(&parent));
         }
-        let source = self.url.as_str();
         if steps.contains(&Step::Download)
-            && path::is_absolute(source)
+            && let Some(source) = &address::local_path(self.url.as_str())?
             && host.stat_target(source)?.is_none()
         {
             return Err(Error::invalid(format!("{source} does not exist")).with_missing(source));

@@ -12,6 +12,7 @@ use crate::render::Env;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
 use crate::resource::system::paths::is_anchored;
+use crate::text::address::{file_name, has_scheme};
 use crate::text::path;
 use crate::value::{Text, Value};
 
@@ -57,7 +58,7 @@ fn check_address(address: &str, name: &str, block: &Block<'_>) -> Result<()> {
         return Err(block.fault("url", "url is required"));
     }
     let file = file_name(address);
-    if file.is_empty() {
+    if file.is_empty() && !address.contains('?') {
         return Err(block.fault("url", "url must name a file"));
     }
     if format_of(file).is_some() && format_of(file) != format_of(name) {
@@ -116,18 +117,6 @@ pub(super) fn single_name(path: &str) -> Option<&str> {
     (is_compressed && !stem.ends_with(".tar")).then_some(stem)
 }
 
-/// The name of the file that an address leads to; empty if it leads to none.
-fn file_name(address: &str) -> &str {
-    let path = match address.split_once("://") {
-        Some((_, rest)) => {
-            let path = rest.split(['?', '#']).next().unwrap_or_default();
-            path.split_once('/').map_or("", |(_, path)| path)
-        }
-        None => address.strip_prefix("file:").unwrap_or(address),
-    };
-    path.rsplit('/').next().unwrap_or_default()
-}
-
 /// The headers of a request. A given `Authorization` is preferred to user and password, of which
 /// both are necessary.
 pub(super) fn headers(of: &Archive) -> Vec<(String, String)> {
@@ -164,8 +153,7 @@ impl PropertyType for Location {
         at.text().map(Self)
     }
     fn resolve(&self, _: &'static str, env: &Env<'_>) -> Result<Self> {
-        let is_address = self.0.contains("://") || self.0.starts_with("file:");
-        Ok(if is_address || self.0.is_empty() {
+        Ok(if has_scheme(&self.0) || self.0.is_empty() {
             self.clone()
         } else {
             Self(env.locate(&self.0).into())
@@ -211,25 +199,5 @@ impl PropertyType for Digest {
     }
     fn is_empty(&self) -> bool {
         str::is_empty(&self.0)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_name_of_a_file_is_found_in_any_address() {
-        for (address, name) in [
-            ("https://host/a/b.tgz?v=1#x", "b.tgz"),
-            ("https://host", ""),
-            ("https://host.zip", ""),
-            ("https://host/", ""),
-            ("file:///srv/b.zip", "b.zip"),
-            ("file:b.zip", "b.zip"),
-            ("/srv/a?b.tar", "a?b.tar"),
-        ] {
-            assert_eq!(file_name(address), name, "{address}");
-        }
     }
 }

@@ -15,6 +15,7 @@ use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
 use crate::resource::system::{download, owner};
 use crate::resource::{Common, Done};
+use crate::text::address::is_remote;
 
 /// Carries out an action.
 ///
@@ -117,7 +118,7 @@ fn unevaluated(wanted: &File, host: &dyn Host) -> Option<String> {
     let is_for_ccm = [".yaml", ".yml", ".jet", ".templ"]
         .iter()
         .any(|end| path.ends_with(end));
-    if is_for_ccm || path.contains("://") || source_size(path, host).ok()? > SEARCHED {
+    if is_for_ccm || is_remote(path) || source_size(path, host).ok()? > SEARCHED {
         return None;
     }
     let text = String::from_utf8(host.read(path, SEARCHED).ok()?).ok()?;

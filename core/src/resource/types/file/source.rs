@@ -4,7 +4,9 @@ use crate::error::Result;
 use crate::host::{Content, Download};
 use crate::render::Env;
 use crate::resource::property::read::Input;
-use crate::resource::property::{LocalPath, PropertyType, Purpose, Schema, TextValue};
+use crate::resource::property::{PropertyType, Purpose, Schema, TextValue};
+use crate::resource::system::paths::locate_source;
+use crate::text::address::is_remote;
 use crate::value::{Text, Value};
 
 /// A path relative to the directory of the manifest, or the address of a file on a server.
@@ -20,12 +22,7 @@ impl<T: TextValue> PropertyType for Source<T> {
     }
 
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Source<Text>> {
-        let written = self.0.resolve(key, env)?;
-        if is_address(&written) {
-            return Ok(Source(written));
-        }
-        let LocalPath(path) = LocalPath(written).resolve(key, env)?;
-        Ok(Source(path))
+        locate_source(&self.0.resolve(key, env)?, env).map(Source)
     }
 
     fn show(&self, _: Purpose) -> Option<Value> {
@@ -40,7 +37,7 @@ impl<T: TextValue> PropertyType for Source<T> {
 impl Source<Text> {
     /// The address; `None` for a path.
     pub(super) fn address(&self) -> Option<&str> {
-        is_address(&self.0).then_some(&*self.0)
+        is_remote(&self.0).then_some(&*self.0)
     }
 
     /// The content for [`Files::write`](crate::host::Files::write). A download has at most `limit`
@@ -56,8 +53,4 @@ impl Source<Text> {
             None => Content::CopyOf(&self.0),
         }
     }
-}
-
-fn is_address(text: &str) -> bool {
-    text.contains("://")
 }

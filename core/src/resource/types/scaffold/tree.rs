@@ -12,6 +12,7 @@ use crate::host::{FileKind, Files};
 use crate::render::{Env, FileTemplates, Language};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema};
+use crate::resource::system::paths::locate_source;
 use crate::text::path;
 use crate::value::{Text, Value};
 
@@ -52,12 +53,8 @@ impl PropertyType for Templates {
         })
     }
     fn resolve(&self, _: &'static str, env: &Env<'_>) -> Result<Self> {
-        let directory = match &*self.directory {
-            "" => "".into(),
-            near => env.locate(near).into(),
-        };
         Ok(Self {
-            directory,
+            directory: locate_source(&self.directory, env)?,
             ..Self::default()
         })
     }
