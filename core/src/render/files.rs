@@ -131,7 +131,7 @@ impl<'a> FileTemplates<'a> {
             return Err(Error::invalid(text));
         }
         let full = path::join(&[self.directory, name]);
-        let template = Source::new(full.as_str(), self.env.read(&full, fuel)?);
+        let template = Source::new(full.as_str(), self.env.read_located(&full, fuel)?);
         let _level = fuel.enter()?;
         let rendered = self.render_with(&template, arguments.get(1), fuel);
         rendered

@@ -99,13 +99,17 @@ impl Env<'_> {
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
     pub(super) fn read(&self, path: &str, fuel: &Fuel) -> Result<String> {
+        self.read_located(&self.locate(path), fuel)
+    }
+
+    /// As [`Env::read`], for a path that includes the directory of the manifest already.
+    pub(super) fn read_located(&self, full: &str, fuel: &Fuel) -> Result<String> {
         let Some(files) = self.files else {
             return Err(RenderFault::Unavailable { function: "file" }.into());
         };
-        let full = self.locate(path);
         // A file that is too large for this evaluation is refused by its size, before it is read.
         let bytes = files
-            .read(&full, fuel.mark())
+            .read(full, fuel.mark())
             .map_err(|fault| fault.doing(format!("reading file {full}")))?;
         fuel.allocate(bytes.len())?;
         String::from_utf8(bytes)

@@ -106,11 +106,19 @@ pub(super) fn process<'t>(
         Ok(())
     };
     let text = host.process(base, text, &run).map(Cow::Owned)?;
-    let mode = Some(mode.get()).filter(|mode| *mode != MODE);
+    let is_set = mode.get() != MODE || matching(all, name).any(Post::sets_usual_mode);
+    let mode = is_set.then(|| mode.get());
     Ok(Processed { text, mode })
 }
 
 impl Post {
+    /// Whether this is `chmod 644`, whose effect cannot be seen on a copy with that mode.
+    fn sets_usual_mode(&self) -> bool {
+        let mut words = self.command.split_whitespace();
+        words.next().map(path::name) == Some("chmod")
+            && matches!(words.next(), Some("644" | "0644"))
+    }
+
     fn run(&self, path: &str, host: &mut dyn Host) -> Result<()> {
         let mut words = words::split(&self.command)?;
         let has_place = words.iter().skip(1).any(|word| word.contains("{}"));
