@@ -44,12 +44,20 @@ impl Rights {
         }
     }
 
-    /// These rights with the wanted attributes in place of its own.
+    /// These rights with the wanted attributes in place of its own. As with `chown`, a program does
+    /// not come to run as its new owner or group unless the wanted mode says so.
     pub(super) fn with(self, wanted: &Attributes) -> Self {
+        let (uid, gid) = (
+            wanted.uid.unwrap_or(self.uid),
+            wanted.gid.unwrap_or(self.gid),
+        );
+        let setuid = if uid == self.uid { 0o4000 } else { 0 };
+        let setgid = if gid == self.gid { 0o2000 } else { 0 };
+        let kept = self.mode & (setuid | setgid | 0o1777);
         Self {
-            uid: wanted.uid.unwrap_or(self.uid),
-            gid: wanted.gid.unwrap_or(self.gid),
-            mode: wanted.mode.unwrap_or(self.mode) & 0o7777,
+            uid,
+            gid,
+            mode: wanted.mode.unwrap_or(kept) & 0o7777,
         }
     }
 
@@ -113,8 +121,14 @@ pub(super) fn set_in_place(target: &Target<'_>, wanted: &Attributes, sync: bool)
     }
     refuse_foreign_hard_link(&target.directory, &before, "chmod", target.path)?;
     let inode = Inode::reference(target, &found);
+    // A directory keeps its setgid bit.
+    let kept = (kind(&before) == FileKind::Directory).then(|| mode(&before));
+    let wanted = Attributes {
+        mode: wanted.mode.or(kept),
+        ..*wanted
+    };
     let before = Rights::of(&before);
-    let set = set_or_learn(target, before.with(wanted), &inode);
+    let set = set_or_learn(target, before.with(&wanted), &inode);
     if set.is_err() {
         let _first_error_counts = inode.set(before);
     } else if sync {

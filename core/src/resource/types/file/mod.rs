@@ -52,8 +52,9 @@ properties! {
     ///             content: "Welcome to {{ Facts.host.info.hostname }}\n"
     /// ```
     ///
-    /// Give `owner`, `group` and `mode` together, or only `mode`, or none of them. What is left out
-    /// stays as it is; a new file belongs to the caller and has the mode 0644.
+    /// `owner`, `group` and `mode` are each optional. What is left out stays as it is, except that a
+    /// new owner or group does not get the setuid or setgid bit of a file. A new file belongs to the
+    /// caller and has the mode 0644.
     ///
     /// `source` copies a file as it is. To have the `{{ }}` in a file computed, use
     /// `content: "{{ template('motd.templ') }}"`.

@@ -31,27 +31,6 @@ impl File<Field<Text>> {
         if self.content.is_some() && self.source.is_some() {
             return Err(block.fault("source", "content and source cannot be used together"));
         }
-        // As in the reference, a file that is given to somebody needs all three.
-        let is_given = self.owner.is_some() || self.group.is_some();
-        if self.ensure != Ensure::Absent && self.into.is_none() && is_given {
-            let missing = |key: &str| {
-                let text = format!(
-                    "{key} is missing: give owner, group and mode, or only mode, or none of them"
-                );
-                Err(block.fault(key, text))
-            };
-            match self {
-                Self { owner: None, .. } => return missing("owner"),
-                Self { group: None, .. } => return missing("group"),
-                // What is copied has the modes of the source.
-                Self {
-                    mode: None,
-                    recurse: false,
-                    ..
-                } => return missing("mode"),
-                _ => {}
-            }
-        }
         self.check_tree(block)?;
         if self.force && self.ensure == Ensure::Present {
             let text = "force is only for ensure: absent and ensure: directory";
