@@ -3,7 +3,7 @@
 //! The region is between the lines `# BEGIN ccm ID` and `# END ccm ID`. Bytes outside of it are
 //! never changed, and [`remove`] restores exactly the bytes that [`put`] found. If a file has no
 //! final newline, `put` adds one before the region and writes the end mark without one, by which
-//! `remove` recognises the case.
+//! `remove` recognises the case. If all lines of a file end in CRLF, so do those of the region.
 
 use alloc::format;
 use alloc::string::String;
@@ -26,7 +26,7 @@ pub struct Region<'a> {
 /// The position of a new region.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Position {
-    /// Before everything else.
+    /// Before everything but a byte-order mark and a first line such as `#!/bin/sh`.
     Start,
     /// At the end of the file.
     #[default]
@@ -60,26 +60,35 @@ pub fn put(existing: Option<&[u8]>, region: &Region<'_>, content: &[u8]) -> Resu
     }
     let existing = existing.unwrap_or_default();
     let mut file = Vec::with_capacity(existing.len() + content.len() + 2 * marks.end.len() + 8);
-    match marks.find(existing)? {
-        Some(found) => {
+    let newline = newline(existing);
+    let start = start(existing).filter(|_| region.position == Position::Start);
+    match (marks.find(existing)?, start) {
+        // A region above `#!` keeps the script from running: it is moved below that line.
+        (Some(found), Some(_))
+            if found.whole.start == 0 && existing[found.whole.end..].starts_with(b"\n#!") =>
+        {
+            return put(Some(&existing[found.whole.end + 1..]), region, content);
+        }
+        (Some(found), _) => {
             file.extend_from_slice(&existing[..found.inside.start]);
-            push_lines(&mut file, content);
+            push_lines(&mut file, content, newline);
             file.extend_from_slice(&existing[found.inside.end..]);
         }
-        None if region.position == Position::Start => {
-            marks.write(&mut file, content);
-            file.push(b'\n');
-            file.extend_from_slice(existing);
+        (None, Some(start)) => {
+            file.extend_from_slice(&existing[..start]);
+            marks.write(&mut file, content, newline);
+            file.extend_from_slice(newline);
+            file.extend_from_slice(&existing[start..]);
         }
-        None => {
+        (None, None) => {
             file.extend_from_slice(existing);
             let whole_lines = existing.last().is_none_or(|&last| last == b'\n');
             if !whole_lines {
-                file.push(b'\n');
+                file.extend_from_slice(newline);
             }
-            marks.write(&mut file, content);
+            marks.write(&mut file, content, newline);
             if whole_lines {
-                file.push(b'\n');
+                file.extend_from_slice(newline);
             }
         }
     }
@@ -97,7 +106,7 @@ pub fn remove(existing: &[u8], region: &Region<'_>) -> Result<Rest> {
     let (mut before, mut after) = (&existing[..found.whole.start], &existing[found.whole.end..]);
     match after.strip_prefix(b"\n") {
         Some(rest) => after = rest,
-        None => before = before.strip_suffix(b"\n").unwrap_or(before),
+        None => before = before.strip_suffix(newline(existing)).unwrap_or(before),
     }
     if before.is_empty() && after.is_empty() {
         return Ok(Rest::Nothing);
@@ -194,13 +203,18 @@ impl Marks {
     }
 
     /// Writes both marks and the content, without a newline after the end mark.
-    fn write(&self, file: &mut Vec<u8>, content: &[u8]) {
+    fn write(&self, file: &mut Vec<u8>, content: &[u8], newline: &[u8]) {
         file.extend_from_slice(self.begin.as_bytes());
-        file.push(b'\n');
-        push_lines(file, content);
+        file.extend_from_slice(newline);
+        push_lines(file, content, newline);
         file.extend_from_slice(self.end.as_bytes());
     }
 }
+
+const BOM: &[u8] = b"\xef\xbb\xbf";
+
+/// The starts of lines that have a meaning only as the first line of a file.
+const FIRST_LINES: [&[u8]; 3] = [b"#!", b"<?", b"#cloud-config"];
 
 const BLANKS: [char; 2] = [' ', '\t'];
 
@@ -213,9 +227,9 @@ fn trimmed(line: &[u8]) -> &[u8] {
     &line[first..=last]
 }
 
-/// The lines of a file, each with its newline.
+/// The lines of a file, each with its newline, after the byte-order mark.
 fn lines(file: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    let mut start = 0;
+    let mut start = if file.starts_with(BOM) { BOM.len() } else { 0 };
     core::iter::from_fn(move || {
         let rest = file.get(start..).filter(|rest| !rest.is_empty())?;
         let length = rest
@@ -228,10 +242,28 @@ fn lines(file: &[u8]) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-fn push_lines(file: &mut Vec<u8>, content: &[u8]) {
-    file.extend_from_slice(content);
-    if content.last().is_some_and(|&last| last != b'\n') {
-        file.push(b'\n');
+/// The offset for a new region at the start; `None` if the region can only be appended.
+fn start(file: &[u8]) -> Option<usize> {
+    let first = lines(file).next()?;
+    let line = &file[first.clone()];
+    if FIRST_LINES.iter().any(|start| line.starts_with(start)) {
+        return line.ends_with(b"\n").then_some(first.end);
+    }
+    Some(first.start)
+}
+
+/// The line end of a file: CRLF only if it has no other.
+fn newline(file: &[u8]) -> &'static [u8] {
+    let is_bare = |line: &[u8]| line.ends_with(b"\n") && !line.ends_with(b"\r\n");
+    let is_crlf = file.contains(&b'\n') && !lines(file).any(|line| is_bare(&file[line]));
+    if is_crlf { b"\r\n" } else { b"\n" }
+}
+
+fn push_lines(file: &mut Vec<u8>, content: &[u8], newline: &[u8]) {
+    for line in content.split_inclusive(|&byte| byte == b'\n') {
+        let text = line.strip_suffix(newline).or(line.strip_suffix(b"\n"));
+        file.extend_from_slice(text.unwrap_or(line));
+        file.extend_from_slice(newline);
     }
 }
 
@@ -279,9 +311,9 @@ mod tests {
         let file = put(Some(file), &NET, b"new\n").unwrap();
         assert_eq!(
             file,
-            b"a\r\n  # BEGIN ccm network/node-names \r\nnew\n\t# END ccm network/node-names"
+            b"a\r\n  # BEGIN ccm network/node-names \r\nnew\r\n\t# END ccm network/node-names"
         );
-        assert_eq!(content(&file, &NET).unwrap(), Some(&b"new\n"[..]));
+        assert_eq!(content(&file, &NET).unwrap(), Some(&b"new\r\n"[..]));
     }
 
     #[test]

@@ -95,7 +95,7 @@ properties! {
         into: Option<Into>,
         /// the characters that start a comment in the file
         comment: Text = "#".into(),
-        /// where a new region goes
+        /// where a new region goes; a first line such as #!/bin/sh stays first
         position: Position = Position::End,
         /// the content is a template
         template: bool = true,
