@@ -22,6 +22,7 @@
 //! run, `forecast` knows what a dry run would have created so far, `together` finds resources that
 //! can be changed in one step, and `nested` runs child manifests.
 
+mod announce;
 pub mod api;
 mod ending;
 pub mod event;
@@ -263,6 +264,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
 
 /// Prepares the refreshes that are due for this manifest.
 fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
+    announce::paths(plan, run, stage);
     for resource in &plan.resources {
         let known = &stage.session.known;
         known.expect(resource.kind.name, &resource.common.name);

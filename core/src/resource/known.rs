@@ -18,6 +18,7 @@ use super::system::parsed::ParsedFiles;
 use super::system::text_file;
 use super::types::{cron, package, service};
 use crate::error::Result;
+use super::system::managed::Managed;
 use crate::host::Host;
 use crate::value::{NameMap, Text};
 
@@ -31,6 +32,8 @@ pub struct Known {
     names: RefCell<BTreeMap<&'static str, BTreeSet<Text>>>,
     /// For the name of each cron job, whether several resources have it.
     jobs: RefCell<NameMap<bool>>,
+    /// The paths of all resources.
+    pub(crate) managed: AssertUnwindSafe<Managed>,
     /// The installed packages.
     pub(super) packages: package::Known,
     /// The state of the services.

@@ -7,6 +7,7 @@ pub mod diff;
 pub(crate) mod download;
 pub(crate) mod entries;
 pub(crate) mod layout;
+pub(crate) mod managed;
 pub(crate) mod owner;
 pub(crate) mod parsed;
 pub(crate) mod paths;

@@ -11,6 +11,7 @@ use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
 use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::managed::Managed;
 use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
 use crate::resource::system::{download, owner};
@@ -25,6 +26,7 @@ pub(super) fn carry_out(
     wanted: &File,
     common: &Common,
     action: &Action,
+    managed: &Managed,
     host: &mut dyn Host,
 ) -> Result<Done> {
     let path = &*common.name;
@@ -51,7 +53,7 @@ pub(super) fn carry_out(
         Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
         Action::MakeDirectory => {
             make_parents(path, &attributes, host)?;
-            let mode = tree::copied_mode(wanted, host).or(attributes.mode);
+            let mode = tree::copied_mode(wanted, managed, host).or(attributes.mode);
             host.make_directory(path, &Attributes { mode, ..attributes })?;
         }
         Action::Write { .. } => {
@@ -67,7 +69,7 @@ pub(super) fn carry_out(
         Action::Copy(_) => {}
     }
     if wanted.is_tree() {
-        tree::copy(wanted, path, &attributes, host)?;
+        tree::copy(wanted, path, &attributes, managed, host)?;
     }
     Ok(done)
 }
@@ -77,11 +79,12 @@ pub(super) fn difference(
     wanted: &File,
     common: &Common,
     action: &Action,
+    managed: &Managed,
     host: &dyn Host,
 ) -> Option<Difference> {
     let path = &*common.name;
     if wanted.is_tree() {
-        return tree::difference(wanted, path, host).ok();
+        return tree::difference(wanted, path, managed, host).ok();
     }
     let old = Side::of(path, host);
     let new = match action {

@@ -7,6 +7,7 @@ use super::{Ensure, File, Position};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Stat};
 use crate::resource::Common;
+use crate::resource::system::managed::Managed;
 use crate::text::region::{self, Region, Rest};
 
 /// Maximum size of a file with a region.
@@ -21,6 +22,22 @@ pub(super) enum After {
     Bytes(Vec<u8>),
     /// The file is removed: it contains only the region, which is to be removed.
     Gone,
+}
+
+/// Refuses a region that an earlier resource of the run has given other content.
+pub(super) fn claim(wanted: &File, common: &Common, managed: &Managed) -> Result<()> {
+    let (Some(_), Ensure::Present, Some(content)) = (wanted.into, wanted.ensure, &wanted.content)
+    else {
+        return Ok(());
+    };
+    let (path, Region { id, comment, .. }) = (&common.name, region_of(wanted, common));
+    if managed.claim_block(&format!("{path}\n{comment}\n{id}"), &content.0) {
+        return Ok(());
+    }
+    let text = format!(
+        "an earlier resource has a block with the same marks in {path}: give this one an alias"
+    );
+    Err(Error::invalid(text).about("into"))
 }
 
 /// Compares the file with the wanted region. `found` is what is at the path.

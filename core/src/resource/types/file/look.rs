@@ -11,6 +11,7 @@ use crate::error::{Cause, Error, Result};
 use crate::host::{FileKind, Files, Host, Stat};
 use crate::resource::Common;
 use crate::resource::property::RawText;
+use crate::resource::system::managed::Managed;
 
 /// Reads the state of the path.
 ///
@@ -18,7 +19,12 @@ use crate::resource::property::RawText;
 /// When the state cannot be read, or when ccm never makes the change: a directory where a file is
 /// wanted and the reverse, the content of a FIFO or device, the attributes of what a symlink leads
 /// to.
-pub(super) fn observe(wanted: &File, common: &Common, host: &dyn Host) -> Result<State> {
+pub(super) fn observe(
+    wanted: &File,
+    common: &Common,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<State> {
     let path = &*common.name;
     let found = match host.stat(path) {
         // Nothing can be below a file.
@@ -61,7 +67,7 @@ pub(super) fn observe(wanted: &File, common: &Common, host: &dyn Host) -> Result
         state.modeless = host.modeless(path);
     }
     if wanted.is_tree() {
-        state.tree = tree::compare(wanted, path, host)?;
+        state.tree = tree::compare(wanted, path, managed, host)?;
     }
     match difference(wanted, &state) {
         Some((Action::SetAttributes(_), _)) if state.is_link() => {

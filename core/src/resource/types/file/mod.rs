@@ -7,7 +7,7 @@
 //! - `place` finds the end of a symlink that is to be followed.
 //! - `read` checks the properties of a manifest, `look` compares them with the machine.
 //! - `difference` decides what is to be done, `act` does it.
-//! - `tree` copies a directory with everything in it.
+//! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
 //! - `backup` keeps the old content.
 //! - `block` changes a region of a file.
 
@@ -28,6 +28,7 @@ use crate::value::Text;
 mod act;
 mod backup;
 mod block;
+mod keep;
 mod look;
 mod metadata;
 mod place;
@@ -75,13 +76,16 @@ properties! {
         group: Option<Text>,
         /// permission bits, as 0644. Directories also get x where they have r or w. With recurse,
         /// programs get x where they have r; if mode is left out, all modes of the source are kept
+/// (setuid and setgid of a file only if the copy has the same owner and group, and no other user
+/// can replace the source)
         mode: Option<Mode>,
         /// copy everything in the source, which is a directory
         recurse: bool = false,
-        /// remove what the source does not have
+        /// remove what the source does not have and no other resource manages. A nested manifest that
+/// is applied later is not known yet: name its files in keep
         purge: bool = false,
         /// what purge leaves alone: names or paths below the directory, in which * stands for any
-        /// text
+        /// text, ? for a character, and `[0-9]` for one of these
         keep: Vec<Text>,
         /// manage the file or directory that a symlink leads to, not the symlink
         follow: bool = false,
@@ -91,7 +95,8 @@ properties! {
         parents: bool = false,
         /// replace the content of an existing file
         replace: bool = true,
-        /// manage only a marked region of the file, and leave the rest alone
+        /// manage only a marked region of the file, and leave the rest alone. Each further region in
+/// the same file needs an alias
         into: Option<Into>,
         /// the characters that start a comment in the file
         comment: Text = "#".into(),
@@ -166,7 +171,8 @@ impl Resource for File {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let common = place::followed(self, cx.common, host)?;
-        look::observe(self, &common, host)
+        block::claim(self, &common, &cx.known.managed)?;
+        look::observe(self, &common, &cx.known.managed, host)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -180,7 +186,7 @@ impl Resource for File {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let common = place::followed(self, cx.common, host)?;
-        act::carry_out(self, &common, action, host)
+        act::carry_out(self, &common, action, &cx.known.managed, host)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
@@ -196,7 +202,7 @@ impl Resource for File {
         host: &dyn Host,
     ) -> Option<crate::resource::Difference> {
         let common = place::followed(self, cx.common, host).ok()?;
-        act::difference(self, &common, action, host)
+        act::difference(self, &common, action, &cx.known.managed, host)
     }
 
     fn unseen(&self) -> Cow<'static, str> {
@@ -221,8 +227,14 @@ impl Resource for File {
     }
 
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {
-        let common = place::followed(self, cx.common, host)?;
-        verify(self, &common, host)
+        let state = self.observe(cx, host)?;
+        match difference(self, &state) {
+            None => Ok(state),
+            Some((_, differs)) => Err(Error::invalid(format!(
+                "failed to reach desired state: {}: {differs}",
+                self.ensure.word()
+            ))),
+        }
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {
@@ -521,24 +533,6 @@ impl fmt::Display for Difference {
             Self::Owner(seen) => write!(f, "the owner is {seen}"),
             Self::Group(seen) => write!(f, "the group is {seen}"),
             Self::Mode(seen, wanted) => write!(f, "the mode is {seen:04o}, not {wanted:04o}"),
-        }
-    }
-}
-
-/// Reads the state again after a change.
-///
-/// # Errors
-/// The path is still not in the wanted state. The error names the first difference.
-fn verify(wanted: &File, common: &Common, host: &dyn Host) -> Result<State> {
-    let state = look::observe(wanted, common, host)?;
-    match difference(wanted, &state) {
-        None => Ok(state),
-        Some((_, differs)) => {
-            let text: String = format!(
-                "failed to reach desired state: {}: {differs}",
-                wanted.ensure.word()
-            );
-            Err(Error::invalid(text))
         }
     }
 }

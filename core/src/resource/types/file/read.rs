@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{Ensure, File};
+use super::{Ensure, File, keep};
 use crate::error::Result;
 use crate::render::{Field, has_expression};
 use crate::resource::Common;
@@ -77,6 +77,12 @@ impl File<Field<Text>> {
         }
         if self.purge && !self.recurse {
             return fault("purge", "purge needs recurse: true");
+        }
+        if let Some(pattern) = self.keep.iter().find(|it| keep::is_unsupported(it)) {
+            return fault(
+                "keep",
+                &format!("keep supports *, ? and [a-z], found {pattern}"),
+            );
         }
         if !self.keep.is_empty() && !self.purge {
             return fault("keep", "keep needs purge: true");

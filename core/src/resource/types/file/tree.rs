@@ -7,10 +7,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::keep::Keep;
 use super::{File, Source};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Stat};
 use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::managed::{Managed, with_parents};
 use crate::resource::system::{purge, real_path};
 use crate::text::path;
 
@@ -54,8 +56,13 @@ enum Step {
 }
 
 /// Counts the differences between the source and the directory.
-pub(super) fn compare(wanted: &File, top: &str, host: &dyn Host) -> Result<Changes> {
-    let (removed, written) = changes(wanted, top, host)?;
+pub(super) fn compare(
+    wanted: &File,
+    top: &str,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<Changes> {
+    let (removed, written) = changes(wanted, top, managed, host)?;
     Ok(Changes {
         written: written.len(),
         removed: removed.len(),
@@ -63,8 +70,13 @@ pub(super) fn compare(wanted: &File, top: &str, host: &dyn Host) -> Result<Chang
 }
 
 /// Shows the differences between the source and the directory.
-pub(super) fn difference(wanted: &File, top: &str, host: &dyn Host) -> Result<Difference> {
-    let (removed, written) = changes(wanted, top, host)?;
+pub(super) fn difference(
+    wanted: &File,
+    top: &str,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<Difference> {
+    let (removed, written) = changes(wanted, top, managed, host)?;
     let show = |(path, step, attributes): &(String, Step, Attributes)| match step {
         Step::Copy(source) => {
             let is_private = attributes.mode.is_some_and(|mode| mode & 0o004 == 0);
@@ -78,7 +90,12 @@ pub(super) fn difference(wanted: &File, top: &str, host: &dyn Host) -> Result<Di
 }
 
 /// The paths to remove, and the steps that create or change something.
-fn changes(wanted: &File, top: &str, host: &dyn Host) -> Result<(Vec<String>, Steps)> {
+fn changes(
+    wanted: &File,
+    top: &str,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<(Vec<String>, Steps)> {
     let ids = (
         super::number(wanted.owner.as_deref(), |name| host.user(name))?,
         super::number(wanted.group.as_deref(), |name| host.group(name))?,
@@ -89,7 +106,7 @@ fn changes(wanted: &File, top: &str, host: &dyn Host) -> Result<(Vec<String>, St
         mode: None,
     };
     let (mut removed, mut written) = (Vec::new(), Vec::new());
-    for (path, step, attributes) in steps(wanted, top, &owner, host)? {
+    for (path, step, attributes) in steps(wanted, top, &owner, managed, host)? {
         match step {
             Step::Remove | Step::RemoveTree => removed.push(path),
             Step::MakeDirectory | Step::Copy(_) | Step::Link(_) | Step::SetAttributes => {
@@ -105,9 +122,13 @@ pub(super) fn copy(
     wanted: &File,
     top: &str,
     owner: &Attributes,
+    managed: &Managed,
     host: &mut dyn Host,
 ) -> Result<()> {
-    for (path, step, attributes) in steps(wanted, top, owner, host)? {
+    for (path, step, attributes) in steps(wanted, top, owner, managed, host)? {
+        if matches!(step, Step::Remove | Step::RemoveTree) {
+            managed.add_purged(&path);
+        }
         match step {
             Step::MakeDirectory => host.make_directory(&path, &attributes)?,
             Step::Copy(source) => {
@@ -125,15 +146,23 @@ pub(super) fn copy(
 }
 
 /// The mode that a new directory takes from its source. A private directory stays private.
-pub(super) fn copied_mode(wanted: &File, host: &dyn Host) -> Option<u32> {
+pub(super) fn copied_mode(wanted: &File, managed: &Managed, host: &dyn Host) -> Option<u32> {
     let is_copied = wanted.is_tree() && wanted.mode.is_none();
     let Source(source) = wanted.source.as_ref().filter(|_| is_copied)?;
-    Some(host.stat_target(source).ok()??.mode & 0o755)
+    let mode = host.stat_target(source).ok()??.mode;
+    // The folder of a tarball is private whatever the tarball says.
+    (!managed.is_unpacked(source)).then_some(mode)
 }
 
 type Steps = Vec<(String, Step, Attributes)>;
 
-fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Result<Steps> {
+fn steps(
+    wanted: &File,
+    top: &str,
+    owner: &Attributes,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<Steps> {
     let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
     match host.stat_target(source)? {
         Some(found) if found.kind == FileKind::Directory => {}
@@ -155,7 +184,8 @@ fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Resul
         return Err(Error::invalid(text).about("source"));
     }
     let mut walk = Walk {
-        keep: wanted.keep.iter().map(|it| relative(it, top)).collect(),
+        keep: Keep::new(&wanted.keep, top),
+        managed,
         wanted,
         owner,
         host,
@@ -165,15 +195,9 @@ fn steps(wanted: &File, top: &str, owner: &Attributes, host: &dyn Host) -> Resul
     Ok(walk.steps)
 }
 
-/// One spelling for a pattern of `keep`: `data/`, `./data`, `/data` and the full path are `data`.
-fn relative(pattern: &str, top: &str) -> String {
-    let pattern = path::clean(pattern);
-    let below = pattern.strip_prefix(&format!("{top}/")).unwrap_or(&pattern);
-    below.trim_start_matches('/').into()
-}
-
 struct Walk<'a> {
-    keep: Vec<String>,
+    keep: Keep,
+    managed: &'a Managed,
     wanted: &'a File,
     owner: &'a Attributes,
     host: &'a dyn Host,
@@ -207,7 +231,7 @@ impl Walk<'_> {
         }
         for name in self.host.list(&here)? {
             let below = format!("{below}{name}");
-            if names.binary_search(&name).is_err() && !self.is_kept(&below) {
+            if names.binary_search(&name).is_err() && !self.keep.has(&below) {
                 self.surplus(top, &below, depth)?;
             }
         }
@@ -228,7 +252,7 @@ impl Walk<'_> {
             let text = format!("{path} and {from}: one is a directory, the other is not");
             return Err(Error::invalid(text));
         }
-        let attributes = self.attributes(&source);
+        let attributes = self.attributes(from, &source, found.as_ref());
         let step = match (source.kind, &found) {
             (FileKind::Special(_), _) => {
                 let text = format!("{from} is a FIFO, socket or device, which is not copied");
@@ -271,9 +295,13 @@ impl Walk<'_> {
         (is_wrong && self.host.modeless(path).is_none()).then_some(Step::SetAttributes)
     }
 
-    fn attributes(&self, source: &Stat) -> Attributes {
+    fn attributes(&self, from: &str, source: &Stat, found: Option<&Stat>) -> Attributes {
         let mode = match (self.wanted.mode, source.kind) {
-            (None, _) => source.mode & 0o777,
+            (None, FileKind::Directory) => source.mode,
+            (None, _) if source.mode & 0o6000 != 0 && self.keeps_ids(from, source, found) => {
+                source.mode
+            }
+            (None, _) => source.mode & 0o1777,
             (Some(mode), FileKind::Directory) => mode.of_directory(),
             (Some(mode), _) if source.mode & 0o111 != 0 => mode.bits() | (mode.bits() & 0o444) >> 2,
             (Some(mode), _) => mode.bits(),
@@ -284,12 +312,22 @@ impl Walk<'_> {
         }
     }
 
-    /// Removes something that the source does not have, except for what is kept in it.
+    /// Whether a copy with setuid or setgid would run as the same user and group as its source.
+    fn keeps_ids(&self, from: &str, source: &Stat, found: Option<&Stat>) -> bool {
+        let (uid, gid) = found.map_or(self.host.current(), |found| (found.uid, found.gid));
+        let ids = (self.owner.uid.unwrap_or(uid), self.owner.gid.unwrap_or(gid));
+        ids == (source.uid, source.gid) && is_protected(from, self.host)
+    }
+
+    /// Removes something that the source does not have, except for what is kept or managed.
     fn surplus(&mut self, top: &str, below: &str, depth: usize) -> Result<()> {
         let path = path::join(&[top, below]);
+        if self.managed.has(&path) {
+            return Ok(());
+        }
         let found = purge::stat_listed(&path, self.host)?;
         let is_directory = found.is_some_and(|found| found.kind == FileKind::Directory);
-        if is_directory && !self.keep.is_empty() {
+        if is_directory && (!self.keep.is_empty() || self.managed.has_below(&path)) {
             purge::require_unmounted(&path, self.host)?;
             let before = self.steps.len();
             self.directory(None, top, &format!("{below}/"), depth - 1)?;
@@ -313,59 +351,19 @@ impl Walk<'_> {
         let removed = steps.iter().filter(|(it, ..)| path::parent(it) == path);
         Ok(removed.count() == self.host.list(path)?.len())
     }
-
-    /// Whether `keep` has the name or the path of an entry, or of a directory above it.
-    fn is_kept(&self, below: &str) -> bool {
-        let above = below
-            .match_indices('/')
-            .filter_map(|(end, _)| below.get(..end));
-        above.chain([below]).any(|path| {
-            let mut patterns = self.keep.iter();
-            patterns.any(|pattern| fits(pattern, path) || fits(pattern, path::name(path)))
-        })
-    }
 }
 
-/// Whether a text matches a pattern in which `*` stands for any text.
-fn fits(pattern: &str, text: &str) -> bool {
-    let Some((first, rest)) = pattern.split_once('*') else {
-        return pattern == text;
+/// Whether only root and the caller can replace what is at a path.
+fn is_protected(path: &str, host: &dyn Host) -> bool {
+    let is_safe = |stat: Stat| {
+        let is_shared = stat.mode & 0o022 != 0 && stat.mode & 0o1000 == 0;
+        !is_shared && [0, host.current().0].contains(&stat.uid)
     };
-    let Some(mut left) = text.strip_prefix(first) else {
-        return false;
+    let path = if path::is_absolute(path) {
+        path.into()
+    } else {
+        format!("./{path}")
     };
-    let mut pieces: Vec<&str> = rest.split('*').collect();
-    let last = pieces.pop().unwrap_or_default();
-    for piece in pieces {
-        match left.split_once(piece) {
-            Some((_, after)) => left = after,
-            None => return false,
-        }
-    }
-    left.ends_with(last)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::fits;
-
-    #[test]
-    fn an_asterisk_stands_for_any_text() {
-        for (pattern, text) in [
-            ("a", "a"),
-            ("*.conf", "x.conf"),
-            ("a*b*c", "a1b2c"),
-            ("*", ""),
-        ] {
-            assert!(fits(pattern, text), "{pattern} {text}");
-        }
-        for (pattern, text) in [
-            ("a", "ab"),
-            ("*.conf", "x.con"),
-            ("a*b*c", "acb"),
-            ("ab*ba", "aba"),
-        ] {
-            assert!(!fits(pattern, text), "{pattern} {text}");
-        }
-    }
+    let mut above = with_parents(&path).skip(1).filter(|it| !it.is_empty());
+    above.all(|directory| host.stat(directory).ok().flatten().is_some_and(is_safe))
 }

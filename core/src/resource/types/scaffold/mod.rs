@@ -69,7 +69,8 @@ properties! {
         right_delimiter: Option<Text>,
         /// data for the templates, instead of that of the manifest
         data: Option<Map>,
-        /// remove all other files in the directory
+        /// remove all other files in the directory, except those of other resources. A nested manifest
+/// that is applied later is not known yet
         purge: bool = false,
         /// commands that change new files, such as a formatter. The pattern is for the name without
         /// its directory; {} is the path
@@ -117,7 +118,7 @@ impl Resource for Scaffold {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let target = &*cx.common.name;
         let record = Record::read(target, host)?;
-        target::find(self, target, &record, host).map(State)
+        target::find(self, target, &record, &cx.known.managed, host).map(State)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -149,9 +150,14 @@ impl Resource for Scaffold {
         let target = &*cx.common.name;
         // The state is read again: an action holds no files.
         let record = Record::read(target, host)?;
-        let found = target::find(self, target, &record, host)?;
+        let found = target::find(self, target, &record, &cx.known.managed, host)?;
         match action {
-            Action::Render(_) => self.write(target, &found, record, host)?,
+            Action::Render(_) => {
+                self.write(target, &found, record, host)?;
+                for name in &found.foreign {
+                    cx.known.managed.add_purged(&path::join(&[target, name]));
+                }
+            }
             Action::Remove(_) => {
                 target::remove(target, &found.existing, None, host)?;
                 Record::remove(target, host)?;
@@ -168,7 +174,7 @@ impl Resource for Scaffold {
     ) -> Option<Difference> {
         let target = &*cx.common.name;
         let record = Record::read(target, host).ok()?;
-        let found = target::find(self, target, &record, host).ok()?;
+        let found = target::find(self, target, &record, &cx.known.managed, host).ok()?;
         let (removed, written) = match action {
             Action::Render(_) => (found.foreign, found.wrong),
             Action::Remove(_) => (found.existing, Vec::new()),

@@ -9,6 +9,7 @@ use super::record::Record;
 use super::{Ensure, Scaffold, not_a_directory, post};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
+use crate::resource::system::managed::Managed;
 use crate::resource::system::purge;
 use crate::text::path;
 
@@ -37,6 +38,7 @@ pub(super) fn find(
     scaffold: &Scaffold,
     target: &str,
     record: &Record,
+    managed: &Managed,
     host: &dyn Host,
 ) -> Result<Found> {
     let mut found = Found::default();
@@ -86,7 +88,7 @@ pub(super) fn find(
     }
     if scaffold.purge {
         purge::require_outside(scaffold.source.directory(), target, host)?;
-        foreign(target, "", scaffold, &mut found.foreign, host)?;
+        foreign(target, "", scaffold, &mut found.foreign, managed, host)?;
     }
     Ok(found)
 }
@@ -137,11 +139,13 @@ fn is_reachable(target: &str, name: &str, host: &dyn Files) -> Result<bool> {
 const MOST: usize = 100_000;
 
 /// Lists the files that are not rendered, and directories that are empty and not in the source.
+/// What other resources manage is left out.
 fn foreign(
     target: &str,
     name: &str,
     scaffold: &Scaffold,
     found: &mut Vec<String>,
+    managed: &Managed,
     host: &dyn Host,
 ) -> Result<()> {
     let directory = path::join(&[target, name]);
@@ -154,7 +158,8 @@ fn foreign(
         return Err(Error::limit(text));
     }
     let entries = host.list(&directory)?;
-    if entries.is_empty() && !name.is_empty() && !scaffold.source.directories().contains(name) {
+    let is_needed = name.is_empty() || scaffold.source.directories().contains(name);
+    if entries.is_empty() && !is_needed && !managed.has_below(&directory) {
         found.push(name.into());
     }
     for entry in entries {
@@ -163,11 +168,14 @@ fn foreign(
             name => format!("{name}/{entry}"),
         };
         let path = path::join(&[target, &inner]);
+        if managed.has(&path) && !scaffold.source.directories().contains(&inner) {
+            continue;
+        }
         if purge::stat_listed(&path, host)?.is_some_and(|it| it.kind == FileKind::Directory) {
             if !scaffold.source.directories().contains(&inner) {
                 purge::require_unmounted(&path, host)?;
             }
-            foreign(target, &inner, scaffold, found, host)?;
+            foreign(target, &inner, scaffold, found, managed, host)?;
         } else if !scaffold.source.files().contains_key(&inner) {
             found.push(inner);
         }

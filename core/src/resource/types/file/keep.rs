@@ -1,0 +1,99 @@
+//! `keep`: the patterns of what `purge` leaves alone.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::resource::system::managed::with_parents;
+use crate::text::{glob, path};
+use crate::value::Text;
+
+/// The patterns in the syntax of [`glob`].
+pub(super) struct Keep(Vec<String>);
+
+impl Keep {
+    /// `top` is the directory that is purged.
+    pub(super) fn new(patterns: &[Text], top: &str) -> Self {
+        let mut all = Vec::new();
+        for pattern in patterns {
+            let pattern = flattened(&relative(pattern, top));
+            // A name that has brackets or backslashes itself is kept too.
+            all.push(pattern.replace('\\', "\\\\").replace('[', "\\["));
+            all.push(translated(&pattern));
+        }
+        Self(all)
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Whether a pattern matches the name or the path of an entry, or of a directory above it.
+    pub(super) fn has(&self, below: &str) -> bool {
+        let fits = |text: &str| self.0.iter().any(|pattern| glob::matches(pattern, text));
+        with_parents(below).any(|path| fits(&flattened(path)) || fits(path::name(path)))
+    }
+}
+
+/// Whether a pattern has syntax of the shell that would keep nothing here.
+pub(super) fn is_unsupported(pattern: &str) -> bool {
+    let braces = pattern
+        .split_once('{')
+        .and_then(|(_, rest)| rest.rsplit_once('}'));
+    braces.is_some_and(|(inner, _)| inner.contains(',') || inner.contains(".."))
+        || translated(pattern).contains("[[:")
+}
+
+/// One spelling for a pattern of `keep`: `data/`, `./data`, `/data` and the full path are `data`.
+fn relative(pattern: &str, top: &str) -> String {
+    let pattern = path::clean(pattern);
+    let below = pattern.strip_prefix(&format!("{top}/")).unwrap_or(&pattern);
+    below.trim_start_matches('/').into()
+}
+
+/// Hides the slashes from [`glob`], since `*` also stands for text with slashes here.
+fn flattened(text: &str) -> String {
+    text.replace('/', "\0")
+}
+
+fn translated(pattern: &str) -> String {
+    let replace = |pattern: String, (shell, own): &(&str, &str)| pattern.replace(shell, own);
+    SPELLINGS.iter().fold(pattern.into(), replace)
+}
+
+/// What the shell writes differently from [`glob`].
+const SPELLINGS: [(&str, &str); 9] = [
+    ("[!", "[^"),
+    ("-]", "\\-]"),
+    ("**\0", "*"),
+    ("[:digit:]", "0-9"),
+    ("[:xdigit:]", "0-9a-fA-F"),
+    ("[:lower:]", "a-z"),
+    ("[:upper:]", "A-Z"),
+    ("[:alpha:]", "a-zA-Z"),
+    ("[:alnum:]", "0-9a-zA-Z"),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn patterns_of_the_shell_keep_what_they_match() {
+        for (pattern, kept, removed) in [
+            ("a", "x/a/b", "ab"),
+            ("a*b*c", "a1/b2c", "acb"),
+            ("ab*ba", "abba", "aba"),
+            ("log.?", "log.1", "log.10"),
+            ("[!a]", "b", "a"),
+            ("a[_-]b", "a-b", "a.b"),
+            ("v[[:digit:]]", "v1", "vx"),
+            ("[id].js", "[id].js", "x.js"),
+            ("**/*.db", "a.db", "a.d"),
+        ] {
+            let keep = Keep::new(&[pattern.into()], "/top");
+            assert!(keep.has(kept) && !keep.has(removed), "{pattern}");
+        }
+        assert!(is_unsupported("*.{a,b}") && !is_unsupported("{1234}"));
+    }
+}
