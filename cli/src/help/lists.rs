@@ -74,6 +74,10 @@ const FILES: &[(&str, &str)] = &[
         "old content of files with `backup: true`, named by its SHA-256",
     ),
     (
+        "/var/lib/ccm/archives",
+        "which archive was unpacked where, so that a new address or an older release is noticed",
+    ),
+    (
         "/var/lib/ccm/bundles/",
         "the version of each bundle that was applied last; older ones are refused",
     ),

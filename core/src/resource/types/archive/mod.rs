@@ -10,18 +10,16 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{
-    Archive as Source, Attributes, Check, Content, Download, FileKind, Host, Stat, Unpack,
-    UnpackOptions, Written,
-};
+use crate::host::{Archive as Source, FileKind, Host, Stat};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
-use crate::resource::system::{download, owner};
 use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
 use crate::text::{address, path};
 use crate::value::{Map, Text};
 
+mod act;
 mod read;
+mod record;
 
 pub use read::{Digest, Location};
 
@@ -40,12 +38,24 @@ properties! {
     ///             creates: /opt/app-1.2/bin/app
     /// ```
     ///
-    /// `owner` and `group` are required. Directories that exist keep their owner and mode. With `cleanup`,
-    /// only `creates` decides whether it is unpacked again, so put the version into that path.
+    /// The format is recognised by content: zip (also .jar, .war, .whl), and tar that is plain or compressed
+    /// with gzip, xz, zstd or bzip2. `ccm-mini` lacks the last two. A single compressed file such as
+    /// `tool.gz` is unpacked as `tool`. xz and zstd need as much memory as their window: usually up to 8 MiB,
+    /// 64 MiB after `xz -9`. A window above 128 MiB is refused. So is content that is larger than both
+    /// 256 MiB and 100 times the archive.
+    ///
+    /// Nothing is unpacked if a member is a device, has a setuid or setgid bit, or is a link out of the
+    /// directory. A link to an installed program, as in a Python environment, is accepted. Directories that
+    /// exist keep their owner and mode, and no file is removed.
+    ///
+    /// The archive is unpacked again when `creates` is missing, when `checksum` changes (without one: the
+    /// address apart from its signature, or the content of a local file), and when another archive has
+    /// replaced the file in `creates`, or else its largest program. ccm remembers this of the last 500
+    /// archives that it has unpacked.
     pub struct Archive {
         /// the wanted state
         ensure: Ensure,
-        /// where it comes from: a web address, `file:` or a path
+        /// where it comes from: a path, or an address with `http:`, `https:`, `obj:` or `file:`
         url: Location = Location::default(),
         /// more headers for the web server
         #[secret]
@@ -71,7 +81,7 @@ properties! {
         creates: Option<Path>,
         /// remove the archive after it was unpacked
         cleanup: bool = false,
-        /// the owner of the archive and of what is in it, by name or number
+        /// the owner of the archive and of what is in it, by name or number (default: the caller)
         owner: Option<Text>,
         /// the group, by name or number
         group: Option<Text>,
@@ -111,6 +121,8 @@ impl Resource for Archive {
             .as_deref()
             .map(|path| host.stat_target(path));
         Ok(State {
+            is_outdated: self.ensure == Ensure::Present
+                && record::is_outdated(self, path, &cx.known.managed, host),
             has_no_directory: matches!(parent.transpose()?, Some(None)),
             found,
             digest,
@@ -139,23 +151,33 @@ impl Resource for Archive {
     ) -> Result<Done> {
         let path = &*cx.common.name;
         let mut done = Done::default();
+        let mut main = None;
         for step in steps {
             match step {
                 Step::Remove | Step::CleanUp => host.remove(path)?,
-                Step::Download => self.download(path, steps, host, &mut done)?,
+                Step::Download => main = self.download(path, steps, host, &mut done)?,
                 // It has been unpacked before it got its name.
                 Step::Extract if steps.contains(&Step::Download) => {}
-                Step::Extract => self.unpack(path, Source::File(path), host)?,
+                Step::Extract => main = self.unpack(path, Source::File(path), host)?,
                 Step::SetAttributes => {
                     done.had_no_effect = !host.set_attributes(path, &self.attributes(host)?)?;
                 }
             }
         }
+        let is_new = steps.contains(&Step::Download) || steps.contains(&Step::Extract);
+        if is_new && let Err(error) = record::add(self, path, main.as_deref(), host) {
+            done.warnings
+                .push(format!("a change of url may go unnoticed: {error}"));
+        }
         Ok(done)
     }
 
     fn verify(&self, cx: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
-        let seen = self.observe(cx, host)?;
+        // A record that could not be written has been reported as a warning.
+        let seen = State {
+            is_outdated: false,
+            ..self.observe(cx, host)?
+        };
         match (self.creates.as_deref(), seen.is_created) {
             (Some(creates), Some(false)) if self.ensure == Ensure::Present => {
                 Err(Error::invalid(format!(
@@ -237,6 +259,8 @@ pub struct State {
     is_created: Option<bool>,
     /// Whether `extract_parent` is given and does not exist.
     has_no_directory: bool,
+    /// Whether the files are known to come from another archive.
+    is_outdated: bool,
     /// The ids of the wanted owner and group; `None` if the machine does not know them.
     ids: (Option<u32>, Option<u32>),
 }
@@ -276,13 +300,12 @@ impl Archive {
             .as_ref()
             .filter(|found| found.kind == FileKind::Regular);
         let wanted = self.checksum.as_ref().map(|digest| digest.as_str());
-        // Only a checksum can show whether an old archive is the right one.
         let is_verified = archive.is_some() && wanted.is_some() && wanted == seen.digest.as_deref();
         let is_wrong = archive.is_some() && wanted.is_some() && !is_verified;
         let is_missing = archive.is_none() && !self.cleanup;
         let is_unpacked = seen.is_created.unwrap_or(!seen.has_no_directory);
         let mut steps = Vec::new();
-        if is_wrong || is_missing || !is_unpacked {
+        if is_wrong || is_missing || !is_unpacked || seen.is_outdated {
             let has_to_download = !is_verified || self.extract_parent.is_none();
             steps.extend(has_to_download.then_some(Step::Download));
             steps.extend(self.extract_parent.as_ref().map(|_| Step::Extract));
@@ -302,62 +325,5 @@ impl Archive {
         self.owner.is_some() && seen.ids.0 != Some(archive.uid)
             || self.group.is_some() && seen.ids.1 != Some(archive.gid)
             || self.mode.is_some_and(|mode| mode.bits() != archive.mode)
-    }
-
-    fn attributes(&self, host: &dyn Host) -> Result<Attributes> {
-        Ok(Attributes {
-            mode: self.mode.map(Mode::bits),
-            ..owner::attributes(self.owner.as_deref(), self.group.as_deref(), host)?
-        })
-    }
-
-    /// Downloads the archive, and unpacks it if that is one of the steps.
-    fn download(
-        &self,
-        path: &str,
-        steps: &[Step],
-        host: &mut dyn Host,
-        done: &mut Done,
-    ) -> Result<()> {
-        let headers = read::headers(self);
-        let download = Download {
-            address: self.url.as_str(),
-            headers: &headers,
-            digest: self.checksum.as_ref().map(Digest::as_str),
-            limit: download::limit(self.url.as_str(), self.max_size.as_ref(), path, host),
-        };
-        if steps.contains(&Step::CleanUp) {
-            let beside = path;
-            return self.unpack(path, Source::Download { download, beside }, host);
-        }
-        let unpack = |host: &mut dyn Host, new: &str| self.unpack(path, Source::File(new), host);
-        let unpack: Option<&Check<'_>> = steps.contains(&Step::Extract).then_some(&unpack);
-        let attributes = self.attributes(host)?;
-        let content = Content::Download(download);
-        if host.write_checked(path, content, &attributes, unpack)? == Written::InPlace {
-            let warning = format!("{path} was written in place, as it could not be replaced");
-            done.warnings.push(warning);
-        }
-        Ok(())
-    }
-
-    fn unpack(&self, path: &str, archive: Source<'_>, host: &mut dyn Host) -> Result<()> {
-        let Some(into) = &self.extract_parent else {
-            return Ok(());
-        };
-        let Attributes { uid, gid, .. } = self.attributes(host)?;
-        let last = self.creates.as_deref();
-        let how = Unpack {
-            into,
-            last,
-            uid,
-            gid,
-        };
-        let options = UnpackOptions {
-            strip: self.strip.map_or(0, i32::unsigned_abs),
-            outside_links: self.outside_links,
-            single_name: read::single_name(path),
-        };
-        host.unpack_with(archive, &how, &options).map(drop)
     }
 }

@@ -1,0 +1,80 @@
+//! Downloading and unpacking an archive.
+
+use alloc::string::String;
+use core::cell::Cell;
+
+use super::{Archive, Digest, Step, read};
+use crate::error::Result;
+use crate::host::{
+    Archive as Source, Attributes, Check, Content, Download, Host, Unpack, UnpackOptions, Written,
+};
+use crate::resource::Done;
+use crate::resource::property::Mode;
+use crate::resource::system::{download, owner, paths};
+
+impl Archive {
+    pub(super) fn attributes(&self, host: &dyn Host) -> Result<Attributes> {
+        Ok(Attributes {
+            mode: self.mode.map(Mode::bits),
+            ..owner::attributes(self.owner.as_deref(), self.group.as_deref(), host)?
+        })
+    }
+
+    /// Downloads the archive, and unpacks it if that is one of the steps. Returns its main file.
+    pub(super) fn download(
+        &self,
+        path: &str,
+        steps: &[Step],
+        host: &mut dyn Host,
+        done: &mut Done,
+    ) -> Result<Option<String>> {
+        let headers = read::headers(self);
+        let download = Download {
+            address: self.url.as_str(),
+            headers: &headers,
+            digest: self.checksum.as_ref().map(Digest::as_str),
+            limit: download::limit(self.url.as_str(), self.max_size.as_ref(), path, host),
+        };
+        if steps.contains(&Step::CleanUp) {
+            let beside = path;
+            return self.unpack(path, Source::Download { download, beside }, host);
+        }
+        let main = Cell::new(None);
+        let unpack = |host: &mut dyn Host, new: &str| {
+            main.set(self.unpack(path, Source::File(new), host)?);
+            Ok(())
+        };
+        let unpack: Option<&Check<'_>> = steps.contains(&Step::Extract).then_some(&unpack);
+        let attributes = self.attributes(host)?;
+        let content = Content::Download(download);
+        if host.write_checked(path, content, &attributes, unpack)? == Written::InPlace {
+            done.warnings.push(paths::written_in_place(path));
+        }
+        Ok(main.take())
+    }
+
+    pub(super) fn unpack(
+        &self,
+        path: &str,
+        archive: Source<'_>,
+        host: &mut dyn Host,
+    ) -> Result<Option<String>> {
+        let Some(into) = &self.extract_parent else {
+            return Ok(None);
+        };
+        let Attributes { uid, gid, .. } = self.attributes(host)?;
+        let last = self.creates.as_deref();
+        let how = Unpack {
+            into,
+            last,
+            uid,
+            gid,
+        };
+        let options = UnpackOptions {
+            strip: self.strip.map_or(0, i32::unsigned_abs),
+            outside_links: self.outside_links,
+            single_name: read::single_name(path),
+        };
+        host.unpack_with(archive, &how, &options)
+    }
+}

@@ -1,0 +1,174 @@
+//! What ccm remembers of the archives that it has fetched and unpacked.
+//!
+//! The files of the machine do not show that `url` has changed, or that another release was
+//! unpacked over this one. An archive without a record counts as current.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use sha2::{Digest, Sha256};
+
+use super::Archive;
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::system::managed::Managed;
+use crate::text::secret::hide_user_info;
+use crate::text::{address, hex, path};
+
+/// A line of the file, in which the latest comes last. Unknown fields are empty.
+struct Record<'a> {
+    /// The hash of the address, which can contain a secret.
+    address: &'a str,
+    /// The SHA-256 of the archive.
+    digest: &'a str,
+    /// The hash of the properties that say where it was unpacked.
+    place: &'a str,
+    /// The hash of the path of its main file.
+    main: &'a str,
+    name: &'a str,
+}
+
+impl<'a> Record<'a> {
+    fn parse(line: &'a str) -> Option<Self> {
+        let mut fields = line.splitn(5, ' ');
+        Some(Self {
+            address: fields.next()?,
+            digest: fields.next()?,
+            place: fields.next()?,
+            main: fields.next()?,
+            name: fields.next()?,
+        })
+    }
+
+    /// Whether the recorded archive is the wanted one. A local source that is gone has not changed.
+    fn is_of(&self, wanted: &Archive, host: &dyn Host) -> bool {
+        match wanted_digest(wanted, host) {
+            Some(digest) => digest == self.digest,
+            None => {
+                !address::is_remote(wanted.url.as_str()) || self.address == address_hash(wanted)
+            }
+        }
+    }
+}
+
+/// Whether the records show that the machine has something else than the wanted archive.
+pub(super) fn is_outdated(
+    wanted: &Archive,
+    name: &str,
+    managed: &Managed,
+    host: &dyn Host,
+) -> bool {
+    let text = stored(host);
+    let latest = |fits: &dyn Fn(&Record<'_>) -> bool| {
+        text.lines().rev().filter_map(Record::parse).find(fits)
+    };
+    // A later resource of the run replaces the file on purpose, as a patch does.
+    let is_replaced = |main: &str| {
+        latest(&|it| !main.is_empty() && it.main == main).is_some_and(|last| {
+            last.name != name && !managed.comes_after(last.name, name) && !last.is_of(wanted, host)
+        })
+    };
+    let place = place_hash(wanted);
+    if let Some(own) = latest(&|it| it.name == name && it.place == place) {
+        return !own.is_of(wanted, host) || is_replaced(own.main);
+    }
+    let elsewhere = latest(&|it| it.name == name && !wanted.cleanup);
+    let is_unpacked = match (&wanted.extract_parent, &wanted.creates) {
+        (None, _) => true,
+        (Some(_), Some(creates)) => !is_replaced(&hash(creates)),
+        (Some(_), None) => elsewhere.is_none(),
+    };
+    !is_unpacked || elsewhere.is_some_and(|it| !it.is_of(wanted, host))
+}
+
+/// Records that an archive was fetched or unpacked.
+///
+/// # Errors
+/// If the state directory cannot be written.
+pub(super) fn add(
+    wanted: &Archive,
+    name: &str,
+    main: Option<&str>,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let Some(file) = file(host).filter(|_| !name.contains(['\n', '\r'])) else {
+        return Ok(());
+    };
+    let digest = wanted_digest(wanted, host).or_else(|| host.digest(name).ok());
+    let (digest, main) = (
+        digest.unwrap_or_default(),
+        main.map(hash).unwrap_or_default(),
+    );
+    let (address, place) = (address_hash(wanted), place_hash(wanted));
+    let new = format!("{address} {digest} {place} {main} {name}\n");
+    let old = stored(host);
+    let is_other = |it: Record<'_>| it.name != name || it.place != place;
+    let others = old
+        .lines()
+        .filter(|line| Record::parse(line).is_some_and(is_other));
+    let mut lines: Vec<&str> = others.chain([&*new]).collect();
+    let latest = lines.split_off(lines.len().saturating_sub(KEPT)).join("\n");
+    if latest == old {
+        return Ok(());
+    }
+    host.write_state(&file, latest.as_bytes())
+}
+
+fn file(host: &dyn Host) -> Option<String> {
+    Some(path::join(&[&host.state_directory()?, "archives"]))
+}
+
+/// The text of all records; empty if they cannot be read.
+fn stored(host: &dyn Host) -> String {
+    let bytes = file(host).and_then(|file| host.read_unfollowed(&file, LARGEST).ok());
+    String::from_utf8(bytes.unwrap_or_default()).unwrap_or_default()
+}
+
+/// The digest of the wanted archive, if it is known without asking a server.
+fn wanted_digest(wanted: &Archive, host: &dyn Host) -> Option<String> {
+    match &wanted.checksum {
+        Some(checksum) => Some(checksum.as_str().into()),
+        None => host
+            .digest(&address::local_path(wanted.url.as_str()).ok()??)
+            .ok(),
+    }
+}
+
+fn place_hash(wanted: &Archive) -> String {
+    let into = wanted.extract_parent.as_deref().unwrap_or_default();
+    let creates = wanted.creates.as_deref().unwrap_or_default();
+    hash(&format!("{into}\0{creates}\0{}", wanted.strip.unwrap_or(0)))
+}
+
+/// The hash of the address without its password and signature.
+fn address_hash(wanted: &Archive) -> String {
+    let address = hide_user_info(wanted.url.as_str());
+    let (place, query) = address.split_once('?').unwrap_or((&address, ""));
+    let kept: Vec<&str> = query.split('&').filter(|it| !is_signature(it)).collect();
+    hash(&format!("{place}?{}", kept.join("&")))
+}
+
+/// Whether a parameter of a query only grants access.
+fn is_signature(parameter: &str) -> bool {
+    let name = parameter
+        .split('=')
+        .next()
+        .unwrap_or_default()
+        .to_ascii_lowercase();
+    SIGNATURE_NAMES.split(' ').any(|known| name == known)
+        || SIGNATURE_PARTS.split(' ').any(|part| name.contains(part))
+}
+
+fn hash(text: &str) -> String {
+    hex(&Sha256::digest(text)[..16])
+}
+
+/// The parameters in signed addresses of common object stores, content networks and code hosts.
+const SIGNATURE_NAMES: &str = "sig exp jwt hmac nonce policy se st sp spr sr sv ske skt sks skv";
+const SIGNATURE_PARTS: &str = "x-amz- x-goog- signature _sig token expir auth accesskey key-pair";
+
+/// How many records are kept.
+const KEPT: usize = 500;
+/// The maximum size of the file.
+const LARGEST: u64 = 4 << 20;
