@@ -494,7 +494,16 @@ impl Network for Traced<'_> {
     }
 
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {
-        let compare = |host: &Linux| host.is_current(path, address);
+        self.is_current_with(path, address, &[])
+    }
+
+    fn is_current_with(
+        &self,
+        path: &str,
+        address: &str,
+        headers: &[(String, String)],
+    ) -> Result<bool> {
+        let compare = |host: &Linux| host.is_current_with(path, address, headers);
         self.saw("version compared", address, compare, |same| is_same(*same))
     }
 

@@ -623,6 +623,19 @@ pub trait Network {
         )))
     }
 
+    /// As [`Network::is_current`], with more headers for a web server.
+    ///
+    /// # Errors
+    /// As [`Network::is_current`].
+    fn is_current_with(
+        &self,
+        path: &str,
+        address: &str,
+        _headers: &[(String, String)],
+    ) -> Result<bool> {
+        self.is_current(path, address)
+    }
+
     /// The entries of the service registry that match a cluster, protocol, service and address, of
     /// which each may be empty or `*`: a list of records, sorted by address and port.
     ///

@@ -14,11 +14,11 @@ use core::panic::AssertUnwindSafe;
 
 use super::Resource;
 use super::system::layout::Layout;
+use super::system::managed::Managed;
 use super::system::parsed::ParsedFiles;
 use super::system::text_file;
 use super::types::{cron, package, service};
 use crate::error::Result;
-use super::system::managed::Managed;
 use crate::host::Host;
 use crate::value::{NameMap, Text};
 

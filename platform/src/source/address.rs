@@ -45,6 +45,16 @@ impl Address {
             "unsupported source {scheme}://…: {SUPPORTED} are supported"
         )))
     }
+
+    /// Adds headers to the requests to a web server.
+    #[cfg_attr(not(feature = "http"), allow(unused_variables))]
+    pub(super) fn with_headers(self, headers: &[(String, String)]) -> Self {
+        #[cfg(feature = "http")]
+        if let Self::Http(url) = self {
+            return Self::Http(url.with_headers(headers));
+        }
+        self
+    }
 }
 
 /// Checks the form of a source without reading it.

@@ -34,7 +34,7 @@ pub(crate) struct Servers {
 /// A version of a file on a server.
 #[derive(Clone)]
 struct Copy {
-    /// The SHA-256 of its address, which can contain a secret.
+    /// The SHA-256 of its address and headers, which can contain a secret.
     address: String,
     /// The SHA-256 of its content.
     digest: String,
@@ -52,15 +52,13 @@ const KEPT: usize = 200;
 const LARGEST: u64 = 1 << 20;
 
 impl Servers {
-    fn find(&self, address: &str) -> Option<Copy> {
-        let key = key(address);
+    fn find(&self, key: &str) -> Option<Copy> {
         let mut copies = self.copies.borrow_mut();
         let copies = copies.get_or_insert_with(stored);
         copies.iter().find(|copy| copy.address == key).cloned()
     }
 
-    fn add(&self, address: &str, digest: String, version: Option<String>) {
-        let address = key(address);
+    fn add(&self, address: String, digest: String, version: Option<String>) {
         let mut copies = self.copies.borrow_mut();
         let copies = copies.get_or_insert_with(stored);
         copies.retain(|copy| copy.address != address);
@@ -73,8 +71,13 @@ impl Servers {
     }
 }
 
-fn key(address: &str) -> String {
-    hex(&Sha256::digest(hide_user_info(address).as_bytes()))
+/// Headers such as `Accept` can select another file at the same address.
+fn key(address: &str, headers: &[(String, String)]) -> String {
+    let mut sum = Sha256::new_with_prefix(hide_user_info(address).as_bytes());
+    for (name, value) in headers {
+        sum.update(format!("\n{name}: {value}"));
+    }
+    hex(&sum.finalize())
 }
 
 /// The copies of earlier runs. A file that cannot be read only means that more is downloaded.
@@ -119,21 +122,31 @@ impl Linux {
 }
 
 /// Whether the regular file at a path has the content of the file at an address.
-pub(super) fn is_current(machine: &Linux, path: &str, address: &str) -> Result<bool> {
+pub(super) fn is_current(
+    machine: &Linux,
+    path: &str,
+    address: &str,
+    headers: &[(String, String)],
+) -> Result<bool> {
+    let key = key(address, headers);
     let mut version = None;
-    if let Some(copy) = machine.servers.find(address) {
+    if let Some(copy) = machine.servers.find(&key) {
         let is_same = machine.digest(path).is_ok_and(|own| own == copy.digest);
         if copy.is_fresh {
             return Ok(is_same);
         }
         version = is_same.then_some(copy.version);
     }
-    let new = Input::open_later(machine, Address::parse(address)?, version)?;
+    let new = Input::open_later(
+        machine,
+        Address::parse(address)?.with_headers(headers),
+        version,
+    )?;
     let old = match open_regular(path) {
         Err(error) if is_missing(&error) => None,
         opened => Some(opened?.0),
     };
-    compare(new, old, path, address)
+    compare(new, old, path, key)
 }
 
 /// Compares a file with what arrives, up to the first difference.
@@ -141,7 +154,7 @@ fn compare(
     mut new: Input<'_>,
     mut old: Option<std::fs::File>,
     path: &str,
-    address: &str,
+    key: String,
 ) -> Result<bool> {
     let mut sum = Sha256::new();
     let mut theirs = vec![0; Linux::CHUNK];
@@ -159,7 +172,7 @@ fn compare(
                 .read(&mut ours)
                 .map_err(|error| io_fault("read", path, &error))?;
             if rest == 0 {
-                new.note(address, sum);
+                new.note(key, sum);
             }
             return Ok(rest == 0);
         }
@@ -215,7 +228,10 @@ impl Read for Copying<'_> {
                 Err(std::io::Error::other(Error::invalid(text)))
             }
             _ => {
-                self.input.note(self.wanted.address, self.sum.clone());
+                self.input.note(
+                    key(self.wanted.address, self.wanted.headers),
+                    self.sum.clone(),
+                );
                 Ok(0)
             }
         }
@@ -224,10 +240,8 @@ impl Read for Copying<'_> {
 
 impl Input<'_> {
     /// Remembers what was received.
-    fn note(&mut self, address: &str, sum: Sha256) {
+    fn note(&mut self, key: String, sum: Sha256) {
         let version = self.answer.version.take();
-        self.machine
-            .servers
-            .add(address, hex(&sum.finalize()), version);
+        self.machine.servers.add(key, hex(&sum.finalize()), version);
     }
 }

@@ -231,7 +231,16 @@ impl Network for Linux {
     }
 
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {
-        copy::is_current(self, path, address)
+        self.is_current_with(path, address, &[])
+    }
+
+    fn is_current_with(
+        &self,
+        path: &str,
+        address: &str,
+        headers: &[(String, String)],
+    ) -> Result<bool> {
+        copy::is_current(self, path, address, headers)
     }
 
     #[cfg(feature = "nats")]

@@ -1,9 +1,17 @@
-//! How much a resource may download. A server that never stops must not fill the disk.
+//! What all downloads of resources have: a limit that keeps the disk from filling, headers and a
+//! checksum.
 
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::Result;
 use crate::host::Host;
-use crate::resource::property::Size;
+use crate::resource::property::read::{Block, Input};
+use crate::resource::property::{PropertyType, Purpose, Schema, Size, ready};
 use crate::text::address::is_remote;
 use crate::text::path;
+use crate::value::{Map, Text, Value};
 
 /// The maximum size without `max_size`: 4 GiB.
 const USUAL: u64 = 4 << 30;
@@ -18,5 +26,74 @@ pub(crate) fn limit(address: &str, max_size: Option<&Size>, to: &str, host: &dyn
             let free = host.free(&path::parent(to)).unwrap_or(u64::MAX);
             USUAL.min(free - free / 10)
         }
+    }
+}
+
+/// Each header has a name and a text, which must fit in a line of a request.
+pub(crate) fn check_headers(headers: &Map, block: &Block<'_>) -> Result<()> {
+    let is_name = |name: &str| {
+        let is_allowed =
+            |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
+        !name.is_empty() && name.bytes().all(is_allowed)
+    };
+    for (name, value) in headers.iter() {
+        if !is_name(name) {
+            return Err(block.fault("headers", format!("headers: {name:?} is not a valid name")));
+        }
+        let is_value = match value {
+            Value::Text(text) => {
+                !text.contains(|letter: char| letter.is_control() && letter != '\t')
+            }
+            Value::Int(_) | Value::Float(_) | Value::Bool(_) => true,
+            _ => false,
+        };
+        if !is_value {
+            let text = format!("headers: the value of {name} must be one line of text");
+            return Err(block.fault("headers", text));
+        }
+    }
+    Ok(())
+}
+
+/// The names and values of headers as texts.
+pub(crate) fn headers(given: &Map) -> Vec<(String, String)> {
+    given
+        .iter()
+        .map(|(name, value)| (name.to_string(), value.to_string()))
+        .collect()
+}
+
+/// A SHA-256 digest in lower-case hexadecimal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Digest(Text);
+
+impl Digest {
+    /// 64 hexadecimal digits.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl PropertyType for Digest {
+    const SCHEMA: Schema = Schema::Form("64 hexadecimal digits");
+    ready!();
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let text = at.text()?;
+        let is_digest = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+        if is_digest || text.is_empty() {
+            return Ok(Self(text.to_ascii_lowercase().into()));
+        }
+        let text = format!(
+            "{} must be 64 hexadecimal digits (SHA-256), found {text}",
+            at.key
+        );
+        Err(at.fault(text))
+    }
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        self.0.show(purpose)
+    }
+    fn is_empty(&self) -> bool {
+        str::is_empty(&self.0)
     }
 }

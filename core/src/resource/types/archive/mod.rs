@@ -21,7 +21,8 @@ mod act;
 mod read;
 mod record;
 
-pub use read::{Digest, Location};
+pub use crate::resource::system::download::Digest;
+pub use read::Location;
 
 properties! {
     /// Downloads an archive and unpacks it.

@@ -1,7 +1,7 @@
 //! Rules for the properties of an `archive`.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use base64ct::{Base64, Encoding};
@@ -10,7 +10,8 @@ use super::{Archive, Ensure};
 use crate::error::Result;
 use crate::render::Env;
 use crate::resource::property::read::{Block, Input};
-use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::resource::property::{PropertyType, Purpose, Schema};
+use crate::resource::system::download;
 use crate::resource::system::paths::is_anchored;
 use crate::text::address::{file_name, has_scheme};
 use crate::text::path;
@@ -38,7 +39,7 @@ pub(super) fn check(read: &Archive, name: &str, block: &Block<'_>) -> Result<()>
         return Err(block.fault("strip", "strip needs extract_parent"));
     }
     check_address(read.url.as_str(), name, block)?;
-    check_headers(read, block)
+    download::check_headers(&read.headers, block)
 }
 
 fn check_path(key: &str, path: Option<&str>, block: &Block<'_>) -> Result<()> {
@@ -64,32 +65,6 @@ fn check_address(address: &str, name: &str, block: &Block<'_>) -> Result<()> {
     if format_of(file).is_some() && format_of(file) != format_of(name) {
         let text = format!("url and name must have the same ending, found {file} and {name}");
         return Err(block.fault("url", text));
-    }
-    Ok(())
-}
-
-/// Each header has a name and a text, which must fit in a line of a request.
-fn check_headers(read: &Archive, block: &Block<'_>) -> Result<()> {
-    let is_name = |name: &str| {
-        let is_allowed =
-            |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
-        !name.is_empty() && name.bytes().all(is_allowed)
-    };
-    for (name, value) in read.headers.iter() {
-        if !is_name(name) {
-            return Err(block.fault("headers", format!("headers: {name:?} is not a valid name")));
-        }
-        let is_value = match value {
-            Value::Text(text) => {
-                !text.contains(|letter: char| letter.is_control() && letter != '\t')
-            }
-            Value::Int(_) | Value::Float(_) | Value::Bool(_) => true,
-            _ => false,
-        };
-        if !is_value {
-            let text = format!("headers: the value of {name} must be one line of text");
-            return Err(block.fault("headers", text));
-        }
     }
     Ok(())
 }
@@ -120,10 +95,7 @@ pub(super) fn single_name(path: &str) -> Option<&str> {
 /// The headers of a request. A given `Authorization` is preferred to user and password, of which
 /// both are necessary.
 pub(super) fn headers(of: &Archive) -> Vec<(String, String)> {
-    let given = of.headers.iter();
-    let mut headers: Vec<_> = given
-        .map(|(name, value)| (name.to_string(), value.to_string()))
-        .collect();
+    let mut headers = download::headers(&of.headers);
     let has_own = headers
         .iter()
         .any(|(name, _)| name.eq_ignore_ascii_case("authorization"));
@@ -158,41 +130,6 @@ impl PropertyType for Location {
         } else {
             Self(env.locate(&self.0).into())
         })
-    }
-    fn show(&self, purpose: Purpose) -> Option<Value> {
-        self.0.show(purpose)
-    }
-    fn is_empty(&self) -> bool {
-        str::is_empty(&self.0)
-    }
-}
-
-/// A SHA-256 digest in lower-case hexadecimal.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Digest(Text);
-
-impl Digest {
-    /// 64 hexadecimal digits.
-    #[must_use]
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-}
-
-impl PropertyType for Digest {
-    const SCHEMA: Schema = Schema::Form("64 hexadecimal digits");
-    ready!();
-    fn read(at: &Input<'_>) -> Result<Self> {
-        let text = at.text()?;
-        let is_digest = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-        if is_digest || text.is_empty() {
-            return Ok(Self(text.to_ascii_lowercase().into()));
-        }
-        let text = format!(
-            "{} must be 64 hexadecimal digits (SHA-256), found {text}",
-            at.key
-        );
-        Err(at.fault(text))
     }
     fn show(&self, purpose: Purpose) -> Option<Value> {
         self.0.show(purpose)

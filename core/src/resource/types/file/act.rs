@@ -12,9 +12,9 @@ use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::Managed;
+use crate::resource::system::owner;
 use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
-use crate::resource::system::{download, owner};
 use crate::resource::{Common, Done};
 use crate::text::address::is_remote;
 
@@ -158,6 +158,9 @@ pub(super) fn prepare(
     let is_local = |source: &&Source<_>| source.address().is_none() && !wanted.is_tree();
     if let Some(source) = wanted.source.as_ref().filter(is_local) {
         source_size(&source.0, host)?;
+        if let Some(checksum) = &wanted.checksum {
+            source.require_checksum(checksum, host)?;
+        }
     }
     if let Some(validate) = &wanted.validate {
         validate.require_program(host)?;
@@ -176,9 +179,9 @@ pub(super) fn find_download(
     host: &dyn Host,
 ) -> Result<()> {
     match wanted.source.as_ref().and_then(Source::address) {
-        Some(address) if matches!(action, Action::Write { .. }) => {
-            host.is_current(path, address).map(drop)
-        }
+        Some(address) if matches!(action, Action::Write { .. }) => host
+            .is_current_with(path, address, &wanted.request_headers())
+            .map(drop),
         _ => Ok(()),
     }
 }
@@ -198,12 +201,10 @@ fn write(
     if wanted.into.is_some() {
         return write_block(wanted, common, attributes, check, host);
     }
+    let headers = wanted.request_headers();
     let content = match (&wanted.content, &wanted.source) {
         (Some(RawText(content)), _) => Content::Bytes(content.as_bytes()),
-        (None, Some(source)) => {
-            let max_size = wanted.max_size.as_ref();
-            source.content(download::limit(&source.0, max_size, path, host))
-        }
+        (None, Some(source)) => source.content(wanted, &headers, path, host),
         (None, None) => Content::Bytes(&[]),
     };
     host.write_checked(path, content, attributes, check)

@@ -124,6 +124,10 @@ fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Res
             Bytes::Unmanaged
         });
     }
+    if let Some(checksum) = &wanted.checksum {
+        let same = host.digest(path)? == checksum.as_str();
+        return Ok(if same { Bytes::Same } else { Bytes::Other });
+    }
     let same = match (&wanted.content, &wanted.source) {
         // A symlink that cannot be followed is replaced, as one that leads to other content.
         (Some(RawText(content)), _) => {
@@ -137,7 +141,7 @@ fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Res
         }
         (None, Some(source)) if source.address().is_some() => {
             let address = source.address().unwrap_or_default();
-            host.is_current(path, address)?
+            host.is_current_with(path, address, &wanted.request_headers())?
         }
         (None, Some(Source(source))) => {
             met.size == source_size(source, host)?

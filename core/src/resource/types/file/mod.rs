@@ -21,9 +21,10 @@ use crate::error::{Cause, Error, Kind, Result};
 use crate::host::{FileKind, Host, Modeless, Stat};
 use crate::resource::property::read::Block;
 use crate::resource::property::{RawText, Size, keywords, properties};
+use crate::resource::system::download::Digest;
 use crate::resource::{Common, Context, Details, Done, Offer, Resource};
 use crate::text::path;
-use crate::value::Text;
+use crate::value::{Map, Text};
 
 mod act;
 mod backup;
@@ -67,6 +68,11 @@ properties! {
         content: Option<RawText<T>>,
         /// a file to copy, on this machine or on a server; with recurse a directory of this machine
         source: Option<Source<T>>,
+        /// the SHA-256 checksum that the source must have. A file that has it is not fetched again
+        checksum: Option<Digest>,
+        /// more headers for the web server of the source
+        #[secret]
+        headers: Option<Map>,
         /// the largest source that is accepted from a server, as 500M (default: 4G, or less if that
         /// would fill the disk)
         max_size: Option<Size>,

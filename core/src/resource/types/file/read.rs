@@ -8,6 +8,7 @@ use crate::render::{Field, has_expression};
 use crate::resource::Common;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{Mode, PropertyType, Purpose, RawText, Schema, ready};
+use crate::resource::system::download;
 use crate::resource::system::paths::require_path;
 use crate::value::{Text, Value};
 
@@ -31,6 +32,7 @@ impl File<Field<Text>> {
         if self.content.is_some() && self.source.is_some() {
             return Err(block.fault("source", "content and source cannot be used together"));
         }
+        self.check_source(block)?;
         self.check_tree(block)?;
         if self.force && self.ensure == Ensure::Present {
             let text = "force is only for ensure: absent and ensure: directory";
@@ -67,6 +69,16 @@ impl File<Field<Text>> {
                 .warn(block.fault(key, format!("{key} has no effect on a directory")));
         }
         Ok(())
+    }
+
+    fn check_source(&self, block: &Block<'_>) -> Result<()> {
+        let has_file = self.source.is_some() && self.ensure == Ensure::Present;
+        if self.checksum.is_some() && !has_file && self.ensure != Ensure::Absent {
+            return Err(block.fault("checksum", "checksum needs a source that is a single file"));
+        }
+        self.headers
+            .as_ref()
+            .map_or(Ok(()), |headers| download::check_headers(headers, block))
     }
 
     /// Checks the properties of a directory that is copied.

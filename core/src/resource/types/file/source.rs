@@ -1,10 +1,16 @@
 //! `source`: what a file is copied from.
 
-use crate::error::Result;
-use crate::host::{Content, Download};
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::File;
+use crate::error::{Error, Result};
+use crate::host::{Content, Download, Host};
 use crate::render::Env;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, TextValue};
+use crate::resource::system::download::{self, Digest};
 use crate::resource::system::paths::locate_source;
 use crate::text::address::is_remote;
 use crate::value::{Text, Value};
@@ -40,17 +46,41 @@ impl Source<Text> {
         is_remote(&self.0).then_some(&*self.0)
     }
 
-    /// The content for [`Files::write`](crate::host::Files::write). A download has at most `limit`
-    /// bytes.
-    pub(super) fn content(&self, limit: u64) -> Content<'_> {
-        match self.address() {
-            Some(address) => Content::Download(Download {
-                address,
-                headers: &[],
-                digest: None,
-                limit,
-            }),
-            None => Content::CopyOf(&self.0),
+    /// The content for the file at `path`. The checksum is verified on the bytes that are written.
+    pub(super) fn content<'a>(
+        &'a self,
+        wanted: &'a File,
+        headers: &'a [(String, String)],
+        path: &str,
+        host: &dyn Host,
+    ) -> Content<'a> {
+        if self.address().is_none() && wanted.checksum.is_none() {
+            return Content::CopyOf(&self.0);
         }
+        Content::Download(Download {
+            address: &self.0,
+            headers,
+            digest: wanted.checksum.as_ref().map(Digest::as_str),
+            limit: download::limit(&self.0, wanted.max_size.as_ref(), path, host),
+        })
+    }
+
+    /// Refuses a local source with another checksum.
+    pub(super) fn require_checksum(&self, wanted: &Digest, host: &dyn Host) -> Result<()> {
+        let (found, wanted) = (host.digest(&self.0)?, wanted.as_str());
+        if found == wanted {
+            return Ok(());
+        }
+        let text = format!("the checksum of {} is {found}, not {wanted}", self.0);
+        Err(Error::invalid(text).about("checksum"))
+    }
+}
+
+impl File {
+    pub(super) fn request_headers(&self) -> Vec<(String, String)> {
+        self.headers
+            .as_ref()
+            .map(download::headers)
+            .unwrap_or_default()
     }
 }
