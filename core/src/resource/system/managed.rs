@@ -134,18 +134,21 @@ fn paths_of(resource: &Planned) -> Vec<String> {
         _ => Vec::new(),
     };
     for (key, value) in resource.own.shown(Purpose::Render) {
-        if PATH_PROPERTIES.contains(&(resource.kind.name, key)) {
-            paths.extend(value.as_text().map(String::from));
+        if PATH_PROPERTIES.contains(&(resource.kind.name, key))
+            && let Some(path) = value.as_text()
+        {
+            // An archive in its own directory is the sign that the rest is there: it goes with it.
+            paths.retain(|name| !with_parents(name).any(|above| above == path));
+            paths.push(path.into());
         }
     }
     paths
 }
 
-/// Types, and their properties that name a path which they write.
-const PATH_PROPERTIES: [(&str, &str); 6] = [
-    ("archive", "creates"),
+/// Types, and their properties that name a path which they write. `creates` is not one: if it
+/// stayed while the files beside it were purged, these would never be made again.
+const PATH_PROPERTIES: [(&str, &str); 4] = [
     ("archive", "extract_parent"),
-    ("exec", "creates"),
     ("line", "path"),
     ("sysctl", "file"),
     ("user", "home"),
