@@ -71,6 +71,7 @@ fn the_stream_is_that_of_the_reference_and_can_be_read_directly() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn an_entry_is_the_message_that_the_reference_writes() {
     let mut site = Site::with_registry();
     let more = ["--priority", "10", "--ttl", "5m", "-A", "k=a=b"];
@@ -90,6 +91,7 @@ fn an_entry_is_the_message_that_the_reference_writes() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn entries_are_listed_for_people_and_programs() {
     let site = Site::with_registry();
     assert_eq!(site.well(&["reg", "q"]), "No results found\n");
@@ -104,6 +106,7 @@ fn entries_are_listed_for_people_and_programs() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_dead_server_is_an_error_and_no_empty_list() {
     let mut site = Site::with_registry();
     site.server.kill().unwrap();
@@ -144,6 +147,7 @@ fn errors_say_what_to_do() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_message_that_is_not_an_entry_gives_a_warning_and_hides_nothing() {
     let mut site = Site::with_registry();
     site.well(&of_web("create", &[]));
@@ -191,6 +195,7 @@ impl Watch {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_watcher_sees_what_is_there_and_every_change() {
     let site = Site::with_registry();
     site.well(&of_web("create", &["--ttl", "1h"]));
@@ -208,6 +213,7 @@ fn a_watcher_sees_what_is_there_and_every_change() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_watcher_prints_json_and_survives_a_restart_of_the_server() {
     let mut site = Site::with_registry();
     let mut watch = Watch::start(&site, &["--json"]);
@@ -238,6 +244,7 @@ fn a_watcher_prints_json_and_survives_a_restart_of_the_server() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn an_entry_is_published_although_the_server_is_just_starting() {
     let mut site = Site::with_registry();
     site.server.kill().unwrap();
@@ -261,6 +268,7 @@ fn manifest(site: &Site, port: &str, more: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_stable_resource_announces_its_service() {
     let site = Site::with_registry();
     let path = manifest(&site, "'{{ Data.port }}'", "");
@@ -284,6 +292,7 @@ fn a_stable_resource_announces_its_service() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn a_registration_that_cannot_be_published_fails_its_resource() {
     let mut site = Site::with_registry();
     let path = manifest(&site, "8080", "");
@@ -306,6 +315,7 @@ fn a_registration_that_cannot_be_published_fails_its_resource() {
 }
 
 #[test]
+#[ignore = "needs nats-server"]
 fn templates_read_the_registry_and_fail_without_it() {
     let mut site = Site::with_registry();
     site.well(&of_web("create", &["-A", "prometheus.io/scrape=true"]));
