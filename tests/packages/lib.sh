@@ -26,7 +26,8 @@ with_opkg() {
 with_apk() {
     need apk
     rm -rf /etc/apk /lib/apk
-    quietly apk add --initdb --no-network --arch "$1"
+    quietly apk add --initdb --no-network
+    echo "$1" >/etc/apk/arch
     add="$(command -v apk) add --no-network --allow-untrusted --force-non-repository" del='apk del --no-network' ending=_openwrt_$1.apk
 }
 

@@ -49,7 +49,11 @@ pub fn tar(entries: &[Entry], time: u64, style: Style) -> Result<Vec<u8>> {
         }
         if style == Style::ApkData {
             let sum = super::hex(&Sha1::digest(data));
-            out.append_pax_extensions([("APK-TOOLS.checksum.SHA1", sum.as_bytes())])?;
+            // The record begins with its length. The builder's own pax headers have no name,
+            // which apk takes for the end of the archive.
+            let record = format!("68 APK-TOOLS.checksum.SHA1={sum}\n");
+            let header = header(EntryType::XHeader, 0o644, time)?;
+            append(&mut out, header, "checksum", record.as_bytes(), style)?;
         }
         let header = header(EntryType::Regular, *mode, time)?;
         append(&mut out, header, path, data, style)?;
