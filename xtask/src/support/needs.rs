@@ -44,7 +44,9 @@ const NEEDS: &[(&str, Source)] = &[
     ("nats", Go(&tools::NATS)),
     ("nats-server", Go(&tools::NATS_SERVER)),
     ("ccm-released", History),
-    ("busybox", Package("busybox")),
+    ("busybox", Package("busybox-static")),
+    // Only this build has crond. No program has its name, so cases that name it always get it.
+    ("busybox-static", Package("busybox-static")),
     ("bzip2", Package("bzip2")),
     ("dropbear", Package("dropbear-bin")),
     ("fish", Package("fish")),

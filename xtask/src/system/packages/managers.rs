@@ -115,7 +115,9 @@ pub const MANAGERS: &[Manager] = &[
         name: "apk",
         programs: &[(
             "apk",
-            "--arch x86_64 --no-network --no-scripts --allow-untrusted --root ROOT",
+            // The directory has no shell for scripts, and only some commands know `--no-scripts`.
+            "--arch x86_64 --no-network --allow-untrusted --root ROOT \
+             $(for word; do case $word in add | del | upgrade | fix) echo --no-scripts; esac; done)",
         )],
         folders: &["etc/apk"],
         files: &[("etc/apk/repositories", "ROOT/source\n")],
