@@ -15,7 +15,7 @@ fn commands_flags_properties_and_keys_stay() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip, nats-server"]
+#[ignore = "needs mounts, netns, ip, nats-server"]
 fn metrics_and_json_fields_stay() {
     let root = on_machine(". /compat/print.sh");
     assert_all_stay(

@@ -38,7 +38,7 @@ fn a_block_is_found_by_its_marks() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn facts_data_and_the_environment_are_read() {
     on_machine(
         r#"
@@ -48,7 +48,7 @@ fn facts_data_and_the_environment_are_read() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn the_policy_and_the_version_of_a_bundle_hold() {
     on_machine(
         "
@@ -61,7 +61,7 @@ fn the_policy_and_the_version_of_a_bundle_hold() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn a_backup_keeps_its_name() {
     on_machine(
         r#"
@@ -75,7 +75,7 @@ fn a_backup_keeps_its_name() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn entries_in_system_files_stay_ours() {
     on_machine(
         r#"
@@ -89,7 +89,7 @@ fn entries_in_system_files_stay_ours() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn a_job_in_the_table_of_a_user_stays_ours() {
     on_machine(
         r#"
@@ -103,7 +103,7 @@ fn a_job_in_the_table_of_a_user_stays_ours() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn a_scaffold_knows_its_files() {
     on_machine(
         r#"
@@ -118,7 +118,7 @@ fn a_scaffold_knows_its_files() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn a_due_refresh_happens_once() {
     on_machine(
         "
@@ -131,7 +131,7 @@ fn a_due_refresh_happens_once() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn a_half_written_file_is_repaired() {
     on_machine(
         "
@@ -143,7 +143,7 @@ fn a_half_written_file_is_repaired() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn stale_package_lists_are_refreshed() {
     on_machine(
         "
@@ -154,7 +154,7 @@ fn stale_package_lists_are_refreshed() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn the_run_lock_is_the_same_file() {
     on_machine(
         "
@@ -164,7 +164,7 @@ fn the_run_lock_is_the_same_file() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip"]
+#[ignore = "needs mounts, netns, ip"]
 fn the_agent_starts_from_its_cache_without_servers() {
     on_machine(
         "
@@ -178,7 +178,7 @@ fn the_agent_starts_from_its_cache_without_servers() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip, nats-server"]
+#[ignore = "needs mounts, netns, ip, nats-server"]
 fn the_last_known_time_is_used() {
     on_machine(
         r#"
@@ -191,7 +191,7 @@ fn the_last_known_time_is_used() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip, nats-server"]
+#[ignore = "needs mounts, netns, ip, nats-server"]
 fn the_version_of_a_download_is_kept() {
     on_machine(
         r#"
@@ -206,7 +206,7 @@ fn the_version_of_a_download_is_kept() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip, nats-server"]
+#[ignore = "needs mounts, netns, ip, nats-server"]
 fn a_published_mesh_is_applied_and_continued() {
     on_machine(
         r#"
@@ -223,7 +223,7 @@ fn a_published_mesh_is_applied_and_continued() {
 }
 
 #[test]
-#[ignore = "needs mounts, ip, nats-server"]
+#[ignore = "needs mounts, netns, ip, nats-server"]
 fn a_registration_is_found_and_removed() {
     on_machine(
         r#"

@@ -5,6 +5,7 @@
 
 mod bench;
 mod cases;
+mod compat;
 mod dist;
 mod docs;
 mod fuzz;
@@ -35,6 +36,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            all tests; with --system also those that need minutes or virtual machines
   cases [--ccm BIN] [-v] [--system] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
+  compat                   the Rust interface of the libraries, against that of the last release
   bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN]]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script
@@ -92,6 +94,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "bench" => bench::run(flags::read(rest)?),
         "cases" => cases::run(flags::read(rest)?),
         "compare" => bench::compare::run(flags::read(rest)?),
+        "compat" => flags::none(rest).and_then(|()| compat::run()),
         "dist" => dist::run(flags::read(rest)?),
         "emulate" => system::emulate::run(flags::read(rest)?),
         "fleet" => bench::fleet::run(flags::read(rest)?),
