@@ -69,8 +69,16 @@ struct OpenRc;
 impl Rules for OpenRc {
     fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
         let report = unit.ask_runs(reported, host)?;
-        let Some(child) = child(unit, host).filter(|_| exists("/proc/1", host)) else {
+        if !exists("/proc/1", host) {
             return Ok(report);
+        }
+        let Some(child) = child(unit, host) else {
+            let has_crashed = report.word == "started" && has_died_unnoticed(unit, host);
+            return Ok(if has_crashed {
+                Report::new("crashed", Crashed)
+            } else {
+                report
+            });
         };
         match (report.word, process::is_alive(child, host)) {
             // OpenRC only looks at the supervisor.
@@ -98,6 +106,13 @@ impl Rules for OpenRc {
         let respawns = supervised(unit, "start_count", host);
         respawns.is_some_and(|count| count > 0) && child(unit, host) != first
     }
+}
+
+/// On Debian, scripts use the `start-stop-daemon` of dpkg, which does not tell OpenRC the process.
+fn has_died_unnoticed(unit: &Unit, host: &dyn Host) -> bool {
+    !exists(&format!("/run/openrc/daemons/{}", unit.name), host)
+        && unit.read_script(host).has("command_background")
+        && process::of_script(unit, host).is_some_and(|pid| !process::is_alive(pid, host))
 }
 
 /// The process that `supervise-daemon` has started last.

@@ -5,6 +5,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 
 use super::Rules;
 use crate::error::Result;
@@ -19,7 +20,6 @@ use crate::resource::types::service::init::{Boots, Init, Question, Report};
 use crate::resource::types::service::unit::Unit;
 use crate::resource::types::service::{mark, own};
 use crate::resource::{Done, Offer};
-use crate::text::printed::condensed;
 
 mod file;
 mod install;
@@ -167,7 +167,9 @@ impl Rules for Systemd {
 
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
         forget_failures(unit, verb, host);
-        let said = condensed(&String::from_utf8_lossy(&unit.act(verb, host)?.stderr));
+        let output = unit.act(verb, host)?;
+        let said = String::from_utf8_lossy(&output.stderr);
+        let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
         let mut done = Done::default();
         // systemctl names the sockets, timers and paths that can start a stopped service again.
         if said.contains("can still be activated") || said.contains("triggering units") {
