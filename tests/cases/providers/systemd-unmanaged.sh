@@ -11,3 +11,6 @@ systemctl start web
 one_service 'web: {ensure: unmanaged, mask: true}'
 applies; stable
 systemctl -q is-active web || fail "stopped"
+one_service 'web: {enable: false}'
+ccm apply m.yaml --render >rendered.yaml
+stable rendered.yaml

@@ -104,7 +104,7 @@ pub trait PropertyType: Sized + Clone + Debug + 'static {
     const SCHEMA: Schema;
     /// Whether the property can be omitted. Its value is then that of [`PropertyType::missing`].
     const OPTIONAL: bool = false;
-    /// A word that an `Option` of this type reads as `None`.
+    /// A word that an `Option` of this type reads as `None`, as it does an empty text.
     const NONE: Option<&'static str> = None;
     /// Whether a list of this type is evaluated when the resource runs, by
     /// [`PropertyType::resolve_items`].

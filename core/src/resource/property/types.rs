@@ -298,7 +298,7 @@ impl<K: PropertyType> PropertyType for Option<K> {
     type Resolved = Option<K::Resolved>;
     fn read(at: &Input<'_>) -> Result<Self> {
         match K::NONE {
-            Some(word) if *at.text()? == *word => Ok(None),
+            Some(word) if [word, ""].contains(&&*at.text()?) => Ok(None),
             _ => K::read(at).map(Some),
         }
     }

@@ -118,7 +118,12 @@ impl Resource for Service {
     type Action = Action;
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
-        if read.ensure.is_none() && block.filled("ensure")?.is_none() {
+        // `--render` writes an empty `ensure` for `enable: false` alone.
+        let is_written = block.at("ensure").is_some();
+        if is_written && read.enable != Some(false) && block.filled("ensure")?.is_none() {
+            return Err(block.fault("ensure", "ensure must be running, stopped or unmanaged"));
+        }
+        if !is_written {
             read.ensure = match (read.mask, read.enable) {
                 (Some(true), _) => Some(Ensure::Stopped),
                 // `enable: false` alone must not start a service.
