@@ -582,8 +582,8 @@ fn a_broken_rule_is_refused_with_its_place_and_resource() {
             "did you mean present",
         ),
         (
-            "file: {name: /etc/x, ensure: present, group: root, mode: '0644'}",
-            "owner",
+            "file: {name: /etc/x, ensure: directory, source: x, recurse: true, purge: true, keep: ['{a,b}']}",
+            "keep supports",
         ),
         (
             "file: {name: /etc/x, ensure: absent, contnet: x}",
