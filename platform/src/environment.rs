@@ -31,6 +31,18 @@ pub(crate) fn value(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
+/// The proxy variables that are set, as `NAME=value` in both cases: apt reads only lower case.
+pub(crate) fn proxies() -> Vec<String> {
+    let mut all = Vec::new();
+    for Variable { name, .. } in [HTTPS_PROXY, HTTP_PROXY, ALL_PROXY, NO_PROXY] {
+        let lower = name.to_ascii_lowercase();
+        if let Some(value) = value(&lower).or_else(|| value(name)) {
+            all.extend([format!("{lower}={value}"), format!("{name}={value}")]);
+        }
+    }
+    all
+}
+
 macro_rules! variables {
     ($($name:ident: $about:literal,)*) => {
         $(
@@ -53,7 +65,7 @@ variables! {
     SSL_CERT_FILE: "the certificates of trusted authorities, instead of those of the system",
     CCM_CLIENT_CERT: "the certificate that ccm shows to servers; needs `CCM_CLIENT_KEY`",
     CCM_CLIENT_KEY: "the private key for `CCM_CLIENT_CERT`",
-    HTTPS_PROXY: "the proxy for `https`; this and the next three also work in lower case",
+    HTTPS_PROXY: "the proxy for `https`; this and the next three also work in lower case, and are passed to package managers",
     HTTP_PROXY: "the proxy for `http`",
     ALL_PROXY: "the proxy for both, if theirs is not set",
     NO_PROXY: "hosts, domains and networks that are reached without a proxy",

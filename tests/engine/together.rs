@@ -83,7 +83,7 @@ fn missing_packages_are_installed_in_one_transaction() {
             "package#c changed"
         ]
     );
-    assert_eq!(installed(&host), ["a b c=1.0-1"]);
+    assert_eq!(installed(&host), ["--allow-downgrades a b c=1.0-1"]);
     host.forget();
     let told = run(&packages(&THREE), &mut host);
     assert!(told.lines.iter().all(|line| line.ends_with("stable")));
@@ -94,12 +94,14 @@ fn missing_packages_are_installed_in_one_transaction() {
 fn after_a_failed_transaction_the_error_belongs_to_the_right_package() {
     let refused = || Reply::exits(100).with_stderr("E: Unable to locate package b\n");
     let mut host = debian(&[])
+        .with_command("apt-get update", Reply::exits(0))
         .with_command("apt-get install * a b", refused())
         .with_command("apt-get install * a", installs(&["a"]))
         .with_command("apt-get install * b", refused());
     let told = run(&packages(&THREE[..2]), &mut host);
     assert_eq!(told.lines, ["package#a changed", "package#b failed"]);
-    assert_eq!(installed(&host), ["a b", "a", "b"]);
+    let tried = ["a b", "apt-get update", "a b", "a", "b"];
+    assert_eq!(installed(&host), tried);
 }
 
 #[test]
@@ -371,4 +373,24 @@ fn an_interrupted_dpkg_is_completed() {
         run(&packages(&THREE[..1]), &mut host).lines,
         ["package#a changed"]
     );
+}
+
+#[test]
+fn a_removal_waits_for_the_installation_before_it() {
+    let mut host = debian(&["old", "older"]).with_command("apt-get *", Reply::exits(100));
+    let manifest = "ccm: {fail_on_error: true, resources: [package: [new: {ensure: present}, \
+                    old: {ensure: absent}, older: {ensure: absent}]]}";
+    run(&Case::new(&[("m.yaml", manifest)]), &mut host);
+    assert_eq!(installed(&host), ["new", "new"]);
+}
+
+#[test]
+fn the_old_name_of_a_renamed_package_is_absent() {
+    let renamed = status(&["b"]).replace("Version", "Provides: a (= 1)\nReplaces: a\nVersion");
+    let mut host = debian(&[])
+        .with_file(STATUS, renamed)
+        .with_command("apt-get *", Reply::exits(1));
+    let told = run(&packages(&["name: a, ensure: absent"]), &mut host);
+    assert_eq!(told.lines, ["package#a stable"]);
+    assert_eq!(host.calls(), [""; 0]);
 }

@@ -268,6 +268,11 @@ pub(crate) struct Line<'a> {
 }
 
 impl Line<'_> {
+    /// Whether the entry goes to a terminal.
+    pub(crate) fn is_for_people(&self) -> bool {
+        self.console.out.is_terminal()
+    }
+
     /// Adds text.
     #[must_use]
     pub(crate) fn text(mut self, text: &str) -> Self {

@@ -98,6 +98,10 @@ const FILES: &[(&str, &str)] = &[
         "what the agent got from servers, for a start without a network",
     ),
     (
+        "/var/lib/ccm/marked-packages",
+        "the packages that dnf was told to keep; without it, dnf is told again",
+    ),
+    (
         "/var/lib/ccm/stale-package-lists",
         "the last refresh of the package lists has failed; the next run tries again",
     ),

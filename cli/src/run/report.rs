@@ -179,6 +179,11 @@ fn describe<'a>(line: Line<'a>, event: &Event, within: Option<&str>) -> Line<'a>
         .pair("runtime", &shown(event.duration))
         .pair("provider", event.provider);
     line = match &event.would {
+        // Scripts get the words of the reference.
+        Some(would) if line.is_for_people() => line.pair(
+            "noop",
+            &would.replace("installed version present", "installed"),
+        ),
         Some(would) => line.pair("noop", would),
         None if event.noop => line.pair("noop", "true"),
         None => line,

@@ -394,6 +394,10 @@ impl Processes for Traced<'_> {
         self.host.is_in_chroot()
     }
 
+    fn proxy_variables(&self) -> Vec<String> {
+        self.host.proxy_variables()
+    }
+
     fn runs(&self) -> u64 {
         self.host.runs()
     }

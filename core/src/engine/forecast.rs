@@ -34,7 +34,7 @@ struct Change {
 impl Forecast {
     /// Remembers what a resource would have done.
     pub(super) fn add(&mut self, event: &Event) {
-        let creates = !matches!(&*event.requested, "absent" | "stopped");
+        let creates = !matches!(&*event.requested, "absent" | "purged" | "stopped");
         let changes = match event.outcome {
             _ if !creates => return,
             Outcome { failed: true, .. } if event.kind.name == "package" => &mut self.failed,

@@ -227,7 +227,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let mut tally = Tally::default();
     let mut unchecked = STOP;
     begin(plan, run, stage);
-    let mut prepared = 0;
+    let mut group = together::Group::default();
     for (at, resource) in plan.resources.iter().enumerate() {
         if unchecked >= STOP {
             unchecked = Duration::ZERO;
@@ -236,11 +236,12 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
             }
         }
         stage.observer.begin(resource);
-        if at >= prepared {
+        if group.is_finished() {
             let rest = plan.resources.get(at..).unwrap_or_default();
-            prepared = at + together::prepare(rest, plan, run, stage);
+            group = together::prepare(rest, plan, run, stage);
         }
-        let event = step::take(resource, plan, run, stage);
+        let mut event = step::take(resource, plan, run, stage);
+        group.finish(resource, &mut event, stage.session);
         unchecked = if event.outcome == Outcome::default() {
             unchecked.saturating_add(event.duration)
         } else {
@@ -269,6 +270,7 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         let known = &stage.session.known;
         known.expect(resource.kind.name, &resource.common.name);
     }
+    together::declare(plan, stage);
     if run.within.is_none() && !run.mode.health_only {
         let loaded = stage.session.pending.load(run, &*stage.host);
         warn(loaded, stage);

@@ -1,49 +1,98 @@
-//! Finds consecutive resources that can be changed in one step, as several packages.
+//! Finds consecutive resources that can be changed in one step, as several packages, and tells
+//! each package of the others.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
-use super::{Plan, Run, Session, Stage};
+use super::{Event, Plan, Run, Session, Stage, step};
+use crate::host::Host;
 use crate::resource::{Common, Planned, Ready};
+use crate::value::NameMap;
+
+/// Resources that were looked at together and are yet to have their turn.
+#[derive(Default)]
+pub(super) struct Group {
+    left: usize,
+    /// The names of those that were changed.
+    changed: NameMap<()>,
+    /// The part of the time of the common step that each of them reports.
+    share: Duration,
+    /// The part that no event has reported yet.
+    unreported: Duration,
+}
+
+impl Group {
+    pub(super) fn is_finished(&self) -> bool {
+        self.left == 0
+    }
+
+    /// Ends the turn of a resource. Its event is timed as if the changes had followed each other.
+    pub(super) fn finish(&mut self, resource: &Planned, event: &mut Event, session: &Session) {
+        self.left = self.left.saturating_sub(1);
+        if resource.kind.ahead.is_none() {
+            return;
+        }
+        session
+            .known
+            .packages
+            .finish(&resource.common, event.outcome.skipped);
+        let earlier = i64::try_from(self.unreported.as_nanos()).unwrap_or_default();
+        event.timestamp = event.timestamp.plus(-earlier);
+        if self.changed.is_empty() || self.changed.get(&resource.common.name).is_some() {
+            let share = self.share.min(self.unreported);
+            event.duration += share;
+            self.unreported -= share;
+        }
+    }
+}
+
+/// Announces the packages that a manifest is going to manage.
+pub(super) fn declare(plan: &Plan, stage: &Stage<'_>) {
+    let env = plan.env(&*stage.host);
+    for resource in plan.resources.iter().rev() {
+        if resource.kind.ahead.is_some()
+            && step::is_managed(&resource.common, &env).unwrap_or(false)
+            && let Ok(ready) = resource.resolve(&env)
+        {
+            stage.session.known.packages.declare(&ready);
+        }
+    }
+}
 
 /// Looks at the first of these resources and those after it that can be changed with it. Changes
-/// them if their type can do that in one step. Returns how many were looked at.
-pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> usize {
+/// them if their type can do that in one step.
+pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Group {
+    let mut prepared = Group::default();
     // Most types have no such step, and must not pay for the search.
-    let Some((first, ahead)) = rest
-        .first()
-        .and_then(|first| Some((first, first.kind.ahead?)))
-    else {
-        return 1;
+    let Some(ahead) = rest.first().and_then(|first| first.kind.ahead) else {
+        return prepared;
     };
     let group = group(rest, stage.session);
+    prepared.left = group.len();
     if group.len() < 2 || !run.mode.changes() {
-        return group.len();
+        return prepared;
     }
     let env = plan.env(&*stage.host);
     let ready: Vec<Ready> = group
         .iter()
         .filter_map(|resource| resource.resolve(&env).ok())
         .collect();
-    debug_assert!(
-        ready
-            .iter()
-            .all(|resource| resource.kind.name == first.kind.name)
-    );
-    let known = stage.session.known.clone();
-    let mut saved = Ok(());
+    let (known, began) = (stage.session.known.clone(), stage.host.monotonic());
+    let (mut saved, mut later) = (Ok(()), ready.iter());
     let session = &mut *stage.session;
-    let mut before = |common: &Common, host: &mut dyn crate::host::Host| {
-        let resource = ready
-            .iter()
-            .find(|ready| core::ptr::eq(&*ready.common, common));
-        if let Some(resource) = resource {
+    let mut before = |common: &Common, host: &mut dyn Host| {
+        prepared.changed.insert(common.name.clone(), ());
+        if let Some(resource) = later.find(|ready| core::ptr::eq(&*ready.common, common)) {
             let written = session.pending.before_change(resource, plan, host);
             saved = core::mem::replace(&mut saved, Ok(())).and(written);
         }
     };
     ahead(&ready, &known, &mut before, &mut *stage.host);
     super::warn(saved, stage);
-    group.len()
+    prepared.unreported = stage.host.monotonic().saturating_sub(began);
+    prepared.share =
+        prepared.unreported / u32::try_from(prepared.changed.len().max(1)).unwrap_or(1);
+    prepared
 }
 
 /// The resources from the first one that certainly have their turn one after the other: nothing
@@ -59,11 +108,13 @@ fn group<'a>(rest: &'a [Planned], session: &Session) -> &'a [Planned] {
         let is_met = |reference| session.is_met(reference).unwrap_or(false);
         resource.kind.name == first.kind.name && control.is_none() && require.iter().all(is_met)
     };
-    let certain = rest.iter().take_while(is_certain).count();
-    // A health check can end the run.
-    let checked = rest
-        .iter()
-        .position(|resource| !resource.common.health_checks.is_empty());
-    let end = checked.map_or(certain, |checked| certain.min(checked + 1));
+    let mut end = 0;
+    for resource in rest.iter().take_while(is_certain) {
+        end += 1;
+        // A health check can end the run.
+        if !resource.common.health_checks.is_empty() {
+            break;
+        }
+    }
     rest.get(..end.max(1)).unwrap_or(rest)
 }

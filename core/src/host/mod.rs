@@ -514,6 +514,11 @@ pub trait Processes {
     /// while this number stays the same.
     fn runs(&self) -> u64;
 
+    /// The proxy settings of this process as `NAME=value`, for commands that download.
+    fn proxy_variables(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Whether this process is known to have another root directory than init. The running kernel
     /// then belongs to another system.
     fn is_in_chroot(&self) -> bool;

@@ -23,7 +23,7 @@ use crate::host::Host;
 use crate::value::{NameMap, Text};
 
 /// The types that are asked for with all their names.
-const ASKED_TOGETHER: [&str; 2] = [package::Package::NAME, service::Service::NAME];
+const ASKED_TOGETHER: [&str; 1] = [service::Service::NAME];
 
 /// The state of many resources, shared by all runs of a session.
 #[derive(Debug, Default)]
@@ -34,8 +34,10 @@ pub struct Known {
     jobs: RefCell<NameMap<bool>>,
     /// The paths of all resources.
     pub(crate) managed: AssertUnwindSafe<Managed>,
+    /// The provider of the latest resource.
+    pub(super) choice: super::offer::Choice,
     /// The installed packages.
-    pub(super) packages: package::Known,
+    pub(crate) packages: package::Known,
     /// The state of the services.
     pub(super) services: service::Known,
     /// The files with entries of many resources.

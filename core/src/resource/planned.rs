@@ -117,7 +117,7 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
 
 /// The properties of any type, evaluated.
 pub(super) trait Acting: Any {
-    fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
+    fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str>;
     fn take(&self, of: &Common, why: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken>;
     fn look(&self, of: &Common, host: &dyn Host) -> Result<Details>;
     fn unseen(&self) -> Cow<'static, str>;
@@ -142,8 +142,10 @@ pub struct Ask<'a> {
 }
 
 impl<R: Resource> Acting for R {
-    fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str> {
-        offer::choose(R::PROVIDERS, common.provider.as_deref(), host)
+    fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str> {
+        known
+            .choice
+            .of(R::PROVIDERS, common.provider.as_deref(), R::NAME, host)
             .map(|provider| provider.offer().name)
     }
 
@@ -155,7 +157,8 @@ impl<R: Resource> Acting for R {
         ask: Ask<'_>,
         host: &mut dyn Host,
     ) -> Result<Taken> {
-        let provider = offer::choose(R::PROVIDERS, common.provider.as_deref(), host)?;
+        let asked = common.provider.as_deref();
+        let provider = ask.known.choice.of(R::PROVIDERS, asked, R::NAME, host)?;
         let cx = Context {
             common,
             provider,
@@ -400,7 +403,12 @@ impl Ready {
     /// # Errors
     /// When the provider is unknown or does not work on this machine.
     pub fn provider(&self, host: &dyn Host) -> Result<&'static str> {
-        self.own.provider(&self.common, host)
+        self.provider_in(&Known::default(), host)
+    }
+
+    /// As [`Ready::provider`], within a run.
+    pub(crate) fn provider_in(&self, known: &Known, host: &dyn Host) -> Result<&'static str> {
+        self.own.provider(&self.common, known, host)
     }
 
     /// The secrets in the properties.

@@ -50,6 +50,10 @@ impl Processes for Linux {
         matches!(["/", "/proc/1/root"].map(identity), [Ok(own), Ok(init)] if own != init)
     }
 
+    fn proxy_variables(&self) -> Vec<String> {
+        environment::proxies()
+    }
+
     fn runs(&self) -> u64 {
         self.runs
     }

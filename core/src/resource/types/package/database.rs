@@ -1,17 +1,17 @@
-//! Reading all installed packages at once: from the database of the manager, or with one query.
+//! An index of the installed packages: from the database of the manager, or from its answers.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::{OnceCell, RefCell};
 
-use super::manager::{Found, Manager, Status, found, rpm_query};
-use super::{Machine, call};
-use crate::host::Host;
-use crate::resource::known;
-
-/// The versions of each package that is installed, at least in part.
-pub(super) type Packages = BTreeMap<String, Vec<Found>>;
+use super::Known;
+use super::answers::{Found, Status, found, rpm_query, words_after};
+use super::call::{ask, failed};
+use super::manager::{Manager, Query};
+use crate::error::Result;
+use crate::host::{Host, Output};
+use crate::value::NameMap;
 
 /// How to read all packages at once.
 #[derive(Debug)]
@@ -19,128 +19,295 @@ pub(super) enum Database {
     /// Files with a paragraph for each package. The first that exists is read.
     File {
         paths: &'static [&'static str],
-        /// What the lines with the name, the version, the architecture and the status start with.
-        keys: [&'static str; 4],
-        /// A directory with changes that are not in the file yet.
+        keys: &'static Keys,
+        /// A directory with changes that are not in the file yet. Only dpkg has one.
         journal: Option<&'static str>,
     },
     /// `rpm`, given all names of the manifest.
     Rpm,
 }
 
+/// The keys of name, version, architecture, status, provided names and replaced names.
+pub(super) type Keys = [&'static str; 6];
+
+/// What is known of the packages of a manager between two commands that make changes.
+#[derive(Debug)]
+pub(super) struct Snapshot {
+    pub(super) manager: &'static Manager,
+    /// [`crate::host::Processes::runs`] when it was made.
+    pub(super) runs: u64,
+    /// Whether the manager is that of the distribution, whose files are in the usual places.
+    pub(super) is_usual: bool,
+    /// Whether all packages were read. Otherwise they are added when they are asked for.
+    pub(super) is_complete: bool,
+    /// The native architecture, if dpkg has foreign ones.
+    native: Option<String>,
+    index: RefCell<Index>,
+    /// The answers to queries, by their command line.
+    answers: RefCell<NameMap<Output>>,
+    /// The entries that `marks` has read.
+    pub(super) marks: OnceCell<Option<NameMap<String>>>,
+    /// The version locks that `hold` has read.
+    pub(super) locks: OnceCell<NameMap<String>>,
+}
+
+/// Packages by name.
+#[derive(Debug, Default)]
+struct Index {
+    own: NameMap<Vec<Found>>,
+    /// The packages that provide a name, and whether they also replace it.
+    provided: NameMap<Vec<(Found, bool)>>,
+}
+
+impl Snapshot {
+    pub(super) fn read(manager: &'static Manager, host: &dyn Host) -> Self {
+        let mut snapshot = Self {
+            manager,
+            runs: host.runs(),
+            is_usual: is_usual(manager, host),
+            is_complete: false,
+            native: None,
+            index: RefCell::default(),
+            answers: RefCell::default(),
+            marks: OnceCell::new(),
+            locks: OnceCell::new(),
+        };
+        if let Database::File {
+            paths,
+            keys,
+            journal,
+        } = manager.database
+            && snapshot.is_usual
+        {
+            let architectures = journal.and_then(|_| text(ARCHITECTURES, host));
+            snapshot.native = architectures.and_then(|all| Some(all.lines().next()?.into()));
+            let is_behind = |folder| host.list(folder).is_ok_and(|names| !names.is_empty());
+            if !journal.is_some_and(is_behind)
+                && let Some(text) = paths.iter().find_map(|path| text(path, host))
+            {
+                snapshot.add_paragraphs(&text, keys);
+                snapshot.is_complete = true;
+            }
+        }
+        snapshot
+    }
+
+    /// Whether many packages can be looked at without a command for each.
+    pub(super) fn is_cheap(&self) -> bool {
+        self.is_complete || matches!(self.manager.database, Database::Rpm)
+    }
+
+    /// The name of a package as the manager prints it.
+    pub(super) fn spelled(&self, name: &str, arch: &str) -> String {
+        match &self.native {
+            Some(native) if ![&**native, "all", ""].contains(&arch) => format!("{name}:{arch}"),
+            _ => name.into(),
+        }
+    }
+
+    /// The versions of a package; `None` if the manager has not been asked.
+    pub(super) fn get(&self, name: &str) -> Option<Vec<Found>> {
+        let own = &self.index.borrow().own;
+        if !self.is_complete {
+            return own.get(name).cloned();
+        }
+        let (name, arch) = name.split_once(':').unwrap_or((name, ""));
+        let mut versions = own.get(name).cloned().unwrap_or_default();
+        versions.retain(|found| arch.is_empty() || [arch, "all"].contains(&&*found.arch));
+        Some(versions)
+    }
+
+    /// The versions of a package that is installed, at least in part.
+    pub(super) fn versions(
+        &self,
+        name: &str,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Result<Vec<Found>> {
+        if matches!(self.manager.database, Database::Rpm) && self.get(name).is_none() {
+            self.ask_rpm(name, known, host)?;
+        }
+        if let Some(versions) = self.get(name) {
+            return Ok(versions);
+        }
+        let mut versions = self.query(&self.manager.installed, name, host)?;
+        for found in versions.iter_mut().filter(|found| found.name.is_empty()) {
+            found.name = self.spelled(name.split(':').next().unwrap_or(name), &found.arch);
+        }
+        self.index
+            .borrow_mut()
+            .own
+            .insert(name.into(), versions.clone());
+        Ok(versions)
+    }
+
+    /// The packages that provide a name. A renamed package does that too, and replaces the name.
+    pub(super) fn providers(&self, name: &str, skip_renamed: bool) -> Vec<Found> {
+        let index = self.index.borrow();
+        let all = index.provided.get(name).into_iter().flatten();
+        let chosen = all.filter(|(_, replaces)| !(skip_renamed && *replaces));
+        chosen.map(|(found, _)| found.clone()).collect()
+    }
+
+    /// Whether a source has a package of this very name.
+    pub(super) fn is_offered(&self, name: &str, host: &dyn Host) -> Result<bool> {
+        let available = &self.manager.available;
+        let line = self.manager.search.unwrap_or(available.line);
+        Ok(!self
+            .query(&Query { line, ..*available }, name, host)?
+            .is_empty())
+    }
+
+    pub(super) fn query(&self, query: &Query, name: &str, host: &dyn Host) -> Result<Vec<Found>> {
+        let output = self.ask_once(query.line, &[name], host)?;
+        match output.code {
+            0 => Ok((query.read)(name, &String::from_utf8_lossy(&output.stdout))),
+            code if code == query.none => Ok(Vec::new()),
+            _ => Err(failed("ask for", name, query.line, &output)),
+        }
+    }
+
+    /// Runs a command that changes nothing, or repeats its answer.
+    pub(super) fn ask_once(&self, line: &str, names: &[&str], host: &dyn Host) -> Result<Output> {
+        let key = line.replace("<name>", &names.join(" "));
+        if let Some(output) = self.answers.borrow().get(&key) {
+            return Ok(output.clone());
+        }
+        let output = ask(line, names, host)?;
+        self.answers.borrow_mut().insert(key.into(), output.clone());
+        Ok(output)
+    }
+
+    /// Asks for a package and all others of the manifest, then for providers of the missing ones.
+    fn ask_rpm(&self, name: &str, known: &Known, host: &dyn Host) -> Result<()> {
+        let mut others = known.names();
+        others.retain(|other| &**other != name && self.get(other).is_none());
+        let mut names = Vec::from([name]);
+        names.extend(others.iter().map(|other| &**other));
+        let output = self.ask_once(self.manager.installed.line, &names, host)?;
+        let text = String::from_utf8_lossy(&output.stdout);
+        for found in rpm_query(name, &text) {
+            push(&mut self.index.borrow_mut().own, &found.name.clone(), found);
+        }
+        let messages = text
+            .lines()
+            .filter(|line| line.ends_with(" is not installed"));
+        let missing: Vec<&str> = messages
+            .flat_map(|line| words_after(line, "package "))
+            .collect();
+        for name in &missing {
+            self.index
+                .borrow_mut()
+                .own
+                .insert((*name).into(), Vec::new());
+        }
+        if !missing.is_empty()
+            && let Ok(output) = ask(RPM_PROVIDERS, &missing, host)
+        {
+            self.add_paragraphs(&String::from_utf8_lossy(&output.stdout), &LETTERS);
+        }
+        Ok(())
+    }
+
+    fn add_paragraphs(&self, text: &str, keys: &Keys) {
+        let mut index = self.index.borrow_mut();
+        paragraphs(text, keys, &mut |[
+            name,
+            version,
+            arch,
+            status,
+            provides,
+            replaces,
+        ]| {
+            let mut found = found(version, arch, "installed");
+            found.name = self.spelled(name, arch);
+            if status.contains(' ') {
+                found.set_status(status);
+            } else if status.contains(['s', 'f']) {
+                // apk has letters for a failed script and for missing files.
+                found.status = Status::Partial("broken".into());
+            }
+            if !provides.is_empty() && !found.is_removed() {
+                for other in relations(provides) {
+                    let is_renamed = relations(replaces).any(|old| old == other);
+                    push(
+                        &mut index.provided,
+                        &self.spelled(other, arch),
+                        (found.clone(), is_renamed),
+                    );
+                }
+            }
+            push(&mut index.own, name, found);
+        });
+    }
+}
+
+fn push<T>(map: &mut NameMap<Vec<T>>, name: &str, item: T) {
+    match map.get_mut(name) {
+        Some(items) => items.push(item),
+        None => drop(map.insert(name.into(), Vec::from([item]))),
+    }
+}
+
+/// The names in `a (= 1), b` or `a=1 b`.
+fn relations(text: &str) -> impl Iterator<Item = &str> {
+    let words = text
+        .split([',', ' '])
+        .filter(|word| !word.is_empty() && !word.contains(['(', ')']));
+    words.filter_map(|word| word.split('=').next())
+}
+
+/// Passes on the values of each paragraph of lines such as `Package: zsh` or `P:zsh`.
+pub(super) fn paragraphs(text: &str, keys: &Keys, each: &mut dyn FnMut([&str; 6])) {
+    let mut values = [""; 6];
+    for line in text.lines().chain([""]) {
+        let Some(first) = line.as_bytes().first() else {
+            if !values[0].is_empty() {
+                each(values);
+            }
+            values = [""; 6];
+            continue;
+        };
+        for (key, value) in keys.iter().zip(&mut values) {
+            // Most lines differ in their first byte, which is much cheaper to compare.
+            if key.as_bytes().first() == Some(first)
+                && let Some(rest) = line.strip_prefix(key)
+            {
+                *value = rest.trim_ascii();
+            }
+        }
+    }
+}
+
+/// The text of a file of a manager; `None` if it cannot be read.
+pub(super) fn text(path: &str, host: &dyn Host) -> Option<String> {
+    let text = String::from_utf8(host.read(path, LARGEST).ok()?);
+    Some(text.unwrap_or_else(|other| String::from_utf8_lossy(other.as_bytes()).into()))
+}
+
+fn is_usual(manager: &Manager, host: &dyn Host) -> bool {
+    let program = manager.installed.line.split(' ').next().unwrap_or_default();
+    let path = host.find(program).unwrap_or_default();
+    path.strip_suffix(program)
+        .is_some_and(|folder| FOLDERS.contains(&folder))
+}
+
+/// The keys of dpkg and opkg.
+pub(super) const WORDS: Keys = [
+    "Package:",
+    "Version:",
+    "Architecture:",
+    "Status:",
+    "Provides:",
+    "Replaces:",
+];
+/// The keys of apk.
+pub(super) const LETTERS: Keys = ["P:", "V:", "A:", "f:", "p:", "r:"];
+/// The architectures of dpkg, the native one first. The file exists once there was a second one.
+pub(super) const ARCHITECTURES: &str = "/var/lib/dpkg/arch";
+/// Prints the providers of names with the keys of apk.
+const RPM_PROVIDERS: &str = r"rpm -q --whatprovides <name> --queryformat P:%{NAME}\nV:%{EPOCHNUM}:%{VERSION}-%{RELEASE}\nA:%{ARCH}\np:[%{PROVIDENAME},]\nr:[%{OBSOLETENAME},]\n\n";
 /// The largest database that is read.
 const LARGEST: u64 = 64 << 20;
 /// Where distributions install their managers. A program elsewhere may have a database elsewhere.
 const FOLDERS: [&str; 4] = ["/usr/bin/", "/bin/", "/sbin/", "/usr/sbin/"];
-
-/// The versions of a package. `None` if only the manager itself can say.
-pub(super) fn versions(
-    name: &str,
-    manager: &'static Manager,
-    known: &known::Known,
-    host: &dyn Host,
-) -> Option<Vec<Found>> {
-    let read = || manager.database.read(manager, known, host);
-    let packages = known.packages.installed.get(manager.offer.name, host, read);
-    let packages = (*packages).as_ref()?;
-    match (packages.get(name), &manager.database) {
-        (Some(versions), _) => Some(versions.clone()),
-        // A name with an architecture, as `zsh:amd64`.
-        (None, Database::File { .. }) if !name.contains(':') => Some(Vec::new()),
-        _ => None,
-    }
-}
-
-impl Database {
-    fn read(&self, manager: &Manager, known: &known::Known, host: &dyn Host) -> Option<Packages> {
-        match self {
-            Self::File {
-                paths,
-                keys,
-                journal,
-            } => {
-                let is_usual = |program: &String| {
-                    let folder = FOLDERS
-                        .iter()
-                        .find_map(|folder| program.strip_prefix(folder));
-                    folder.is_some_and(|name| !name.contains('/'))
-                };
-                let program = manager.installed.line.split(' ').next()?;
-                host.find(program).filter(is_usual)?;
-                let is_behind = |folder| host.list(folder).is_ok_and(|names| !names.is_empty());
-                if journal.is_some_and(is_behind) {
-                    return None;
-                }
-                let bytes = paths
-                    .iter()
-                    .find_map(|path| host.read_unfollowed(path, LARGEST).ok())?;
-                Some(paragraphs(&String::from_utf8_lossy(&bytes), keys))
-            }
-            Self::Rpm => ask_rpm(manager, known, host),
-        }
-    }
-}
-
-/// Reads `Package: zsh` or `P:zsh` and what follows, up to an empty line.
-fn paragraphs(text: &str, [name, version, arch, status]: &[&str; 4]) -> Packages {
-    let mut packages = Packages::new();
-    let mut current = ("", found("", "", "installed"));
-    for line in text.lines().chain([""]) {
-        if line.is_empty() {
-            let (name, found) = core::mem::replace(&mut current, ("", found("", "", "installed")));
-            if !name.is_empty() {
-                packages.entry(name.into()).or_default().push(found);
-            }
-        } else if let Some(value) = line.strip_prefix(name) {
-            current.0 = value.trim();
-        } else if let Some(value) = line.strip_prefix(version) {
-            current.1.version = value.trim().into();
-        } else if let Some(value) = line.strip_prefix(arch) {
-            current.1.arch = value.trim().into();
-        } else if let Some(value) = line.strip_prefix(status).filter(|_| !status.is_empty()) {
-            current.1.status = Status::read(value.rsplit(' ').next().unwrap_or_default());
-        }
-    }
-    packages
-}
-
-/// Asks for all packages of the manifest. `None` for a single one, and if an answer is missing.
-fn ask_rpm(manager: &Manager, known: &known::Known, host: &dyn Host) -> Option<Packages> {
-    let names = known.names("package");
-    if names.len() < 2 {
-        return None;
-    }
-    let line = manager.installed.line.replace("<name>", &names.join(" "));
-    let output = call(&line, "", "", Machine::Look(host)).ok()?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let mut packages = Packages::new();
-    for line in text.lines() {
-        if let Some((name, _)) = line.split_once('\t') {
-            let versions = packages.entry(name.to_string()).or_default();
-            versions.extend(rpm_query(name, line));
-        }
-    }
-    for name in &names {
-        if text.contains(&format!("package {name} is not installed")) {
-            packages.entry(name.to_string()).or_default();
-        }
-    }
-    Some(packages)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_paragraph_is_a_package_and_an_empty_line_ends_it() {
-        let keys = ["Package: ", "Version: ", "Architecture: ", "Status: "];
-        let text = "Package: zsh\nStatus: deinstall ok config-files\nArchitecture: amd64\nVersion: 5.9-4\nDescription: a\n .\n\nPackage: a";
-        let packages = paragraphs(text, &keys);
-        assert_eq!(packages["zsh"], [found("5.9-4", "amd64", "config-files")]);
-        assert!(packages.contains_key("a"));
-        let text = "C:Q1\nP:zsh\nV:5.9-r4\nA:x86_64\nF:bin\n\n";
-        let packages = paragraphs(text, &["P:", "V:", "A:", ""]);
-        assert_eq!(packages["zsh"], [found("5.9-r4", "x86_64", "installed")]);
-    }
-}

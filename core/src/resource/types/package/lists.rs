@@ -2,15 +2,17 @@
 //! image of Debian has none.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::manager::Manager;
-use super::together::Known;
-use super::{Machine, call};
-use crate::host::Host;
+use super::known::Scope;
+use super::{Manager, call};
+use crate::error::Error;
+use crate::host::{Host, Output, Timestamp};
 use crate::resource::system::command;
 use crate::text::path;
+use crate::text::secret::hide_user_info;
 
 /// Where a manager keeps its lists.
 #[derive(Debug)]
@@ -18,74 +20,172 @@ pub(super) struct Lists {
     pub(super) folder: &'static str,
     /// A part of the names of the lists.
     pub(super) name: &'static str,
-    /// Other paths that change with each refresh. A list that is still current keeps the time that
-    /// its server gave it.
+    /// The files and directories that say which lists to fetch.
+    pub(super) sources: &'static [&'static str],
+    /// Other paths that change with each refresh, if a list keeps the time that its server gave it.
     pub(super) stamps: &'static [&'static str],
 }
 
-/// Whether the lists of a manager are missing, or older than a limit. A manager without lists of
-/// its own fetches them when it needs them.
-pub(super) fn are_due(
-    manager: &Manager,
-    limit: Option<Duration>,
-    known: &Known,
-    host: &dyn Host,
-) -> bool {
-    let Some(lists) = manager.lists.as_ref().filter(|_| !known.fetched.get()) else {
-        return false;
-    };
-    let above = path::parent(lists.folder);
-    if !exists(&above, host) {
-        return false;
-    }
-    let names = host.list(lists.folder).unwrap_or_default();
-    if !names.iter().any(|name| name.contains(lists.name)) {
-        return true;
-    }
-    let modified = |path: &&str| Some(host.stat_target(path).ok()??.modified.seconds);
-    let paths = lists.stamps.iter().chain([&lists.folder]);
-    let newest = paths.filter_map(modified).max().unwrap_or_default();
-    let age = u64::try_from(host.now().seconds.saturating_sub(newest)).unwrap_or_default();
-    limit.is_some_and(|limit| {
-        age >= limit.as_secs() || failure_mark(host).is_some_and(|mark| exists(&mark, host))
-    })
+/// An attempt to fetch the lists.
+#[derive(Clone, Debug)]
+pub(super) struct Fetch {
+    manager: &'static Manager,
+    /// The modification times of the sources.
+    sources: Vec<Timestamp>,
+    /// Lists up to this age were kept.
+    age: Duration,
+    failure: Option<String>,
+    /// Whether a package was installed since, which may have brought a key or a certificate.
+    may_succeed_now: bool,
 }
 
-/// Fetches the lists if they are due, once in a run. Returns whether they were due.
-///
-/// A failure is only a warning: the package may be in a cache or on a medium.
-pub(super) fn refresh(
-    manager: &Manager,
-    limit: Option<Duration>,
-    known: &Known,
-    host: &mut dyn Host,
-) -> bool {
-    if !are_due(manager, limit, known, host) {
+/// Whether the lists are missing, older than their sources, or older than a limit.
+pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host) -> bool {
+    let sources = source_times(scope.manager, host);
+    if let Some(fetch) = latest(scope) {
+        return fetch.sources != sources || limit.is_some_and(|limit| limit < fetch.age);
+    }
+    let Some(lists) = &scope.manager.lists else {
+        // The manager compares the limit itself.
+        return limit.is_some();
+    };
+    if !exists(&path::parent(lists.folder), host) {
         return false;
     }
-    known.fetched.set(true);
-    let failure = update(manager, host).err();
+    let Some(fetched) = lists.fetched(host) else {
+        return true;
+    };
+    let age = u64::try_from(host.now().seconds.saturating_sub(fetched.seconds)).unwrap_or_default();
+    limit.is_some_and(|limit| age >= limit.as_secs())
+        || sources.iter().any(|changed| *changed > fetched)
+        || failure_mark(host).is_some_and(|mark| exists(&mark, host))
+}
+
+/// Whether a name that the lists do not have is in none of the sources.
+pub(super) fn are_complete(scope: Scope<'_>, host: &dyn Host) -> bool {
+    !are_due(None, scope, host) && latest(scope).is_none_or(|fetch| fetch.failure.is_none())
+}
+
+/// Fetches the lists if they are due. Returns whether they were due.
+pub(super) fn refresh(limit: Option<Duration>, scope: Scope<'_>, host: &mut dyn Host) -> bool {
+    let is_due = are_due(limit, scope, host);
+    if is_due {
+        let age = limit.filter(|_| scope.manager.lists.is_none());
+        fetch(age.unwrap_or_default(), scope, host);
+    }
+    is_due
+}
+
+/// Whether a command has failed for lack of a package.
+pub(super) fn lacks_package(output: &Output) -> bool {
+    output.code != 0 && call::says(output, &LACKING)
+}
+
+/// Fetches the lists unless that cannot bring anything new. Returns whether it did.
+pub(super) fn renew(scope: Scope<'_>, host: &mut dyn Host) -> bool {
+    let may_help = latest(scope).is_none_or(|it| it.may_succeed_now)
+        || are_due(Some(Duration::ZERO), scope, host);
+    if may_help {
+        fetch(Duration::ZERO, scope, host);
+    }
+    may_help
+}
+
+/// Allows another attempt after one that has failed.
+pub(super) fn note_installation(scope: Scope<'_>) {
+    if let Some(fetch) = &mut *scope.known.fetch.borrow_mut() {
+        fetch.may_succeed_now = fetch.failure.is_some();
+    }
+}
+
+/// Adds the failure to fetch the lists to an error that it may have caused.
+pub(super) fn blame(error: Error, scope: Scope<'_>) -> Error {
+    match latest(scope).and_then(|fetch| fetch.failure) {
+        Some(reason) => error.with_hint(&reason),
+        None => error,
+    }
+}
+
+fn latest(scope: Scope<'_>) -> Option<Fetch> {
+    scope
+        .known
+        .fetch
+        .borrow()
+        .clone()
+        .filter(|it| it.manager == scope.manager)
+}
+
+/// A failure is only a warning: the package may be in a cache or on a medium.
+fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) {
+    let Scope { manager, known } = scope;
+    let failure = update(manager, age, host).err();
+    let failure =
+        failure.map(|why| format!("the package lists may be old: {}", hide_user_info(&why)));
+    let seem_new = manager
+        .lists
+        .as_ref()
+        .is_some_and(|it| it.fetched(host).is_some());
     // Without the mark, the next attempt only comes later.
     let _stored = match failure_mark(host) {
         Some(mark) if failure.is_none() => host.remove(&mark),
-        Some(mark) if limit.is_some() && !exists(&mark, host) => host.write_state(&mark, b""),
+        Some(mark) if seem_new && !exists(&mark, host) => host.write_state(&mark, b""),
         _ => Ok(()),
     };
-    known
-        .warning
-        .replace(failure.map(|reason| format!("the package lists may be old: {reason}")));
-    true
+    known.warnings.borrow_mut().extend(failure.clone());
+    known.fetch.replace(Some(Fetch {
+        manager,
+        sources: source_times(manager, host),
+        age,
+        failure,
+        may_succeed_now: false,
+    }));
 }
 
-fn update(manager: &Manager, host: &mut dyn Host) -> Result<(), String> {
-    let program = manager.offer.needs.first().copied().unwrap_or_default();
-    let line = format!("{program} update");
-    let output = call(&line, "", "", Machine::Act(host)).map_err(|error| format!("{error}"))?;
-    // apt exits with 0 if a server cannot be reached.
-    if output.code != 0 || String::from_utf8_lossy(&output.stderr).contains("Failed to fetch") {
-        return Err(format!("{line} failed{}", command::said(&output)));
+fn update(manager: &Manager, age: Duration, host: &mut dyn Host) -> Result<(), String> {
+    let words = call::words(manager.update, &[], &age.as_secs().to_string());
+    let output = call::run(&words, host).map_err(|error| format!("{error}"))?;
+    // apt exits with 0 if a server cannot be reached, and apk if a local index is missing.
+    if output.code != 0 || call::says(&output, &["Failed to fetch", "WARNING: opening"]) {
+        return Err(format!(
+            "{} failed{}",
+            words.join(" "),
+            command::said(&output)
+        ));
     }
     Ok(())
+}
+
+impl Lists {
+    /// When the lists were fetched; `None` if there are none.
+    fn fetched(&self, host: &dyn Host) -> Option<Timestamp> {
+        let names = host.list(self.folder).ok()?;
+        names.iter().find(|name| name.contains(self.name))?;
+        if self.stamps.is_empty() {
+            return times(&[self.folder], host).into_iter().max();
+        }
+        let paths = self.stamps.iter().chain([&self.folder]);
+        paths.filter_map(|path| modified(path, host)).max()
+    }
+}
+
+fn source_times(manager: &Manager, host: &dyn Host) -> Vec<Timestamp> {
+    times(manager.lists.as_ref().map_or(&[], |it| it.sources), host)
+}
+
+/// The modification times of paths, and of the entries of those that are directories.
+fn times(paths: &[&str], host: &dyn Host) -> Vec<Timestamp> {
+    let mut times = Vec::new();
+    for path in paths {
+        times.extend(modified(path, host));
+        for name in host.list(path).unwrap_or_default() {
+            times.extend(modified(&path::join(&[path, &name]), host));
+        }
+    }
+    times
+}
+
+fn modified(path: &str, host: &dyn Host) -> Option<Timestamp> {
+    Some(host.stat_target(path).ok()??.modified)
 }
 
 /// A file that exists after a refresh has failed. A failed one also changes the times of the lists.
@@ -94,5 +194,30 @@ fn failure_mark(host: &dyn Host) -> Option<String> {
 }
 
 fn exists(path: &str, host: &dyn Host) -> bool {
-    matches!(host.stat_target(path), Ok(Some(_)))
+    modified(path, host).is_some()
 }
+
+/// What the managers print when they cannot find or download a package or a dependency.
+const LACKING: [&str; 17] = [
+    // apt
+    "Unable to locate package",
+    "has no installation candidate",
+    "' was not found",
+    "Failed to fetch",
+    "unmet dependencies",
+    // dnf
+    "No match for argument",
+    "No package ",
+    "nothing provides",
+    "Error downloading packages",
+    "Error opening",
+    // apk
+    "unable to select packages",
+    "package mentioned in index not found",
+    // opkg
+    "Unknown package",
+    "Failed to download",
+    "cannot find dependency",
+    "Cannot satisfy",
+    "mismatch",
+];

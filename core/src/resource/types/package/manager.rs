@@ -4,13 +4,15 @@
 //! A package manager is a row of [`MANAGERS`]. In its command lines `<name>` and `<version>` stand
 //! for those of the package.
 
-use alloc::format;
-use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use super::database::Database;
+use super::answers::{self, Found, apk_list, apk_policy, dpkg_query, fields, repoquery, rpm_query};
+use super::database::{self, Database};
+use super::hold::{Holds, Record};
 use super::lists::Lists;
+use super::marks::Marks;
+use super::source::Files;
 use super::version;
 use crate::resource::offer::Offer;
 
@@ -39,13 +41,46 @@ pub struct Manager {
     pub(super) upgrade: &'static str,
     /// Removes a package.
     pub(super) remove: &'static str,
-    /// The file with the packages that were installed by name. The manager removes all others when
-    /// no package needs them.
-    pub(super) wanted: Option<&'static str>,
+    /// Removes a package with its configuration files. `None` if the manager cannot do that.
+    pub(super) purge: Option<Purge>,
+    /// Completes a package whose installation has failed, if `install` does not.
+    pub(super) repair: Option<&'static str>,
+    /// Fetches the lists. `<version>` is the age in seconds that they may have.
+    pub(super) update: &'static str,
+    /// Lists the versions of a package that is not installed, if `available` does not.
+    pub(super) search: Option<&'static str>,
+    /// The option for recommended packages, without its value.
+    pub(super) recommends: Option<&'static str>,
+    /// Shows a removal without making it. `None` if the manager never removes dependants.
+    pub(super) simulate: Option<&'static str>,
+    /// The option that stops an installation before it removes anything.
+    pub(super) no_remove: Option<&'static str>,
+    /// The argument that keeps another package at its version during an installation.
+    pub(super) keep: Option<&'static str>,
+    /// Reads the names of removed packages from the output of a transaction.
+    pub(super) removed: fn(&str) -> Vec<&str>,
+    /// How it tells wanted packages from dependencies. `None` if no command changes that.
+    pub(super) marks: Option<Marks>,
+    pub(super) holds: Holds,
+    pub(super) files: Files,
     /// Compares two versions. It is used to decide and to verify.
     pub(super) compare: fn(&str, &str) -> Ordering,
     /// Whether events have epoch and release beside the version, and not in it.
     pub(super) splits_version: bool,
+}
+
+impl Manager {
+    /// The program that makes the changes.
+    pub(super) fn program(&self) -> &'static str {
+        self.offer.needs.first().copied().unwrap_or_default()
+    }
+}
+
+/// A command that removes configuration files.
+#[derive(Debug)]
+pub(super) enum Purge {
+    InsteadOfRemove(&'static str),
+    AfterRemove(&'static str),
 }
 
 impl PartialEq for Manager {
@@ -64,48 +99,6 @@ pub(super) struct Query {
     pub(super) read: fn(&str, &str) -> Vec<Found>,
 }
 
-/// A version of a package.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Found {
-    /// The version, with epoch and release.
-    pub(super) version: String,
-    pub(super) arch: String,
-    pub(super) status: Status,
-}
-
-/// How far a version is installed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Status {
-    /// The version can be installed.
-    Available,
-    Installed,
-    /// At most the configuration files of the package exist. Has the word of the manager.
-    Removed(String),
-    /// Some files of the package exist, and its programs may run. Has the word of the manager.
-    Partial(String),
-}
-
-impl Status {
-    /// Reads the word of a manager. Lists of available versions have none.
-    pub(super) fn read(word: &str) -> Self {
-        match word {
-            "" => Self::Available,
-            "installed" => Self::Installed,
-            "config-files" | "not-installed" => Self::Removed(word.to_string()),
-            _ => Self::Partial(word.to_string()),
-        }
-    }
-
-    /// The word in events.
-    pub(super) fn word(&self) -> &str {
-        match self {
-            Self::Available => "",
-            Self::Installed => "installed",
-            Self::Removed(word) | Self::Partial(word) => word,
-        }
-    }
-}
-
 /// The package managers. If several are installed, that of the distribution is used, or else the
 /// first.
 pub static MANAGERS: [Manager; 4] = [
@@ -116,18 +109,25 @@ pub static MANAGERS: [Manager; 4] = [
             home: &["debian", "ubuntu"],
         },
         installed: Query {
-            line: r"dpkg-query -W -f=${Package}\t${Version}\t${Architecture}\t${db:Status-Status}\n <name>",
+            line: r"dpkg-query -W -f=${Package}\t${Version}\t${Architecture}\t${db:Status-Status}\t${db:Status-Want}\n <name>",
             none: 1,
             read: dpkg_query,
         },
         database: Database::File {
             paths: &["/var/lib/dpkg/status"],
-            keys: ["Package: ", "Version: ", "Architecture: ", "Status: "],
+            keys: &database::WORDS,
             journal: Some("/var/lib/dpkg/updates"),
         },
         lists: Some(Lists {
             folder: "/var/lib/apt/lists",
             name: "_Packages",
+            sources: &[
+                "/etc/apt/sources.list",
+                "/etc/apt/sources.list.d",
+                "/etc/apt/keyrings",
+                "/etc/apt/trusted.gpg.d",
+                database::ARCHITECTURES,
+            ],
             stamps: &[
                 "/var/lib/apt/lists/partial",
                 "/var/lib/apt/periodic/update-success-stamp",
@@ -145,7 +145,27 @@ pub static MANAGERS: [Manager; 4] = [
         downgrade: "install --allow-downgrades <name>=<version>",
         upgrade: "install <name>=<version>",
         remove: "remove <name>",
-        wanted: None,
+        purge: Some(Purge::AfterRemove("purge <name>")),
+        repair: None,
+        update: "apt-get update",
+        search: None,
+        recommends: Some("-oAPT::Install-Recommends="),
+        simulate: Some("apt-get -s remove -q=1 -o APT::Cmd::Pattern-Only=true <name>"),
+        no_remove: Some("--no-remove"),
+        keep: Some("<name>=<version>"),
+        removed: answers::apt_removed,
+        marks: Some(Marks::Apt),
+        holds: Holds {
+            record: Record::Database,
+            hold: "apt-mark hold <name>",
+            release: "apt-mark unhold <name>",
+        },
+        files: Files {
+            ending: ".deb",
+            describe: &["dpkg-deb -f <name> Package Version"],
+            install: "install --allow-downgrades <name>",
+            offline: "",
+        },
         compare: version::dpkg,
         splits_version: false,
     },
@@ -173,7 +193,31 @@ pub static MANAGERS: [Manager; 4] = [
         downgrade: "downgrade <name>-<version>",
         upgrade: "upgrade <name>",
         remove: "remove <name>",
-        wanted: None,
+        purge: None,
+        repair: None,
+        update: "dnf makecache -y --setopt=*.metadata_expire=<version>",
+        search: Some(
+            r"dnf -q repoquery --setopt=*.skip_if_unavailable=0 --queryformat %{name}.%{arch}\n%{evr}\n <name>",
+        ),
+        recommends: Some("--setopt=install_weak_deps="),
+        simulate: Some("dnf --assumeno remove --setopt=clean_requirements_on_remove=0 <name>"),
+        no_remove: None,
+        keep: Some("--exclude=<name>"),
+        removed: answers::dnf_removed,
+        marks: Some(Marks::Dnf),
+        holds: Holds {
+            record: Record::VersionLock,
+            hold: "dnf --disablerepo=* versionlock add <name>",
+            release: "dnf --disablerepo=* versionlock delete <name>",
+        },
+        files: Files {
+            ending: ".rpm",
+            describe: &[
+                r"rpm -qp <name> --nosignature --queryformat Package:%{NAME}\nVersion:%{EPOCHNUM}:%{VERSION}-%{RELEASE}\n",
+            ],
+            install: "install <name>",
+            offline: "--disablerepo=*",
+        },
         compare: version::rpm,
         splits_version: true,
     },
@@ -190,12 +234,13 @@ pub static MANAGERS: [Manager; 4] = [
         },
         database: Database::File {
             paths: &["/lib/apk/db/installed", "/usr/lib/apk/db/installed"],
-            keys: ["P:", "V:", "A:", ""],
+            keys: &database::LETTERS,
             journal: None,
         },
         lists: Some(Lists {
             folder: "/var/cache/apk",
             name: "APKINDEX",
+            sources: &["/etc/apk/repositories", "/etc/apk/repositories.d"],
             stamps: &[],
         }),
         available: Query {
@@ -209,7 +254,28 @@ pub static MANAGERS: [Manager; 4] = [
         downgrade: "add <name>=<version>",
         upgrade: "add -u <name>",
         remove: "del <name>",
-        wanted: Some("/etc/apk/world"),
+        purge: Some(Purge::InsteadOfRemove("del --purge <name>")),
+        repair: Some("fix <name>"),
+        update: "apk update",
+        search: None,
+        recommends: None,
+        simulate: None,
+        no_remove: None,
+        keep: None,
+        removed: |text| answers::words_after(text, ") Purging "),
+        marks: Some(Marks::World),
+        holds: Holds {
+            record: Record::World,
+            hold: "apk add <name>=<version>",
+            release: "apk add <name>",
+        },
+        files: Files {
+            ending: ".apk",
+            describe: &["tar -xzOf <name> .PKGINFO", "apk adbdump <name>"],
+            install: "add --force-non-repository <name>",
+            // The first option would also apply to all that is downloaded.
+            offline: "--allow-untrusted --no-network",
+        },
         compare: version::apk,
         splits_version: false,
     },
@@ -226,12 +292,13 @@ pub static MANAGERS: [Manager; 4] = [
         },
         database: Database::File {
             paths: &["/usr/lib/opkg/status", "/var/lib/opkg/status"],
-            keys: ["Package: ", "Version: ", "Architecture: ", "Status: "],
+            keys: &database::WORDS,
             journal: None,
         },
         lists: Some(Lists {
             folder: "/var/opkg-lists",
             name: "",
+            sources: &["/etc/opkg.conf", "/etc/opkg"],
             stamps: &[],
         }),
         available: Query {
@@ -245,124 +312,33 @@ pub static MANAGERS: [Manager; 4] = [
         downgrade: "install <name>",
         upgrade: "install <name>",
         remove: "remove <name>",
-        wanted: None,
+        purge: None,
+        repair: None,
+        update: "opkg update",
+        search: None,
+        recommends: None,
+        simulate: None,
+        no_remove: None,
+        keep: None,
+        removed: |text| answers::words_after(text, "Removing package "),
+        marks: None,
+        holds: Holds {
+            record: Record::Database,
+            hold: "opkg flag hold <name>",
+            release: "opkg flag user <name>",
+        },
+        files: Files {
+            ending: ".ipk",
+            describe: &[
+                "tar -xzOf <name> ./control.tar.gz | tar -xzOf - ./control",
+                "tar -xzOf <name> control.tar.gz | tar -xzOf - ./control",
+                "tar -xzOf <name> control.tar.gz | tar -xzOf - control",
+                "ar p <name> control.tar.gz | tar -xzOf - ./control",
+            ],
+            install: "install --force-downgrade <name>",
+            offline: "",
+        },
         compare: version::dpkg,
         splits_version: false,
     },
 ];
-
-impl Found {
-    pub(super) fn is_installed(&self) -> bool {
-        self.status == Status::Installed
-    }
-
-    /// Whether at most its configuration files exist.
-    pub(super) fn is_removed(&self) -> bool {
-        matches!(self.status, Status::Removed(_))
-    }
-}
-
-pub(super) fn found(version: &str, arch: &str, status: &str) -> Found {
-    Found {
-        version: version.to_string(),
-        arch: arch.to_string(),
-        status: Status::read(status),
-    }
-}
-
-/// Reads the words of each line as one version. Skips lines without one.
-fn each_line(text: &str, read: &dyn Fn(&[&str]) -> Option<Found>) -> Vec<Found> {
-    text.lines()
-        .filter_map(|line| read(&line.split_whitespace().collect::<Vec<_>>()))
-        .collect()
-}
-
-/// `zsh 5.9-4 amd64 installed`
-fn dpkg_query(_: &str, text: &str) -> Vec<Found> {
-    each_line(text, &|words| match words {
-        [_, version, arch, status] => Some(found(version, arch, status)),
-        // A purged package has neither a version nor an architecture.
-        [_, status] => Some(found("", "", status)),
-        _ => None,
-    })
-}
-
-/// `zsh 0 5.8 9.el9 x86_64`
-pub(super) fn rpm_query(_: &str, text: &str) -> Vec<Found> {
-    each_line(text, &|words| match words {
-        [_, epoch, version, release, arch] => Some(found(
-            &format!("{epoch}:{version}-{release}"),
-            arch,
-            "installed",
-        )),
-        _ => None,
-    })
-}
-
-/// `zsh.x86_64` and `5.8-9.el9` on separate lines, because `\n` is the only escape that dnf5 knows.
-fn repoquery(name: &str, text: &str) -> Vec<Found> {
-    let words: Vec<&str> = text.split_whitespace().collect();
-    let read = |pair: &[&str]| match pair {
-        [id, version] => {
-            // The name in the manifest can include the architecture.
-            let rest = id.strip_prefix(name)?;
-            let arch =
-                Some(rest.strip_prefix('.').unwrap_or(rest)).filter(|arch| !arch.contains('.'))?;
-            // A missing epoch counts as 0.
-            let version = if version.contains(':') {
-                version.to_string()
-            } else {
-                format!("0:{version}")
-            };
-            Some(found(&version, arch, ""))
-        }
-        _ => None,
-    };
-    words.windows(2).filter_map(read).collect()
-}
-
-/// `zsh-5.9-r4 x86_64 {zsh} (MIT) [installed]`; `zsh-doc-5.9-r4` is another package.
-fn apk_list(name: &str, text: &str) -> Vec<Found> {
-    each_line(text, &|words| match words {
-        [id, arch, ..] => {
-            let version = id.strip_prefix(name)?.strip_prefix('-')?;
-            version
-                .starts_with(|first: char| first.is_ascii_digit())
-                .then(|| found(version, arch, "installed"))
-        }
-        _ => None,
-    })
-}
-
-/// Each version has a line, with its sources below it. A source with a tag (`@edge`) does not
-/// count, since its packages are only installed by `name@edge`.
-fn apk_policy(_: &str, text: &str) -> Vec<Found> {
-    let mut offers = Vec::new();
-    let mut version = "";
-    for line in text.lines() {
-        match line.strip_prefix("    ") {
-            Some(source) if !source.starts_with('@') => offers.push(found(version, "", "")),
-            Some(_) => {}
-            None => version = line.trim().trim_end_matches(':'),
-        }
-    }
-    offers
-}
-
-/// `Version: 5.9-4`, followed by lines such as `Architecture: amd64`. apt-cache prints `Candidate`
-/// instead.
-fn fields(_: &str, text: &str) -> Vec<Found> {
-    let mut all: Vec<Found> = Vec::new();
-    for (key, value) in text.lines().filter_map(|line| line.split_once(": ")) {
-        match (key, all.last_mut()) {
-            ("Version", _) => all.push(found(value, "", "")),
-            ("  Candidate", _) if value != "(none)" => all.push(found(value, "", "")),
-            ("Architecture", Some(last)) => last.arch = value.into(),
-            ("Status", Some(last)) => {
-                last.status = Status::read(value.rsplit(' ').next().unwrap_or(""));
-            }
-            _ => {}
-        }
-    }
-    all
-}

@@ -1,111 +1,145 @@
-//! Installing several packages in one transaction.
+//! Changes the packages of consecutive resources in as few transactions as their order allows.
 //!
 //! Each run of a package manager reads its database, resolves and runs triggers, which takes longer
-//! than the installation of a small package. So the missing packages among consecutive resources
-//! are installed together. Each resource still has its turn, finds its package and reports the
-//! change. If the transaction fails, the packages that are still missing are installed one by one,
-//! so that the error belongs to the right one.
+//! than the installation of a small package. Each resource still has its turn, finds its package
+//! and reports the change. If a transaction fails, the rest is changed one by one, so that the
+//! error belongs to the right resource.
 
-use alloc::collections::BTreeSet;
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
-use core::cell::{Cell, RefCell};
-use core::time::Duration;
 
-use super::database::{self, Packages};
-use super::manager::{Found, MANAGERS, Manager};
-use super::{Machine, call, lists};
+use super::answers::Found;
+use super::change::Change;
+use super::known::Scope;
+use super::{MANAGERS, Package, State, transaction};
+use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::known::{self, Memo};
-use crate::resource::{Common, offer};
-use crate::value::Text;
+use crate::resource::{self, Common, Ready, Resource};
+use crate::value::NameMap;
 
-/// The state of all packages, as far as it was read.
-#[derive(Debug, Default)]
-pub struct Known {
-    /// All installed packages; `None` if they cannot be read at once.
-    pub(super) installed: Memo<Option<Packages>>,
-    /// Packages that were installed before the turn of their resource.
-    ahead: RefCell<BTreeSet<Text>>,
-    /// Whether the lists of available packages were fetched in this run.
-    pub(super) fetched: Cell<bool>,
-    /// Why that failed. The next package that is changed reports it.
-    pub(super) warning: RefCell<Option<String>>,
+/// The changes for the next transaction.
+struct Batch<'a> {
+    scope: Scope<'a>,
+    before: &'a mut dyn FnMut(&Common, &mut dyn Host),
+    resources: Vec<&'a Common>,
+    changes: Vec<Change>,
+    /// Whether there was a transaction before it.
+    has_begun: bool,
+    /// Whether a resource is going to fail. Nothing is removed early after it, since
+    /// `fail_on_error` may end the run there.
+    has_failed: bool,
 }
 
-impl Known {
-    /// Whether the package was installed in a transaction, and its resource has not reported it
-    /// yet.
-    pub(super) fn is_ahead(&self, name: &Text) -> bool {
-        self.ahead.borrow().contains(name)
-    }
-
-    /// The resource of a package that was installed in a transaction has its turn.
-    pub(super) fn report(&self, name: &Text) -> bool {
-        self.ahead.borrow_mut().remove(name)
-    }
-}
-
-/// Installs the missing ones among these packages, if there are several.
-pub(super) fn install(
-    all: &[&Common],
-    max_age: Option<Duration>,
-    known: &known::Known,
+/// Changes these packages, if several need it.
+pub(super) fn change(
+    all: &[Ready],
+    known: &resource::Known,
     before: &mut dyn FnMut(&Common, &mut dyn Host),
     host: &mut dyn Host,
 ) {
-    let manager = |common: &Common| {
-        let provider = common.provider.as_deref();
-        offer::choose(&MANAGERS, provider, &*host).ok()
+    let manager = |it: &Ready| {
+        known
+            .choice
+            .of(
+                &MANAGERS,
+                it.common.provider.as_deref(),
+                Package::NAME,
+                host,
+            )
+            .ok()
     };
-    let Some(first) = all.first().and_then(|common| manager(common)) else {
+    let Some(first) = all.first().and_then(manager) else {
         return;
     };
-    let is_missing = |common: &&&Common| {
-        manager(common).is_some_and(|other| core::ptr::eq(other, first))
-            && word(common, first).is_some()
-            && !is_installed(common, first, known, &*host)
+    let scope = Scope {
+        manager: first,
+        known: &known.packages,
     };
-    let missing: Vec<&Common> = all.iter().filter(is_missing).copied().collect();
-    if missing.len() < 2 {
+    if !scope.database(host).is_cheap() {
         return;
     }
-    lists::refresh(first, max_age, &known.packages, host);
-    missing.iter().for_each(|common| before(common, host));
-    let words = missing.iter().filter_map(|common| word(common, first));
-    let words = words.collect::<Vec<_>>().join(" ");
-    let (verb, _) = first.install.split_once(' ').unwrap_or((first.install, ""));
-    let program = first.offer.needs.first().copied().unwrap_or_default();
-    let line = format!("{program} {verb} {} {words}", first.options);
-    let _installed_one_by_one_if_it_failed = call(&line, "", "", Machine::Act(host));
-    let installed = missing
+    let same = all
         .iter()
-        .filter(|common| is_installed(common, first, known, &*host));
-    let names = installed.map(|common| common.name.clone());
-    known.packages.ahead.borrow_mut().extend(names);
-}
-
-/// The argument that installs a package: `zsh`, or `zsh=5.9-4`. `None` if it needs a command of its
-/// own.
-fn word(common: &Common, manager: &Manager) -> Option<String> {
-    let pattern = match &*common.ensure {
-        "absent" => return None,
-        "present" | "latest" => manager.install,
-        _ => manager.install_version?,
+        .take_while(|it| manager(it) == Some(first))
+        .count();
+    let mut batch = Batch {
+        scope,
+        before,
+        resources: Vec::new(),
+        changes: Vec::new(),
+        has_begun: false,
+        has_failed: false,
     };
-    let (_, word) = pattern.rsplit_once(' ')?;
-    let word = word.replace("<name>", &common.name);
-    Some(word.replace("<version>", &common.ensure))
+    let mut states = NameMap::default();
+    for resource in all.iter().take(same) {
+        let Common { name, ensure, .. } = &*resource.common;
+        match (
+            states.insert(name.clone(), ensure),
+            resource.own::<Package>(),
+        ) {
+            (None, Some(wanted)) => {
+                batch.has_failed |= batch.add(wanted, &resource.common, host).is_err()
+            }
+            // The earlier resource of this name must find its own state.
+            (Some(earlier), _) if earlier != ensure => break,
+            _ => {}
+        }
+    }
+    if batch.has_begun || batch.changes.len() > 1 {
+        batch.run(host);
+    }
 }
 
-/// Whether a package is installed. Also true if that cannot be read without a command for each.
-fn is_installed(
-    common: &Common,
-    manager: &'static Manager,
-    known: &known::Known,
-    host: &dyn Host,
-) -> bool {
-    database::versions(&common.name, manager, known, host)
-        .is_none_or(|versions| versions.iter().any(Found::is_installed))
+impl<'a> Batch<'a> {
+    /// Adds the change of a resource. If it needs another command, the batch is run first.
+    fn add(&mut self, wanted: &Package, common: &'a Common, host: &mut dyn Host) -> Result<()> {
+        let seen = State::read_afresh(wanted, &common.name, self.scope, host)?;
+        let Some(change) = Change::of(wanted, &common.name, &seen)? else {
+            return Ok(());
+        };
+        if self
+            .changes
+            .first()
+            .is_some_and(|first| !first.fits(&change))
+        {
+            self.run(host);
+            return self.add(wanted, common, host);
+        }
+        if change.verb.installs() || !self.has_failed {
+            self.changes.push(change);
+            self.resources.push(common);
+        }
+        Ok(())
+    }
+
+    fn run(&mut self, host: &mut dyn Host) {
+        self.has_begun = true;
+        for (common, change) in self.resources.drain(..).zip(&self.changes) {
+            (self.before)(common, host);
+            self.scope.known.set_early(&change.name, change.verb);
+        }
+        if let Err(error) = transaction::run(&self.changes, self.scope, host) {
+            self.has_failed = true;
+            self.keep_failure(&error, host);
+        }
+        self.changes.clear();
+    }
+
+    /// Keeps an error for the resources that would not meet it again.
+    fn keep_failure(&self, error: &Error, host: &dyn Host) {
+        let Scope { manager, known } = self.scope;
+        let mut is_work_left = false;
+        for Change { name, wanted, .. } in &self.changes {
+            let Ok(seen) = State::read(wanted, name, self.scope, host) else {
+                return;
+            };
+            is_work_left |= !matches!(Change::of(wanted, name, &seen), Ok(None));
+            // The repair of apk runs other scripts than the installation.
+            if manager.repair.is_some() && seen.found.as_ref().is_some_and(Found::is_partial) {
+                known.set_failure(name, error);
+            }
+        }
+        if !is_work_left && let Some(first) = self.changes.first() {
+            known.set_failure(&first.name, error);
+        }
+    }
 }

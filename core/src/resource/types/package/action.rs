@@ -1,0 +1,124 @@
+//! Decides what to do with a package.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use core::cmp::Ordering;
+
+use super::answers::Found;
+use super::known::Scope;
+use super::marks::Marks;
+use super::{Ensure, Manager, Package, State, state};
+use crate::value::Text;
+
+/// The change that is necessary.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Action {
+    pub(super) verb: Verb,
+    /// The wanted state.
+    pub(super) ensure: Text,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Verb {
+    Install,
+    Upgrade,
+    Downgrade,
+    Remove,
+    Purge,
+    Hold,
+    Release,
+    /// Fetch the lists or mark the package as wanted, and look again.
+    Upkeep,
+}
+
+impl Verb {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Install => "install",
+            Self::Upgrade => "upgrade",
+            Self::Downgrade => "downgrade",
+            Self::Remove => "remove",
+            Self::Purge => "purge",
+            Self::Hold => "hold",
+            Self::Release => "release",
+            Self::Upkeep => "refresh",
+        }
+    }
+
+    pub(super) fn installs(self) -> bool {
+        matches!(self, Self::Install | Self::Upgrade | Self::Downgrade)
+    }
+}
+
+impl Action {
+    /// What a dry run reports.
+    pub(super) fn would(&self) -> Cow<'static, str> {
+        let (verb, ensure) = (self.verb.name(), &*self.ensure);
+        match self.verb {
+            Verb::Install if ensure == "latest" => "Would have installed latest".into(),
+            Verb::Install => format!("Would have installed version {ensure}").into(),
+            Verb::Upgrade | Verb::Downgrade if ensure == "present" => {
+                format!("Would have {verb}d to the version of the file").into()
+            }
+            Verb::Upgrade | Verb::Downgrade => format!("Would have {verb}d to {ensure}").into(),
+            Verb::Remove => "Would have uninstalled".into(),
+            Verb::Purge => "Would have purged".into(),
+            Verb::Hold => "Would have held".into(),
+            Verb::Release => "Would have released the hold".into(),
+            Verb::Upkeep => "Would have refreshed the package lists".into(),
+        }
+    }
+}
+
+/// The next change that leads to the wanted state.
+pub(super) fn needed(wanted: &Package, seen: &State) -> Option<Verb> {
+    let version = wanted.ensure.version().or(seen.available.as_deref());
+    // For apk, to be in its world is a part of being installed.
+    let is_unlisted = seen.is_dependency && seen.manager.marks == Some(Marks::World);
+    let hold = wanted.hold.filter(|hold| *hold != seen.is_held);
+    compare(&wanted.ensure, version, seen.found.as_ref(), seen.manager)
+        .or(is_unlisted.then_some(Verb::Install))
+        .or(hold.map(|hold| if hold { Verb::Hold } else { Verb::Release }))
+}
+
+/// The change that the transaction of another resource has made for this one.
+pub(super) fn done_earlier(
+    wanted: &Package,
+    name: &str,
+    seen: &State,
+    scope: Scope<'_>,
+) -> Option<Verb> {
+    scope.known.early(name).or_else(|| {
+        let mut before = scope.original(name).filter(|_| !seen.is_provided)?;
+        // Other architectures do not count.
+        let own = seen.found.as_ref().map_or(name, |found| &found.name);
+        before.retain(|found| found.name == own);
+        let is_any = wanted.ensure == Ensure::Present && wanted.source.is_none();
+        let version = seen.installed().filter(|_| !is_any).map(|it| &*it.version);
+        let before = state::best(before, version, scope.manager);
+        compare(&wanted.ensure, version, before.as_ref(), scope.manager)
+    })
+}
+
+fn compare(
+    ensure: &Ensure,
+    version: Option<&str>,
+    found: Option<&Found>,
+    manager: &Manager,
+) -> Option<Verb> {
+    if ensure.is_purged() && manager.purge.is_some() {
+        return (found?.status.word() != "not-installed").then_some(Verb::Purge);
+    }
+    if ensure.removes() {
+        return (!found?.is_removed()).then_some(Verb::Remove);
+    }
+    let Some(found) = found.filter(|it| it.is_installed()) else {
+        return Some(Verb::Install);
+    };
+    match (manager.compare)(&found.version, version?) {
+        Ordering::Less => Some(Verb::Upgrade),
+        // An installed version that is newer than all available ones counts as the latest.
+        Ordering::Greater if *ensure != Ensure::Latest => Some(Verb::Downgrade),
+        _ => None,
+    }
+}

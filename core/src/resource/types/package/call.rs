@@ -1,0 +1,168 @@
+//! Runs the commands of a package manager, and reports their failures.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use crate::error::{Error, Result};
+use crate::host::{Command, Host, Output};
+use crate::resource::system::command;
+use crate::text::secret::hide_user_info;
+
+/// Access to the machine for reading or for changes.
+enum Machine<'a> {
+    Look(&'a dyn Host),
+    Act(&'a mut dyn Host),
+}
+
+/// Prevents questions to the user.
+const UNATTENDED: [&str; 3] = [
+    "DEBIAN_FRONTEND=noninteractive",
+    "APT_LISTBUGS_FRONTEND=none",
+    "APT_LISTCHANGES_FRONTEND=none",
+];
+
+/// How long to wait while another program has locked the package database.
+const LOCK_TIMEOUT: Duration = Duration::from_secs(60);
+/// The pause between two attempts.
+const LOCK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The most output that is read, in bytes. The removed packages are at its start.
+const MAX_OUTPUT: usize = 16 << 20;
+
+/// The words of a command line. A word with `<name>` is repeated for each name.
+pub(super) fn words(line: &str, names: &[&str], version: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    for word in line.split_whitespace() {
+        let word = word.replace("<version>", version);
+        if word.contains("<name>") {
+            words.extend(names.iter().map(|name| word.replace("<name>", name)));
+        } else {
+            words.push(word);
+        }
+    }
+    words
+}
+
+/// Runs a command that changes nothing.
+pub(super) fn ask(line: &str, names: &[&str], host: &dyn Host) -> Result<Output> {
+    call(&command(&words(line, names, ""), host), Machine::Look(host))
+}
+
+/// Runs a command that makes changes. It has no time limit and is not interrupted, because half an
+/// installation can only be repaired by hand.
+pub(super) fn run(words: &[String], host: &mut dyn Host) -> Result<Output> {
+    let mut command = command(words, host);
+    command.uninterruptible = true;
+    call(&command, Machine::Act(host))
+}
+
+pub(super) fn command(words: &[String], host: &dyn Host) -> Command {
+    let mut environment = command::environment(host);
+    environment.extend(UNATTENDED.map(Into::into));
+    environment.extend(host.proxy_variables());
+    Command {
+        program: words.first().cloned().unwrap_or_default(),
+        arguments: words.get(1..).unwrap_or_default().to_vec(),
+        environment,
+        // The path of a package file may start at the working directory of ccm.
+        directory: words
+            .iter()
+            .any(|it| it.starts_with("./"))
+            .then(|| ".".into()),
+        keep: MAX_OUTPUT,
+        ..Command::default()
+    }
+}
+
+/// Runs a command, and again while another program has a lock that it needs.
+fn call(command: &Command, mut machine: Machine<'_>) -> Result<Output> {
+    let mut began = None;
+    loop {
+        let output = match &mut machine {
+            Machine::Look(host) => host.ask(command),
+            Machine::Act(host) => host.run(command),
+        }?;
+        let host = machine.host();
+        let waited = host
+            .monotonic()
+            .saturating_sub(*began.get_or_insert_with(|| host.monotonic()));
+        if output.code == 0
+            || waited >= LOCK_TIMEOUT
+            || !is_locked(&output.stderr)
+            || host.stop_requested().is_some()
+        {
+            return Ok(output);
+        }
+        host.sleep(LOCK_INTERVAL);
+    }
+}
+
+impl Machine<'_> {
+    fn host(&self) -> &dyn Host {
+        match self {
+            Self::Look(host) => *host,
+            Self::Act(host) => &**host,
+        }
+    }
+}
+
+/// Whether a command failed at once because of a lock.
+fn is_locked(stderr: &[u8]) -> bool {
+    String::from_utf8_lossy(stderr).lines().any(|line| {
+        let of_apk_or_opkg = line.contains(" lock") && line.contains("tempora");
+        // apt itself waits for dpkg, but not for its lists and downloads.
+        let of_apt = line.contains("Could not get lock") && !line.contains("/dpkg/");
+        of_apk_or_opkg || of_apt || line.contains("locked by another process")
+    })
+}
+
+/// Whether a command has printed one of these texts.
+pub(super) fn says(output: &Output, texts: &[&str]) -> bool {
+    [&output.stdout, &output.stderr].into_iter().any(|stream| {
+        let stream = String::from_utf8_lossy(stream);
+        texts.iter().any(|text| stream.contains(text))
+    })
+}
+
+#[cold]
+pub(super) fn failed(verb: &str, name: &str, line: &str, output: &Output) -> Error {
+    let program = line.split(' ').next().unwrap_or(line);
+    let code = output.code;
+    Error::invalid(format!(
+        "failed to {verb} package {name}, {program} exited {code}"
+    ))
+    .with_output(hide_user_info(&reason(output)))
+}
+
+/// Parts of errors of apt that need no other lines to be understood.
+const COMPLETE: [&str; 4] = [
+    "fetch",
+    "Unable to locate package",
+    "has no installation candidate",
+    "was not found",
+];
+
+/// The errors in the output of apt, each once, if they say enough. If a script of a package fails
+/// or packages contradict each other, the reason is in the lines before them, so all of the output
+/// is returned.
+fn reason(output: &Output) -> String {
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let mut errors: Vec<&str> = Vec::new();
+    for line in stderr.lines().filter(|line| line.starts_with("E: ")) {
+        if !COMPLETE.iter().any(|part| line.contains(part)) {
+            return command::said(output);
+        }
+        if !errors.contains(&line) {
+            errors.push(line);
+        }
+    }
+    if errors.is_empty() {
+        return command::said(output);
+    }
+    command::said(&Output {
+        stderr: errors.join("\n").into(),
+        ..Output::default()
+    })
+}

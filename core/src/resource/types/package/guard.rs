@@ -1,0 +1,129 @@
+//! Protects the other packages of the manifests from a transaction.
+//!
+//! apt and dnf remove what depends on a package, and apt also what conflicts with one. That is
+//! refused beforehand. What no manager announces is found afterwards.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::answers::Found;
+use super::known::{Declared, Scope};
+use super::{call, names};
+use crate::error::{Error, Result};
+use crate::host::{Host, Output};
+use crate::value::NameMap;
+
+/// The packages that a transaction removes besides its targets.
+pub(super) fn removed(output: &Output, targets: &[String], scope: Scope<'_>) -> Vec<String> {
+    let text = String::from_utf8_lossy(&output.stdout);
+    let targets = set_of(&mut targets.iter().map(String::as_str));
+    let names = (scope.manager.removed)(&text).into_iter();
+    names
+        .filter(|name| targets.get(name).is_none())
+        .map(Into::into)
+        .collect()
+}
+
+pub(super) fn set_of(names: &mut dyn Iterator<Item = &str>) -> NameMap<()> {
+    let mut set = NameMap::default();
+    for name in names {
+        set.insert(name.into(), ());
+    }
+    set
+}
+
+/// The other packages that the manager would remove with these.
+pub(super) fn simulate(
+    targets: &[String],
+    scope: Scope<'_>,
+    host: &dyn Host,
+) -> Result<Vec<String>> {
+    let Some(line) = scope.manager.simulate else {
+        return Ok(Vec::new());
+    };
+    let names: Vec<&str> = targets.iter().map(String::as_str).collect();
+    let output = scope.database(host).ask_once(line, &names, host)?;
+    Ok(removed(&output, targets, scope))
+}
+
+/// As [`simulate`], for a dry run. It trusts only the manager of the distribution to change nothing.
+pub(super) fn dependants(targets: &[String], scope: Scope<'_>, host: &dyn Host) -> Vec<String> {
+    if !scope.database(host).is_usual {
+        return Vec::new();
+    }
+    simulate(targets, scope, host).unwrap_or_default()
+}
+
+/// Refuses to remove packages if one of them is wanted.
+pub(super) fn allow(
+    removed: &[String],
+    others: &[Declared],
+    scope: Scope<'_>,
+    host: &dyn Host,
+) -> Result<()> {
+    let removed = set_of(&mut removed.iter().map(String::as_str));
+    let mut lost = Vec::new();
+    for other in others.iter().filter(|it| !it.wanted.ensure.removes()) {
+        let versions = names::resolve(&other.common.name, false, scope, host)?.versions;
+        if !versions.is_empty() && versions.iter().all(|it| removed.get(&it.name).is_some()) {
+            lost.push(&*other.common.name);
+        }
+    }
+    if lost.is_empty() {
+        return Ok(());
+    }
+    let (program, lost) = (scope.manager.program(), lost.join(", "));
+    Err(Error::invalid(format!(
+        "{program} would remove {lost}, which the manifest wants"
+    )))
+}
+
+/// As [`allow`], for a dry run. A package that is yet to be installed may take the place of the
+/// removed one, so nothing is certain while there is one.
+pub(super) fn foresee(removed: &[String], scope: Scope<'_>, host: &dyn Host) -> Result<()> {
+    if removed.is_empty() {
+        return Ok(());
+    }
+    let all = scope.declared();
+    if all
+        .iter()
+        .any(|it| !it.wanted.ensure.removes() && !is_reached(it, scope, host))
+    {
+        return Ok(());
+    }
+    allow(removed, &all, scope, host)
+}
+
+/// Whether a package is absent, present or at its version, as its resource says.
+pub(super) fn is_reached(declared: &Declared, scope: Scope<'_>, host: &dyn Host) -> bool {
+    if declared.wanted.ensure.removes() {
+        let meaning = names::resolve(&declared.common.name, true, scope, host);
+        return !meaning.is_ok_and(|it| it.versions.iter().any(Found::is_installed));
+    }
+    fitting(declared, scope, host).is_some()
+}
+
+fn fitting(declared: &Declared, scope: Scope<'_>, host: &dyn Host) -> Option<Found> {
+    let version = declared.wanted.ensure.version();
+    let fits = |found: &Found| {
+        version.is_none_or(|it| (scope.manager.compare)(&found.version, it).is_eq())
+    };
+    names::installed(&declared.common.name, scope, host)
+        .into_iter()
+        .find(fits)
+}
+
+/// The arguments that keep packages at the versions that their resources name.
+pub(super) fn pins(others: &[Declared], scope: Scope<'_>, host: &dyn Host) -> Vec<String> {
+    let mut words = Vec::new();
+    for other in others
+        .iter()
+        .filter(|it| it.wanted.ensure.version().is_some())
+    {
+        if let Some((keep, found)) = scope.manager.keep.zip(fitting(other, scope, host)) {
+            words.extend(call::words(keep, &[&found.name], &found.version));
+        }
+    }
+    words
+}

@@ -1,0 +1,99 @@
+//! `hold`: keeps upgrades of the system away from a package.
+
+use alloc::string::String;
+
+use super::action::Verb;
+use super::answers::Found;
+use super::known::Scope;
+use super::{call, database, marks, names};
+use crate::error::Result;
+use crate::host::Host;
+use crate::value::NameMap;
+
+/// How a manager holds packages.
+#[derive(Debug)]
+pub(super) struct Holds {
+    pub(super) record: Record,
+    pub(super) hold: &'static str,
+    pub(super) release: &'static str,
+}
+
+/// Where a hold is stored.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Record {
+    /// In the status of the package.
+    Database,
+    /// In the files of `dnf versionlock`.
+    VersionLock,
+    /// As a version or a checksum in the world of apk. Each `apk add` replaces it.
+    World,
+}
+
+pub(super) fn is_held(found: &Found, scope: Scope<'_>, host: &dyn Host) -> bool {
+    match scope.manager.holds.record {
+        Record::Database => found.is_held,
+        Record::VersionLock => {
+            let database = scope.database(host);
+            database
+                .locks
+                .get_or_init(|| locks(host))
+                .get(&found.name)
+                .is_some()
+        }
+        Record::World => {
+            let entry = marks::entry(&found.name, scope, host).unwrap_or_default();
+            let (_, condition) = split_condition(&entry);
+            condition.starts_with('=') || condition.starts_with("><")
+        }
+    }
+}
+
+/// Holds or releases a package, if it is installed and that is a change.
+pub(super) fn set(name: &str, hold: bool, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
+    let installed = names::installed(name, scope, host).pop();
+    let Some(found) = installed.filter(|it| is_held(it, scope, host) != hold) else {
+        return Ok(());
+    };
+    let holds = &scope.manager.holds;
+    let (verb, line) = if hold {
+        (Verb::Hold, holds.hold)
+    } else {
+        (Verb::Release, holds.release)
+    };
+    // The tag of `zsh@edge` stays.
+    let entry = marks::entry(name, scope, host).filter(|_| holds.record == Record::World);
+    let (tagged, _) = split_condition(entry.as_deref().unwrap_or(name));
+    let output = call::run(&call::words(line, &[tagged], &found.version), host)?;
+    if output.code != 0 {
+        return Err(call::failed(verb.name(), name, line, &output));
+    }
+    Ok(())
+}
+
+/// `zsh@edge` and `>=5`.
+fn split_condition(entry: &str) -> (&str, &str) {
+    entry.split_at(entry.find(['=', '<', '>', '~']).unwrap_or(entry.len()))
+}
+
+/// The lines that lock a version, by the name of their package.
+fn locks(host: &dyn Host) -> NameMap<String> {
+    let mut locks = NameMap::default();
+    // dnf 4: `zsh-0:5.8-9.el9.*`
+    let list = database::text("/etc/dnf/plugins/versionlock.list", host);
+    for line in list.unwrap_or_default().lines() {
+        if let Some(name) = line.trim().rsplitn(3, '-').nth(2) {
+            locks.insert(name.into(), line.into());
+        }
+    }
+    // dnf 5: a table with `name = "zsh"`, followed by its conditions.
+    let mut name = "";
+    let tables = database::text("/etc/dnf/versionlock.toml", host).unwrap_or_default();
+    for line in tables.lines() {
+        if let Some(quoted) = line.strip_prefix("name = ") {
+            name = quoted.trim_matches('"');
+        } else if line.contains("comparator = \"=\"") {
+            locks.insert(name.into(), line.into());
+        }
+    }
+    locks
+}

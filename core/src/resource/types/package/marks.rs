@@ -1,0 +1,161 @@
+//! Marks dependencies as wanted. A manager removes all others when no package needs them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::answers::Found;
+use super::database::{self, Snapshot};
+use super::known::Scope;
+use super::{call, names};
+use crate::error::Result;
+use crate::host::{Host, Output};
+use crate::value::NameMap;
+
+/// Where a manager keeps its marks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Marks {
+    /// A file lists the dependencies.
+    Apt,
+    /// Only a slow query tells, so ccm keeps a list of the versions that it has marked.
+    Dnf,
+    /// A file lists the wanted packages, some with a version or a tag: `zsh>5`, `zsh@edge`.
+    World,
+}
+
+/// Whether a package may be installed only as a dependency. `name` may be a name that it provides.
+pub(super) fn is_dependency(name: &str, found: &Found, scope: Scope<'_>, host: &dyn Host) -> bool {
+    let database = scope.database(host);
+    let Some((marks, entries)) = scope.manager.marks.zip(entries(&database, host)) else {
+        return false;
+    };
+    let entry = entries.get(&found.name);
+    match marks {
+        Marks::Apt => entry.is_some(),
+        Marks::Dnf => entry.is_none_or(|all| !all.split(' ').any(|it| it == found.version)),
+        Marks::World => entry.or(entries.get(name)).is_none(),
+    }
+}
+
+/// The entry of a package in the list of marks.
+pub(super) fn entry(name: &str, scope: Scope<'_>, host: &dyn Host) -> Option<String> {
+    entries(&scope.database(host), host)?.get(name).cloned()
+}
+
+/// Marks all dependencies that a manifest wants, with one command.
+pub(super) fn mark_wanted(scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
+    let database = scope.database(host);
+    let Some((marks, entries)) = scope.manager.marks.zip(entries(&database, host)) else {
+        return Ok(());
+    };
+    let mut unmarked = Vec::new();
+    for declared in scope
+        .declared()
+        .iter()
+        .filter(|it| !it.wanted.ensure.removes())
+    {
+        let name = &declared.common.name;
+        let versions = names::installed(name, scope, host);
+        if versions
+            .iter()
+            .any(|it| is_dependency(name, it, scope, host))
+        {
+            unmarked.extend(versions);
+        }
+    }
+    if unmarked.is_empty() {
+        return Ok(());
+    }
+    let names: Vec<&str> = unmarked.iter().map(|found| &*found.name).collect();
+    marks.mark(&names, host)?;
+    if let (Marks::Dnf, Some(path)) = (marks, record_path(host)) {
+        // Without the record, the next run only marks them again.
+        let _stored = host.write_state(&path, record(entries, &unmarked).as_bytes());
+    }
+    Ok(())
+}
+
+fn entries<'a>(database: &'a Snapshot, host: &dyn Host) -> Option<&'a NameMap<String>> {
+    let read = || database.manager.marks?.read(database, host);
+    database.marks.get_or_init(read).as_ref()
+}
+
+impl Marks {
+    /// The entries by name; `None` if there are no marks that this process could change.
+    fn read(self, database: &Snapshot, host: &dyn Host) -> Option<NameMap<String>> {
+        let mut entries = NameMap::default();
+        match self {
+            Self::World => {
+                for entry in database::text("/etc/apk/world", host)?.split_whitespace() {
+                    let name = entry.split(['=', '<', '>', '~', '@']).next()?;
+                    entries.insert(name.into(), entry.into());
+                }
+            }
+            Self::Apt | Self::Dnf if !database.is_usual || host.current().0 != 0 => return None,
+            Self::Apt => {
+                let text = database::text("/var/lib/apt/extended_states", host)?;
+                let keys = ["Package:", "Architecture:", "Auto-Installed:", "", "", ""];
+                database::paragraphs(&text, &keys, &mut |[name, arch, automatic, ..]| {
+                    if automatic == "1" {
+                        entries.insert(database.spelled(name, arch).into(), String::new());
+                    }
+                });
+            }
+            Self::Dnf => {
+                let histories = ["/var/lib/dnf", "/usr/lib/sysimage/libdnf5"];
+                histories
+                    .iter()
+                    .find_map(|path| host.stat_target(path).ok()?)?;
+                let text = record_path(host).and_then(|path| database::text(&path, host));
+                for (name, versions) in text
+                    .unwrap_or_default()
+                    .lines()
+                    .filter_map(|it| it.split_once(' '))
+                {
+                    entries.insert(name.into(), versions.into());
+                }
+            }
+        }
+        Some(entries)
+    }
+
+    fn mark(self, names: &[&str], host: &mut dyn Host) -> Result<()> {
+        let lines: &[&str] = match self {
+            Self::Apt => &["apt-mark manual <name>"],
+            // The words of dnf 4 and of dnf 5.
+            Self::Dnf => &["dnf -y mark install <name>", "dnf -y mark user <name>"],
+            Self::World => &["apk add <name>"],
+        };
+        let mut failure = Output::default();
+        for line in lines {
+            let output = call::run(&call::words(line, names, ""), host)?;
+            if output.code == 0 {
+                return Ok(());
+            }
+            failure.code = output.code;
+            failure.stderr.extend(output.stderr);
+        }
+        Err(call::failed(
+            "mark",
+            &names.join(", "),
+            &lines.concat(),
+            &failure,
+        ))
+    }
+}
+
+fn record_path(host: &dyn Host) -> Option<String> {
+    Some(host.state_directory()? + "/marked-packages")
+}
+
+/// A line for each marked package, with its name and its versions.
+fn record(old: &NameMap<String>, marked: &[Found]) -> String {
+    let mut all = old.clone();
+    for same in marked.chunk_by(|a, b| a.name == b.name) {
+        let versions: Vec<&str> = same.iter().map(|found| &*found.version).collect();
+        all.insert((*same[0].name).into(), versions.join(" "));
+    }
+    all.iter()
+        .map(|(name, versions)| format!("{name} {versions}\n"))
+        .collect()
+}

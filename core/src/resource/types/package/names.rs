@@ -1,0 +1,94 @@
+//! Finds the installed packages that a name in a manifest means.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::answers::Found;
+use super::known::Scope;
+use super::{call, lists};
+use crate::error::Result;
+use crate::host::Host;
+
+/// Refuses names with a special meaning for a package manager. For apt-get, `~i` means all
+/// installed packages, and `zsh-` removes zsh.
+pub(super) fn check(name: &str) -> Result<(), String> {
+    let plain = |letter: u8| letter.is_ascii_alphanumeric() || b"._+:~-".contains(&letter);
+    if !name.bytes().all(plain) {
+        return Err(format!(
+            "package name {name:?} can only have letters, digits and ._+:~-"
+        ));
+    }
+    if name.starts_with(['-', '+', '~', ':']) || name.ends_with('-') {
+        return Err(format!(
+            "package name {name} must start with a letter or digit, and cannot end with -"
+        ));
+    }
+    Ok(())
+}
+
+/// The entries of the database for a name.
+pub(super) struct Meaning {
+    pub(super) versions: Vec<Found>,
+    /// Whether other lists of available packages could give another answer.
+    pub(super) needs_lists: bool,
+}
+
+/// The package of this name or, if no source has one, the installed packages that provide it.
+pub(super) fn resolve(
+    name: &str,
+    removes: bool,
+    scope: Scope<'_>,
+    host: &dyn Host,
+) -> Result<Meaning> {
+    let database = scope.database(host);
+    let mut versions = database.versions(name, scope.known, host)?;
+    choose_architecture(name, &mut versions, scope, host)?;
+    let mut providers = Vec::new();
+    if versions.iter().all(Found::is_removed) {
+        providers = database.providers(name, removes);
+    }
+    if removes {
+        providers.retain(|found| versions.is_empty() && !scope.known.wants(&found.name));
+    }
+    let needs_lists = !providers.is_empty();
+    // In doubt nothing changes. Without lists, `dnsmasq: absent` would seem to mean dnsmasq-full.
+    if needs_lists
+        && (!removes || lists::are_complete(scope, host))
+        && !database.is_offered(name, host).unwrap_or(removes)
+    {
+        versions = providers;
+    }
+    Ok(Meaning {
+        versions,
+        needs_lists,
+    })
+}
+
+/// The completely installed versions of a wanted package; none if they cannot be read.
+pub(super) fn installed(name: &str, scope: Scope<'_>, host: &dyn Host) -> Vec<Found> {
+    let meaning = resolve(name, false, scope, host);
+    let mut versions = meaning.map(|it| it.versions).unwrap_or_default();
+    versions.retain(Found::is_installed);
+    versions
+}
+
+/// Drops foreign architectures, unless apt has the package for no other.
+fn choose_architecture(
+    name: &str,
+    versions: &mut Vec<Found>,
+    scope: Scope<'_>,
+    host: &dyn Host,
+) -> Result<()> {
+    let is_foreign = |found: &Found| found.name.contains(':');
+    if name.contains(':') || !versions.iter().any(is_foreign) {
+        return Ok(());
+    }
+    if versions.iter().all(is_foreign) {
+        let policy = call::ask(scope.manager.available.line, &[name], host)?;
+        versions.retain(|found| policy.stdout.starts_with(found.name.as_bytes()));
+    } else {
+        versions.retain(|found| !is_foreign(found));
+    }
+    Ok(())
+}

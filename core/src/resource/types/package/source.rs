@@ -1,0 +1,88 @@
+//! `source`: a package in a local file.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Manager, Package, call};
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Host};
+
+/// How a manager installs files. In these commands `<name>` is the path.
+#[derive(Debug)]
+pub(super) struct Files {
+    /// The managers take other arguments for names of packages.
+    pub(super) ending: &'static str,
+    /// Pipelines that print name and version, one for each format.
+    pub(super) describe: &'static [&'static str],
+    pub(super) install: &'static str,
+    /// Options for a first attempt that needs no network.
+    pub(super) offline: &'static str,
+}
+
+/// The version in the file of a resource; `None` if it has no file.
+///
+/// # Errors
+/// When the file is not the package and version that the resource names.
+pub(super) fn version(
+    wanted: &Package,
+    name: &str,
+    manager: &Manager,
+    host: &dyn Host,
+) -> Result<Option<String>> {
+    let Some(path) = wanted.file() else {
+        return Ok(None);
+    };
+    let fault = |text: &str| Error::invalid(format!("source {path} {text}")).about("source");
+    let Files {
+        ending, describe, ..
+    } = manager.files;
+    if !path.ends_with(ending) {
+        return Err(fault(&format!(
+            "must end with {ending} for {}",
+            manager.offer.name
+        )));
+    }
+    match host.stat_target(path)? {
+        None => return Err(fault("does not exist").with_missing(path)),
+        Some(stat) if stat.kind != FileKind::Regular => return Err(fault("is not a file")),
+        Some(_) => {}
+    }
+    let read = describe
+        .iter()
+        .find_map(|pipeline| read(pipeline, path, host));
+    let (inside, version) = read.ok_or_else(|| fault("cannot be read as a package"))?;
+    if name.split(':').next() != Some(&inside) {
+        return Err(fault(&format!("has package {inside}, not {name}")));
+    }
+    match wanted.ensure.version() {
+        Some(other) if (manager.compare)(&version, other).is_ne() => {
+            Err(fault(&format!("has version {version}, not {other}")))
+        }
+        _ => Ok(Some(version)),
+    }
+}
+
+/// A path that no program takes for an option, an address or the name of a package.
+pub(super) fn argument(path: &str) -> String {
+    let start = if path.starts_with('/') { "" } else { "./" };
+    [start, path].concat()
+}
+
+/// The name and the version; `None` if the file has another format.
+fn read(pipeline: &str, path: &str, host: &dyn Host) -> Option<(String, String)> {
+    let mut bytes = Vec::new();
+    for line in pipeline.split(" | ") {
+        let mut command = call::command(&call::words(line, &[&argument(path)], ""), host);
+        command.input = bytes;
+        bytes = host.ask(&command).ok().filter(|it| it.code == 0)?.stdout;
+    }
+    let text = String::from_utf8_lossy(&bytes);
+    let field = |keys: [&str; 3]| {
+        let value = text
+            .lines()
+            .find_map(|line| keys.iter().find_map(|key| line.strip_prefix(key)));
+        Some(value?.trim().trim_matches(['"', '\'']).into())
+    };
+    field(["Package:", "pkgname =", "  name:"]).zip(field(["Version:", "pkgver =", "  version:"]))
+}

@@ -1,0 +1,191 @@
+//! Observes a package: the installed version and, if the decision needs it, the available one.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::answers::Found;
+use super::known::Scope;
+use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
+use crate::error::{Error, Result};
+use crate::host::Host;
+
+/// The state of a package.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    pub(super) manager: &'static Manager,
+    /// The version that the manager knows, completely installed or not.
+    pub(super) found: Option<Found>,
+    /// The names to give to the manager: that of the resource, or those of its providers.
+    pub(super) targets: Vec<String>,
+    /// Whether the name is only provided by other packages.
+    pub(super) is_provided: bool,
+    /// The newest available version, or that of `source`. It is only read if the decision needs it.
+    pub(super) available: Option<String>,
+    /// Wanted, but installed only as a dependency, and removed with the package that needs it.
+    pub(super) is_dependency: bool,
+    pub(super) is_held: bool,
+    /// The decision needs the lists of available packages, and they are due.
+    is_outdated: bool,
+    /// In a dry run: the other packages that a removal would remove.
+    pub(super) dependants: Vec<String>,
+}
+
+impl State {
+    pub(super) fn installed(&self) -> Option<&Found> {
+        self.found.as_ref().filter(|found| found.is_installed())
+    }
+
+    /// The value of `ensure` in events: the version, or `absent`.
+    #[must_use]
+    pub fn ensure(&self) -> &str {
+        match self.installed() {
+            Some(found) if self.manager.splits_version => version::parts(&found.version).1,
+            Some(found) => &found.version,
+            None => "absent",
+        }
+    }
+
+    /// Whether the manager has work to do that does not count as a change of the package.
+    pub(super) fn needs_upkeep(&self) -> bool {
+        self.is_outdated || self.is_dependency
+    }
+
+    /// Reads the state.
+    ///
+    /// # Errors
+    /// When the package manager fails, or cannot install the wanted version.
+    pub(super) fn read(
+        wanted: &Package,
+        name: &str,
+        scope: Scope<'_>,
+        host: &dyn Host,
+    ) -> Result<Self> {
+        let (manager, removes) = (scope.manager, wanted.ensure.removes());
+        let meaning = names::resolve(name, removes, scope, host)?;
+        let mut versions = meaning.versions;
+        if wanted.file().is_some() && meaning.needs_lists {
+            // The file is a package of this very name.
+            versions.clear();
+        }
+        let is_provided = meaning.needs_lists && !versions.iter().all(Found::is_removed);
+        let mut targets = Vec::from([name.into()]);
+        if is_provided {
+            targets = versions.iter().map(|found| found.name.clone()).collect();
+        }
+        let available = source::version(wanted, name, manager, host)?;
+        let found = best(
+            versions,
+            wanted.ensure.version().or(available.as_deref()),
+            manager,
+        );
+        let installed = found.as_ref().filter(|found| found.is_installed());
+        let mut seen = Self {
+            manager,
+            is_dependency: !removes
+                && installed.is_some_and(|it| marks::is_dependency(name, it, scope, host)),
+            is_held: installed.is_some_and(|it| hold::is_held(it, scope, host)),
+            found,
+            targets,
+            is_provided,
+            available,
+            is_outdated: false,
+            dependants: Vec::new(),
+        };
+        if wanted.file().is_none() {
+            let needs_available = seen.needs_available(&wanted.ensure);
+            seen.is_outdated = (needs_available || meaning.needs_lists)
+                && lists::are_due(wanted.max_age(), scope, host);
+            if needs_available {
+                seen.read_available(&wanted.ensure, name, scope, host)?;
+            }
+        }
+        Ok(seen)
+    }
+
+    /// Reads the state, after fetching the lists if they are needed and due.
+    pub(super) fn read_afresh(
+        wanted: &Package,
+        name: &str,
+        scope: Scope<'_>,
+        host: &mut dyn Host,
+    ) -> Result<Self> {
+        let seen = Self::read(wanted, name, scope, host)?;
+        let downloads = wanted.file().is_none()
+            && action::needed(wanted, &seen).is_some_and(action::Verb::installs);
+        if (seen.is_outdated || downloads) && lists::refresh(wanted.max_age(), scope, host) {
+            return Self::read(wanted, name, scope, host);
+        }
+        Ok(seen)
+    }
+
+    /// The name of the one package that an upgrade changes.
+    pub(super) fn real_name<'a>(&'a self, name: &'a str) -> &'a str {
+        let provider = self.found.as_ref().filter(|_| self.is_provided);
+        provider.map_or(name, |found| &found.name)
+    }
+
+    /// Whether the manager knows this version, completely installed or not.
+    pub(super) fn has(&self, version: &str) -> bool {
+        let fits = |found: &Found| (self.manager.compare)(&found.version, version).is_eq();
+        self.found
+            .as_ref()
+            .is_some_and(|found| !found.is_removed() && fits(found))
+    }
+
+    fn needs_available(&self, ensure: &Ensure) -> bool {
+        match ensure.version() {
+            Some(version) => self.manager.install_version.is_none() && !self.has(version),
+            None => *ensure == Ensure::Latest,
+        }
+    }
+
+    fn read_available(
+        &mut self,
+        ensure: &Ensure,
+        name: &str,
+        scope: Scope<'_>,
+        host: &dyn Host,
+    ) -> Result<()> {
+        let manager = self.manager;
+        let offered = scope
+            .database(host)
+            .query(&manager.available, self.real_name(name), host)?;
+        self.available = newest(offered, manager).map(|found| found.version);
+        let Some(version) = ensure.version().filter(|_| !self.is_outdated) else {
+            return Ok(());
+        };
+        let program = manager.offer.name;
+        let text = match &self.available {
+            Some(only) if (manager.compare)(only, version).is_eq() => return Ok(()),
+            Some(only) => format!(
+                "{program} can only install version {only} of package {name}, not {version}"
+            ),
+            None => format!("{program} finds no package {name} to install"),
+        };
+        Err(lists::blame(Error::invalid(text).about("ensure"), scope))
+    }
+}
+
+/// The version that counts. A package can be installed in several versions, as kernels are. Those
+/// that are completely installed count first, then the wanted one, then the newest.
+pub(super) fn best(
+    mut versions: Vec<Found>,
+    wanted: Option<&str>,
+    manager: &Manager,
+) -> Option<Found> {
+    let fits =
+        |found: &Found| wanted.is_some_and(|it| (manager.compare)(&found.version, it).is_eq());
+    for is_better in [&Found::is_installed as &dyn Fn(&Found) -> bool, &fits] {
+        if versions.iter().any(is_better) {
+            versions.retain(is_better);
+        }
+    }
+    newest(versions, manager)
+}
+
+fn newest(versions: Vec<Found>, manager: &Manager) -> Option<Found> {
+    versions
+        .into_iter()
+        .max_by(|a, b| (manager.compare)(&a.version, &b.version))
+}

@@ -1,0 +1,294 @@
+//! Has the package manager install or remove packages.
+//!
+//! Usually that is one command. It is only repeated after a failure with a known remedy: new lists,
+//! the repair of dpkg, or the changes of later resources.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::action::Verb;
+use super::change::Change;
+use super::known::{Declared, Scope};
+use super::{Package, State, call, guard, hold, lists, marks};
+use crate::error::{Error, Result};
+use crate::host::{Host, Output};
+use crate::resource::Resource;
+use crate::resource::system::command;
+
+struct Transaction<'a> {
+    scope: Scope<'a>,
+    /// The first change. All others go in the same direction.
+    first: &'a Change,
+    changes: Vec<Change>,
+    /// The packages of the manifests that have no part in it.
+    others: Vec<Declared>,
+}
+
+/// Makes changes that [`Change::fits`] has accepted. Returns the end of the manager's output.
+///
+/// # Errors
+/// When the manager fails, or the changes contradict another package of a manifest.
+pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> Result<String> {
+    let Some(first) = changes.first() else {
+        return Ok(String::new());
+    };
+    scope.keep_original(host);
+    let mut transaction = Transaction {
+        scope,
+        first,
+        changes: Vec::new(),
+        others: scope.declared(),
+    };
+    transaction.add(changes);
+    let mut reached = transaction.others.clone();
+    let is_cheap = scope.database(host).is_cheap();
+    reached.retain(|it| is_cheap && it.is_finished && guard::is_reached(it, scope, host));
+    let output = transaction.persist(host);
+    let held = transaction.hold_again(host);
+    let output = output?;
+    if output.code != 0 {
+        let names: Vec<&str> = changes.iter().map(|it| &*it.name).collect();
+        let error = call::failed(
+            first.verb.name(),
+            &names.join(", "),
+            scope.manager.program(),
+            &output,
+        );
+        return Err(if lists::lacks_package(&output) {
+            lists::blame(error, scope)
+        } else {
+            error
+        });
+    }
+    lists::note_installation(scope);
+    held?;
+    transaction.restore(&reached, host)?;
+    Ok(command::said(&output))
+}
+
+impl Transaction<'_> {
+    fn add(&mut self, changes: &[Change]) {
+        let names = guard::set_of(&mut changes.iter().map(|it| &*it.name));
+        self.others
+            .retain(|it| names.get(&it.common.name).is_none());
+        self.changes.extend_from_slice(changes);
+    }
+
+    fn arguments(&self) -> Vec<String> {
+        self.changes
+            .iter()
+            .flat_map(|it| it.arguments.clone())
+            .collect()
+    }
+
+    /// Tries until the manager succeeds or no remedy is left.
+    fn persist(&mut self, host: &mut dyn Host) -> Result<Output> {
+        let mut is_renewed = false;
+        loop {
+            for name in self.changes.iter().filter_map(|it| it.held.as_ref()) {
+                hold::set(name, false, self.scope, host)?;
+            }
+            let installs = self.first.verb.installs();
+            let result = if installs {
+                self.install(host)
+            } else {
+                self.remove(host)
+            };
+            let reason = match &result {
+                // apk exits with 0 if it keeps a package.
+                Ok(output) if output.code == 0 && !call::says(output, &["not removed due to"]) => {
+                    return result;
+                }
+                Ok(output) => command::said(output),
+                Err(error) => error.to_string(),
+            };
+            if self.add_named_in(&reason, host) {
+                continue;
+            }
+            let is_lacking = installs && result.as_ref().is_ok_and(lists::lacks_package);
+            if is_renewed || !is_lacking || !lists::renew(self.scope, host) {
+                return result;
+            }
+            is_renewed = true;
+            self.choose_versions_again(host)?;
+        }
+    }
+
+    /// New lists may have another latest version.
+    fn choose_versions_again(&mut self, host: &dyn Host) -> Result<()> {
+        for change in &mut self.changes {
+            let seen = State::read(&change.wanted, &change.name, self.scope, host)?;
+            if let Some(new) = Change::of(&change.wanted, &change.name, &seen)? {
+                change.arguments = new.arguments;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the changes of later resources whose packages are named in the reason for a failure.
+    /// Returns whether there are any.
+    fn add_named_in(&mut self, reason: &str, host: &dyn Host) -> bool {
+        let words = reason.split(|it: char| !it.is_alphanumeric() && !"._+-".contains(it));
+        // apk and dnf add version and release: `zsh-5.9-r4`.
+        let bare = words.clone().filter_map(|word| word.rsplitn(3, '-').nth(2));
+        let words = guard::set_of(&mut words.chain(bare));
+        let named = self.others.iter().filter(|it| {
+            words
+                .get(it.common.name.split(':').next().unwrap_or_default())
+                .is_some()
+        });
+        let changes: Vec<Change> = named.filter_map(|it| self.early_change(it, host)).collect();
+        for change in &changes {
+            self.scope.known.set_early(&change.name, change.verb);
+        }
+        self.add(&changes);
+        !changes.is_empty()
+    }
+
+    /// The change of a later resource, if it may be made now.
+    fn early_change(&self, other: &Declared, host: &dyn Host) -> Option<Change> {
+        let Declared {
+            common,
+            wanted,
+            is_finished,
+        } = other;
+        if *is_finished || common.require.iter().any(|it| it.kind() != Package::NAME) {
+            return None;
+        }
+        let seen = State::read(wanted, &common.name, self.scope, host).ok()?;
+        let change = Change::of(wanted, &common.name, &seen).ok()??;
+        // The manager finds missing dependencies by itself, but only their newest versions.
+        let is_implied =
+            change.verb == Verb::Install && wanted.ensure.version().or(wanted.file()).is_none();
+        let word = |it: &Change| it.command.split(' ').next();
+        (!is_implied && word(&change) == word(self.first)).then_some(change)
+    }
+
+    fn install(&self, host: &mut dyn Host) -> Result<Output> {
+        let offline = self.scope.manager.files.offline;
+        if offline.is_empty() || self.changes.iter().any(|it| it.wanted.file().is_none()) {
+            return self.install_guarded(host);
+        }
+        let first = self.execute(offline, host)?;
+        if !lists::lacks_package(&first) {
+            return Ok(first);
+        }
+        let mut second = self.install_guarded(host)?;
+        second.stderr.extend(first.stderr);
+        Ok(second)
+    }
+
+    /// Installs without removing a wanted package. An installation that is stopped lists what it
+    /// would remove, so the usual one needs no simulation.
+    fn install_guarded(&self, host: &mut dyn Host) -> Result<Output> {
+        if let Some(option) = self
+            .scope
+            .manager
+            .no_remove
+            .filter(|_| self.has_wanted_others())
+        {
+            let output = self.execute(option, host)?;
+            if output.code == 0 || !call::says(&output, &["remove is disabled"]) {
+                return Ok(output);
+            }
+            guard::allow(
+                &guard::removed(&output, &[], self.scope),
+                &self.others,
+                self.scope,
+                host,
+            )?;
+        }
+        self.execute("", host)
+    }
+
+    fn remove(&self, host: &mut dyn Host) -> Result<Output> {
+        if self.has_wanted_others() {
+            marks::mark_wanted(self.scope, host)?;
+            let removed = guard::simulate(&self.arguments(), self.scope, host)?;
+            guard::allow(&removed, &self.others, self.scope, host)?;
+        }
+        let mut output = self.execute("", host)?;
+        // opkg removes in the given order, and skips a package that a later one needs.
+        for _ in 1..self.changes.len() {
+            if !call::says(&output, &["is depended upon"])
+                || guard::removed(&output, &[], self.scope).is_empty()
+            {
+                break;
+            }
+            output = self.execute("", host)?;
+        }
+        Ok(output)
+    }
+
+    fn has_wanted_others(&self) -> bool {
+        self.others.iter().any(|it| !it.wanted.ensure.removes())
+    }
+
+    /// Runs the manager with more options, and warns of the other packages that it has removed.
+    fn execute(&self, options: &str, host: &mut dyn Host) -> Result<Output> {
+        let words = self.words(options, host);
+        let mut output = call::run(&words, host)?;
+        // After a power cut, apt refuses all work until dpkg has completed its own.
+        if output.code != 0 && call::says(&output, &["dpkg --configure -a"]) {
+            call::run(
+                &call::words("dpkg --force-confold --configure -a", &[], ""),
+                host,
+            )?;
+            output = call::run(&words, host)?;
+        }
+        let removed = guard::removed(&output, &self.arguments(), self.scope);
+        if output.code == 0 && !removed.is_empty() {
+            self.scope
+                .known
+                .warn(format!("also removed {}", removed.join(", ")));
+        }
+        Ok(output)
+    }
+
+    fn words(&self, options: &str, host: &dyn Host) -> Vec<String> {
+        let manager = self.scope.manager;
+        let commands = self.changes.iter().map(|it| it.command);
+        let command = commands.max_by_key(|it| it.len()).unwrap_or_default();
+        let (verb, own) = command.split_once(' ').unwrap_or((command, ""));
+        let line = [manager.program(), verb, options, manager.options, own].join(" ");
+        let mut words = call::words(&line, &[], "");
+        if self.first.verb.installs() {
+            let recommends = manager.recommends.zip(self.first.wanted.recommends);
+            words.extend(recommends.map(|(option, value)| format!("{option}{value}")));
+            words.extend(guard::pins(&self.others, self.scope, host));
+        }
+        words.extend(self.arguments());
+        words
+    }
+
+    /// Holds the packages that were released, also after a failure.
+    fn hold_again(&self, host: &mut dyn Host) -> Result<()> {
+        let mut result = Ok(());
+        for change in &self.changes {
+            if let (Some(name), Some(true)) = (&change.held, change.wanted.hold) {
+                result = result.and(hold::set(name, true, self.scope, host));
+            }
+        }
+        result
+    }
+
+    /// Looks at earlier resources again, and removes absent packages that have come along.
+    fn restore(&self, reached: &[Declared], host: &mut dyn Host) -> Result<()> {
+        for earlier in reached {
+            let (name, ensure) = (&earlier.common.name, &earlier.common.ensure);
+            let undone = || format!("package {name} is no longer {ensure}");
+            if self.first.verb.installs()
+                && earlier.wanted.ensure.removes()
+                && !guard::is_reached(earlier, self.scope, host)
+            {
+                let removed = earlier.wanted.change(name, self.scope, host);
+                removed.map_err(|error| error.doing(undone()))?;
+            }
+            if !guard::is_reached(earlier, self.scope, host) {
+                return Err(Error::invalid(undone()));
+            }
+        }
+        Ok(())
+    }
+}
