@@ -9,8 +9,8 @@ use ccm_core::expr::builtins;
 use ccm_core::gotmpl;
 use ccm_core::host::memory::Memory;
 use ccm_core::jet::Delimiters;
-use ccm_core::names::{Fuel, NoFunctions};
-use ccm_core::render::{Env, World};
+use ccm_core::names::{Fuel, Functions, NoFunctions};
+use ccm_core::render::{Env, FileTemplates, Language, World};
 use ccm_core::span::Source;
 use ccm_core::value::Value;
 use ccm_core::value::json::{self, JsonStyle};
@@ -66,4 +66,18 @@ fn every_function_has_an_example_that_is_true() {
     }
     let without = builtins::names().filter(|name| !page.contains(&format!("{name}(")));
     assert_eq!(without.collect::<Vec<_>>(), Vec::<&str>::new());
+}
+
+#[test]
+fn every_function_of_a_scaffold_is_named() {
+    let page = include_str!("../../docs/functions.md");
+    let (world, host) = (World::sandbox(Value::Null), Memory::new());
+    let env = Env::new(&world, &host);
+    for function in FileTemplates::new(&env, Language::Go, ("", ""), "/").signatures() {
+        let name = function.name;
+        assert!(
+            page.contains(&format!("`{name}`")) || page.contains(&format!("`{name}(")),
+            "{name}"
+        );
+    }
 }
