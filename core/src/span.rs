@@ -15,10 +15,17 @@ pub struct Source(Arc<Text>);
 
 struct Text {
     name: String,
-    /// Whether the user can see this text. Errors show no positions in any other.
-    is_public: bool,
+    shown: Shown,
     text: Arc<str>,
     marks: Vec<Mark>,
+}
+
+/// What errors may show of a text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Shown {
+    Nothing,
+    Positions,
+    Lines,
 }
 
 /// Line and column at byte `PACE * (index + 1)`; zeros until they are needed. With these marks a
@@ -36,21 +43,31 @@ const PACE: usize = 4096;
 impl Source {
     /// A text with the name that messages show: a path, `-`, or a URL without its credentials.
     pub fn new(name: impl Into<String>, text: impl Into<Arc<str>>) -> Self {
-        Self::make(name.into(), true, text.into())
+        Self::make(name.into(), Shown::Lines, text.into())
+    }
+
+    /// A text that may hold secrets. Errors show positions in it, but no lines and no values.
+    pub fn private(name: impl Into<String>, text: impl Into<Arc<str>>) -> Self {
+        Self::make(name.into(), Shown::Positions, text.into())
+    }
+
+    /// The same source with another text.
+    pub(crate) fn with_text(&self, text: &str) -> Self {
+        Self::make(self.name().into(), self.0.shown, text.into())
     }
 
     /// A text that the program creates for itself, such as the manifest of `ccm ensure`. Errors
     /// never show a position in it.
     pub fn internal(text: impl Into<Arc<str>>) -> Self {
-        Self::make(String::new(), false, text.into())
+        Self::make(String::new(), Shown::Nothing, text.into())
     }
 
-    fn make(name: String, is_public: bool, text: Arc<str>) -> Self {
+    fn make(name: String, shown: Shown, text: Arc<str>) -> Self {
         let mut marks = Vec::new();
         marks.resize_with(text.len() / PACE, Mark::default);
         Self(Arc::new(Text {
             name,
-            is_public,
+            shown,
             text,
             marks,
         }))
@@ -70,7 +87,13 @@ impl Source {
     /// Whether errors may show positions in this text.
     #[must_use]
     pub fn is_public(&self) -> bool {
-        self.0.is_public
+        self.0.shown != Shown::Nothing
+    }
+
+    /// Whether the text may hold secrets. See [`Source::private`].
+    #[must_use]
+    pub fn is_private(&self) -> bool {
+        self.0.shown == Shown::Positions
     }
 
     /// The whole text.

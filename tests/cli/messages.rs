@@ -50,7 +50,7 @@ fn said(case: &Case) -> String {
     }
     let ended = ccm(&folder, &["apply", "m.yaml", "--noop"]);
     assert_ne!(ended.code, 0, "{}: {}", case.name, ended.stdout);
-    let shown = if ended.stderr.is_empty() {
+    let shown = if ended.stdout.contains(" errors=") {
         let errors = ended
             .stdout
             .lines()

@@ -17,4 +17,5 @@ mod services;
 mod sessions;
 mod together;
 mod typed;
+mod warnings;
 mod wide;

@@ -111,3 +111,28 @@ fn no_function_shows_the_text_that_it_was_given() {
         assert!(!shown.contains("canary"), "{call}\n{shown}");
     }
 }
+
+#[test]
+fn a_token_in_a_name_is_not_saved_and_a_later_call_finds_the_event() {
+    let name = "/bin/true http://host/?token=canary";
+    let mut host = machine()
+        .with_command("/bin/true *", Reply::exits(0))
+        .with_directory("/s");
+    for properties in [
+        format!("name: '{name}'"),
+        format!("name: /bin/true, require: ['exec#{name}']"),
+    ] {
+        let (mut session, _) = Session::open("/s", &host).unwrap();
+        let text = format!("ccm: {{resources: [exec: {{{properties}}}]}}");
+        let run = Case::new(&[("m.yaml", &text)]).run_in(&mut session, Mode::default(), &mut host);
+        assert_eq!(run.unwrap().0.changed, 1);
+    }
+    for record in host.list("/s").unwrap() {
+        assert!(
+            !host
+                .text(&format!("/s/{record}"))
+                .unwrap()
+                .contains("canary")
+        );
+    }
+}

@@ -35,13 +35,14 @@ fn least(kind: &Type, property: &str) -> (&'static str, &'static str) {
     match (kind.name, property) {
         ("archive", _) => (
             "/a.tar",
-            "ensure: present, url: /b.tar, owner: root, group: root",
+            "ensure: present, url: /b.tar, owner: root, group: root, extract_parent: /c, creates: /c/d",
         ),
         ("file", "keep") => (
             "/a",
             "ensure: directory, source: /b, recurse: true, purge: true",
         ),
         ("file" | "link" | "mount", _) => ("/a", "ensure: absent"),
+        ("line", "backrefs") => ("a", "path: /a, line: a, pattern: a"),
         ("line", _) => ("a", "path: /a, line: a"),
         ("scaffold", _) => ("/a", "ensure: present, source: /templates"),
         ("sysctl" | "uci", _) => ("a.b.c", "ensure: absent"),

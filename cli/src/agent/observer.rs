@@ -13,6 +13,7 @@ use crate::run::report::{Reporter, describe_plan, word};
 /// Logs events with the name of their manifest, and collects samples.
 pub(super) struct Recorder<'a> {
     pub(super) console: &'a Console,
+    pub(super) reporter: Reporter<'a>,
     /// The manifest as it is configured.
     pub(super) manifest: &'a str,
     pub(super) metrics: Metrics,
@@ -30,15 +31,15 @@ const MAX_REASON: usize = 500;
 
 impl Observer for Recorder<'_> {
     fn begin(&mut self, resource: &Planned) {
-        Reporter::new(self.console).begin(resource);
+        self.reporter.begin(resource);
     }
 
     fn provider(&mut self, resource: &Ready, provider: &'static str) {
-        Reporter::new(self.console).provider(resource, provider);
+        self.reporter.provider(resource, provider);
     }
 
     fn event(&mut self, event: &Event, within: Option<&str>) {
-        self.console.activity.end();
+        self.reporter.end(event);
         if !event.health_only || !event.health.is_empty() || event.outcome.failed {
             self.log(event, within);
             self.measure(event);
@@ -64,7 +65,7 @@ impl Observer for Recorder<'_> {
         match note {
             // A child manifest runs as often as its parent: that need not be logged.
             Note::Planned { name, plan, .. } => describe_plan(self.console, name, plan),
-            note => Reporter::new(self.console).note(note),
+            note => self.reporter.note(note),
         }
     }
 }

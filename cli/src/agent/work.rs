@@ -26,6 +26,7 @@ use crate::run::inputs;
 use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
 use crate::run::register::Destination;
+use crate::run::report::Reporter;
 
 /// A guard or health check that hangs must not stop all later runs.
 const QUESTION_LIMIT: Duration = Duration::from_secs(120);
@@ -106,7 +107,7 @@ fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<Fetch
     supervisor::end_with_parent();
     let host = Linux::new().with_nats_context(context(config));
     let loaded = source::load_data(&host, &order.source)?;
-    let source = Source::new(loaded.name, loaded.text);
+    let source = source::data_source(&loaded.name, &loaded.text);
     let cache = Cache::open(&config.cache_dir)?;
     match cache.data(&order.source) {
         Ok(Some(known)) if known == source.text() => return Ok(Fetched::Unchanged),
@@ -181,6 +182,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     };
     let mut recorder = Recorder {
         console,
+        reporter: Reporter::new(console),
         manifest: &order.source,
         metrics,
         critical: false,

@@ -4,7 +4,6 @@ use argh::{ArgsInfo, FromArgs};
 use ccm_core::hiera::{Document, Options};
 use ccm_core::host::Files;
 use ccm_core::render::{Env, World};
-use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value, lookup, merge, show};
 use ccm_core::{Error, Result, yaml};
@@ -117,6 +116,11 @@ impl Parse {
         };
         let world = World::sandbox(Value::Map(facts)).with_environ(inputs::environ(true, console)?);
         let resolved = document.resolve(&Env::timed(&world, &host), &options)?;
+        if document.source().is_private()
+            || self.data_file.as_deref().is_some_and(source::is_private)
+        {
+            console.private.add(&resolved.data);
+        }
         for warning in &resolved.warnings {
             problem::warn(console, warning);
         }
@@ -174,7 +178,7 @@ fn document(input: &str, host: &Linux, console: &Console) -> Result<Document> {
         )));
     }
     let loaded = load::read(console, input, || source::load_data(host, input))?;
-    Document::read(&Source::new(loaded.name, loaded.text))
+    Document::read(&source::data_source(&loaded.name, &loaded.text))
 }
 
 /// The gathered facts, and over them the environment, the file and the arguments. Each replaces

@@ -20,6 +20,7 @@ use ccm_platform::{Linux, environment};
 
 use super::activity::{self, Activity, Work};
 use super::output::Output;
+use super::private::Private;
 
 /// How important an entry is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,6 +92,7 @@ pub(crate) struct Console {
     pub(crate) out: Rc<Output>,
     pub(crate) verbosity: Verbosity,
     pub(crate) activity: Rc<Activity>,
+    pub(crate) private: Rc<Private>,
     colours: bool,
     /// There is only one log, on standard error: that of the agent.
     only_log: Option<LogFormat>,
@@ -108,6 +110,7 @@ impl Console {
             out,
             verbosity,
             activity: Rc::default(),
+            private: Rc::default(),
             colours,
             only_log: None,
         }
@@ -122,6 +125,7 @@ impl Console {
                 diagnostic: level,
             },
             activity: Rc::clone(&self.activity),
+            private: Rc::clone(&self.private),
             colours: false,
             only_log: Some(format),
         }

@@ -4,4 +4,5 @@
 pub(crate) mod activity;
 pub(crate) mod logger;
 pub(crate) mod output;
+mod private;
 pub(crate) mod problem;

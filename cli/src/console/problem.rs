@@ -14,12 +14,13 @@ use ccm_core::span::Site;
 use ccm_core::text::secret::REDACTED;
 
 use super::logger::{Console, Level, escape};
+use super::private::Private;
 use crate::exit;
 
 /// Shows the error that ends a call, and returns the exit code.
 pub(crate) fn show(console: &Console, error: &Error) -> u8 {
     let mut shown = String::from("ccm: error: ");
-    escape(&mut shown, &text(error), "\n");
+    escape(&mut shown, &text(error, &console.private), "\n");
     console.out.error(&shown);
     exit::FAILURE
 }
@@ -32,16 +33,16 @@ pub(crate) fn warn(console: &Console, error: &Error) {
 /// Writes an error to the log on standard error. A log file gets no lines of the manifest.
 pub(crate) fn report(console: &Console, level: Level, error: &Error) {
     let text = if console.out.is_read_by_people() {
-        text(error)
+        text(error, &console.private)
     } else {
-        line(error)
+        line(error, &console.private)
     };
     console.diagnose(level, &text, &[]);
 }
 
 /// The error, and the lines of its sites that are in a file.
-fn text(error: &Error) -> String {
-    let mut text = format!("{error}\n");
+fn text(error: &Error, private: &Private) -> String {
+    let mut text = private.message(error) + "\n";
     for site in places(error) {
         snippet(&mut text, &site);
     }
@@ -49,13 +50,13 @@ fn text(error: &Error) -> String {
 }
 
 /// The error and its position in a file, without lines of that file.
-fn line(error: &Error) -> String {
+fn line(error: &Error, private: &Private) -> String {
     let is_in_expression = |site: &Site| site.source.name().is_empty();
     match places(error).first() {
         Some(site) if error.sites().first().is_some_and(is_in_expression) => {
-            format!("{error} at {site}")
+            format!("{} at {site}", private.message(error))
         }
-        _ => error.to_string(),
+        _ => private.message(error),
     }
 }
 
@@ -80,6 +81,9 @@ const WIDTH: usize = 160;
 /// Adds the line of a site, with marks below the wrong word.
 pub(crate) fn snippet(text: &mut String, site: &Site) {
     let place = format!("  {site}");
+    if site.source.is_private() {
+        return text.push_str(&format!("{place} |  (not shown: this data is private)\n"));
+    }
     let mut line = Cow::Borrowed(site.line());
     let mut column = site.position().column as usize - 1;
     if let Some(secret) = secret_from(site) {
@@ -118,6 +122,10 @@ pub(crate) fn snippet(text: &mut String, site: &Site) {
 mod tests {
     use super::*;
     use ccm_core::span::{Source, Span};
+
+    fn text(error: &Error) -> String {
+        super::text(error, &Private::default())
+    }
 
     #[test]
     fn the_mark_is_under_the_word() {

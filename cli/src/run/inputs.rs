@@ -20,7 +20,11 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
     let known = options.gathered.clone();
     let mut facts = known.unwrap_or_else(|| gathered(console));
     if let Some(file) = &options.facts {
-        facts = merge::deep_maps(facts, read(console, file, || map(file, host))?);
+        let given = read(console, file, || map(file, host))?;
+        if source::is_private(file) {
+            console.private.add(&given);
+        }
+        facts = merge::deep_maps(facts, given);
     }
     for fact in &options.fact {
         let (key, value) = pair(fact)?;
@@ -82,7 +86,7 @@ pub(crate) fn nest(map: &mut Map, key: &str, value: &str) {
 /// Reads a YAML or JSON file that must hold a map.
 pub(crate) fn map(file: &str, host: &Linux) -> Result<Map> {
     let loaded = source::load_data(host, file)?;
-    let source = Source::new(loaded.name, loaded.text);
+    let source = source::data_source(&loaded.name, &loaded.text);
     let value = if source.text().trim_start().starts_with(['{', '[']) {
         json::read(&source)?
     } else {
@@ -110,7 +114,12 @@ pub(crate) fn overlay(
     let Some(loaded) = overlay_source(data, host, console)? else {
         return Ok(None);
     };
-    resolve(&Source::new(loaded.name, loaded.text), facts, environ, host).map(Some)
+    let source = source::data_source(&loaded.name, &loaded.text);
+    let resolved = resolve(&source, facts, environ, host)?;
+    if source.is_private() {
+        console.private.add(&resolved.data);
+    }
+    Ok(Some(resolved))
 }
 
 /// Resolves a document of data with its hierarchy.
@@ -174,12 +183,14 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
             let pairs = [("variables", names.join(", "))];
             console.diagnose(Level::Info, ".env read", &pairs);
         }
-        variables.extend(
-            dotenv
-                .variables
-                .into_iter()
-                .map(|(name, value)| (name.into(), value.into())),
-        );
+        let given = dotenv.variables.into_iter();
+        let given: Map = given
+            .map(|(name, value)| (name.into(), value.into()))
+            .collect();
+        if !given.is_empty() && source::is_private(".env") {
+            console.private.add(&given);
+        }
+        variables.extend(given.into_entries());
     }
     Ok(Map::from_entries(variables))
 }

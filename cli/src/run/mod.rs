@@ -298,6 +298,7 @@ impl<'a> Setup<'a> {
             console: self.console,
             has_warned: Cell::default(),
         };
+        session.hide(console.private.secrets());
         let mut traced;
         let machine: &mut dyn Host = if self.console.shows(Level::Info) {
             traced = Traced::new(&mut self.host, self.console);

@@ -12,16 +12,31 @@ use crate::console::problem;
 /// Shows a run on a console.
 pub(crate) struct Reporter<'a> {
     console: &'a Console,
+    /// For each resource that has begun, how many resources of its child manifest were stable.
+    stable: Vec<u64>,
 }
 
 impl<'a> Reporter<'a> {
     pub(crate) fn new(console: &'a Console) -> Self {
-        Self { console }
+        Self {
+            console,
+            stable: Vec::new(),
+        }
+    }
+
+    /// Ends the resource that has begun last.
+    pub(crate) fn end(&mut self, event: &Event) {
+        self.console.activity.end();
+        self.stable.pop();
+        if let Some(stable) = self.stable.last_mut() {
+            *stable += u64::from(event.outcome == Outcome::default());
+        }
     }
 }
 
 impl Observer for Reporter<'_> {
     fn begin(&mut self, resource: &Planned) {
+        self.stable.push(0);
         self.console
             .activity
             .begin(Work::Resource(resource.clone()));
@@ -38,7 +53,7 @@ impl Observer for Reporter<'_> {
     }
 
     fn event(&mut self, event: &Event, within: Option<&str>) {
-        self.console.activity.end();
+        self.end(event);
         if event.health_only
             && event.health.is_empty()
             && !event.outcome.failed
@@ -83,7 +98,8 @@ impl Observer for Reporter<'_> {
                     ("status", checked.status.name().into()),
                 ];
                 if !checked.output.is_empty() {
-                    let start = checked.output.chars().take(300);
+                    let output = self.console.private.hide(&checked.output);
+                    let start = output.chars().take(300);
                     pairs.push(("output", start.collect()));
                 }
                 self.console
@@ -107,7 +123,10 @@ impl Observer for Reporter<'_> {
                 announce(self.console, name, plan, *health_only);
             }
             Note::Child { name, tally } => self.child(name, tally),
-            Note::Warning { text, .. } => self.console.diagnose(Level::Warn, text, &[]),
+            Note::Warning { text, .. } => {
+                self.console
+                    .diagnose(Level::Warn, &self.console.private.hide(text), &[])
+            }
             Note::Fault(error) => problem::warn(self.console, error),
         }
     }
@@ -120,13 +139,15 @@ impl Reporter<'_> {
             Tally { changed: 1.., .. } => (Level::Warn, "Child manifest had changes"),
             _ => (Level::Info, "Child manifest completed"),
         };
-        let pairs = [
+        let stable = self.stable.last().copied().unwrap_or(0);
+        let mut pairs = vec![
             ("manifest", name.into()),
             ("resources", tally.resources.to_string()),
             ("changed", tally.changed.to_string()),
             ("failed", tally.failed.to_string()),
-            ("skipped", tally.rest().to_string()),
+            ("skipped", tally.rest().saturating_sub(stable).to_string()),
         ];
+        pairs.extend((stable > 0).then(|| ("stable", stable.to_string())));
         self.console.user(level, text, &pairs);
     }
 }

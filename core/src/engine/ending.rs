@@ -80,6 +80,7 @@ fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
         return stage.observer.note(&Note::Fault(&error));
     }
     event.fail(error, &resource.common);
+    event.hide_secrets(&stage.session.private);
     (event.reached, event.status) = ("".into(), None);
     tally.changed = tally.changed.saturating_sub(1);
     tally.failed += 1;

@@ -53,16 +53,16 @@ impl Forecast {
     }
 
     /// The change that would create what an error says is missing, as `once package#chrony is
-    /// installed`.
-    pub(super) fn explain(&self, error: &Error) -> Option<String> {
-        let Change { kind, title, .. } = creator(&self.expected, error.missing()?)?;
+    /// installed`. A local file is one beside the manifest.
+    pub(super) fn explain(&self, error: &Error, is_local: bool) -> Option<String> {
+        let Change { kind, title, .. } = creator(&self.expected, error.missing()?, is_local)?;
         Some(format!("once {title} {}", kind.done))
     }
 
     /// Adds the failed package that would have created what an error says is missing.
     pub(super) fn blame(&self, error: Error) -> Error {
         let missing = error.missing();
-        match missing.and_then(|missing| creator(&self.failed, missing)) {
+        match missing.and_then(|missing| creator(&self.failed, missing, false)) {
             Some(Change { title, .. }) => error.doing(format!("after {title} failed")),
             None => error,
         }
@@ -73,12 +73,17 @@ impl Forecast {
 ///
 /// What a package or a command creates is not known. Of several, one with a similar name is chosen,
 /// else the latest.
-fn creator<'a>(changes: &'a [Change], missing: &str) -> Option<&'a Change> {
+fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<&'a Change> {
     let may_create = |change: &&Change| {
         change.path.as_deref() == Some(missing) || (change.kind.may_create)(&change.name, missing)
     };
     let is_similar = |change: &&Change| missing.contains(&*change.name);
-    let mut creators = changes.iter().rev().filter(may_create);
+    let reaches = |change: &&Change| !is_local || !OF_THE_SYSTEM.contains(&change.kind.name);
+    let mut creators = changes.iter().rev().filter(reaches).filter(may_create);
     let latest = creators.clone().next()?;
     Some(creators.find(is_similar).unwrap_or(latest))
 }
+
+/// Types that may create any path, but none beside a manifest. The resources of an `apply` have
+/// their own events.
+const OF_THE_SYSTEM: [&str; 6] = ["apply", "module", "mount", "package", "service", "user"];

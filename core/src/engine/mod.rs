@@ -37,6 +37,7 @@ mod pending;
 pub mod plan;
 mod register;
 mod rendered;
+mod secrets;
 pub mod session;
 mod step;
 pub mod summary;

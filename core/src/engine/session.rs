@@ -23,7 +23,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
 use crate::resource::{Known, Ready, Reference};
 use crate::span::Source;
-use crate::text::secret::hide_user_info;
+use crate::text::secret::{Secrets, hide_credentials, hide_user_info};
 use crate::value::Text;
 use crate::value::json::{self, JsonStyle};
 
@@ -53,6 +53,8 @@ pub struct Session {
     pub(super) known: Rc<Known>,
     /// The resources that have left something for the end of the run.
     pub(super) unfinished: Vec<Unfinished>,
+    /// The values of private data.
+    pub(super) private: Secrets,
 }
 
 /// The latest event under a name.
@@ -96,6 +98,11 @@ impl Session {
     pub fn with_pending_refreshes(mut self, directory: &str) -> Self {
         self.pending = Pending::in_directory(directory);
         self
+    }
+
+    /// Keeps the values of private data out of the errors of all further events.
+    pub fn hide(&mut self, private: Secrets) {
+        self.private = private;
     }
 
     /// Opens the session in a directory. Also returns an error for each event that cannot be read.
@@ -245,11 +252,13 @@ impl Session {
     }
 
     fn past(&self, reference: &Reference) -> Option<&Past> {
-        // Events have names without user info.
-        match hide_user_info(reference.as_str()) {
+        let find = |shown: Cow<'_, str>| match shown {
             Cow::Borrowed(_) => self.latest.get(&reference.into()),
             Cow::Owned(shown) => self.latest.get(&(&Reference::parse(shown)?).into()),
-        }
+        };
+        // Events have names without user info. Those that were saved have no tokens either.
+        find(hide_user_info(reference.as_str()))
+            .or_else(|| find(hide_credentials(reference.as_str())))
     }
 
     /// Whether the resource of a reference has an event.

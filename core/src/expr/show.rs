@@ -120,23 +120,23 @@ fn grow(fuel: &Fuel, from: usize, to: usize) -> Result<()> {
 pub(super) fn plain(val: &Val, fuel: &Fuel) -> Result<Value> {
     match val {
         Val::Plain(value) => Ok(value.clone()),
-        Val::Groups(groups) => {
-            fuel.map(groups.entries.len())?;
-            let mut entries = Vec::with_capacity(groups.entries.len());
-            for (key, value) in &groups.entries {
-                entries.push((text(key, fuel)?, plain(value, fuel)?));
-            }
-            Ok(Value::Map(Map::from_entries(entries)))
-        }
-        Val::Bytes(_) | Val::List(_) | Val::Range(..) | Val::Map(_) => {
+        Val::Groups(_) | Val::Bytes(_) | Val::List(_) | Val::Range(..) | Val::Map(_) => {
             inside(val, fuel, &|inner| plain(inner, fuel))
         }
         other => Ok(Value::Text(text(other, fuel)?)),
     }
 }
 
-/// Converts a list, or a map with text as keys, by converting each value in it.
+/// Converts a list or a map by converting each value in it. Keys become text.
 fn inside(val: &Val, fuel: &Fuel, made: &dyn Fn(&Val) -> Result<Value>) -> Result<Value> {
+    if let Val::Groups(groups) = val {
+        fuel.map(groups.entries.len())?;
+        let mut entries = Vec::with_capacity(groups.entries.len());
+        for (key, value) in &groups.entries {
+            entries.push((text(key, fuel)?, made(value)?));
+        }
+        return Ok(Value::Map(Map::from_entries(entries)));
+    }
     if let Val::Map(members) = val {
         fuel.map(members.len())?;
         let mut entries = Vec::with_capacity(members.len());
@@ -161,8 +161,7 @@ fn inside(val: &Val, fuel: &Fuel, made: &dyn Fn(&Val) -> Result<Value>) -> Resul
 /// A value as JSON, formatted as Go's `MarshalIndent` with two spaces does it.
 ///
 /// # Errors
-/// [`ExprFault::BadJson`] for functions, for maps with other keys than text, and for NaN; not
-/// enough fuel.
+/// [`ExprFault::BadJson`] for functions and for NaN; not enough fuel.
 pub(super) fn json(val: &Val, fuel: &Fuel) -> Result<String> {
     let value = encodable(val, DEPTH, fuel)?;
     let text = json::to_string_bounded(&value, JsonStyle::GO_INDENTED, &|from, to| {
@@ -199,13 +198,8 @@ fn encodable(val: &Val, depth: usize, fuel: &Fuel) -> Result<Value> {
         }
         Val::Zone(_) => Value::Map(Map::new()),
         Val::Month(number) | Val::Weekday(number) => Value::from(i64::from(*number)),
-        Val::List(_) | Val::Range(..) | Val::Map(_) => {
+        Val::List(_) | Val::Range(..) | Val::Map(_) | Val::Groups(_) => {
             return inside(val, fuel, &|inner| encodable(inner, deeper, fuel));
-        }
-        Val::Groups(_) => {
-            return Err(
-                ExprFault::BadJson("the keys of a group may be other than text".into()).into(),
-            );
         }
         Val::Method(_) | Val::Env => {
             return Err(ExprFault::BadJson("functions have no JSON".into()).into());

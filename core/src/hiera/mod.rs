@@ -30,6 +30,7 @@
 
 mod checks;
 mod hierarchy;
+mod mistakes;
 mod part;
 mod rules;
 
@@ -39,7 +40,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::names::Fuel;
-use crate::render::{Env, probable_mistake};
+use crate::render::Env;
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
@@ -131,10 +132,19 @@ impl Document {
         let bare = source
             .text()
             .strip_prefix('\u{feff}')
-            .map(|text| Source::new(source.name(), text));
+            .map(|text| source.with_text(text));
         let source = bare.as_ref().unwrap_or(source);
         let document = Self::Json(source.clone(), json::read(source)?);
         document.root().map(|_| document.clone())
+    }
+
+    /// The source of the document.
+    #[must_use]
+    pub fn source(&self) -> &Source {
+        match self {
+            Self::Yaml(document) => document.source(),
+            Self::Json(source, _) => source,
+        }
     }
 
     fn root(&self) -> Result<Part<'_>> {
@@ -176,16 +186,16 @@ impl Document {
             &hierarchy,
             base.map(|_| data_key),
         )?;
-        resolved.note_nils(env);
+        resolved.note_nils(env, self.source());
         resolved.overlay(options.data_overrides.clone());
         resolved.check_extent()?;
+        for section in [data_key, "overrides"]
+            .into_iter()
+            .filter_map(|key| root.get(key))
+        {
+            resolved.warn_of_values(section);
+        }
         if let Self::Yaml(document) = self {
-            for section in [data_key, "overrides"] {
-                let section = document.root().get(section);
-                if let Some(section) = section.filter(|_| document.source().text().contains("{{")) {
-                    resolved.warn_of_texts(document, section);
-                }
-            }
             rules::collect(document, asked, &mut resolved);
         }
         Ok(resolved)
@@ -209,7 +219,7 @@ impl Document {
                 );
                 continue;
             }
-            resolved.note_nils(env);
+            resolved.note_nils(env, self.source());
             let (name, counts) = env
                 .matched(level.text, fuel)
                 .map_err(|fault| level.blame(fault))?;
@@ -333,22 +343,13 @@ impl Resolved {
         }
     }
 
-    /// Warns of texts that are probably mistakes.
-    fn warn_of_texts(&mut self, document: &yaml::Document, node: &yaml::Node) {
-        if let Some(mistake) = probable_mistake(node) {
-            self.warn(mistake, Some(node.site(document)));
-        }
-        for item in node.items().unwrap_or_default() {
-            self.warn_of_texts(document, item);
-        }
-        for entry in node.entries().unwrap_or_default() {
-            self.warn_of_texts(document, &entry.value);
-        }
-    }
-
-    fn note_nils(&mut self, env: &Env<'_>) {
+    fn note_nils(&mut self, env: &Env<'_>, source: &Source) {
         for expression in env.world().take_nils() {
-            let expression = expression.trim();
+            let expression = if source.is_private() {
+                "…"
+            } else {
+                expression.trim()
+            };
             self.warn(
                 format!(
                     "{{{{ {expression} }}}} printed <nil> into data; give a default with ?? or lookup(key, default)"

@@ -91,6 +91,13 @@ impl<'a> Part<'a> {
         }
     }
 
+    pub(super) fn source(self) -> &'a Source {
+        match self {
+            Self::Yaml(document, _) => document.source(),
+            Self::Json(source, _) => source,
+        }
+    }
+
     /// The part as it is shown in messages.
     pub(super) fn shown(self) -> String {
         match self {
@@ -151,7 +158,14 @@ impl<'a> Part<'a> {
         }
     }
 
-    fn blame(self, fault: Error, trail: &Trail<'_>) -> Error {
+    fn blame(self, mut fault: Error, trail: &Trail<'_>) -> Error {
+        // A password with braces looks like an expression, and the error would quote it.
+        if self.source().is_private() {
+            fault = Error::invalid(
+                "an expression fails, which is not shown because the file is private; \
+                 write a text that has {{ or ${ as {{ `text` }}",
+            );
+        }
         let fault = fault.doing(format!("resolving {trail}"));
         match self.site() {
             Some(site) => fault.at(site),

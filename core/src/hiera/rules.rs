@@ -157,6 +157,11 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
         let text = comment.text(document.source().text()).trim();
         let key = shown(&path);
         let Some(annotation) = Parsed::read(text) else {
+            let text = if document.source().is_private() {
+                "@…"
+            } else {
+                text
+            };
             resolved.warn(
                 format!("unknown annotation {text} on key {key}, known are @require and @validate"),
                 Some(site),

@@ -186,7 +186,7 @@ impl Resources {
 }
 
 impl Items {
-    /// Reads a list of resources: `ccm.resources`, or the output of a jet template.
+    /// Reads a list of resources, such as `ccm.resources`.
     ///
     /// # Errors
     /// If an item has neither style.
@@ -199,11 +199,26 @@ impl Items {
                 Error::invalid("the manifest must contain resources").at(source.at(list.span))
             );
         }
+        Self::numbered(items, source, |_| false)
+    }
+
+    /// Reads the output of a jet template. A loop over an empty list leaves nothing, or a type
+    /// without resources.
+    pub(super) fn printed(list: &Node, source: &Source) -> Result<Self> {
+        let items = list.items().or(list.is_null().then_some(&[]));
+        let items = items.ok_or_else(|| mistakes::not_a_list(list, source))?;
+        Self::numbered(items, source, |item| match item.entries() {
+            Some([only]) => only.value.is_null() || matches!(only.value.items(), Some([])),
+            _ => false,
+        })
+    }
+
+    fn numbered(items: &[Node], source: &Source, skip: fn(&Node) -> bool) -> Result<Self> {
         let mut all = Self {
             source: source.clone(),
             list: Vec::with_capacity(items.len()),
         };
-        for (number, node) in (1..).zip(items) {
+        for (number, node) in (1..).zip(items).filter(|(_, node)| !skip(node)) {
             all.take(number, node)
                 .map_err(|error| error.doing(format!("resource item {number}")))?;
         }

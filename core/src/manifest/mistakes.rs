@@ -7,6 +7,7 @@ use super::document::{CCM, TOP};
 use crate::error::Error;
 use crate::span::Source;
 use crate::text::nearest::hint;
+use crate::yaml::pitfalls::{odd_space, odd_space_hint};
 use crate::yaml::{Entry, Node};
 
 /// The error for `package: nginx` and `exec:{name: x}`.
@@ -93,7 +94,10 @@ fn indent_further(owner: &Entry, property: &Entry) -> String {
 pub(super) fn not_a_list(list: &Node, source: &Source) -> Error {
     let (text, span) = match list.entries() {
         Some([first, ..]) if first.key.starts_with('-') => {
-            let text = format!("a space is missing after the - of {}", first.key);
+            let text = match odd_space(&first.key) {
+                Some((_, message)) => message,
+                None => format!("a space is missing after the - of {}", first.key),
+            };
             (text, first.span)
         }
         Some([first, ..]) => (
@@ -117,6 +121,9 @@ pub(super) fn not_a_list(list: &Node, source: &Source) -> Error {
 
 /// The hint for text such as `mode:0644`, which is not a key without a space after the colon.
 pub(super) fn missing_space(text: &str) -> String {
+    if let Some(hint) = odd_space_hint(text) {
+        return hint;
+    }
     match text.split_once(':') {
         Some((name, value)) if !name.is_empty() && !name.contains(' ') && !value.is_empty() => {
             format!("; a space is missing after {name}:")
@@ -127,6 +134,9 @@ pub(super) fn missing_space(text: &str) -> String {
 
 /// A hint about an unknown key, which may belong into another section or be misspelt.
 pub(super) fn remedy(key: &str, names: &[&'static str]) -> String {
+    if let Some(hint) = odd_space_hint(key) {
+        return hint;
+    }
     if names != CCM && CCM.contains(&key) {
         return format!("; {key} belongs below ccm:");
     }

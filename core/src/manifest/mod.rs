@@ -10,6 +10,7 @@
 //! sources are then checked against the result.
 
 mod document;
+mod given;
 mod mistakes;
 
 use alloc::format;
@@ -17,6 +18,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 pub use document::{Document, Item, Items, Message, Resources, Unknown};
+pub(crate) use given::GivenLists;
 
 use crate::error::{Error, Result};
 use crate::hiera;
@@ -73,8 +75,17 @@ impl Manifest {
     /// # Errors
     /// If the data cannot be resolved or breaks a rule, or a message cannot be evaluated.
     pub fn resolve(document: Document, inputs: &Inputs<'_>) -> Result<Self> {
+        Self::resolve_with(document, inputs, GivenLists::Join)
+    }
+
+    /// As [`Manifest::resolve`], with a rule for the lists of the given data.
+    pub(crate) fn resolve_with(
+        document: Document,
+        inputs: &Inputs<'_>,
+        lists: GivenLists,
+    ) -> Result<Self> {
         let mut warnings = document.warnings;
-        let resolved = data(&document.yaml, inputs)?;
+        let resolved = data(&document.yaml, inputs, lists)?;
         warnings.extend(resolved.warnings);
         let world = World::new(
             inputs.facts.clone(),
@@ -104,12 +115,16 @@ impl Manifest {
 }
 
 /// Merges the data of all sources and checks their rules.
-fn data(yaml: &crate::yaml::Document, inputs: &Inputs<'_>) -> Result<hiera::Resolved> {
+fn data(
+    yaml: &crate::yaml::Document,
+    inputs: &Inputs<'_>,
+    lists: GivenLists,
+) -> Result<hiera::Resolved> {
     let world = World::sandbox(inputs.facts.clone()).with_environ(inputs.environ.clone());
     let document = hiera::Document::Yaml(yaml.clone());
     let mut own = document.resolve(&Env::timed(&world, inputs.host), &hiera::Options::default())?;
     if let Some(given) = inputs.given {
-        own.overlay(given.clone());
+        lists.merge(&mut own, given, yaml.source());
     }
     if let Some(overlay) = inputs.overlay {
         own.merge(overlay);
@@ -136,13 +151,9 @@ fn printed(file: &str, inputs: &Inputs<'_>, env: &Env<'_>) -> Result<Items> {
         &Delimiters::default(),
         &Fuel::new(),
     )?;
-    if printed.trim().is_empty() {
-        let text = "the jet template printed nothing; check its conditions and the data that it ranges over";
-        return Err(Error::invalid(text));
-    }
     let source = Source::new(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
-    Items::of(document.root(), &source)
+    Items::printed(document.root(), &source)
 }
 
 fn message(message: Option<&Message>, key: &str, env: &Env<'_>) -> Result<Option<String>> {

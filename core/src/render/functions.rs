@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 
 use super::{Env, Missing, Pass, Printed, registrations};
 use crate::error::{Error, RenderFault, Result};
+use crate::host::FileKind;
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Scope, Signature};
-use crate::span::Source;
+use crate::span::{Source, Span};
 use crate::value::{Value, lookup};
 
 /// A function with any number of arguments. As in the reference, their number is checked when it is
@@ -116,21 +117,19 @@ impl Env<'_> {
             .map_err(|_| Error::invalid(format!("file {full} is not UTF-8 text")))
     }
 
-    /// `template(text)`: evaluates the text, or the file with this name if it ends in `.templ` or
-    /// `.jet`.
+    /// `template(text)`: evaluates the text, or the file with this name.
     fn template(&self, given: &str, fuel: &Fuel) -> Result<Value> {
         if extension(given) == ".jet" {
             return self.jet(&[Value::from(given)], fuel);
         }
         let _level = fuel.enter()?;
         let pass = Pass::new(fuel, Printed::AsNil);
-        if extension(given) != ".templ" {
+        if !self.names_template(given, ".templ") {
             return self
                 .typed_with(given, &pass)
                 .map_err(|fault| fault.doing("in template()"));
         }
-        let path = self.locate(given);
-        let source = Source::new(path, self.read(given, fuel)?);
+        let source = self.template_file(given, fuel)?;
         self.typed_with(
             source.text(),
             &Pass {
@@ -142,7 +141,7 @@ impl Env<'_> {
     }
 
     /// `jet(template)` and `jet(template, left, right)`: evaluates a jet template, or the file with
-    /// this name if it ends in `.jet`.
+    /// this name.
     fn jet(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         let delimiters = match arguments.len() {
             1 => Delimiters::default(),
@@ -159,13 +158,49 @@ impl Env<'_> {
         };
         let given = text("jet", arguments, 0)?;
         let _level = fuel.enter()?;
-        let source = match extension(given) {
-            ".jet" => Source::new(self.locate(given), self.read(given, fuel)?),
-            _ => Source::anonymous(given),
+        let source = if self.names_template(given, ".jet") {
+            self.template_file(given, fuel)?
+        } else {
+            Source::anonymous(given)
         };
         self.jet_text(&source, &delimiters, fuel)
             .map(Value::from)
             .map_err(|fault| fault.doing("in jet()"))
+    }
+
+    /// Whether an argument is the name of a file and not the text of a template: it has the ending
+    /// of a template, or it has no delimiters and is a file beside the manifest.
+    fn names_template(&self, given: &str, own_ending: &str) -> bool {
+        if extension(given) == own_ending {
+            return true;
+        }
+        if given.contains(['{', '[', '<', '\n']) {
+            return false;
+        }
+        if ENDINGS.contains(&extension(given)) && !given.contains([' ', ':', '=']) {
+            return true;
+        }
+        // A text from data that happens to be the path of another file stays text.
+        let is_beside =
+            !given.starts_with(['/', '~']) && !given.split('/').any(|part| part == "..");
+        let files = self.files.filter(|_| is_beside);
+        let found = files.and_then(|files| files.stat_target(&self.locate(given)).ok()?);
+        found.is_some_and(|found| found.kind == FileKind::Regular)
+    }
+
+    /// Reads a template. Statements of Jinja and ERB are refused, since they would be copied.
+    fn template_file(&self, name: &str, fuel: &Fuel) -> Result<Source> {
+        let source = Source::new(self.locate(name), self.read(name, fuel)?);
+        let statement = match extension(name) {
+            ".j2" | ".jinja" | ".jinja2" => "{%",
+            ".erb" | ".epp" => "<%",
+            _ => return Ok(source),
+        };
+        let Some(at) = source.text().find(statement) else {
+            return Ok(source);
+        };
+        let text = format!("{statement} has no meaning in ccm: use a .jet template for statements");
+        Err(Error::invalid(text).at(source.at(Span::point(at))))
     }
 
     /// Renders a jet template. It can use the variables of this environment, and all functions but
@@ -207,6 +242,20 @@ impl Env<'_> {
         value.map(Value::from)
     }
 }
+
+/// Usual endings of templates. A name with one of them is a file even if that is missing.
+const ENDINGS: [&str; 10] = [
+    ".templ",
+    ".tmpl",
+    ".tpl",
+    ".template",
+    ".gotmpl",
+    ".j2",
+    ".jinja",
+    ".jinja2",
+    ".erb",
+    ".epp",
+];
 
 /// The extension of a file name, with its dot.
 fn extension(given: &str) -> &str {

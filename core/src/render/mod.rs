@@ -35,6 +35,7 @@ pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub use tree::literals;
 pub(crate) use whole::whole_expression;
 
+use self::compile::cached;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, RenderFault, Result};
 use crate::expr::Program;
@@ -45,6 +46,7 @@ use crate::text::path;
 use crate::value::show::{append_bounded, reserve};
 use crate::value::{Map, NameMap, Shape, Value};
 
+mod compile;
 mod field;
 mod files;
 mod functions;
@@ -65,6 +67,8 @@ pub struct World {
     absent: [bool; 3],
     directory: String,
     unpacked: bool,
+    /// The last path that was looked for in the directory.
+    located: RefCell<String>,
     missing: Missing,
     nil: Nil,
     /// Compiled expressions by their text, since manifests often repeat them.
@@ -89,9 +93,6 @@ enum Nil {
     /// Print `<nil>` and remember the expression for a warning.
     Noted(RefCell<Vec<String>>),
 }
-
-/// Maximum number of compiled expressions that a world keeps.
-const KEPT_PROGRAMS: usize = 512;
 
 impl World {
     /// The values for a manifest. `lookup` of a missing path is an error.
@@ -125,6 +126,7 @@ impl World {
             absent,
             directory: String::new(),
             unpacked: false,
+            located: RefCell::default(),
             missing,
             nil: Nil::Printed,
             programs: RefCell::default(),
@@ -192,6 +194,21 @@ impl World {
     #[must_use]
     pub fn directory(&self) -> &str {
         &self.directory
+    }
+
+    /// The path of a file that is given relative to the directory.
+    pub(crate) fn locate(&self, path: &str) -> String {
+        let full = path::resolve(&self.directory, path);
+        if !path::is_absolute(path) {
+            self.located.borrow_mut().clone_from(&full);
+        }
+        full
+    }
+
+    /// The last path since the previous call that was given relative to the directory. Such a file
+    /// comes with the manifest, so a dry run does not expect a package to bring it.
+    pub(crate) fn take_located(&self) -> String {
+        self.located.take()
     }
 
     /// The directory, if it came out of a tarball or bundle. Commands run in it then.
@@ -269,7 +286,7 @@ impl<'a> Env<'a> {
     #[must_use]
     pub fn locate(&self, path: &str) -> String {
         self.at_home(path)
-            .unwrap_or_else(|| path::resolve(self.world.directory(), path))
+            .unwrap_or_else(|| self.world.locate(path))
     }
 
     /// Provides only `lookup`, and no clock.
@@ -566,21 +583,4 @@ impl<'p> Pass<'p> {
 struct Filled {
     text: String,
     matched: bool,
-}
-
-/// Compiles an expression, or returns it from the cache.
-fn cached(
-    programs: &RefCell<NameMap<Rc<Program>>>,
-    text: &str,
-    compile: impl FnOnce(&Source) -> Result<Program>,
-) -> Result<Rc<Program>> {
-    if let Some(program) = programs.borrow().get(text) {
-        return Ok(program.clone());
-    }
-    let program = Rc::new(compile(&Source::anonymous(text))?);
-    let mut kept = programs.borrow_mut();
-    if kept.len() < KEPT_PROGRAMS {
-        kept.insert(text.into(), program.clone());
-    }
-    Ok(program)
 }

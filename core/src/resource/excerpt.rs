@@ -3,6 +3,8 @@
 //! The document may be invalid, so this only looks at its text: a value is secret if its key, or a
 //! key above it, is the name of a secret property or contains a word like `password`.
 
+use alloc::vec::Vec;
+
 use super::TYPES;
 use super::property::Mode;
 use crate::span::Site;
@@ -20,11 +22,14 @@ const WORDS: [&str; 8] = [
 ];
 
 /// How many bytes before and after a line are searched for the keys that it belongs to.
-const NEAR: usize = 8192;
+const NEAR: usize = 32 << 10;
 
 /// The byte of a site's line from which on it must not be shown.
 #[must_use]
 pub fn secret_from(site: &Site) -> Option<usize> {
+    if site.source.is_private() {
+        return Some(0);
+    }
     let (above, line, below) = around(site);
     let is_filled = |line: &&str| !line.trim().is_empty();
     let mut depth = depth_of(line);
@@ -100,26 +105,65 @@ pub(super) fn is_secret(key: &str) -> bool {
     TYPES.iter().any(|kind| kind.is_secret(&key)) || WORDS.iter().any(|word| key.contains(word))
 }
 
-/// Whether the properties beside this line have a mode that lets everyone read the file.
+/// Whether everyone may read the file whose `content` is in this line. In doubt, the answer is no.
 fn is_world_readable(line: &str, above: &str, below: &str) -> bool {
     let depth = depth_of(line);
-    let is_beside = |other: &&str| other.trim().is_empty() || depth_of(other) >= depth;
-    let above = above.lines().rev().take_while(is_beside);
-    let below = below.lines().take_while(is_beside);
-    let mut modes = [line]
-        .into_iter()
-        .chain(above)
-        .chain(below)
-        .flat_map(|line| {
-            let modes = keys(line).filter(|(key, _)| *key == "mode");
-            modes.map(|(_, end)| line.get(end..).unwrap_or(""))
-        });
-    modes.next().is_some_and(|mode| {
-        let digits = mode.trim_start_matches([' ', '"', '\'']);
-        let end = digits.find(|letter: char| !letter.is_ascii_alphanumeric());
-        let mode = Mode::parse(digits.get(..end.unwrap_or(digits.len())).unwrap_or(""));
-        mode.is_some_and(|mode| mode.bits() & 0o004 != 0)
+    let is_item = |line: &str| line.trim_start().starts_with("- ");
+    let is_beside = |other: &&str| {
+        other.trim().is_empty() || depth_of(other) >= depth + usize::from(is_item(other))
+    };
+    let before = above
+        .lines()
+        .rev()
+        .take_while(|other| !is_item(line) && is_beside(other));
+    let after = below.lines().take_while(is_beside);
+    let mut own: Vec<&str> = [line].into_iter().chain(before).chain(after).collect();
+    if let Some(is_public) = own.iter().find_map(|line| has_public_mode(line)) {
+        return is_public;
+    }
+    // The mode may be in the line with the name, in a line with wrong indentation, or in defaults.
+    own.extend(above.lines().rev().find(|other| !is_beside(other)));
+    own.extend(below.lines().find(|other| !is_beside(other)));
+    own.extend(defaults(above).chain(defaults(below)));
+    let is_whole = above.len() + below.len() < NEAR - size_of::<char>();
+    is_whole && !own.into_iter().any(is_doubtful)
+}
+
+/// The lines of all `defaults` in a text.
+fn defaults(text: &str) -> impl Iterator<Item = &str> {
+    let mut open = None;
+    text.lines().filter(move |line| {
+        open = open.filter(|depth| line.trim().is_empty() || depth_of(line) > *depth);
+        open = open.or_else(|| line.contains("defaults").then(|| depth_of(line)));
+        open.is_some()
     })
+}
+
+/// Whether a line suggests that a file without a mode of its own is private.
+fn is_doubtful(line: &str) -> bool {
+    let line = line.to_ascii_lowercase();
+    let signs = ["<<:", ": *", "into", "psk", "key"];
+    has_public_mode(&line) == Some(false)
+        || WORDS.iter().chain(&signs).any(|word| line.contains(word))
+}
+
+/// Whether all modes in a line let everyone read; `None` if it has none.
+fn has_public_mode(line: &str) -> Option<bool> {
+    let is_public = |(_, end): (&str, usize)| {
+        let digits = line
+            .get(end..)
+            .unwrap_or("")
+            .trim_start_matches([' ', '"', '\'']);
+        let mut words = digits.split(|letter: char| !letter.is_ascii_alphanumeric());
+        words
+            .next()
+            .and_then(Mode::parse)
+            .is_some_and(|mode| mode.bits() & 0o004 != 0)
+    };
+    keys(line)
+        .filter(|(key, _)| *key == "mode")
+        .map(is_public)
+        .reduce(|a, b| a && b)
 }
 
 #[cfg(test)]

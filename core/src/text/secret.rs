@@ -23,29 +23,26 @@ impl Secrets {
     /// Adds a text, and each line of it, since programs print text line by line. Of a template that
     /// is not evaluated yet the literals are added too, since an error may quote one.
     pub fn add(&mut self, text: &str) {
-        self.add_lines(text);
+        let mut texts = alloc::vec![text];
         if text.contains("{{") || text.contains("${") {
-            let literals = text.split(['"', '\'', '`']).skip(1).step_by(2);
-            literals
-                .filter(|literal| !is_path(literal))
-                .for_each(|literal| self.add_lines(literal));
+            let mut parts = text.split(['"', '\'', '`']);
+            while let (Some(before), Some(literal)) = (parts.next(), parts.next()) {
+                if !is_path(before, literal) {
+                    texts.push(literal);
+                }
+            }
         }
+        self.add_all(&texts);
     }
 
-    fn add_lines(&mut self, text: &str) {
-        self.insert(text.trim());
-        if text.contains('\n') {
-            text.lines().for_each(|line| self.insert(line.trim()));
-        }
-    }
-
-    fn insert(&mut self, text: &str) {
-        if text.len() < SHORTEST || self.0.iter().any(|known| known == text) {
-            return;
-        }
-        let longer = |known: &String| known.len() >= text.len();
-        let at = self.0.partition_point(longer);
-        self.0.insert(at, text.to_string());
+    /// Adds texts that are not templates, and each of their lines.
+    pub fn add_all(&mut self, texts: &[&str]) {
+        let all = texts.iter().flat_map(|text| text.lines().chain([*text]));
+        let all = all.map(str::trim).filter(|text| text.len() >= SHORTEST);
+        self.0.extend(all.map(ToString::to_string));
+        self.0
+            .sort_by(|a, b| b.len().cmp(&a.len()).then_with(|| a.cmp(b)));
+        self.0.dedup();
     }
 
     /// Whether there is nothing to hide.
@@ -57,13 +54,40 @@ impl Secrets {
     /// The text without secrets and without the user info of addresses.
     #[must_use]
     pub fn hide<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        if !self.0.iter().any(|secret| text.contains(secret.as_str())) {
+        self.hide_except(text, &[])
+    }
+
+    /// As [`Secrets::hide`], but names stay whole: the secret `nginx` is not hidden in the name
+    /// `/etc/nginx`.
+    #[must_use]
+    pub fn hide_except<'a>(&self, text: &'a str, names: &[&str]) -> Cow<'a, str> {
+        let secrets: Vec<&String> = self
+            .0
+            .iter()
+            .filter(|secret| text.contains(secret.as_str()))
+            .collect();
+        if secrets.is_empty() {
             return hide_credentials(text);
         }
-        let mut shown = Vec::with_capacity(text.len());
-        self.copy(text.as_bytes(), End::Here, &mut shown);
-        // Only whole characters were replaced, so this is UTF-8 still.
-        let shown = String::from_utf8_lossy(&shown);
+        let mut shown = String::with_capacity(text.len());
+        let (mut name_end, mut secret_end) = (0, 0);
+        for (at, letter) in text.char_indices() {
+            let end_of = |part: &str| text[at..].starts_with(part).then(|| at + part.len());
+            name_end = names
+                .iter()
+                .filter_map(|name| end_of(name))
+                .fold(name_end, usize::max);
+            if at < secret_end {
+                continue;
+            }
+            match secrets.iter().find_map(|secret| end_of(secret)) {
+                Some(end) if end > name_end => {
+                    shown.push_str(REDACTED);
+                    secret_end = end;
+                }
+                _ => shown.push(letter),
+            }
+        }
         hide_credentials(&shown).into_owned().into()
     }
 
@@ -105,8 +129,6 @@ impl Secrets {
 enum End {
     /// More bytes.
     Later,
-    /// Nothing: the text is complete.
-    Here,
     /// Nothing, but the writer may have been stopped in the middle of a secret.
     Sudden,
 }
@@ -161,10 +183,13 @@ impl<'a> Filter<'a> {
     }
 }
 
-/// Whether a literal is a path for `lookup`, which an error must name.
-fn is_path(literal: &str) -> bool {
+/// Whether a literal is a path for `lookup` or the name of a file, which an error must name.
+fn is_path(before: &str, literal: &str) -> bool {
     let scopes = ["data.", "facts.", "environ."];
+    let calls = ["file(", "readFile(", "template(", "jet("];
+    let is_argument = calls.iter().any(|call| before.trim_end().ends_with(call));
     scopes.iter().any(|scope| literal.starts_with(scope))
+        || is_argument && !literal.contains(['{', '[', '<', '='])
 }
 
 /// Hides the credentials of each address in a text: user and password, and tokens in its query.

@@ -29,6 +29,14 @@ pub fn deep_maps(base: Map, over: Map) -> Map {
     join(base, over, deep)
 }
 
+/// As [`deep_maps`], but lists are replaced.
+pub(crate) fn only_maps(base: Map, over: Map) -> Map {
+    join(base, over, |base, over| match (base, over) {
+        (Value::Map(base), Value::Map(over)) => Value::Map(only_maps(base, over)),
+        (_, over) => over,
+    })
+}
+
 /// The second map over the first. Its keys replace whole values.
 #[must_use]
 pub fn shallow(base: Map, over: Map) -> Map {

@@ -12,17 +12,20 @@ use alloc::vec::Vec;
 
 use ccm_parser::{Event, Events, Fault, Kind, Reason, Style};
 
-use crate::span::Span;
+use super::pitfalls::odd_space;
+use crate::span::{Source, Span};
+use crate::text::secret::REDACTED;
 
 /// What to tell the user, and the text it is about.
 type Explanation = (String, Span);
 
 /// The cause of a syntax error in words, at the place to correct.
 #[cold]
-pub(super) fn explain(text: &str, fault: Fault, depth: usize) -> Explanation {
-    let scene = Scene::new(text, fault, depth);
+pub(super) fn explain(source: &Source, fault: Fault, depth: usize) -> Explanation {
+    let scene = Scene::new(source, fault, depth);
     scene
         .unclosed_quote()
+        .or_else(|| scene.odd_space())
         .or_else(|| scene.quote_inside_quotes())
         .or_else(|| scene.missing_comma())
         .or_else(|| scene.unclosed_bracket())
@@ -38,6 +41,8 @@ pub(super) fn explain(text: &str, fault: Fault, depth: usize) -> Explanation {
 /// The surroundings of a syntax error.
 struct Scene<'t> {
     text: &'t str,
+    /// Whether a message must not repeat the text.
+    is_private: bool,
     fault: Fault,
     /// The last two scalars before the error: often a value and its key.
     last: Option<Event>,
@@ -49,9 +54,11 @@ struct Scene<'t> {
 }
 
 impl<'t> Scene<'t> {
-    fn new(text: &'t str, fault: Fault, depth: usize) -> Self {
+    fn new(source: &'t Source, fault: Fault, depth: usize) -> Self {
+        let text = source.text();
         let mut scene = Self {
             text,
+            is_private: source.is_private(),
             fault,
             last: None,
             key: None,
@@ -97,6 +104,18 @@ impl<'t> Scene<'t> {
             }
         };
         Some((text.into(), self.rest_of_line(quote)))
+    }
+
+    /// A no-break space in the line of the error, or in the text that has run on into that line.
+    fn odd_space(&self) -> Option<Explanation> {
+        let first = self
+            .first_of_several_lines()
+            .map(|first| first.start as usize);
+        first.into_iter().chain([self.fault.at]).find_map(|at| {
+            let start = self.line_start(at);
+            let (at, text) = odd_space(self.text.get(start..)?.lines().next()?)?;
+            Some((text, Span::point(start + at)))
+        })
     }
 
     /// `"say "hi""`, or a text that ends at the quote that should have opened the next one.
@@ -180,13 +199,13 @@ impl<'t> Scene<'t> {
             && !value.is_empty()
         {
             let start = line.start as usize;
-            let text = format!("a space is missing after {name}:");
+            let text = format!("a space is missing after {}:", self.repeated(name));
             return Some((text, Span::new(start, start + name.len() + 1)));
         }
         let word = written.split(' ').next().unwrap_or(written);
         let start = line.start as usize;
         Some((
-            format!("a colon is missing after {word}"),
+            format!("a colon is missing after {}", self.repeated(word)),
             Span::new(start, start + word.len()),
         ))
     }
@@ -202,7 +221,7 @@ impl<'t> Scene<'t> {
         let start = self.fault.at - key.trim_start().len();
         let text = format!(
             "{} is indented below a line that already has a value, {}",
-            key.trim(),
+            self.repeated(key.trim()),
             self.shown(value)
         );
         Some((text, Span::new(start, self.fault.at)))
@@ -302,9 +321,14 @@ impl<'t> Scene<'t> {
         indentation(self.text.get(self.line_start(at)..).unwrap_or(""))
     }
 
+    /// A part of the document, unless that is private.
+    fn repeated(&self, part: &'t str) -> &'t str {
+        if self.is_private { REDACTED } else { part }
+    }
+
     /// A text for a message: its first characters, on one line.
     fn shown(&self, place: Span) -> String {
-        let text = place.of(self.text).trim_end_matches(':');
+        let text = self.repeated(place.of(self.text).trim_end_matches(':'));
         match text.char_indices().nth(LONGEST) {
             Some((end, _)) => format!("{}…", text.get(..end).unwrap_or("")),
             None => text.into(),

@@ -26,6 +26,7 @@
 mod build;
 mod comments;
 mod diagnosis;
+pub(crate) mod pitfalls;
 mod read;
 mod scalar;
 mod write;
@@ -281,6 +282,17 @@ impl Node {
                     .map(|entry| (entry.key.clone(), entry.value.to_value()))
                     .collect::<Map>(),
             ),
+        }
+    }
+
+    /// Visits all scalars in the node, without keys.
+    pub(crate) fn each_scalar(&self, visit: &mut dyn FnMut(&Self)) {
+        match (self.items(), self.entries()) {
+            (Some(items), _) => items.iter().for_each(|item| item.each_scalar(visit)),
+            (_, Some(entries)) => entries
+                .iter()
+                .for_each(|entry| entry.value.each_scalar(visit)),
+            (None, None) => visit(self),
         }
     }
 

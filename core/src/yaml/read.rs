@@ -96,7 +96,7 @@ fn syntax_error(source: &Source, fault: parser::Fault, limits: &Limits) -> Error
             Error::new(Kind::Yaml(YamlFault::UnquotedExpression))
         }
         _ => {
-            let (text, span) = diagnosis::explain(source.text(), fault, usize::from(limits.depth));
+            let (text, span) = diagnosis::explain(source, fault, usize::from(limits.depth));
             return Error::new(Kind::Yaml(YamlFault::Syntax(text))).at(source.at(span));
         }
     };

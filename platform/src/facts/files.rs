@@ -153,7 +153,7 @@ fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<Map>> {
     let is_json = name
         .rsplit_once('.')
         .is_some_and(|(_, end)| end.eq_ignore_ascii_case("json"));
-    parse(&Source::new(path, text), is_json).map(Some)
+    parse(&crate::source::data_source(path, &text), is_json).map(Some)
 }
 
 fn parse(source: &Source, is_json: bool) -> Result<Map> {

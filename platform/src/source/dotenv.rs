@@ -35,7 +35,8 @@ pub fn read_here() -> Result<Dotenv> {
 
 fn parse(path: &str, text: &str) -> Dotenv {
     let mut found = Dotenv::default();
-    for (number, line) in text.trim_start_matches('\u{feff}').lines().enumerate() {
+    let lines = text.trim_start_matches('\u{feff}').lines();
+    for (number, line) in lines.flat_map(|line| line.split('\r')).enumerate() {
         match entry(line.trim()) {
             Ok(variable) => found.variables.extend(variable),
             Err(complaint) => found

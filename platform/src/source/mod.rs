@@ -23,11 +23,13 @@ mod address;
 pub(crate) mod copy;
 pub mod dotenv;
 mod input;
+mod private;
 mod remote;
 
 use address::Address;
 pub use address::check_address;
 use input::{Input, Summed};
+pub use private::{data_source, is_private};
 pub use remote::{Remote, load_newer};
 
 #[cfg(feature = "nats")]

@@ -31,7 +31,7 @@ impl Ensure {
         }
         let reply = match self.answer(options, console) {
             Ok(event) => Reply::State(Box::new(event)),
-            Err(error) => Reply::Error(error.to_string()),
+            Err(error) => Reply::Error(console.private.message(&error)),
         };
         let text = if flags.has("yaml") {
             yaml::write(&reply)?
@@ -80,7 +80,10 @@ impl Observer for Seen<'_> {
     fn note(&mut self, note: &Note<'_>) {
         let warn = |text: &str, pairs| self.console.diagnose(Level::Warn, text, pairs);
         match note {
-            Note::Warning { title, text } => warn(text, &[("resource", (*title).into())]),
+            Note::Warning { title, text } => warn(
+                &self.console.private.hide(text),
+                &[("resource", (*title).into())],
+            ),
             Note::Fault(error) => problem::warn(self.console, error),
             Note::CheckFailed { .. }
             | Note::Terminating { .. }

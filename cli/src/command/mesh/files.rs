@@ -57,7 +57,10 @@ impl MeshFiles {
     pub(super) fn read(&self, host: &Linux, console: &Console) -> Result<Option<Mesh>> {
         let load = || source::load_data(host, &self.record);
         let loaded = load::read(console, &self.record, load)?;
-        let document = yaml::read(&Source::new(loaded.name, loaded.text), &Limits::default())?;
+        let document = yaml::read(
+            &source::data_source(&loaded.name, &loaded.text),
+            &Limits::default(),
+        )?;
         let known = self.names(host)?;
         let mesh = Record::read(&document).and_then(|record| {
             let modules = self.used(&record, &known, host)?;

@@ -118,6 +118,7 @@ impl Common {
 fn read_registrations(block: &Block<'_>) -> Result<Vec<Value>> {
     let read = |node: &Node| {
         let entry = Block::open(node, None, &REGISTRATION, block.reading())?;
+        entry.warn_of_templates("register_when_stable", node);
         let written = node.to_value();
         let members = written.as_map().cloned().unwrap_or_default();
         for property in REGISTRATION {
@@ -229,15 +230,22 @@ pub struct Condition {
 
 impl Condition {
     fn read(control: &Block<'_>, key: &str) -> Result<Option<Self>> {
-        if control.node(key).is_some_and(Node::is_result) {
+        let Some(node) = control.node(key) else {
+            return Ok(None);
+        };
+        if node.is_result() {
             // The result of an expression is not evaluated again, so it must be the answer.
             control.flag(key)?;
         }
         let Some(text) = control.literal(key)?.filter(|text| !text.is_empty()) else {
             return Ok(None);
         };
+        let expression = whole_expression(&text).map_or_else(|| text.clone(), Text::from);
+        if let Err(error) = control.reading().env.compile_condition(&expression) {
+            control.warn_of_expression(key, node, error);
+        }
         Ok(Some(Self {
-            expression: whole_expression(&text).map_or_else(|| text.clone(), Text::from),
+            expression,
             site: Some(control.site(key)),
         }))
     }
@@ -316,7 +324,10 @@ fn read_probe(block: &Block<'_>) -> Result<Probe> {
         .filled("command")?
         .map(|command| command.trim().into())
         .filter(|command: &Text| !command.is_empty());
-    let rules = block.node("goss_rules").map(|node| match node.to_value() {
+    let rules = block
+        .node("goss_rules")
+        .inspect(|node| block.warn_of_templates("goss_rules", node));
+    let rules = rules.map(|node| match node.to_value() {
         rules if node.is_result() => literal_rules(&rules),
         rules => rules,
     });

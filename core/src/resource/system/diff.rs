@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use sha2::{Digest, Sha256};
 
 use crate::host::{FileKind, Host};
-use crate::text::secret::hide_credentials;
+use crate::text::secret::{REDACTED, hide_credentials};
 use crate::text::{diff, hex};
 
 /// The largest file that is compared line by line.
@@ -178,7 +178,7 @@ impl FileChange {
     }
 
     /// A unified diff, in which a file that does not exist is `/dev/null`. What everybody may read
-    /// is not a secret, except for the user info of addresses.
+    /// is not a secret, except for the user info of addresses and the passwords of mounts.
     fn show(&self) -> String {
         let Self { path, old, new, .. } = self;
         let head = match (old, new) {
@@ -194,7 +194,7 @@ impl FileChange {
         match (old.text(), new.text()) {
             (Some(old), Some(new)) if old == new => head,
             (Some(old), Some(new)) => {
-                let (old, new) = (hide_credentials(old), hide_credentials(new));
+                let (old, new) = (without_secrets(path, old), without_secrets(path, new));
                 let changes = match diff::unified(&old, &new) {
                     changes if changes.is_empty() => Cow::Borrowed("(only secrets differ)\n"),
                     changes => changes.into(),
@@ -204,4 +204,23 @@ impl FileChange {
             _ => format!("{head}-{}\n+{}\n", old.summary(), new.summary()),
         }
     }
+}
+
+fn without_secrets<'a>(path: &str, text: &'a str) -> Cow<'a, str> {
+    const SEPARATORS: [char; 4] = [',', ' ', '\t', '\n'];
+    let text = hide_credentials(text);
+    if !path.ends_with("/fstab") {
+        return text;
+    }
+    let mut shown = String::new();
+    for option in text.split_inclusive(SEPARATORS) {
+        match option.split_once('=') {
+            Some((name @ ("pass" | "password" | "password2" | "secret"), value)) => {
+                let end = value.trim_start_matches(|letter| !SEPARATORS.contains(&letter));
+                shown.extend([name, "=", REDACTED, end]);
+            }
+            _ => shown.push_str(option),
+        }
+    }
+    shown.into()
 }

@@ -31,8 +31,11 @@ properties! {
         allow_apply: bool = true,
         /// SHA-256 that the child manifest must have
         checksum: Option<Text>,
-        /// data merged over that of the child manifest: values are replaced, lists are joined
+        /// data merged over that of the child manifest: values are replaced, maps are merged
         data: Option<Map>,
+        /// what a list in data does to a list of the child with the same key. By default they are
+        /// joined, with a warning
+        lists: Option<Lists>,
     }
 }
 
@@ -41,6 +44,16 @@ keywords! {
     pub enum Ensure {
         /// The manifest is applied.
         Present = "present",
+    }
+}
+
+keywords! {
+    /// What a list in `data` does to that of the child manifest.
+    pub enum Lists {
+        /// Its items are appended.
+        Join = "join",
+        /// Only its items are used.
+        Replace = "replace",
     }
 }
 

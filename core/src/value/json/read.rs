@@ -134,7 +134,11 @@ struct Fault {
 
 impl Fault {
     fn in_source(self, source: &Source) -> Error {
-        let text = format!("JSON: {}", self.text);
+        let text = match self.text.split_once(", found") {
+            Some((expected, _)) if source.is_private() => format!("JSON: {expected}"),
+            None if source.is_private() && !self.is_limit => "JSON: this is not valid".into(),
+            _ => format!("JSON: {}", self.text),
+        };
         let error = if self.is_limit {
             Error::limit(text)
         } else {

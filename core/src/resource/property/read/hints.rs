@@ -1,4 +1,4 @@
-//! Messages for unknown properties and for values of the wrong type.
+//! Messages for unknown properties and values of the wrong type, and warnings.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -10,12 +10,17 @@ use crate::resource::Type;
 use crate::resource::excerpt::is_secret;
 use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
 use crate::resource::property::tables::HEALTH_CHECK;
+use crate::text::secret::Secrets;
+use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space_hint};
 use crate::yaml::{Entry, Node, Style};
 
 impl Block<'_> {
     /// What to do about an unknown property.
     #[cold]
     pub(super) fn remedy(&self, entry: &Entry, known: &dyn Keys) -> String {
+        if let Some(hint) = odd_space_hint(&entry.key) {
+            return hint;
+        }
         let quotes = typographic_quotes(&entry.key);
         if !quotes.is_empty() {
             return quotes.into();
@@ -51,6 +56,41 @@ impl Block<'_> {
             },
             _ => hint,
         }
+    }
+
+    /// Warns of templates in a value that will fail on any machine when the resource runs. This is
+    /// not an error, since `control` may skip the resource.
+    pub(crate) fn warn_of_templates(&self, key: &str, node: &Node) {
+        node.each_scalar(&mut |scalar| {
+            let text = scalar.text().filter(|_| !scalar.is_result()).unwrap_or("");
+            if let Err(error) = self.reading.env.compile_text(text) {
+                self.warn_of_expression(key, scalar, error);
+            }
+        });
+    }
+
+    /// Warns of an expression that cannot be compiled.
+    #[cold]
+    pub(crate) fn warn_of_expression(&self, key: &str, node: &Node, error: Error) {
+        let is_plain = key == "content" && matches!(self.flag("template"), Ok(Some(false)));
+        // The only resource of `ccm ensure` runs at once, and reports the same.
+        if is_plain || !self.reading.source.is_public() {
+            return;
+        }
+        let mut secrets = Secrets::default();
+        secrets.add(node.text().filter(|_| is_secret(key)).unwrap_or(""));
+        let error = error.reworded(|text| secrets.hide(text).into_owned());
+        self.reading.warn(self.failed(key, node, error));
+    }
+
+    /// Warns of numbers in a map of data that lose their digits.
+    pub(super) fn warn_of_numbers(&self, node: &Node) {
+        node.each_scalar(&mut |scalar| {
+            if is_changed_number(scalar) {
+                let site = self.reading.site(scalar.span);
+                self.reading.warn(Error::invalid(CHANGED_NUMBER).at(site));
+            }
+        });
     }
 
     /// The error for a value of the wrong type.

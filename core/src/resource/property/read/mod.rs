@@ -363,6 +363,7 @@ impl<'a> Block<'a> {
             .into_iter()
             .flatten()
         {
+            self.warn_of_numbers(node);
             for (key, value) in self.templates(key, node)?.into_entries() {
                 merged.insert(key, value);
             }
@@ -411,11 +412,13 @@ impl<'a> Block<'a> {
         self.warn_of_mistake(node);
         match has_expression(&text) {
             Ok(false) => Ok(Field::Ready(text)),
-            // A mistake in the template is reported when the resource runs.
-            Ok(true) | Err(_) => Ok(Field::Deferred(Template {
-                text,
-                site: Some(self.reading.site(node.span)),
-            })),
+            Ok(true) | Err(_) => {
+                self.warn_of_templates(key, node);
+                Ok(Field::Deferred(Template {
+                    text,
+                    site: Some(self.reading.site(node.span)),
+                }))
+            }
         }
     }
 }

@@ -46,8 +46,11 @@ properties! {
         /// the command line; by default the name of the resource
         command: CommandLine<T>,
         /// the working directory; / by default, or the folder of a manifest that came in a tarball
-        /// or bundle
+        /// or bundle. A program such as ./setup.sh that exists only beside the manifest runs there too
         cwd: Directory<T>,
+        /// run in the folder of the manifest, where a relative cwd then starts
+        #[flag("in-folder")]
+        in_folder: bool = false,
         /// environment variables, NAME=value
         #[flag("environment", 'e')]
         #[secret]
@@ -344,6 +347,9 @@ fn foresee(
     };
     let exists = match &command.search {
         Some(search) if !program.contains('/') => search.split(':').any(is_in),
+        _ if program.contains('/') && !path::is_absolute(program) => {
+            is_in(command.directory.as_deref().unwrap_or("/"))
+        }
         _ => host.find(program).is_some(),
     };
     if exists {
@@ -406,7 +412,7 @@ fn command(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Res
         arguments: words.collect(),
         environment,
         search: wanted.path.as_deref().map(Into::into),
-        directory: wanted.cwd.path(),
+        directory: wanted.cwd.path(line, wanted.in_folder, host),
         user: user.filter(|user| *user != host.current().0),
         timeout: wanted
             .timeout

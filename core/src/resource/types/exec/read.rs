@@ -1,13 +1,13 @@
 //! Rules for the properties of an `exec`.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Deref;
 
 use super::Exec;
 use crate::error::{Error, Result};
-use crate::host::Output;
+use crate::host::{Host, Output};
 use crate::render::{Env, Field};
 use crate::resource::Common;
 use crate::resource::property::read::Input;
@@ -60,22 +60,56 @@ impl<T: TextValue> PropertyType for CommandLine<T> {
     }
 }
 
-/// The working directory. For a manifest from a tarball or bundle it is relative to the folder of
-/// the manifest, which may have scripts.
+/// The working directory, and the folder of the manifest, which may have scripts.
 #[derive(Clone, Debug)]
 pub struct Directory<T> {
     written: Option<Path<T>>,
-    /// The folder of the manifest, if it came in a tarball or bundle.
-    folder: Option<Text>,
+    folder: String,
+    /// Whether the manifest came in a tarball or bundle.
+    is_unpacked: bool,
 }
 
 impl Directory<Text> {
-    pub(super) fn path(&self) -> Option<String> {
-        match (&self.folder, self.written.as_deref()) {
-            (Some(folder), Some(path)) => Some(path::resolve(folder, path)),
-            (Some(folder), None) => Some(folder.to_string()),
-            (None, path) => path.map(Into::into),
+    /// The directory in which a command line runs; `None` for `/`.
+    pub(super) fn path(&self, line: &str, in_folder: bool, host: &dyn Host) -> Option<String> {
+        let written = self.written.as_deref();
+        if in_folder || self.is_unpacked || self.needs_folder(line, host) {
+            Some(path::resolve(&self.folder, written.unwrap_or(".")))
+        } else {
+            written.map(Into::into)
         }
+    }
+
+    /// Whether the directory or the program is a relative path that exists only in the folder.
+    fn needs_folder(&self, line: &str, host: &dyn Host) -> bool {
+        let first = line
+            .split([' ', '\t', '\n', ';'])
+            .next()
+            .unwrap_or("")
+            .trim_matches(['"', '\'']);
+        let program = if first.contains('/') { first } else { "." };
+        let (usual, needed) = match self.written.as_deref() {
+            Some(written) => (
+                ".",
+                path::resolve(
+                    written,
+                    if path::is_absolute(program) {
+                        "."
+                    } else {
+                        program
+                    },
+                ),
+            ),
+            None => ("/", program.into()),
+        };
+        let is_in = |folder: &str| {
+            matches!(
+                host.stat_target(&path::join(&[folder, &needed])),
+                Ok(Some(_))
+            )
+        };
+        let is_relative = needed != "." && !path::is_absolute(&needed);
+        is_relative && !self.folder.is_empty() && !is_in(usual) && is_in(&self.folder)
     }
 }
 
@@ -86,19 +120,22 @@ impl<T: TextValue> PropertyType for Directory<T> {
     fn read(at: &Input<'_>) -> Result<Self> {
         Ok(Self {
             written: Option::read(at)?,
-            folder: None,
+            folder: String::new(),
+            is_unpacked: false,
         })
     }
     fn missing() -> Option<Self> {
         Some(Self {
             written: None,
-            folder: None,
+            folder: String::new(),
+            is_unpacked: false,
         })
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Directory<Text>> {
         Ok(Directory {
             written: self.written.resolve(key, env)?,
-            folder: env.world().unpacked().map(Into::into),
+            folder: env.world().directory().into(),
+            is_unpacked: env.world().unpacked().is_some(),
         })
     }
     fn show(&self, purpose: Purpose) -> Option<Value> {

@@ -1,0 +1,97 @@
+//! Warnings about values that are valid, but probably not what was meant.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::{Part, Resolved};
+use crate::render::{expressions, probable_mistake};
+use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
+use crate::yaml::{Node, Style};
+
+impl Resolved {
+    /// Warns of the values in a section, also in levels that this machine does not use.
+    pub(super) fn warn_of_values(&mut self, part: Part<'_>) {
+        if self.warnings.len() >= MOST {
+            return;
+        }
+        if let Some(mistake) = mistake(part) {
+            self.warn(mistake, part.site());
+        }
+        for item in part.items().unwrap_or_default() {
+            self.warn_of_values(item);
+        }
+        for (key, member) in part.members().unwrap_or_default() {
+            if let Some((_, mistake)) = odd_space(key) {
+                self.warn(mistake, member.site());
+            }
+            self.warn_of_values(member);
+        }
+    }
+}
+
+fn mistake(part: Part<'_>) -> Option<String> {
+    let is_private = part.source().is_private();
+    if let Some(expression) = part.text().and_then(use_of_data) {
+        let expression = if is_private { "…" } else { expression };
+        return Some(format!(
+            "{{{{ {expression} }}}} finds nothing: data can use facts, but no other data; \
+             combine the values in the resource"
+        ));
+    }
+    match part {
+        Part::Yaml(_, node) => in_yaml(node, is_private),
+        Part::Json(..) => None,
+    }
+}
+
+fn in_yaml(node: &Node, is_private: bool) -> Option<String> {
+    if is_changed_number(node) {
+        return Some(CHANGED_NUMBER.into());
+    }
+    if node.style() == Some(Style::Plain)
+        && let Some((_, mistake)) = odd_space(node.text()?)
+    {
+        return Some(mistake);
+    }
+    let mistake = probable_mistake(node)?;
+    Some(if is_private {
+        "the braces or typographic quotes in this value are taken as text".into()
+    } else {
+        mistake
+    })
+}
+
+/// The first expression of a text that reads data.
+fn use_of_data(text: &str) -> Option<&str> {
+    let found = expressions(text).ok()?.into_iter();
+    found
+        .filter_map(|found| text.get(found.inner))
+        .find(|expression| reads_data(expression))
+}
+
+/// Whether an expression has `Data` or `lookup('data.…')` outside of quotes.
+fn reads_data(mut rest: &str) -> bool {
+    let ends_path = |letter: char| !letter.is_alphanumeric() && !"._".contains(letter);
+    loop {
+        let (code, quoted) = rest.split_at(rest.find(['"', '\'', '`']).unwrap_or(rest.len()));
+        if code
+            .split(ends_path)
+            .any(|path| path == "Data" || path.starts_with("Data."))
+        {
+            return true;
+        }
+        let literal = quoted
+            .split_at_checked(1)
+            .and_then(|(quote, text)| text.split_once(quote));
+        let Some((literal, after)) = literal else {
+            return false;
+        };
+        if code.trim_end().ends_with("lookup(") && literal.starts_with("data.") {
+            return true;
+        }
+        rest = after;
+    }
+}
+
+/// Values give no more warnings than this for one document.
+const MOST: usize = 100;

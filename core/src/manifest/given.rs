@@ -1,0 +1,49 @@
+//! Merges the `data` of an `apply` resource over that of its child manifest.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use crate::error::Error;
+use crate::hiera::Resolved;
+use crate::span::Source;
+use crate::value::{Map, Value, merge};
+
+/// What a given list does to a list of the manifest with the same key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum GivenLists {
+    Join,
+    /// The caller did not choose, and may expect to replace a default such as `[0.0.0.0/0]`.
+    JoinAndWarn,
+    Replace,
+}
+
+impl GivenLists {
+    pub(super) fn merge(self, own: &mut Resolved, given: &Map, manifest: &Source) {
+        if self == Self::JoinAndWarn
+            && let Some(key) = shared_list(&own.data, given)
+        {
+            own.warnings.push(Error::invalid(format!(
+                "the list {key} keeps the items that it has in {}: \
+                 give the apply resource lists: replace, or lists: join",
+                manifest.name()
+            )));
+        }
+        match self {
+            Self::Join | Self::JoinAndWarn => own.overlay(given.clone()),
+            Self::Replace => own.data = merge::only_maps(own.data.clone(), given.clone()),
+        }
+    }
+}
+
+/// The path of the first given list for which the manifest has items too.
+fn shared_list(own: &Map, given: &Map) -> Option<String> {
+    given
+        .iter()
+        .find_map(|(key, value)| match (own.get(key)?, value) {
+            (Value::List(own), Value::List(_)) if !own.is_empty() => Some(key.to_string()),
+            (Value::Map(own), Value::Map(given)) => {
+                Some(format!("{key}.{}", shared_list(own, given)?))
+            }
+            _ => None,
+        })
+}

@@ -1,0 +1,53 @@
+//! Compiles expressions and keeps them, since manifests often repeat them.
+
+use alloc::rc::Rc;
+use core::cell::RefCell;
+
+use super::{Env, expressions};
+use crate::error::Result;
+use crate::expr::Program;
+use crate::names::Fuel;
+use crate::span::Source;
+use crate::value::NameMap;
+
+impl Env<'_> {
+    /// Compiles the expressions of a text without evaluating them, to find mistakes early.
+    pub(crate) fn compile_text(&self, text: &str) -> Result<()> {
+        let fuel = Fuel::new();
+        let compile = |source: &Source| Program::compile(source, &self.scope(&fuel));
+        for found in expressions(text)? {
+            cached(
+                &self.world.programs,
+                text.get(found.inner).unwrap_or(""),
+                compile,
+            )?;
+        }
+        Ok(())
+    }
+
+    /// As [`Env::compile_text`], for a condition.
+    pub(crate) fn compile_condition(&self, expression: &str) -> Result<()> {
+        let compile = |source: &Source| Program::compile_bool(source, &self.scope(&Fuel::new()));
+        cached(&self.world.conditions, expression, compile).map(drop)
+    }
+}
+
+/// Compiles an expression, or returns it from the cache.
+pub(super) fn cached(
+    programs: &RefCell<NameMap<Rc<Program>>>,
+    text: &str,
+    compile: impl FnOnce(&Source) -> Result<Program>,
+) -> Result<Rc<Program>> {
+    if let Some(program) = programs.borrow().get(text) {
+        return Ok(program.clone());
+    }
+    let program = Rc::new(compile(&Source::anonymous(text))?);
+    let mut kept = programs.borrow_mut();
+    if kept.len() < KEPT_PROGRAMS {
+        kept.insert(text.into(), program.clone());
+    }
+    Ok(program)
+}
+
+/// Maximum number of compiled expressions that a world keeps.
+const KEPT_PROGRAMS: usize = 512;

@@ -1,0 +1,22 @@
+//! Which data may hold secrets, so that messages must not quote it.
+
+use std::os::unix::fs::MetadataExt;
+
+use ccm_core::span::Source;
+
+/// Whether data is private: anything but a regular file that everyone may read. Secrets also come
+/// through pipes and from servers.
+#[must_use]
+pub fn is_private(name: &str) -> bool {
+    !std::fs::metadata(name).is_ok_and(|file| file.is_file() && file.mode() & 0o004 != 0)
+}
+
+/// The text of data that was loaded under a name, marked if it is private.
+#[must_use]
+pub fn data_source(name: &str, text: &str) -> Source {
+    if is_private(name) {
+        Source::private(name, text)
+    } else {
+        Source::new(name, text)
+    }
+}
