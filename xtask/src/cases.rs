@@ -33,9 +33,9 @@ pub fn run(flags: Flags) -> Outcome {
     if !left_out::can_run("all cases", NEEDS) {
         return Ok(());
     }
-    let mut runner = runner(&cases)?;
-    runner.args(flags.verbose.then_some("-v"));
     let wants_all = flags.system || !flags.paths.is_empty();
+    let mut runner = runner(&cases, wants_all)?;
+    runner.args(flags.verbose.then_some("-v"));
     follow(runner.arg(shell::ccm(flags.ccm)?).args(cases), wants_all)
 }
 
@@ -44,7 +44,7 @@ pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
     if !left_out::can_run(&folder.display().to_string(), NEEDS) {
         return Ok(());
     }
-    let mut runner = runner(&shell::files(folder, "sh")?)?;
+    let mut runner = runner(&shell::files(folder, "sh")?, true)?;
     follow(runner.arg("-f").args([files, ccm, folder]), true)
 }
 
@@ -68,13 +68,13 @@ fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
 }
 
 /// The runner, with the tools and packages that these scripts mention.
-fn runner(cases: &[PathBuf]) -> Result<Command> {
+fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
     let mut text = String::new();
     for case in cases {
         text += &String::from_utf8_lossy(&std::fs::read(case)?);
         text += &std::fs::read_to_string(case.with_file_name("lib.sh")).unwrap_or_default();
     }
-    if text.contains("ccm-released") {
+    if wants_all && text.contains("ccm-released") {
         needs::get("ccm-released");
     }
     let mut path = shell::search_path();

@@ -13,7 +13,7 @@ use crate::bench::{fleet, linear};
 use crate::support::flags::{choose, read};
 use crate::support::left_out;
 use crate::system::{initramfs, inits, packages, vm};
-use crate::{Outcome, cases, powercut, scenarios};
+use crate::{Outcome, cases, compat, powercut, scenarios};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -46,6 +46,7 @@ const SYSTEM: &[Part] = &[
     ("crates", &[], || crates::run(true)),
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
+    ("compat", &[], compat::run),
     ("nats-clients", &["nats-server"], crates::nats_clients),
     ("fleet", &["mounts", "nats-server", "nats"], || fleet::run(read(&["--faults"])?)),
     ("packages", &["root", ZIG], || packages::run(read(&[])?)),
