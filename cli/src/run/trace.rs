@@ -528,6 +528,8 @@ mod tests {
     fn every_method_with_a_default_is_passed_on() {
         // These only call others.
         let composed = ["write", "write_state", "make_directories"];
+        // This belongs to a lock, not to the host.
+        let composed = composed.into_iter().chain(["yield_to_waiters"]);
         let names = |code: &'static str| {
             let lines = code.lines().filter_map(|line| line.strip_prefix("    fn "));
             lines.filter_map(|line| line.split('(').next())
