@@ -1,5 +1,5 @@
-# Adds a source with a newer version, and later wants a package that the lists do not have yet.
-# Right: both are installed, without `refresh`.
+# Adds a source with a newer version, and later wants a package and a version that the lists do not have yet.
+# Right: all are installed, without `refresh`.
 . "$DATA/lib.sh"
 check() {
     pack main base 1; pack main runtime 1; pack vendor runtime 2; index main; index vendor; add base
@@ -7,5 +7,7 @@ check() {
     converges; has runtime 2 || fail "not from the new source"
     pack main late 1; index main
     wants 'late: {ensure: present}'; converges
+    pack main late 2; index main
+    wants "late: {ensure: $(version 2)}"; converges
 }
 with apt dnf apk opkg

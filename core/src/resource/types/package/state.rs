@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::answers::Found;
 use super::known::Scope;
@@ -94,10 +95,18 @@ impl State {
         };
         if wanted.file().is_none() {
             let needs_available = seen.needs_available(&wanted.ensure);
-            seen.is_outdated = (needs_available || meaning.needs_lists)
-                && lists::are_due(wanted.max_age(), scope, host);
             if needs_available {
-                seen.read_available(&wanted.ensure, name, scope, host)?;
+                let offered =
+                    scope
+                        .database(host)
+                        .query(&manager.available, seen.real_name(name), host)?;
+                seen.available = newest(offered, manager).map(|found| found.version);
+            }
+            seen.is_outdated = (needs_available || meaning.needs_lists)
+                && lists::are_due(seen.max_age(wanted), scope, host);
+            if needs_available && !seen.is_outdated {
+                seen.check_available(&wanted.ensure, name)
+                    .map_err(|error| lists::blame(error, scope))?;
             }
         }
         Ok(seen)
@@ -113,7 +122,7 @@ impl State {
         let seen = Self::read(wanted, name, scope, host)?;
         let downloads = wanted.file().is_none()
             && action::needed(wanted, &seen).is_some_and(action::Verb::installs);
-        if (seen.is_outdated || downloads) && lists::refresh(wanted.max_age(), scope, host) {
+        if (seen.is_outdated || downloads) && lists::refresh(seen.max_age(wanted), scope, host) {
             return Self::read(wanted, name, scope, host);
         }
         Ok(seen)
@@ -140,21 +149,30 @@ impl State {
         }
     }
 
-    fn read_available(
-        &mut self,
-        ensure: &Ensure,
-        name: &str,
-        scope: Scope<'_>,
-        host: &dyn Host,
-    ) -> Result<()> {
-        let manager = self.manager;
-        let offered = scope
-            .database(host)
-            .query(&manager.available, self.real_name(name), host)?;
-        self.available = newest(offered, manager).map(|found| found.version);
-        let Some(version) = ensure.version().filter(|_| !self.is_outdated) else {
+    /// How old the lists may be. They are too old if they do not have the wanted version yet.
+    fn max_age(&self, wanted: &Package) -> Option<Duration> {
+        let version = wanted
+            .ensure
+            .version()
+            .filter(|_| self.needs_available(&wanted.ensure));
+        let is_unknown = |version| {
+            self.available
+                .as_ref()
+                .is_none_or(|it| (self.manager.compare)(it, version).is_lt())
+        };
+        if version.is_some_and(is_unknown) {
+            Some(Duration::ZERO)
+        } else {
+            wanted.max_age()
+        }
+    }
+
+    /// Refuses a version for which the manager would install another one.
+    fn check_available(&self, ensure: &Ensure, name: &str) -> Result<()> {
+        let Some(version) = ensure.version() else {
             return Ok(());
         };
+        let manager = self.manager;
         let program = manager.offer.name;
         let text = match &self.available {
             Some(only) if (manager.compare)(only, version).is_eq() => return Ok(()),
@@ -163,7 +181,7 @@ impl State {
             ),
             None => format!("{program} finds no package {name} to install"),
         };
-        Err(lists::blame(Error::invalid(text).about("ensure"), scope))
+        Err(Error::invalid(text).about("ensure"))
     }
 }
 
