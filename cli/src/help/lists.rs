@@ -75,7 +75,8 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/archives",
-        "which archive was unpacked where, so that a new address or an older release is noticed",
+        "which archive was unpacked where, so that a new address or an older release is noticed; \
+         archives.* marks one that is not finished",
     ),
     (
         "/var/lib/ccm/bundles/",

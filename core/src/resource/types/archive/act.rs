@@ -3,10 +3,10 @@
 use alloc::string::String;
 use core::cell::Cell;
 
-use super::{Archive, Digest, Step, read};
+use super::{Archive, Digest, Step, read, record};
 use crate::error::Result;
 use crate::host::{
-    Archive as Source, Attributes, Check, Content, Download, Host, Unpack, UnpackOptions, Written,
+    Archive as Source, Attributes, Content, Download, Host, Unpack, UnpackOptions, Written,
 };
 use crate::resource::Done;
 use crate::resource::property::Mode;
@@ -20,7 +20,7 @@ impl Archive {
         })
     }
 
-    /// Downloads the archive, and unpacks it if that is one of the steps. Returns its main file.
+    /// Downloads the archive, and unpacks it if it has `extract_parent`. Returns its main file.
     pub(super) fn download(
         &self,
         path: &str,
@@ -36,18 +36,20 @@ impl Archive {
             limit: download::limit(self.url.as_str(), self.max_size.as_ref(), path, host),
         };
         if steps.contains(&Step::CleanUp) {
+            record::begin(self, path, host);
             let beside = path;
             return self.unpack(path, Source::Download { download, beside }, host);
         }
         let main = Cell::new(None);
         let unpack = |host: &mut dyn Host, new: &str| {
             main.set(self.unpack(path, Source::File(new), host)?);
+            // Until the archive has its name, a killed run is repeated anyway.
+            record::begin(self, path, host);
             Ok(())
         };
-        let unpack: Option<&Check<'_>> = steps.contains(&Step::Extract).then_some(&unpack);
         let attributes = self.attributes(host)?;
         let content = Content::Download(download);
-        if host.write_checked(path, content, &attributes, unpack)? == Written::InPlace {
+        if host.write_checked(path, content, &attributes, Some(&unpack))? == Written::InPlace {
             done.warnings.push(paths::written_in_place(path));
         }
         Ok(main.take())

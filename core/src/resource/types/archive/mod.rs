@@ -159,14 +159,17 @@ impl Resource for Archive {
                 Step::Download => main = self.download(path, steps, host, &mut done)?,
                 // It has been unpacked before it got its name.
                 Step::Extract if steps.contains(&Step::Download) => {}
-                Step::Extract => main = self.unpack(path, Source::File(path), host)?,
+                Step::Extract => {
+                    record::begin(self, path, host);
+                    main = self.unpack(path, Source::File(path), host)?;
+                }
                 Step::SetAttributes => {
                     done.had_no_effect = !host.set_attributes(path, &self.attributes(host)?)?;
                 }
             }
         }
         let is_new = steps.contains(&Step::Download) || steps.contains(&Step::Extract);
-        if is_new && let Err(error) = record::add(self, path, main.as_deref(), host) {
+        if is_new && let Err(error) = record::finish(self, path, main.as_deref(), host) {
             done.warnings
                 .push(format!("a change of url may go unnoticed: {error}"));
         }

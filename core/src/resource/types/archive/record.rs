@@ -43,7 +43,7 @@ impl<'a> Record<'a> {
 
     /// Whether the recorded archive is the wanted one. A local source that is gone has not changed.
     fn is_of(&self, wanted: &Archive, host: &dyn Host) -> bool {
-        match wanted_digest(wanted, host) {
+        match wanted_digest(wanted, host).unwrap_or(None) {
             Some(digest) => digest == self.digest,
             None => {
                 !address::is_remote(wanted.url.as_str()) || self.address == address_hash(wanted)
@@ -59,7 +59,12 @@ pub(super) fn is_outdated(
     managed: &Managed,
     host: &dyn Host,
 ) -> bool {
-    let text = stored(host);
+    let mark = mark(name, host).and_then(|mark| host.read_unfollowed(&mark, LARGEST).ok());
+    if mark.is_some_and(|mark| mark == identity(wanted, host).as_bytes()) {
+        return true;
+    }
+    let text = file(host).and_then(|file| stored(&file, host).ok());
+    let text = text.unwrap_or_default();
     let latest = |fits: &dyn Fn(&Record<'_>) -> bool| {
         text.lines().rev().filter_map(Record::parse).find(fits)
     };
@@ -82,27 +87,42 @@ pub(super) fn is_outdated(
     !is_unpacked || elsewhere.is_some_and(|it| !it.is_of(wanted, host))
 }
 
-/// Records that an archive was fetched or unpacked.
+/// Leaves a mark, so that a run that is killed before [`finish`] is repeated.
+pub(super) fn begin(wanted: &Archive, name: &str, host: &mut dyn Host) {
+    if let Some(mark) = mark(name, host) {
+        let identity = identity(wanted, host);
+        // A machine with a read-only state directory gets its archive too.
+        let _reported_by_finish = host.write_state(&mark, identity.as_bytes());
+    }
+}
+
+/// Records that an archive was fetched or unpacked, and removes its mark.
 ///
 /// # Errors
 /// If the state directory cannot be written.
-pub(super) fn add(
+pub(super) fn finish(
     wanted: &Archive,
     name: &str,
     main: Option<&str>,
     host: &mut dyn Host,
 ) -> Result<()> {
+    add(wanted, name, main, host)?;
+    mark(name, host).map_or(Ok(()), |mark| host.remove(&mark))
+}
+
+fn add(wanted: &Archive, name: &str, main: Option<&str>, host: &mut dyn Host) -> Result<()> {
     let Some(file) = file(host).filter(|_| !name.contains(['\n', '\r'])) else {
         return Ok(());
     };
-    let digest = wanted_digest(wanted, host).or_else(|| host.digest(name).ok());
-    let (digest, main) = (
-        digest.unwrap_or_default(),
-        main.map(hash).unwrap_or_default(),
-    );
+    let digest = match wanted_digest(wanted, host)? {
+        Some(digest) => digest,
+        None if wanted.cleanup => String::new(),
+        None => host.digest(name)?,
+    };
+    let main = main.map(hash).unwrap_or_default();
     let (address, place) = (address_hash(wanted), place_hash(wanted));
     let new = format!("{address} {digest} {place} {main} {name}\n");
-    let old = stored(host);
+    let old = stored(&file, host)?;
     let is_other = |it: Record<'_>| it.name != name || it.place != place;
     let others = old
         .lines()
@@ -119,20 +139,31 @@ fn file(host: &dyn Host) -> Option<String> {
     Some(path::join(&[&host.state_directory()?, "archives"]))
 }
 
-/// The text of all records; empty if they cannot be read.
-fn stored(host: &dyn Host) -> String {
-    let bytes = file(host).and_then(|file| host.read_unfollowed(&file, LARGEST).ok());
-    String::from_utf8(bytes.unwrap_or_default()).unwrap_or_default()
+fn mark(name: &str, host: &dyn Host) -> Option<String> {
+    Some(format!("{}.{}", file(host)?, hash(name)))
+}
+
+/// The content of a mark. After a failed download the previous release is still stable.
+fn identity(wanted: &Archive, host: &dyn Host) -> String {
+    let digest = wanted_digest(wanted, host).unwrap_or(None);
+    digest.unwrap_or_else(|| address_hash(wanted))
+}
+
+/// The text of all records.
+fn stored(file: &str, host: &dyn Host) -> Result<String> {
+    if host.stat(file)?.is_none() {
+        return Ok(String::new());
+    }
+    Ok(String::from_utf8_lossy(&host.read_unfollowed(file, LARGEST)?).into_owned())
 }
 
 /// The digest of the wanted archive, if it is known without asking a server.
-fn wanted_digest(wanted: &Archive, host: &dyn Host) -> Option<String> {
-    match &wanted.checksum {
-        Some(checksum) => Some(checksum.as_str().into()),
-        None => host
-            .digest(&address::local_path(wanted.url.as_str()).ok()??)
-            .ok(),
+fn wanted_digest(wanted: &Archive, host: &dyn Host) -> Result<Option<String>> {
+    if let Some(checksum) = &wanted.checksum {
+        return Ok(Some(checksum.as_str().into()));
     }
+    let source = address::local_path(wanted.url.as_str())?;
+    source.map(|source| host.digest(&source)).transpose()
 }
 
 fn place_hash(wanted: &Archive) -> String {
