@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
-use crate::resource::{self, Common, Context, Details, Done, Offer, Provider, Ready, Resource};
+use crate::resource::{Common, Context, Details, Done, Offer, Provider, Ready, Resource};
 use crate::value::Text;
 
 mod action;
@@ -162,7 +162,7 @@ impl Resource for Package {
 
     fn ahead(
         all: &[Ready],
-        known: &resource::Known,
+        known: &crate::resource::Known,
         before: &mut dyn FnMut(&Common, &mut dyn Host),
         host: &mut dyn Host,
     ) {

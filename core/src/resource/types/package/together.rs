@@ -13,7 +13,7 @@ use super::known::Scope;
 use super::{MANAGERS, Package, State, transaction};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::{self, Common, Ready, Resource};
+use crate::resource::{Common, Ready, Resource};
 use crate::value::NameMap;
 
 /// The changes for the next transaction.
@@ -32,7 +32,7 @@ struct Batch<'a> {
 /// Changes these packages, if several need it.
 pub(super) fn change(
     all: &[Ready],
-    known: &resource::Known,
+    known: &crate::resource::Known,
     before: &mut dyn FnMut(&Common, &mut dyn Host),
     host: &mut dyn Host,
 ) {
