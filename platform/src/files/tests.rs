@@ -286,13 +286,17 @@ fn a_directory_appears_with_what_is_put_into_it() {
         fill(host, new)?;
         Err(ccm_core::Error::invalid("no more"))
     };
-    let failed = machine().make_filled_directory(&path, &MODE_640, &fail);
+    let searchable = Attributes {
+        mode: Some(0o750),
+        ..MODE_640
+    };
+    let failed = machine().make_filled_directory(&path, &searchable, &fail);
     assert!(failed.is_err() && folder.names().is_empty());
     machine()
-        .make_filled_directory(&path, &MODE_640, &fill)
+        .make_filled_directory(&path, &searchable, &fill)
         .unwrap();
     assert_eq!(folder.names(), ["home"]);
-    assert_eq!(std::fs::metadata(&path).unwrap().mode() & 0o7777, 0o640);
+    assert_eq!(std::fs::metadata(&path).unwrap().mode() & 0o7777, 0o750);
     assert_eq!(std::fs::read(path + "/greeting").unwrap(), b"hello\n");
 }
 
