@@ -56,6 +56,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            builds an initramfs with initramfs-tools and dracut, and boots it
   inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
                            services and the agent under real init systems
+  reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
+                           applies every type, boots again, and has the system confirm each setting
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [TARGET…]
@@ -107,6 +109,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "packages" => system::packages::run(flags::read(rest)?),
         "powercut" => powercut::run(flags::read(rest)?),
         "pictures" => flags::none(rest).and_then(|()| docs::pictures::run()),
+        "reboot" => system::reboot::run(flags::read(rest)?),
         "reference" => flags::none(rest).and_then(|()| docs::reference::run()),
         "release" => dist::release::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),

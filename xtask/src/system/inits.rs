@@ -381,6 +381,6 @@ impl<'a> Trial<'a> {
     }
 }
 
-fn copy(from: &Path, to: &Path) -> Outcome {
+pub(super) fn copy(from: &Path, to: &Path) -> Outcome {
     shell::output(Command::new("cp").arg("-r").arg(from).arg(to)).map(drop)
 }

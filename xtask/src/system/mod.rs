@@ -4,4 +4,5 @@ pub mod emulate;
 pub mod initramfs;
 pub mod inits;
 pub mod packages;
+pub mod reboot;
 pub mod vm;

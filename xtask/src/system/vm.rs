@@ -194,7 +194,7 @@ const CASES: &[Case] = &[
 ];
 
 /// Time limit of a boot. Emulated processors are slow.
-const LIMIT: Duration = Duration::from_secs(300);
+const LIMIT: Duration = Duration::from_secs(900);
 
 const MANIFEST: &str = r#"data:
   port: 8000

@@ -12,7 +12,7 @@ use anyhow::ensure;
 use crate::bench::{fleet, linear};
 use crate::support::flags::{choose, read};
 use crate::support::left_out;
-use crate::system::{initramfs, inits, packages, vm};
+use crate::system::{initramfs, inits, packages, reboot, vm};
 use crate::{Outcome, cases, compat, powercut, scenarios};
 
 #[derive(argh::FromArgs)]
@@ -51,6 +51,7 @@ const SYSTEM: &[Part] = &[
     ("fleet", &["mounts", "nats-server", "nats"], || fleet::run(read(&["--faults"])?)),
     ("packages", &["root", ZIG], || packages::run(read(&[])?)),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
+    ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
 ];

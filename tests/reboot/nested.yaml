@@ -1,0 +1,4 @@
+ccm:
+  resources:
+    - file:
+        - /srv/nested: {ensure: present, content: nested}

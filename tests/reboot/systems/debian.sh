@@ -1,0 +1,14 @@
+# Debian with systemd, cron and OpenSSH.
+LACKS=uci
+PACKAGE=$(echo /reboot/packages/*.deb)
+is_ready() { test -d /run/sshd && systemctl is-active multi-user.target; }
+has_package() { dpkg --status "$1" | grep 'install ok installed'; }
+make_key() { ssh-keygen -q -t ed25519 -N '' -f key; }
+log_in() { ssh -n -i key -o BatchMode=yes -o StrictHostKeyChecking=no "$1@127.0.0.1" "$2"; }
+
+# These units take long under emulation, and read none of the settings.
+prepare() {
+    for unit in serial-getty@ getty@ getty-static systemd-udev-trigger e2scrub_reap; do
+        ln -s /dev/null "etc/systemd/system/$unit.service"
+    done
+}

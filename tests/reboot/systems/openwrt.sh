@@ -1,0 +1,7 @@
+# OpenWrt, from its rootfs tarball for x86-64.
+LACKS=
+format=ipk; [ -e /bin/opkg ] || format=apk
+PACKAGE=$(echo /reboot/packages/*_x86_64.$format)
+prepare() { sed -i '/^exit 0/i touch /tmp/booted' etc/rc.local; }
+is_ready() { test -e /tmp/booted; }
+has_package() { opkg status "$1" | grep ' installed' || apk info --installed "$1"; }

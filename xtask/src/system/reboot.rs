@@ -1,0 +1,217 @@
+//! `cargo xtask reboot`: what ccm reports as done must be true after a boot.
+//!
+//! qemu boots each system twice from a disk, with Debian's kernel and the system's own init. The
+//! first boot applies a manifest with every type. In the second, the system's own tools confirm each
+//! setting. The manifest and the checks are in `tests/reboot`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Instant;
+
+use anyhow::{Context, Result, ensure};
+
+use super::inits::copy;
+use super::packages;
+use super::vm::{self, Guest, PC};
+use crate::support::flags::choose;
+use crate::support::{machine, shell};
+use crate::{Outcome, dist};
+
+/// A system under test. Its commands are in `tests/reboot/systems/NAME.sh`.
+struct System {
+    name: &'static str,
+    root: Root,
+    /// The service `beacon`: its files in `tests/inits`, and the directory that gets them.
+    service: (&'static str, &'static str),
+}
+
+/// Where the root file system comes from.
+enum Root {
+    /// mmdebstrap makes it with these options.
+    Made(&'static [&'static str]),
+    /// A flag names a tarball for x86_64.
+    Given(fn(&Flags) -> Option<PathBuf>),
+}
+
+const SYSTEMS: &[System] = &[
+    System {
+        name: "debian",
+        root: Root::Made(&[
+            "--variant=apt",
+            "--include=systemd-sysv,udev,kmod,procps,cron,openssh-server",
+        ]),
+        service: ("systemd/etc/systemd", "etc"),
+    },
+    System {
+        name: "busybox",
+        root: Root::Made(&["--variant=extract", "--include=busybox-static,dropbear-bin"]),
+        service: ("busybox/etc/init.d", "etc"),
+    },
+    System {
+        name: "openwrt",
+        root: Root::Given(|flags| flags.openwrt.clone()),
+        service: ("procd/etc/init.d/beacon", "etc/init.d"),
+    },
+    System {
+        name: "alpine",
+        root: Root::Given(|flags| flags.alpine.clone()),
+        service: ("openrc/etc/init.d/beacon", "etc/init.d"),
+    },
+];
+
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    only: Vec<String>,
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    openwrt: Option<PathBuf>,
+    #[argh(option)]
+    alpine: Option<PathBuf>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let systems = choose(SYSTEMS, |system| system.name, &flags.only)?;
+    for (program, package) in [(PC.qemu, "qemu-system-x86"), ("mke2fs", "e2fsprogs")] {
+        ensure!(
+            shell::have(program),
+            "needs {program}: apt-get install {package}"
+        );
+    }
+    let rig = Rig::new(&flags.ccm.clone().map_or_else(packages::build, Ok)?)?;
+    let mut failed = 0;
+    for system in systems {
+        let name = system.name;
+        let Some(tarball) = rig.tarball(system, &flags)? else {
+            ensure!(flags.only.is_empty(), "{name} needs --{name} TAR");
+            println!("{name}: left out, needs --{name} TAR");
+            continue;
+        };
+        let began = Instant::now();
+        match rig.test(system, &tarball) {
+            Ok(summary) => println!("{name}, {} s: {summary}", began.elapsed().as_secs()),
+            Err(reason) => {
+                failed += 1;
+                println!("{name}: {reason:#}");
+            }
+        }
+    }
+    ensure!(failed == 0, "{failed} systems failed");
+    Ok(())
+}
+
+/// What all systems share.
+struct Rig {
+    folder: PathBuf,
+    kernel: PathBuf,
+    /// An empty one: the kernel has NVMe and ext4 built in.
+    initramfs: PathBuf,
+    /// The directory that becomes `/reboot`.
+    files: PathBuf,
+}
+
+impl Rig {
+    fn new(ccm: &Path) -> Result<Self> {
+        let folder = shell::target().join("reboot");
+        let (files, initramfs) = (folder.join("files"), folder.join("initramfs"));
+        let _nothing_there = fs::remove_dir_all(&files);
+        packages::write(&dist::release(ccm)?, ccm, &files.join("packages"))?;
+        copy(&shell::root().join("tests/reboot/."), &files)?;
+        fs::copy(ccm, files.join("ccm"))?;
+        fs::write(&initramfs, [0; 512])?;
+        let kernel = vm::kernel(&vm::folder(PC)?, PC)?;
+        Ok(Self {
+            folder,
+            kernel,
+            initramfs,
+            files,
+        })
+    }
+
+    fn tarball(&self, system: &System, flags: &Flags) -> Result<Option<PathBuf>> {
+        match system.root {
+            Root::Given(given) => Ok(given(flags)),
+            Root::Made(options) => {
+                let tarball = self.folder.join(format!("{}.tar", system.name));
+                machine::system(&tarball, options).map(|()| Some(tarball))
+            }
+        }
+    }
+
+    fn test(&self, system: &System, tarball: &Path) -> Result<String> {
+        let disk = self.make_disk(system, tarball)?;
+        self.boot(system, "apply", &disk)?;
+        let console = self.boot(system, "confirm", &disk)?;
+        fs::remove_file(disk)?;
+        summary(&console)
+    }
+
+    fn make_disk(&self, system: &System, tarball: &Path) -> Result<PathBuf> {
+        let root = self.folder.join(system.name);
+        machine::unpack(tarball, &root)?;
+        copy(&self.files, &root.join("reboot"))?;
+        let inits = shell::root().join("tests/inits");
+        copy(&inits.join("beacon"), &root.join("usr/sbin"))?;
+        copy(&inits.join(system.service.0), &root.join(system.service.1))?;
+        let mut prepare = Command::new("sh");
+        prepare.args(["-eu", "reboot/prepare.sh", system.name]);
+        shell::output(prepare.arg(&self.kernel).current_dir(&root))?;
+        let disk = root.with_extension("img");
+        let mut make = Command::new("mke2fs");
+        make.args(["-q", "-F", "-t", "ext4", "-d"]);
+        shell::output(make.arg(&root).arg(&disk).arg("1G"))?;
+        fs::remove_dir_all(root)?;
+        Ok(disk)
+    }
+
+    /// Boots for one step of `tests/reboot/test.sh`, and returns the console output.
+    fn boot(&self, system: &System, step: &str, disk: &Path) -> Result<String> {
+        let guest = Guest {
+            machine: PC,
+            memory: "512",
+            kernel: &self.kernel,
+            initramfs: &self.initramfs,
+        };
+        let name = system.name;
+        let words = format!(
+            "root=/dev/nvme0n1 rootwait rw devtmpfs.mount=1 init=/reboot/init SYSTEM={name} STEP={step}"
+        );
+        let path = disk.display().to_string().replace(',', ",,");
+        let drive = format!("file={path},format=raw,if=none,id=disk,cache=unsafe");
+        let console = guest.boot(
+            &words,
+            &["-drive", &drive, "-device", "nvme,serial=1,drive=disk"],
+        )?;
+        fs::write(self.folder.join(format!("{name}-{step}.log")), &console)?;
+        let has_passed = console.contains("== done") && !console.contains("== FAILED");
+        ensure!(has_passed, "the step {step} failed:\n{console}");
+        Ok(console)
+    }
+}
+
+/// Which types were confirmed, and which the system does not have. Each type must be one or the other.
+fn summary(console: &str) -> Result<String> {
+    let after = |label| -> Vec<&str> {
+        console
+            .lines()
+            .filter_map(|line| Some(line.split_once(label)?.1))
+            .collect()
+    };
+    let (confirmed, lacking) = (after("== confirmed "), after("== lacks "));
+    for entry in fs::read_dir(shell::root().join("core/src/resource/types"))? {
+        let path = entry?.path();
+        let name = path
+            .file_stem()
+            .and_then(|name| name.to_str())
+            .context("not the name of a type")?;
+        let is_covered = name == "mod" || confirmed.contains(&name) || lacking.contains(&name);
+        ensure!(is_covered, "tests/reboot has no check for the type {name}");
+    }
+    let mut text = format!("confirmed {}", confirmed.join(", "));
+    if !lacking.is_empty() {
+        text += &format!("; not on this system: {}", lacking.join(", "));
+    }
+    Ok(text)
+}
