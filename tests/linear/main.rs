@@ -20,6 +20,7 @@ mod languages;
 #[allow(dead_code)]
 mod machine;
 mod runs;
+mod types;
 
 /// The work to count. Its input exists already.
 pub(crate) type Work = Box<dyn FnMut()>;
@@ -105,6 +106,7 @@ fn main() {
     shapes.extend(languages::shapes());
     shapes.extend(data::shapes());
     shapes.extend(runs::shapes());
+    shapes.extend(types::shapes());
     // The arguments are a filter and a factor for the number of parts. Flags of cargo are ignored.
     let mut words = std::env::args()
         .skip(1)

@@ -8,6 +8,7 @@ pub mod compare;
 pub mod fleet;
 pub mod linear;
 mod network;
+mod packages;
 mod site;
 
 use std::fs;
@@ -102,7 +103,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     let (many, _) = files(&ccm, &floor, &folder, 10_000)?;
     let of = |a: Figure, b: Figure| a.cpu.as_secs_f64() / b.cpu.as_secs_f64();
     println!(
-        "  1,000 converged: {:.2} times the floor's CPU (promised: 8)",
+        "  1,000 converged: {:.2} times the floor's CPU (promised: 3)",
         of(thousand, floor_thousand)
     );
     println!(
@@ -113,6 +114,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         "  10,000 converged: {:.2} times 1,000 (promised: 11)",
         of(many, thousand)
     );
+    packages::run(&ccm, &folder)?;
     shell::run(shell::cargo().args([
         "bench",
         "--quiet",
