@@ -14,10 +14,11 @@ use core::fmt::{self, Debug};
 use super::property::Properties;
 use super::property::read::Block;
 use super::system::paths::at_new_home;
+use super::turn::{self, Ask, Taken};
 use super::types::apply;
 use super::{
-    Common, Context, Details, Difference, Done, Fields, Known, Occasion, Provider, Purpose,
-    Reading, Reference, Resource, Type, offer,
+    Common, Context, Details, Fields, Known, Occasion, Provider, Purpose, Reading, Reference,
+    Resource, Type, offer,
 };
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -60,27 +61,6 @@ impl Debug for Ready {
     }
 }
 
-/// The result of [`Ready::take`].
-#[derive(Debug)]
-pub struct Taken {
-    /// The change that was made, or would have been in a dry run; `None` if none was necessary.
-    pub would: Option<Cow<'static, str>>,
-    /// Whether it was a refresh because of `subscribe`.
-    pub refreshed: bool,
-    /// The value of `ensure` that was reached.
-    pub reached: Text,
-    /// Whether the resource is in the wanted state.
-    pub stable: bool,
-    /// In a dry run: why the real run would fail, as things are now.
-    pub obstacle: Option<Error>,
-    /// The result of the change.
-    pub done: Done,
-    /// The details of the state, if they were requested.
-    pub details: Option<Details>,
-    /// How a file changes, if that was requested.
-    pub diff: Option<String>,
-}
-
 /// The properties of any type, as they were read.
 pub(super) trait Waiting {
     fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>>;
@@ -119,26 +99,12 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
 pub(super) trait Acting: Any {
     fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str>;
     fn take(&self, of: &Common, why: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken>;
-    fn look(&self, of: &Common, host: &dyn Host) -> Result<Details>;
+    fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
     fn unseen(&self) -> Cow<'static, str>;
     fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
     fn shown(&self) -> Fields;
     fn secrets(&self) -> Secrets;
     fn child(&self) -> Option<&apply::Apply>;
-}
-
-/// What the engine needs while a resource runs.
-pub struct Ask<'a> {
-    /// Receives warnings.
-    pub tell: &'a mut dyn FnMut(&str),
-    /// Called before the machine is changed.
-    pub before: &'a mut dyn FnMut(&mut dyn Host),
-    /// Set when a change fails and the resource is certainly as it was.
-    pub is_unchanged: &'a mut bool,
-    /// Whether the details of the state are needed.
-    pub details: bool,
-    /// What was read for all resources at once.
-    pub known: &'a Known,
 }
 
 impl<R: Resource> Acting for R {
@@ -149,7 +115,6 @@ impl<R: Resource> Acting for R {
             .map(|provider| provider.offer().name)
     }
 
-    /// Observes and decides. If this is not a dry run, also carries out the change and verifies it.
     fn take(
         &self,
         common: &Common,
@@ -165,76 +130,16 @@ impl<R: Resource> Acting for R {
             occasion,
             known: ask.known,
         };
-        let seen = self.observe(&cx, host)?;
-        let remark = R::remark(&seen);
-        if let Some(remark) = &remark {
-            (ask.tell)(remark);
-        }
-        for caution in self.cautions(&cx, &seen, host) {
-            (ask.tell)(&caution);
-        }
-        let mut action = self.decide(&cx, &seen);
-        let mut done = Done::default();
-        let mut obstacle = None;
-        let diff = action
-            .as_ref()
-            .filter(|_| occasion.diff)
-            .and_then(|action| self.difference(&cx, action, host))
-            .map(Difference::into_text)
-            .filter(|text| !text.is_empty());
-        let reached = match &action {
-            Some(action) if occasion.noop => {
-                obstacle = self.foresee(&cx, action, host).err();
-                seen
-            }
-            Some(action) => {
-                (ask.before)(host);
-                let runs = host.runs();
-                done = self.carry_out(&cx, action, host).inspect_err(|_| {
-                    // What a command has done does not always show in the state.
-                    *ask.is_unchanged =
-                        host.runs() == runs && self.observe(&cx, host).is_ok_and(|now| now == seen);
-                })?;
-                done.warnings.iter().for_each(|warning| (ask.tell)(warning));
-                // Without the request to refresh, or this would find one more refresh to do.
-                let reached = self.verify(
-                    &Context {
-                        occasion: Occasion::default(),
-                        ..cx
-                    },
-                    &done,
-                    host,
-                )?;
-                // The change may have shown something new.
-                if let Some(new) = R::remark(&reached).filter(|new| Some(new) != remark.as_ref()) {
-                    (ask.tell)(&new);
-                }
-                reached
-            }
-            None => seen,
-        };
-        if done.had_no_effect {
-            action = None;
-        }
-        Ok(Taken {
-            would: action.as_ref().map(R::dry_run_message),
-            refreshed: action.as_ref().is_some_and(R::refreshes),
-            reached: R::state_name(&reached),
-            stable: action.is_none() || !occasion.noop && R::STABLE_WHEN_DONE,
-            details: ask.details.then(|| self.details(&cx, &reached, host)),
-            obstacle,
-            done,
-            diff,
-        })
+        turn::take(self, cx, ask, host)
     }
 
-    fn look(&self, common: &Common, host: &dyn Host) -> Result<Details> {
+    fn look(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<Details> {
         let provider = offer::choose(R::PROVIDERS, common.provider.as_deref(), host)?;
         let cx = Context {
             common,
             provider,
             occasion: Occasion::default(),
-            known: &Known::default(),
+            known,
         };
         Ok(self.details(&cx, &self.observe(&cx, host)?, host))
     }
@@ -447,7 +352,7 @@ impl Ready {
     /// # Errors
     /// When that fails.
     pub fn look(&self, host: &dyn Host) -> Result<Details> {
-        self.own.look(&self.common, host)
+        self.own.look(&self.common, &Known::default(), host)
     }
 }
 
