@@ -32,7 +32,7 @@ use crate::span::Source;
 use crate::text::hex;
 use crate::text::secret::hide_user_info;
 use crate::value::json::{self, JsonStyle};
-use crate::value::{Map, Text, Value};
+use crate::value::{Map, NameMap, Text, Value};
 
 /// The changes that not every subscriber has followed. Resources have the names that references
 /// use.
@@ -43,15 +43,15 @@ pub(super) struct Pending {
     /// The manifest that was given to `ccm apply`.
     manifest: Text,
     /// What the files of all manifests say.
-    written: BTreeMap<Text, Changes>,
+    written: NameMap<Changes>,
     /// What earlier runs have left, by manifest, without what this run has made up for.
-    left: BTreeMap<Text, Changes>,
+    left: NameMap<Changes>,
     /// What this run has changed, with the subscribers that had their turn after that.
     changed: BTreeMap<Text, BTreeSet<Text>>,
     /// The names in `changed` that the latest change has added.
     latest: Vec<Text>,
     /// The subscribers of each resource in the manifests that have been read.
-    subscribers: BTreeMap<Text, Vec<Text>>,
+    subscribers: NameMap<Vec<Text>>,
     /// The `apply` resources whose manifests have not been read.
     unread: Vec<Text>,
     /// How many refreshes were written down.
@@ -59,7 +59,7 @@ pub(super) struct Pending {
 }
 
 /// Changed resources, and who is still to follow each.
-type Changes = BTreeMap<Text, Due>;
+type Changes = NameMap<Due>;
 
 /// The subscribers of a changed resource that are to be refreshed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -147,7 +147,8 @@ impl Pending {
                 continue;
             }
             match read(&format!("{directory}/{name}"), files) {
-                Ok(found) => self.written.extend(found),
+                Ok(Some((manifest, changes))) => drop(self.written.insert(manifest, changes)),
+                Ok(None) => {}
                 Err(error) => result = Err(error),
             }
         }
@@ -162,7 +163,7 @@ impl Pending {
         }
         let id = resource.id();
         let is_due = |of: Text| {
-            let mut found = self.left.values().filter_map(|changes| changes.get(&of));
+            let mut found = self.left.iter().filter_map(|(_, changes)| changes.get(&of));
             found.any(|due| due.has(&id))
         };
         resource.common.subscribe.iter().map(name).any(is_due)
@@ -173,7 +174,7 @@ impl Pending {
         if self.directory.is_none() {
             return;
         }
-        let mut subscribers: BTreeMap<Text, Vec<Text>> = BTreeMap::new();
+        let mut subscribers: NameMap<Vec<Text>> = NameMap::default();
         let mut unread = Vec::new();
         // A dry run refreshes nothing, and neither do health checks.
         let resources = plan.resources.iter().filter(|_| run.mode.changes());
@@ -182,7 +183,7 @@ impl Pending {
                 unread.push(resource.id().into());
             }
             for to in &resource.common.subscribe {
-                let known = subscribers.entry(name(to)).or_default();
+                let known = subscribers.or_default(&name(to));
                 known.push(resource.id().into());
             }
         }
@@ -190,28 +191,28 @@ impl Pending {
             self.read_child(&["apply#", within].concat(), &subscribers, &unread);
         }
         self.unread.extend(unread);
-        for (of, found) in subscribers {
-            self.subscribers.entry(of).or_default().extend(found);
+        for (of, found) in subscribers.iter() {
+            self.subscribers.or_default(of).extend_from_slice(found);
         }
     }
 
     /// The subscribers in a child manifest take the place of its `apply`.
-    fn read_child(
-        &mut self,
-        apply: &str,
-        subscribers: &BTreeMap<Text, Vec<Text>>,
-        unread: &[Text],
-    ) {
+    fn read_child(&mut self, apply: &str, subscribers: &NameMap<Vec<Text>>, unread: &[Text]) {
         if let Some(at) = self.unread.iter().position(|unread| &**unread == apply) {
             self.unread.swap_remove(at);
         }
-        for (of, due) in self.left.values_mut().flatten() {
-            if let Due::Only(waiting) = due
+        let replace = |(of, due): (&Text, &Due)| {
+            let mut due = due.clone();
+            if let Due::Only(waiting) = &mut due
                 && waiting.remove(apply)
             {
                 let found = subscribers.get(of).into_iter().flatten();
                 waiting.extend(found.chain(unread).cloned());
             }
+            (of.clone(), due)
+        };
+        for changes in self.left.values_mut() {
+            *changes = changes.iter().map(replace).collect();
         }
     }
 
@@ -252,11 +253,11 @@ impl Pending {
             let done = self.changed.get(&name).cloned().unwrap_or_default();
             changes.insert(name, Due::AllBut(done));
         }
-        self.write(&self.manifest.clone(), changes, files)
+        self.write(&self.manifest.clone(), &changes, files)
     }
 
     fn is_followed(&self, name: &Text) -> bool {
-        !self.unread.is_empty() || self.subscribers.contains_key(name)
+        !self.unread.is_empty() || self.subscribers.get(name).is_some()
     }
 
     /// Forgets the latest change, as it failed and the resource is as it was.
@@ -285,7 +286,7 @@ impl Pending {
             if let Some(done) = self.changed.get_mut(&of) {
                 is_first |= done.insert(id.clone());
             }
-            let found = self.left.values_mut();
+            let found = self.left.values_mut().iter_mut();
             for due in found.filter_map(|changes| changes.get_mut(&of)) {
                 is_first |= due.has(&id);
                 due.remove(&id);
@@ -312,28 +313,28 @@ impl Pending {
         if self.changed.is_empty() && self.written.is_empty() {
             return Ok(());
         }
-        for (manifest, changes) in self.left.clone() {
-            if manifest != self.manifest {
-                self.write(&manifest, changes, files)?;
+        for (manifest, changes) in self.left.clone().iter() {
+            if *manifest != self.manifest {
+                self.write(manifest, changes, files)?;
             }
         }
         let mut changes = self.left.get(&self.manifest).cloned().unwrap_or_default();
         for (name, done) in &self.changed {
             changes.insert(name.clone(), Due::AllBut(done.clone()));
         }
-        if is_complete {
-            changes.retain(|name, _| met(name).is_some());
-        }
         // Nobody knows yet what a subscriber follows whose subscription names no resource.
         let has_failed = |subscriber: &Text| met(subscriber) == Some(false);
-        let mut subscribers = self.subscribers.iter();
-        let is_lost =
-            subscribers.any(|(of, found)| met(of).is_none() && found.iter().any(has_failed));
-        let changes = changes.into_iter();
-        let rest =
-            changes.filter_map(|(of, due)| Some((of.clone(), self.rest(&of, due, is_lost, met)?)));
+        let is_lost = self
+            .subscribers
+            .iter()
+            .any(|(of, found)| met(of).is_none() && found.iter().any(has_failed));
+        let changes = changes
+            .iter()
+            .filter(|(of, _)| !is_complete || met(of).is_some());
+        let rest = changes
+            .filter_map(|(of, due)| Some((of.clone(), self.rest(of, due.clone(), is_lost, met)?)));
         let rest = rest.collect();
-        self.write(&self.manifest.clone(), rest, files)
+        self.write(&self.manifest.clone(), &rest, files)
     }
 
     /// Who is still to follow a change of this manifest; `None` if everybody has.
@@ -352,13 +353,11 @@ impl Pending {
     }
 
     /// Writes the file of a manifest, or removes it if there is nothing to say.
-    fn write(
-        &mut self,
-        manifest: &Text,
-        mut changes: Changes,
-        files: &mut dyn Files,
-    ) -> Result<()> {
-        changes.retain(|_, due| *due != Due::Only(BTreeSet::new()));
+    fn write(&mut self, manifest: &Text, changes: &Changes, files: &mut dyn Files) -> Result<()> {
+        let open = changes
+            .iter()
+            .filter(|(_, due)| **due != Due::Only(BTreeSet::new()));
+        let changes: Changes = open.map(|(of, due)| (of.clone(), due.clone())).collect();
         let Some(directory) = &self.directory else {
             return Ok(());
         };

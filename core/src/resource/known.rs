@@ -4,7 +4,7 @@
 //! without changes. So the types read the state of all packages or services in one go. It is read
 //! again only after a command that may have changed it.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 use core::any::Any;
@@ -29,7 +29,7 @@ const ASKED_TOGETHER: [&str; 1] = [service::Service::NAME];
 #[derive(Debug, Default)]
 pub struct Known {
     /// The names of the resources of each type in the manifests that have been read.
-    names: RefCell<BTreeMap<&'static str, BTreeSet<Text>>>,
+    names: RefCell<NameMap<BTreeSet<Text>>>,
     /// For the name of each cron job, whether several resources have it.
     jobs: RefCell<NameMap<bool>>,
     /// The paths of all resources.
@@ -50,7 +50,7 @@ impl Known {
     pub fn expect(&self, kind: &'static str, name: &Text) {
         if ASKED_TOGETHER.contains(&kind) {
             let mut names = self.names.borrow_mut();
-            names.entry(kind).or_default().insert(name.clone());
+            names.or_default(kind).insert(name.clone());
         }
         if kind == cron::Cron::NAME {
             let mut jobs = self.jobs.borrow_mut();

@@ -83,6 +83,11 @@ impl<V> NameMap<V> {
         self.values.is_empty()
     }
 
+    /// The values, in the order of insertion.
+    pub(crate) fn values_mut(&mut self) -> &mut [V] {
+        &mut self.values
+    }
+
     /// Names and values, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&Text, &V)> {
         self.indices
@@ -90,6 +95,25 @@ impl<V> NameMap<V> {
             .filter_map(|(name, index)| Some((name, self.values.get(*index)?)))
     }
 }
+
+impl<V> FromIterator<(Text, V)> for NameMap<V> {
+    fn from_iter<I: IntoIterator<Item = (Text, V)>>(entries: I) -> Self {
+        let mut map = Self::default();
+        for (name, value) in entries {
+            map.insert(name, value);
+        }
+        map
+    }
+}
+
+/// The order of insertion does not count.
+impl<V: PartialEq> PartialEq for NameMap<V> {
+    fn eq(&self, other: &Self) -> bool {
+        self.iter().eq(other.iter())
+    }
+}
+
+impl<V: Eq> Eq for NameMap<V> {}
 
 #[cfg(test)]
 mod tests {

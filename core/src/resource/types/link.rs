@@ -169,7 +169,7 @@ impl Resource for Link {
             member("name", Some(&*cx.common.name)),
             member("target", target),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 

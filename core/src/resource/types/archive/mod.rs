@@ -248,7 +248,7 @@ impl Resource for Archive {
             member("size", found.map(|found| found.size)),
             member("provider", Some("http")),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 

@@ -48,5 +48,5 @@ pub(super) fn of(wanted: &File, path: &Text, seen: &State, host: &dyn Host) -> D
         member("mtime", met.map(|met| met.modified.rfc3339())),
         member("size", met.map(|met| met.size).filter(|size| *size > 0)),
     ];
-    Details::Metadata(fields.into_iter().flatten().collect())
+    Details::of(&fields)
 }

@@ -232,7 +232,7 @@ impl Resource for Scaffold {
             member("stable", Some(paths(&seen.0.stable))),
             member("engine", Some(self.engine.word())),
         ];
-        Details::Metadata(fields.into_iter().flatten().collect())
+        Details::of(&fields)
     }
 }
 

@@ -3,7 +3,6 @@
 //!
 //! Without the digests, the next run would have to start the commands again to compare the files.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -16,12 +15,12 @@ use crate::host::{Files, Host};
 use crate::span::Source;
 use crate::text::{hex, path};
 use crate::value::json::{self, JsonStyle};
-use crate::value::{Map, Value};
+use crate::value::{Map, NameMap, Value};
 
 /// The files of a scaffold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Record {
-    files: BTreeMap<String, Option<Digests>>,
+    files: NameMap<Option<Digests>>,
 }
 
 /// The digests of a file before and after the commands of `post`.
@@ -84,25 +83,25 @@ impl Record {
     }
 
     /// The record of the rendered files. Digests of files that a command changes are taken over.
-    pub(super) fn of(scaffold: &Scaffold, mut old: Self) -> Self {
-        let names = scaffold.source.files().keys();
-        let entry = |name: &String| {
-            let digests = old.files.remove(name).flatten();
-            (
-                name.clone(),
-                digests.filter(|_| post::applies(&scaffold.post, name)),
-            )
-        };
-        let mut files: BTreeMap<_, _> = names.map(entry).collect();
+    pub(super) fn of(scaffold: &Scaffold, old: Self) -> Self {
         // Files of removed templates stay, so `ensure: absent` must still know them.
-        if !scaffold.purge {
-            files.extend(old.files);
+        let mut files = if scaffold.purge {
+            NameMap::default()
+        } else {
+            old.files.clone()
+        };
+        for name in scaffold.source.files().keys() {
+            let digests = old
+                .files
+                .get(name)
+                .filter(|_| post::applies(&scaffold.post, name));
+            files.insert(name.as_str().into(), digests.cloned().flatten());
         }
         Self { files }
     }
 
-    pub(super) fn names(&self) -> impl Iterator<Item = &String> {
-        self.files.keys()
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+        self.files.iter().map(|(name, _)| &**name)
     }
 
     /// Whether a file is as the present commands have left it.
@@ -155,7 +154,7 @@ impl Record {
         };
         let files = self.files.iter();
         let files: Map = files
-            .map(|(name, digests)| (name.as_str().into(), value(digests)))
+            .map(|(name, digests)| (name.clone(), value(digests)))
             .collect();
         let text = json::to_string(&Value::Map(files), JsonStyle::COMPACT)?;
         host.write_state(&place, text.as_bytes())

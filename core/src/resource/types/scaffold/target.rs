@@ -43,11 +43,12 @@ pub(super) fn find(
 ) -> Result<Found> {
     let mut found = Found::default();
     if scaffold.ensure == Ensure::Absent {
-        let names: BTreeSet<&String> = record
+        let names: BTreeSet<String> = record
             .names()
-            .chain(scaffold.source.files().keys())
+            .map(String::from)
+            .chain(scaffold.source.files().keys().cloned())
             .collect();
-        for name in names {
+        for name in &names {
             if is_reachable(target, name, host)?
                 && host.stat(&path::join(&[target, name]))?.is_some()
             {

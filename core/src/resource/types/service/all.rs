@@ -2,7 +2,6 @@
 //!
 //! A service that the answer does not describe without doubt is asked for alone.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -14,13 +13,13 @@ use super::later::Later;
 use super::unit::{ASK_TIMEOUT, MAX_SCRIPT};
 use crate::host::{Command, Host, Output};
 use crate::resource::{known, system::command};
-use crate::value::{Text, Value, json};
+use crate::value::{NameMap, Text, Value, json};
 
 /// What a run knows about its services.
 #[derive(Debug, Default)]
 pub struct Known {
     /// The state of services by name.
-    states: known::Memo<BTreeMap<Text, Reported>>,
+    states: known::Memo<NameMap<Reported>>,
     pub(super) later: RefCell<Later>,
 }
 
@@ -67,7 +66,7 @@ pub(super) fn reported(
         names.retain(|name| !systemd::is_template(name));
         // A single service is asked for as usual.
         if names.len() < 2 {
-            return BTreeMap::new();
+            return NameMap::default();
         }
         read(overview, &names, init, host)
     };
@@ -75,16 +74,11 @@ pub(super) fn reported(
     states.get(name).copied().unwrap_or_default()
 }
 
-fn read(
-    overview: &Overview,
-    names: &[Text],
-    init: &Init,
-    host: &dyn Host,
-) -> BTreeMap<Text, Reported> {
+fn read(overview: &Overview, names: &[Text], init: &Init, host: &dyn Host) -> NameMap<Reported> {
     let output = ask(overview.line, names, host);
     let text = String::from_utf8_lossy(&output.stdout);
     let mut states = match overview.layout {
-        _ if output.truncated => BTreeMap::new(),
+        _ if output.truncated => NameMap::default(),
         Layout::Paragraphs => paragraphs(&text, names),
         Layout::Lines => lines(&text, names, init),
         Layout::Table => table(&text, names, init, host),
@@ -94,8 +88,10 @@ fn read(
         && !question.line.contains("<name>")
     {
         let output = ask(question.line, names, host);
-        for (name, state) in &mut states {
-            state.boots = question.answer(name, &output);
+        for name in names {
+            if let Some(state) = states.get_mut(name) {
+                state.boots = question.answer(name, &output);
+            }
         }
     }
     states
@@ -117,16 +113,16 @@ fn ask(line: &str, names: &[Text], host: &dyn Host) -> Output {
     host.ask(&command).unwrap_or_default()
 }
 
-fn paragraphs(text: &str, names: &[Text]) -> BTreeMap<Text, Reported> {
+fn paragraphs(text: &str, names: &[Text]) -> NameMap<Reported> {
     let paragraphs: Vec<&str> = text.trim().split("\n\n").collect();
     if paragraphs.len() != names.len() {
-        return BTreeMap::new();
+        return NameMap::default();
     }
     let states = paragraphs.into_iter().map(systemd::reported);
     names.iter().cloned().zip(states).collect()
 }
 
-fn lines(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
+fn lines(text: &str, names: &[Text], init: &Init) -> NameMap<Reported> {
     let report = |name: &Text| {
         let is_about_it = |line: &&str| line.split(' ').nth(1) == Some(&*format!("{name}:"));
         let output = Output {
@@ -140,9 +136,9 @@ fn lines(text: &str, names: &[Text], init: &Init) -> BTreeMap<Text, Reported> {
 
 /// OpenRC knows the state of a service only if it runs the script, and the script has no `status`
 /// of its own. Before OpenRC has booted, nothing is known.
-fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> BTreeMap<Text, Reported> {
+fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> NameMap<Reported> {
     if !matches!(host.stat_target("/run/openrc/softlevel"), Ok(Some(_))) {
-        return BTreeMap::new();
+        return NameMap::default();
     }
     let report = |name: &Text| {
         let is_about_it = |line: &&str| line.split_whitespace().next() == Some(&**name);
@@ -157,14 +153,14 @@ fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> BTreeMap<T
     each(names, report)
 }
 
-fn object(text: &str, names: &[Text]) -> BTreeMap<Text, Reported> {
+fn object(text: &str, names: &[Text]) -> NameMap<Reported> {
     let Ok(Value::Map(services)) = json::parse(text) else {
-        return BTreeMap::new();
+        return NameMap::default();
     };
     each(names, |name| Some(procd::state(services.get(name))))
 }
 
-fn each(names: &[Text], runs: impl Fn(&Text) -> Option<Report>) -> BTreeMap<Text, Reported> {
+fn each(names: &[Text], runs: impl Fn(&Text) -> Option<Report>) -> NameMap<Reported> {
     let state = |name: &Text| {
         let boots = None;
         let runs = runs(name);
