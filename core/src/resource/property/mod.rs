@@ -197,6 +197,9 @@ pub trait Resolved: Sized {
 /// `=`. Fields of the type `T` are templates that are evaluated when the resource runs.
 /// `#[flag("name", 'n')]` gives the flag another name. `#[secret]` marks a value that must not be
 /// shown. `#[secret(method)]` does so if a method of the struct returns true.
+///
+/// A released field cannot change its type. If its property needs more values, a new field reads
+/// the key (`field as "key"`). The old field follows the struct as `kept`, and `check` sets it.
 macro_rules! properties {
     (
         $(#[doc = $about:literal])+
@@ -205,14 +208,16 @@ macro_rules! properties {
                 $(#[doc = $help:literal])+
                 $(#[flag($flag:literal $(, $letter:literal)?)])?
                 $(#[secret $(($when:ident))?])?
-                $key:ident: $kind:ty $(= $default:expr)?,
+                $key:ident $(as $written:literal)?: $kind:ty $(= $default:expr)?,
             )+
         }
+        $($(#[doc = $why:literal])+ kept $kept:ident: $kept_kind:ty = $initial:expr;)?
     ) => {
         $(#[doc = $about])+
         #[derive(Clone, Debug)]
         pub struct $name $(<$t = $crate::value::Text>)? {
             $($(#[doc = $help])+ pub $key: $kind,)+
+            $($(#[doc = $why])+ pub $kept: $kept_kind,)?
         }
 
         const _: () = {
@@ -222,7 +227,7 @@ macro_rules! properties {
                 type Resolved = $name $(<$t::Resolved>)?;
                 const ABOUT: &'static str = concat!($($about, "\n"),+);
                 const TABLE: &'static [property::Property] = &[$(property::Property {
-                    name: stringify!($key),
+                    name: property::key!($key $($written)?),
                     about: concat!($($help),+),
                     flag: Some(property::flag!($key $(, $flag $(, $letter)?)?)),
                     schema: <$kind as property::PropertyType>::SCHEMA,
@@ -239,10 +244,10 @@ macro_rules! properties {
                     block: &$crate::resource::property::read::Block<'_>,
                 ) -> $crate::error::Result<Self> {
                     Ok(Self {$(
-                        $key: property::read(block, stringify!($key), || {
+                        $key: property::read(block, property::key!($key $($written)?), || {
                             property::optional!($($default)?)
                         })?,
-                    )+})
+                    )+ $($kept: $initial)?})
                 }
 
                 fn resolve(
@@ -251,8 +256,12 @@ macro_rules! properties {
                 ) -> $crate::error::Result<Self::Resolved> {
                     use property::PropertyType;
                     Ok($name {$(
-                        $key: PropertyType::resolve(&self.$key, stringify!($key), env)?,
-                    )+})
+                        $key: PropertyType::resolve(
+                            &self.$key,
+                            property::key!($key $($written)?),
+                            env,
+                        )?,
+                    )+ $($kept: self.$kept)?})
                 }
 
                 fn ensure(&self) -> $crate::value::Text {
@@ -283,6 +292,16 @@ macro_rules! properties {
     };
 }
 pub(crate) use properties;
+
+macro_rules! key {
+    ($field:ident) => {
+        stringify!($field)
+    };
+    ($field:ident $written:literal) => {
+        $written
+    };
+}
+pub(crate) use key;
 
 macro_rules! flag {
     ($key:ident) => {

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::search::Lines;
-use super::{Matches, backrefs};
+use super::{Choice, backrefs};
 use crate::error::{Error, Result};
 use crate::text::lines;
 use crate::text::pattern::Pattern;
@@ -18,7 +18,7 @@ pub(super) struct Edit<'a> {
     /// Whether the line is set, not removed.
     pub(super) is_present: bool,
     /// Which matching lines are replaced.
-    pub(super) matches: Matches,
+    pub(super) matches: Choice,
     /// Whether `\1` in the line is a group of the pattern.
     pub(super) backrefs: bool,
     /// Where a new line goes.
@@ -112,7 +112,7 @@ impl Edit<'_> {
     fn choose(&self, mut found: Vec<usize>, equal: &[usize], file: &Lines) -> Vec<usize> {
         let wanted = self.line.unwrap_or_default();
         let is_match = |text: &str| self.pattern.is_some_and(|pattern| pattern.is_match(text));
-        if self.matches == Matches::Active {
+        if self.matches == Choice::Active {
             let is_active = |at: &usize| !is_comment(file.get(*at));
             if found.iter().any(is_active) {
                 found.retain(is_active);
@@ -127,11 +127,11 @@ impl Edit<'_> {
         }
         // If the new line does not match itself, each run would otherwise replace one more line.
         let chosen = match self.matches {
-            Matches::All => return found,
-            Matches::Active | Matches::First => found
+            Choice::All => return found,
+            Choice::Active | Choice::First => found
                 .first()
                 .filter(|at| equal.first().is_none_or(|done| done > at)),
-            Matches::Last => found
+            Choice::Last => found
                 .last()
                 .filter(|at| equal.last().is_none_or(|done| done < at)),
         };
@@ -206,7 +206,7 @@ mod tests {
             line: Some(line),
             pattern: None,
             is_present: true,
-            matches: Matches::First,
+            matches: Choice::First,
             backrefs: false,
             place: Insertion::End,
         }
@@ -222,7 +222,7 @@ mod tests {
     #[test]
     fn a_setting_is_replaced_before_its_commented_default() {
         let pattern = Pattern::new("^#?Port ").unwrap();
-        for matches in [Matches::Active, Matches::Last] {
+        for matches in [Choice::Active, Choice::Last] {
             for line in ["Port 7", "Listen 7", "#Port 7"] {
                 let port = Edit {
                     pattern: Some(&pattern),
@@ -268,7 +268,7 @@ mod tests {
             ..edit("Port 7")
         };
         assert_eq!(changed(&port, PORTS), "Port 7\nHost a\nPort 2222\n");
-        port.matches = Matches::All;
+        port.matches = Choice::All;
         assert_eq!(changed(&port, PORTS), "Port 7\nHost a\nPort 7\n");
         assert_eq!(changed(&port, "Host a"), "Host a\nPort 7\n");
     }

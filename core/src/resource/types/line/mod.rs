@@ -54,7 +54,8 @@ properties! {
         pattern: Option<Regex>,
         /// which of several matching lines are replaced; active is the first that is not a comment,
         /// else the first
-        matches: Matches = Matches::Active,
+        #[flag("matches")]
+        choice as "matches": Choice = Choice::Active,
         /// replace \1 to \9 in the line by the groups of the pattern; without a match, nothing is
         /// changed
         backrefs: Option<bool>,
@@ -69,11 +70,24 @@ properties! {
         /// checks the new file before it replaces the old one; not in a dry run
         validate: Option<Validate>,
     }
+    /// Whether one matching line is replaced, or all. [`Line::choice`] says which one.
+    kept matches: Matches = Matches::First;
+}
+
+keywords! {
+    /// How many of several matching lines are replaced.
+    pub enum Matches {
+        /// One of them.
+        First = "first",
+        /// All of them.
+        All = "all",
+    }
 }
 
 keywords! {
     /// Which of several matching lines are replaced.
-    pub enum Matches {
+    #[non_exhaustive]
+    pub enum Choice {
         /// The first one.
         First = "first",
         /// All of them.
@@ -127,6 +141,9 @@ impl Resource for Line {
         }
         if read.after.is_some() && read.before.is_some() {
             return Err(block.fault("before", "after and before cannot be used together"));
+        }
+        if read.choice == Choice::All {
+            read.matches = Matches::All;
         }
         if read.backrefs == Some(true) && read.pattern.is_none() {
             return Err(block.fault("backrefs", "backrefs needs a pattern"));
@@ -197,9 +214,7 @@ impl Resource for Line {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
-        if self.ensure == Ensure::Absent
-            || self.matches != Matches::Active
-            || self.pattern.is_none()
+        if self.ensure == Ensure::Absent || self.choice != Choice::Active || self.pattern.is_none()
         {
             return Vec::new();
         }
@@ -283,7 +298,7 @@ impl Line {
             line,
             pattern: self.pattern.as_ref().map(|pattern| &pattern.0),
             is_present: self.ensure == Ensure::Present,
-            matches: self.matches,
+            matches: self.choice,
             backrefs: self.backrefs == Some(true),
             place,
         })

@@ -39,5 +39,5 @@ pub(super) fn of(name: &Text, seen: &State) -> Details {
             (!extended.is_empty()).then_some(Value::Map(extended)),
         ),
     ];
-    Details::Metadata(fields.into_iter().flatten().collect())
+    Details::of(&fields)
 }
