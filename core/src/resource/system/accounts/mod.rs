@@ -4,8 +4,8 @@
 //! it with the files. A file is only copied when one of its lines changes.
 
 use alloc::format;
-use alloc::rc::Rc;
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::real_path;
@@ -74,7 +74,7 @@ impl File {
 
 /// The lines of the account files. `None` for a file that this machine does not use.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Tables([Option<Rc<Table>>; 6]);
+pub(crate) struct Tables([Option<Arc<Table>>; 6]);
 
 impl Tables {
     pub(crate) fn read(known: &Known, host: &dyn Host) -> Result<Self> {
@@ -82,8 +82,8 @@ impl Tables {
         for file in File::ALL {
             let text = TextFile::at(file.path(), host)?;
             if text.exists {
-                let table = text.parsed(known, host, &|bytes| Ok(Table::parse(bytes)))?;
-                tables.0[file as usize] = Some(table);
+                let table = text.parsed(known, host, &|bytes| Ok(Arc::new(Table::parse(bytes))))?;
+                tables.0[file as usize] = Some(Arc::clone(&table));
             }
         }
         // A system without any accounts also gets a shadow file, so that hashes are private.
@@ -135,7 +135,7 @@ impl Tables {
     }
 
     fn table_mut(&mut self, file: File) -> Option<&mut Table> {
-        self.0[file as usize].as_mut().map(Rc::make_mut)
+        self.0[file as usize].as_mut().map(Arc::make_mut)
     }
 
     fn find(&self, file: File, field: usize, item: &str) -> Vec<usize> {

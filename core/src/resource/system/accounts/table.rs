@@ -1,7 +1,9 @@
 //! One account file in memory. Lines and fields that are not changed keep their bytes.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
-use core::cell::OnceCell;
+
+use once_cell::race::OnceBox;
 
 use crate::text::lines;
 use crate::text::passwd::{Entry, NAME};
@@ -13,7 +15,7 @@ pub(super) struct Table {
     lines: Vec<Vec<u8>>,
     /// For each of the first fields, the numbers of the lines by the items of that field. A changed
     /// table has no indices, because it is searched only a few times.
-    indices: Vec<OnceCell<NameMap<Vec<usize>>>>,
+    indices: Vec<OnceBox<NameMap<Vec<usize>>>>,
 }
 
 impl Table {
@@ -21,7 +23,7 @@ impl Table {
         let lines = lines::split(file);
         Self {
             lines: lines.map(|line| line.trim_ascii_end().to_vec()).collect(),
-            indices: (0..INDEXED_FIELDS).map(|_| OnceCell::new()).collect(),
+            indices: (0..INDEXED_FIELDS).map(|_| OnceBox::new()).collect(),
         }
     }
 
@@ -43,7 +45,7 @@ impl Table {
     /// The numbers of the lines in which a field is this item, or lists it.
     pub(super) fn find(&self, field: usize, item: &str) -> Vec<usize> {
         if let Some(index) = self.indices.get(field) {
-            let index = index.get_or_init(|| self.index(field));
+            let index = index.get_or_init(|| Box::new(self.index(field)));
             return index.get(item).cloned().unwrap_or_default();
         }
         self.entries()
@@ -56,10 +58,7 @@ impl Table {
         let mut index = NameMap::<Vec<usize>>::default();
         for (at, entry) in self.entries() {
             for item in entry.list(field) {
-                match index.get_mut(item) {
-                    Some(lines) => lines.push(at),
-                    None => drop(index.insert(item.into(), Vec::from([at]))),
-                }
+                index.or_default(item).push(at);
             }
         }
         index
