@@ -2,7 +2,7 @@
 # Right: an upgrade of the system leaves it alone until then, also after a change that has failed.
 . "$DATA/lib.sh"
 check() {
-    [ "$manager" != dnf ] || [ -e /etc/dnf/plugins/versionlock.conf ] || { echo "left out: dnf, without dnf-plugins-core"; return; }
+    [ "$manager" != dnf ] || [ -e /etc/dnf/plugins/versionlock.conf ] || need /etc/dnf/plugins/versionlock.conf
     upgrade() {
         case $manager in
             apt) apt-get update; apt-get -y upgrade ;;

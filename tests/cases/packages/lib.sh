@@ -2,13 +2,14 @@
 . "$DATA/../providers/lib.sh"
 
 # with MANAGER...: runs the function `check` for each, with that real manager, nothing installed and one source, /srv/main.
-# Debian 12 has neither apk (3) nor the opkg of OpenWrt: they take part if they are on PATH.
+# Debian 12 has neither apk (3) nor the opkg of OpenWrt: without them on PATH, the others run and the case counts as skipped.
 with() {
     for manager; do
-        case $manager in apk | opkg) command -v $manager >/dev/null || { echo "left out: $manager"; continue; } ;; esac
+        case $manager in apk | opkg) command -v $manager >/dev/null || { missing=$manager; continue; } ;; esac
         rm -rf /srv/* /var/lib/ccm; mkdir "/case/$manager"
-        (cd "/case/$manager" && "start_$manager" && check) || { code=$?; echo "($manager)"; exit $code; }
+        (cd "/case/$manager" && "start_$manager" && check) || { code=$?; [ $code = 77 ] || echo "($manager)"; exit $code; }
     done
+    need $missing
 }
 start_apt() { empty_apt; }
 start_dnf() { empty_dnf; }

@@ -65,6 +65,10 @@ const NEEDS: &[(&str, Source)] = &[
     ("zsh", Package("zsh")),
     ("zstd", Package("zstd")),
     ("/usr/share/zoneinfo/UTC", ForCases("tzdata")),
+    (
+        "/etc/dnf/plugins/versionlock.conf",
+        ForCases("dnf-plugins-core"),
+    ),
     ("createrepo_c", ForCases("createrepo-c")),
     ("cron", ForCases("cron")),
     ("curl", ForCases("curl")),
