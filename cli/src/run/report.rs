@@ -139,7 +139,12 @@ impl Reporter<'_> {
             Tally { changed: 1.., .. } => (Level::Warn, "Child manifest had changes"),
             _ => (Level::Info, "Child manifest completed"),
         };
-        let stable = self.stable.last().copied().unwrap_or(0);
+        // For scripts, stable resources count as skipped, as in the reference.
+        let stable = self
+            .stable
+            .last()
+            .filter(|_| self.console.out.is_terminal());
+        let stable = stable.copied().unwrap_or(0);
         let mut pairs = vec![
             ("manifest", name.into()),
             ("resources", tally.resources.to_string()),
