@@ -123,7 +123,7 @@ impl Resource for Archive {
             .map(|path| host.stat_target(path));
         Ok(State {
             is_outdated: self.ensure == Ensure::Present
-                && record::is_outdated(self, path, &cx.known.managed, host),
+                && record::is_outdated(self, path, cx.known, host),
             has_no_directory: matches!(parent.transpose()?, Some(None)),
             found,
             digest,

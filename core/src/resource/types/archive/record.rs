@@ -12,9 +12,10 @@ use sha2::{Digest, Sha256};
 use super::Archive;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::system::managed::Managed;
+use crate::resource::Known;
 use crate::text::secret::hide_user_info;
 use crate::text::{address, hex, path};
+use crate::value::NameMap;
 
 /// A line of the file, in which the latest comes last. Unknown fields are empty.
 struct Record<'a> {
@@ -52,33 +53,57 @@ impl<'a> Record<'a> {
     }
 }
 
+/// The line of the latest record for each key.
+#[derive(Default)]
+struct Latest {
+    by_name: NameMap<String>,
+    by_place_and_name: NameMap<String>,
+    by_main: NameMap<String>,
+}
+
+impl Latest {
+    fn parse(file: &[u8]) -> Result<Self> {
+        let mut latest = Self::default();
+        for line in String::from_utf8_lossy(file).lines() {
+            let Some(record) = Record::parse(line) else {
+                continue;
+            };
+            let both = [record.place, record.name].concat();
+            latest.by_name.insert(record.name.into(), line.into());
+            latest.by_place_and_name.insert(both.into(), line.into());
+            if !record.main.is_empty() {
+                latest.by_main.insert(record.main.into(), line.into());
+            }
+        }
+        Ok(latest)
+    }
+}
+
+fn find<'a>(lines: &'a NameMap<String>, key: &str) -> Option<Record<'a>> {
+    Record::parse(lines.get(key)?)
+}
+
 /// Whether the records show that the machine has something else than the wanted archive.
-pub(super) fn is_outdated(
-    wanted: &Archive,
-    name: &str,
-    managed: &Managed,
-    host: &dyn Host,
-) -> bool {
+pub(super) fn is_outdated(wanted: &Archive, name: &str, known: &Known, host: &dyn Host) -> bool {
     let mark = mark(name, host).and_then(|mark| host.read_unfollowed(&mark, LARGEST).ok());
     if mark.is_some_and(|mark| mark == identity(wanted, host).as_bytes()) {
         return true;
     }
-    let text = file(host).and_then(|file| stored(&file, host).ok());
-    let text = text.unwrap_or_default();
-    let latest = |fits: &dyn Fn(&Record<'_>) -> bool| {
-        text.lines().rev().filter_map(Record::parse).find(fits)
-    };
+    let records = file(host).and_then(|file| known.parsed(&file, host, &Latest::parse).ok());
+    let records = records.unwrap_or_default();
     // A later resource of the run replaces the file on purpose, as a patch does.
     let is_replaced = |main: &str| {
-        latest(&|it| !main.is_empty() && it.main == main).is_some_and(|last| {
-            last.name != name && !managed.comes_after(last.name, name) && !last.is_of(wanted, host)
+        find(&records.by_main, main).is_some_and(|last| {
+            last.name != name
+                && !known.managed.comes_after(last.name, name)
+                && !last.is_of(wanted, host)
         })
     };
     let place = place_hash(wanted);
-    if let Some(own) = latest(&|it| it.name == name && it.place == place) {
+    if let Some(own) = find(&records.by_place_and_name, &[&place, name].concat()) {
         return !own.is_of(wanted, host) || is_replaced(own.main);
     }
-    let elsewhere = latest(&|it| it.name == name && !wanted.cleanup);
+    let elsewhere = find(&records.by_name, name).filter(|_| !wanted.cleanup);
     let is_unpacked = match (&wanted.extract_parent, &wanted.creates) {
         (None, _) => true,
         (Some(_), Some(creates)) => !is_replaced(&hash(creates)),
