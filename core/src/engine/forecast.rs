@@ -12,14 +12,16 @@ use alloc::vec::Vec;
 use super::Event;
 use super::event::{Outcome, Properties};
 use crate::error::Error;
-use crate::resource::Type;
-use crate::value::Text;
+use crate::resource::{REMOVAL_OF, Type};
+use crate::value::{NameMap, Text};
 
 /// The changes that a dry run would have made so far, and the packages that have failed.
 #[derive(Debug, Default)]
 pub(super) struct Forecast {
     expected: Vec<Change>,
     failed: Vec<Change>,
+    /// The titles of the resources that would have been removed, by `type#name`.
+    removed: NameMap<String>,
 }
 
 #[derive(Debug)]
@@ -35,6 +37,10 @@ impl Forecast {
     /// Remembers what a resource would have done.
     pub(super) fn add(&mut self, event: &Event) {
         let creates = !matches!(&*event.requested, "absent" | "purged" | "stopped");
+        if !creates && event.noop && event.outcome.changed {
+            let id = [event.kind.name, "#", &event.name].concat();
+            self.removed.insert(id.into(), event.title());
+        }
         let changes = match event.outcome {
             _ if !creates => return,
             Outcome { failed: true, .. } if event.kind.name == "package" => &mut self.failed,
@@ -55,13 +61,16 @@ impl Forecast {
     /// The change that would create what an error says is missing, as `once package#chrony is
     /// installed`. A local file is one beside the manifest.
     pub(super) fn explain(&self, error: &Error, is_local: bool) -> Option<String> {
+        if let Some(id) = error.missing()?.strip_prefix(REMOVAL_OF) {
+            return Some(format!("once {} is removed", self.removed.get(id)?));
+        }
         let Change { kind, title, .. } = creator(&self.expected, error.missing()?, is_local)?;
         Some(format!("once {title} {}", kind.done))
     }
 
     /// Adds the failed package that would have created what an error says is missing.
     pub(super) fn blame(&self, error: Error) -> Error {
-        let missing = error.missing();
+        let missing = error.missing().filter(|it| !it.starts_with(REMOVAL_OF));
         match missing.and_then(|missing| creator(&self.failed, missing, false)) {
             Some(Change { title, .. }) => error.doing(format!("after {title} failed")),
             None => error,

@@ -23,6 +23,7 @@ const ALL: &[Signature] = &[
     any("lookup"),
     any("file"),
     any("readFile"),
+    any("fileExists"),
     any("template"),
     any("jet"),
     any("kvGet"),
@@ -44,6 +45,7 @@ impl Functions for Env<'_> {
             "readFile" => Ok(Value::from(
                 self.read(text("readFile", arguments, 0)?, fuel)?,
             )),
+            "fileExists" => self.file_exists(text("fileExists", arguments, 0)?, fuel),
             "template" => self.template(text("template", arguments, 0)?, fuel),
             "jet" => self.jet(arguments, fuel),
             "kvGet" => self.key_value(arguments, fuel),
@@ -96,6 +98,15 @@ impl Env<'_> {
                 Err(RenderFault::LookupMissing { path, nearest }.into())
             }
         }
+    }
+
+    /// `fileExists(path)`: whether a path leads to anything.
+    fn file_exists(&self, path: &str, fuel: &Fuel) -> Result<Value> {
+        let function = "fileExists";
+        let files = self.files.ok_or(RenderFault::Unavailable { function })?;
+        // A system call takes about as long as this many steps.
+        fuel.step(100)?;
+        Ok(files.stat_target(&self.locate(path))?.is_some().into())
     }
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
@@ -280,6 +291,7 @@ impl<'e> Env<'e> {
             "lookup",
             "file",
             "readFile",
+            "fileExists",
             "template",
             "kvGet",
             "registrations",
@@ -293,6 +305,7 @@ impl<'e> Env<'e> {
             "lookup",
             "file",
             "readFile",
+            "fileExists",
             "jet",
             "kvGet",
             "registrations",

@@ -80,6 +80,10 @@ impl PropertyType for Digest {
     ready!();
     fn read(at: &Input<'_>) -> Result<Self> {
         let text = at.text()?;
+        let text = text
+            .strip_prefix("sha256:")
+            .filter(|it| !it.is_empty())
+            .unwrap_or(&text);
         let is_digest = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
         if is_digest || text.is_empty() {
             return Ok(Self(text.to_ascii_lowercase().into()));

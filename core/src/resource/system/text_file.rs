@@ -15,7 +15,7 @@ use super::diff::{Difference, FileChange, Side};
 use super::paths::{make_parents, written_in_place};
 use super::real_path;
 use super::validate::Validate;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::{Attributes, Check, Content, FileKind, Host, Written};
 use crate::resource::{Done, Known};
 
@@ -64,10 +64,20 @@ impl TextFile {
 
     /// The content; empty if the file does not exist.
     pub(crate) fn read(&self, host: &dyn Host) -> Result<Vec<u8>> {
-        match host.stat(&self.path)? {
-            Some(_) => host.read_unfollowed(&self.path, LARGEST),
-            None => Ok(Vec::new()),
+        if host.stat(&self.path)?.is_none() {
+            return Ok(Vec::new());
         }
+        let content = host.read_unfollowed(&self.path, LARGEST)?;
+        // Such a file is one line, so the change of one entry would drop all others.
+        let inner = content.trim_ascii_end();
+        if !inner.contains(&b'\n') && inner.contains(&b'\r') {
+            let text = format!(
+                "the lines of {} end with CR alone: convert them to LF",
+                self.path
+            );
+            return Err(Error::invalid(text));
+        }
+        Ok(content)
     }
 
     /// The parsed content. For files with many entries, where [`TextFile::differs`] is too slow.

@@ -2,7 +2,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
@@ -10,7 +10,9 @@ use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Details, Difference, Done, Offer, REMOVAL_OF, Resource, member,
+};
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
 
@@ -105,6 +107,12 @@ impl Resource for Group {
         Some(state.wanted.difference(&state.found, host))
     }
 
+    fn cautions(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        let is_unclear = seen.exists && self.ensure == Ensure::Absent && !self.members.is_empty();
+        let text = "absent removes the whole group; `only_groups` of a user takes one member out";
+        Vec::from_iter(is_unclear.then(|| text.into()))
+    }
+
     fn dry_run_message(action: &Action) -> Cow<'static, str> {
         let text = match action {
             Action::Create => "Would have created the group",
@@ -142,7 +150,7 @@ impl Group {
         if self.ensure == Ensure::Absent {
             if let Some(user) = old_gid.and_then(|gid| tables.user_of_group(&gid)) {
                 let text = format!("group {name} is the primary group of user {user}");
-                return Err(Error::invalid(text));
+                return Err(Error::invalid(text).with_missing(&format!("{REMOVAL_OF}user#{user}")));
             }
             tables.remove(File::Group, name);
             tables.remove(File::Gshadow, name);

@@ -5,7 +5,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
@@ -15,7 +15,7 @@ use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{Change, Selector, Setting, UciFile, Wanted, shown};
 use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
-use crate::value::Text;
+use crate::value::{NameMap, Text};
 
 properties! {
     /// Sets an option of OpenWrt, or makes a section.
@@ -40,6 +40,8 @@ properties! {
         /// the values of a list
         #[secret]
         values: Vec<T>,
+        /// the list has no other values; if false, these are added to it, or with absent removed
+        only_values: bool = true,
         /// the type of a section, such as interface
         kind: Option<Text>,
     }
@@ -115,6 +117,12 @@ impl Resource for Uci {
         Some(self.edits(cx, host).ok()?.difference(host))
     }
 
+    fn cautions(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        let removes_list = seen.is_wrong && self.ensure == Ensure::Absent && self.only_values;
+        let text = "absent removes the whole list; with `only_values: false`, only these values";
+        Vec::from_iter((removes_list && !self.values.is_empty()).then(|| text.into()))
+    }
+
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
         match action {
             Ensure::Present => "Would have changed the configuration".into(),
@@ -187,6 +195,10 @@ impl Uci {
         if self.ensure == Ensure::Present {
             file = file.required()?;
         }
+        let current = |option| {
+            let section = file.config.find(path.section);
+            section.map_or(Vec::new(), |section| file.config.settings(section, option))
+        };
         let wanted = match (path.option, self.ensure) {
             (None, Ensure::Absent) => Wanted::Absent,
             (None, Ensure::Present) => Wanted::Present {
@@ -195,7 +207,7 @@ impl Uci {
             },
             (Some(option), _) => Wanted::Present {
                 kind: None,
-                options: [(option, self.setting()?)].into(),
+                options: [(option, self.setting(&current(option))?)].into(),
             },
         };
         let mut edits = Edits::default();
@@ -209,8 +221,25 @@ impl Uci {
         Ok(edits)
     }
 
-    fn setting(&self) -> Result<Setting> {
+    /// The current list with the values of this resource, or without them.
+    fn merged(&self, current: &[(&str, &str)]) -> Vec<String> {
+        let current = current.iter().map(|(_, value)| *value);
+        let given = self.values.iter().map(|value| &**value);
+        let mut done = NameMap::default();
+        if self.ensure == Ensure::Absent {
+            done = given.clone().map(|value| (value.into(), 0_usize)).collect();
+        }
+        let is_first = |value: &&str| done.insert((*value).into(), 0).is_none();
+        current
+            .chain(given)
+            .filter(is_first)
+            .map(Into::into)
+            .collect()
+    }
+
+    fn setting(&self, current: &[(&str, &str)]) -> Result<Setting> {
         let setting = match (self.ensure, &self.value) {
+            (_, None) if !self.only_values => Setting::List(self.merged(current)),
             (Ensure::Absent, _) => Setting::NONE,
             (Ensure::Present, Some(value)) => Setting::Option(value.0.to_string()),
             (Ensure::Present, None) => {

@@ -82,7 +82,8 @@ properties! {
         creates: Option<Path>,
         /// remove the archive after it was unpacked
         cleanup: bool = false,
-        /// the owner of the archive and of what is in it, by name or number (default: the caller)
+        /// the owner of the archive and of what it unpacks, by name or number (default: the
+        /// caller); files that are unpacked already keep theirs
         owner: Option<Text>,
         /// the group, by name or number
         group: Option<Text>,
@@ -142,6 +143,26 @@ impl Resource for Archive {
             Ensure::Present => self.steps(seen),
         };
         (!steps.is_empty()).then_some(steps)
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        let only_archive = self
+            .decide(cx, seen)
+            .is_some_and(|steps| steps == [Step::SetAttributes]);
+        let is_new_owner = seen
+            .found
+            .as_ref()
+            .is_some_and(|found| self.owner_differs(found, seen));
+        let directory = self
+            .extract_parent
+            .as_deref()
+            .filter(|_| only_archive && is_new_owner);
+        let warn = |directory| {
+            alloc::format!(
+                "the files in {directory} keep their owner: remove the archive to have it unpacked again"
+            )
+        };
+        directory.map(warn).into_iter().collect()
     }
 
     fn carry_out(
@@ -326,8 +347,12 @@ impl Archive {
     }
 
     fn attributes_differ(&self, archive: &Stat, seen: &State) -> bool {
+        self.owner_differs(archive, seen)
+            || self.mode.is_some_and(|mode| mode.bits() != archive.mode)
+    }
+
+    fn owner_differs(&self, archive: &Stat, seen: &State) -> bool {
         self.owner.is_some() && seen.ids.0 != Some(archive.uid)
             || self.group.is_some() && seen.ids.1 != Some(archive.gid)
-            || self.mode.is_some_and(|mode| mode.bits() != archive.mode)
     }
 }

@@ -45,17 +45,20 @@ pub(super) enum Patch {
 impl Edit<'_> {
     /// The changes that a file needs, in the order of its lines.
     pub(super) fn patches(&self, file: &Lines) -> Result<Vec<(usize, Patch)>> {
-        let equal = self.line.map_or(Vec::new(), |line| file.equal(line));
         let found = self
             .pattern
             .map_or(Vec::new(), |pattern| file.matching(pattern));
         if !self.is_present {
+            let equal = self
+                .line
+                .map_or(Vec::new(), |line| file.equal_but_for_blanks(line));
             let mut all = [equal, found].concat();
             all.sort_unstable();
             all.dedup();
             return Ok(all.into_iter().map(|at| (at, Patch::Remove)).collect());
         }
         let wanted = self.line.unwrap_or_default();
+        let equal = file.equal(wanted);
         if found.is_empty() && equal.is_empty() && !self.backrefs {
             return Ok([(self.new_place(file), Patch::InsertBefore(wanted.into()))].into());
         }
@@ -307,6 +310,6 @@ mod tests {
             is_present: false,
             ..edit("a")
         };
-        assert_eq!(changed(&gone, "a\nb\na\n"), "b\n");
+        assert_eq!(changed(&gone, "a\nb\na \n"), "b\n");
     }
 }

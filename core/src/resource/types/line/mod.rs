@@ -37,6 +37,7 @@ properties! {
     ///             path: /etc/ssh/sshd_config
     ///             line: PermitRootLogin no
     ///             pattern: "^#?PermitRootLogin "
+    ///             before: "^Match "
     ///         - /etc/modules: {line: tun}
     /// ```
     ///

@@ -55,6 +55,14 @@ impl Lines {
         found
     }
 
+    /// The numbers of the lines with this text, and at most white space after it.
+    pub(super) fn equal_but_for_blanks(&self, text: &str) -> Vec<usize> {
+        let mut found = self.candidates(&[text.into()]);
+        let rest = |at: usize| self.get(at).strip_prefix(text.as_bytes());
+        found.retain(|at| rest(*at).is_some_and(|rest| rest.trim_ascii().is_empty()));
+        found
+    }
+
     /// The numbers of the lines that match.
     pub(super) fn matching(&self, pattern: &Pattern) -> Vec<usize> {
         let mut found = self.candidates(&pattern.literals());

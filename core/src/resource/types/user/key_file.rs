@@ -9,8 +9,8 @@ use super::key::{self, Key};
 use super::login::Login;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
-use crate::resource::Known;
 use crate::resource::system::text_file::TextFile;
+use crate::resource::{Difference, Known};
 use crate::text::{lines, path};
 use crate::value::NameMap;
 
@@ -25,6 +25,22 @@ pub(super) struct KeyFile {
 }
 
 impl KeyFile {
+    /// How many keys come and go. The file is private, so its lines are not shown.
+    pub(super) fn difference(&self, host: &dyn Host) -> Difference {
+        let keys = |file: &[u8]| -> NameMap<usize> {
+            let key = |line| Some((Key::parse(&lines::text(line))?.encoded.into(), 0));
+            lines::split(file).filter_map(key).collect()
+        };
+        let old = TextFile::at(&self.path, host).and_then(|file| file.read(host));
+        let (old, new) = (keys(&old.unwrap_or_default()), keys(&self.content));
+        let kept = old.iter().filter(|(key, _)| new.get(key).is_some()).count();
+        let (added, removed) = (new.len() - kept, old.len() - kept);
+        Difference::of_path(
+            "write",
+            &format!("{} (keys: {added} added, {removed} removed)", self.path),
+        )
+    }
+
     pub(super) fn write(&self, host: &mut dyn Host) -> Result<()> {
         if let Some((directory, attributes)) = &self.directory {
             match host.stat(directory)? {

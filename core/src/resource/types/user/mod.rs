@@ -37,7 +37,8 @@ properties! {
     ///         - ann:
     ///             groups: [wheel]
     ///             shell: /bin/ash
-    ///             authorized_keys: ["ssh-ed25519 AAAA… ann"]
+    ///             authorized_keys:
+    ///               - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHn4Zr2Qe6b9yTq1sYdK7mLx5vWc8pUf3gRi0oEa2Nbb
     ///         - backup: {system: true, locked: true, home: /var/backups}
     /// ```
     ///
@@ -230,7 +231,14 @@ impl Resource for User {
         host: &dyn Host,
     ) -> Option<Difference> {
         let state = self.observe(cx, host).ok()?;
-        Some(state.wanted.difference(&state.found, host))
+        let mut all = Vec::from([state.wanted.difference(&state.found, host)]);
+        all.extend(state.key_files.iter().map(|file| file.difference(host)));
+        all.extend(
+            state
+                .leftover
+                .map(|home| Difference::of_path("remove", &home)),
+        );
+        Some(Difference::joined(all))
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

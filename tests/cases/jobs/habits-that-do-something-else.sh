@@ -1,0 +1,17 @@
+# Manifests that are valid, but do not do what their authors expect from other tools.
+# Right: a dry run warns of each. A file whose lines end with CR alone is refused.
+warns() { applies --noop m.yaml; grep -q "$1" out.txt || fail "no warning: $1"; }
+echo '- group: [mail: {ensure: present}]' | manifest; echo 'data: {admin: no}' >>m.yaml
+warns 'write false'
+echo '- group: [staff: {ensure: absent, members: [bob]}]' | manifest
+warns 'the whole group'
+mkdir -p /etc/config; printf "config interface lan\nlist dns a\nlist dns b\n" >/etc/config/network
+echo '- uci: [network.lan.dns: {ensure: absent, values: [a]}]' | manifest
+warns 'the whole list'
+tar cf a.tar m.yaml
+echo "- archive: [/srv/a.tar: {ensure: present, url: $PWD/a.tar, checksum: 'sha256:$(sha256sum a.tar | cut -c-64)', extract_parent: /srv/a, owner: root}]" | manifest
+applies; sed -i s/root/nobody/ m.yaml
+warns 'keep their owner'
+printf 'none /srv/t tmpfs size=1m 0 0\rproc /proc proc defaults 0 0\r' >/etc/fstab
+echo '- mount: [/srv/t: {ensure: present, device: none, fstype: tmpfs}]' | manifest
+! ccm apply m.yaml && grep -q proc /etc/fstab || fail "an entry is lost"
