@@ -20,5 +20,5 @@ applies
 [ "$(cat /srv/a)" = 10.0.0.0/8 ] || fail "allowed: $(cat /srv/a)"
 sed -i '1i - exec:' roles/web/loop.jet
 stable
-grep -q 'skipped=1 stable=4' out.txt || fail "$(grep Child out.txt)"
+grep -q 'skipped=5$' out.txt || fail "$(grep Child out.txt)"
 ccm apply --render roles/web/loop.yaml >rendered.yaml; applies rendered.yaml
