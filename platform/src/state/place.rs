@@ -77,10 +77,10 @@ fn belongs_in_etc() -> bool {
     static ANSWER: OnceLock<bool> = OnceLock::new();
     *ANSWER.get_or_init(|| {
         geteuid().is_root()
-            && is_lost_at_boot("/var/lib")
+            && is_lost_at_boot("/var/lib") == Some(true)
             // The administrator may have put this one directory on a disk.
-            && is_lost_at_boot(USUAL)
-            && !is_lost_at_boot("/etc")
+            && is_lost_at_boot(USUAL) == Some(true)
+            && is_lost_at_boot("/etc") == Some(false)
             && is_writable("/etc")
     })
 }
@@ -90,12 +90,11 @@ fn is_writable(directory: &str) -> bool {
 }
 
 /// Whether a path is in RAM, or leads into `/tmp`, which can also be a compressed RAM disk.
-fn is_lost_at_boot(path: &str) -> bool {
-    let Some(real) = nearest_existing(path) else {
-        return false;
-    };
-    let magic = statfs(&real).map(|found| found.filesystem_type().0 as u64 & 0xffff_ffff);
-    real.starts_with("/tmp") || matches!(magic, Ok(TMPFS | RAMFS))
+/// `None` if the path cannot be examined.
+fn is_lost_at_boot(path: &str) -> Option<bool> {
+    let real = nearest_existing(path)?;
+    let magic = statfs(&real).ok()?.filesystem_type().0 as u64 & 0xffff_ffff;
+    Some(real.starts_with("/tmp") || matches!(magic, TMPFS | RAMFS))
 }
 
 /// The real path of a file, or of its nearest parent that exists. A symlink is followed even if its

@@ -1,5 +1,5 @@
 # A role in a folder runs its own scripts, loops over an empty list, and has a default list that its caller replaces.
-# Right: all of that works, and its stable resources are not counted as skipped.
+# Right: all of that works, and a pipe gets the counts of the reference.
 mkdir -p roles/web/bin
 printf '#!/bin/sh\necho "$2" >"/srv/$1"\n' >roles/web/bin/setup; chmod +x roles/web/bin/setup
 manifest roles/web/m.yaml <<'EOF'
