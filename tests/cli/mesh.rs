@@ -215,7 +215,12 @@ fn a_region_keeps_the_rest_of_the_file_and_its_mode_and_can_be_removed() {
             );
             let text = std::fs::read_to_string(&path).unwrap();
             let region = format!("; BEGIN ccm {path}\nv = {{{{ x }}}}\n; END ccm {path}");
-            assert!(text.contains(&region), "{text}");
+            let end = if before.contains("\r\n") {
+                "\r\n"
+            } else {
+                "\n"
+            };
+            assert!(text.contains(&region.replace('\n', end)), "{text}");
             assert!(
                 if position == "start" {
                     text.ends_with(before)
