@@ -222,9 +222,12 @@ pub fn may_exceed(text: &str, most: usize) -> bool {
     }
     let mut count = 1;
     text.as_bytes().chunks(4096).any(|chunk| {
-        for byte in chunk {
-            count += usize::from(begins[usize::from(*byte)]);
+        let of = |byte: u8| usize::from(begins[usize::from(byte)]);
+        let (groups, rest) = chunk.as_chunks();
+        for &[a, b, c, d] in groups {
+            count += of(a) + of(b) + of(c) + of(d);
         }
+        count += rest.iter().copied().map(of).sum::<usize>();
         count > most / 3
     })
 }

@@ -14,6 +14,15 @@ pub(super) fn is_break(byte: u8) -> bool {
     matches!(byte, b'\n' | b'\r')
 }
 
+/// Whether one of eight bytes is at most a carriage return. Subtracting sets the high bit of such a
+/// byte, so one subtraction tests all of them (SWAR).
+#[inline]
+fn may_have_break(bytes: [u8; 8]) -> bool {
+    let each = |byte| u64::from_le_bytes([byte; 8]);
+    let word = u64::from_le_bytes(bytes);
+    word.wrapping_sub(each(b'\r' + 1)) & !word & each(0x80) != 0
+}
+
 /// `,[]{}`
 #[inline]
 pub(super) fn is_flow_indicator(byte: u8) -> bool {
@@ -77,6 +86,9 @@ impl Events<'_> {
         let pair = self.peek(0) == b'\r' && self.bytes.get(self.at + 1) == Some(&b'\n');
         self.at = (self.at + 1 + usize::from(pair)).min(self.bytes.len());
         self.line = self.at;
+        while self.bytes.get(self.at..self.at + 4) == Some(b"    ") {
+            self.at += 4;
+        }
         while self.bytes.get(self.at) == Some(&b' ') {
             self.at += 1;
         }
@@ -108,6 +120,11 @@ impl Events<'_> {
 
     /// Skips to the end of the line.
     pub(super) fn skip_to_break(&mut self) {
+        let (words, _) = self.bytes.get(self.at..).unwrap_or(&[]).as_chunks();
+        self.at += 8 * words
+            .iter()
+            .take_while(|word| !may_have_break(**word))
+            .count();
         let rest = self.bytes.get(self.at..).unwrap_or(&[]);
         self.at += rest
             .iter()
