@@ -207,6 +207,11 @@ impl Machine {
             .env("HOME", "/root")
             .output()
             .unwrap();
-        String::from_utf8(output.stdout).unwrap()
+        // The pages assume a machine with cron, which the tests do not install.
+        let printed = String::from_utf8(output.stdout).unwrap();
+        let lines = printed.split_inclusive('\n');
+        lines
+            .filter(|line| !line.contains("no cron daemon is installed"))
+            .collect()
     }
 }

@@ -68,8 +68,8 @@ properties! {
         password: Option<Text>,
         /// the SHA-256 checksum that it must have
         checksum: Option<Digest>,
-        /// the largest download that is accepted, as 500M (default: 4G, or less if that would fill
-        /// the disk)
+        /// the largest download that is accepted, such as 500M (default: 4G, or less if that would
+        /// fill the disk)
         max_size: Option<Size>,
         /// the directory to unpack it into
         #[flag("extract")]
@@ -87,7 +87,7 @@ properties! {
         owner: Option<Text>,
         /// the group, by name or number
         group: Option<Text>,
-        /// permission bits of the archive, as 0644 (default: 0600 for a new one)
+        /// permission bits of the archive, such as 0644 (default: 0600 for a new one)
         mode: Option<Mode>,
     }
 }

@@ -73,14 +73,14 @@ properties! {
         /// more headers for the web server of the source
         #[secret]
         headers: Option<Map>,
-        /// the largest source that is accepted from a server, as 500M (default: 4G, or less if that
-        /// would fill the disk)
+        /// the largest source that is accepted from a server, such as 500M (default: 4G, or less if
+        /// that would fill the disk)
         max_size: Option<Size>,
         /// a user, by name or number
         owner: Option<Text>,
         /// a group, by name or number
         group: Option<Text>,
-        /// permission bits, as 0644. Directories also get x where they have r or w. With recurse,
+        /// permission bits, such as 0644. Directories also get x where they have r or w. With recurse,
         /// programs get x where they have r; if mode is left out, all modes of the source are kept
 /// (setuid and setgid of a file only if the copy has the same owner and group, and no other user
 /// can replace the source)
