@@ -58,7 +58,7 @@ impl Edit<'_> {
             return Ok(all.into_iter().map(|at| (at, Patch::Remove)).collect());
         }
         let wanted = self.line.unwrap_or_default();
-        let equal = file.equal(wanted);
+        let (found, equal) = self.in_scope(found, file.equal(wanted), file);
         if found.is_empty() && equal.is_empty() && !self.backrefs {
             return Ok([(self.new_place(file), Patch::InsertBefore(wanted.into()))].into());
         }
@@ -98,6 +98,7 @@ impl Edit<'_> {
     /// A line that matches, is not a comment, and stays although it is not the wanted one.
     pub(super) fn rival(&self, file: &Lines) -> Option<usize> {
         let (found, equal) = (file.matching(self.pattern?), file.equal(self.line?));
+        let (found, equal) = self.in_scope(found, equal, file);
         let chosen = self.choose(found.clone(), &equal, file);
         let stays = |at: &usize| {
             chosen
@@ -109,6 +110,33 @@ impl Edit<'_> {
             .into_iter()
             .filter(stays)
             .find(|at| !is_comment(file.get(*at)))
+    }
+
+    /// The matching and the right lines, without those of a later part of the file: from `before`
+    /// on, or from a `Match` of sshd on. A setting there must not win over the general one.
+    fn in_scope(
+        &self,
+        mut found: Vec<usize>,
+        mut equal: Vec<usize>,
+        file: &Lines,
+    ) -> (Vec<usize>, Vec<usize>) {
+        if self.matches != Choice::Active || found.len() + equal.len() < 2 || found == equal {
+            return (found, equal);
+        }
+        let ends = match self.place {
+            Insertion::Before(pattern) => file.matching(pattern),
+            Insertion::Start | Insertion::End | Insertion::After(_) => {
+                Pattern::new(r"^\s*[Mm]atch\s").map_or(Vec::new(), |it| file.matching(&it))
+            }
+        };
+        if let Some(end) = ends
+            .first()
+            .filter(|end| found.first().is_some_and(|at| at < end))
+        {
+            found.retain(|at| at < end);
+            equal.retain(|at| at < end);
+        }
+        (found, equal)
     }
 
     /// The lines to replace, of those that match. `equal` has the lines that are right already.

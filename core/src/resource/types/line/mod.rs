@@ -41,8 +41,9 @@ properties! {
     ///         - /etc/modules: {line: tun}
     /// ```
     ///
-    /// A comment starts with `#`, `;`, `//` or `-- `. A symlink is followed if only root or the user
-    /// of ccm could have made it.
+    /// A comment starts with `#`, `;`, `//` or `-- `. By default, a match above `before` or above a
+    /// `Match` block of sshd wins over any below. A symlink is followed if only root or the user of
+    /// ccm could have made it.
     pub struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,
