@@ -8,3 +8,6 @@ manifest <<'M'
 M
 applies; stable
 [ "$(grep dns /etc/config/network | xargs)" = 'list dns b list dns c' ] || fail "$(cat /etc/config/network)"
+printf "config interface lan\noption dns 'a b'\n" >/etc/config/network
+applies; stable
+grep -q "option dns 'b c'" /etc/config/network || fail "$(cat /etc/config/network)"

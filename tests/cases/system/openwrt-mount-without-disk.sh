@@ -7,11 +7,16 @@ install /bin/true /sbin/block; printf '# mine\nexit 0\n' | tee before >/etc/rc.l
 manifest <<'M'
 - mount:
     - "/srv/it's $here": {ensure: present, device: none, fstype: tmpfs}
+    - /opt/a/b: {ensure: present, device: none, fstype: tmpfs}
+    - /opt/a: {ensure: present, device: none, fstype: tmpfs}
     - /srv/usb: {ensure: present, device: UUID=12-ab, options: "defaults,nofail,noatime"}
 M
 applies; stable
 grep -q "uuid '12-ab'" /etc/config/fstab && grep -q "options 'noatime'" /etc/config/fstab || fail "$(cat /etc/config/fstab)"
 busybox sh /etc/rc.local; mountpoint -q "/srv/it's \$here" || fail "not mounted at boot"
+mountpoint -q /opt/a/b || fail "a mount hides the one below it"
+echo '- mount: [/srv/usb: {ensure: present, device: UUID=34}]' | manifest other.yaml
+applies --noop other.yaml; grep -q 'noatime in /etc/config/fstab' out.txt || fail "options are dropped without a warning"
 sed -i s/present/absent/ m.yaml
 applies; stable
 cmp before /etc/rc.local && ! grep -q usb /etc/config/fstab || fail "still mounted at boot"

@@ -222,24 +222,28 @@ impl Uci {
     }
 
     /// The current list with the values of this resource, or without them.
-    fn merged(&self, current: &[(&str, &str)]) -> Vec<String> {
-        let current = current.iter().map(|(_, value)| *value);
+    fn merged(&self, current: &[(&str, &str)]) -> Setting {
+        // OpenWrt also takes the words of an option as a list.
+        let (old, is_option): (Vec<&str>, _) = match current {
+            [("option", words)] => (words.split_ascii_whitespace().collect(), true),
+            _ => (current.iter().map(|(_, value)| *value).collect(), false),
+        };
         let given = self.values.iter().map(|value| &**value);
         let mut done = NameMap::default();
         if self.ensure == Ensure::Absent {
             done = given.clone().map(|value| (value.into(), 0_usize)).collect();
         }
         let is_first = |value: &&str| done.insert((*value).into(), 0).is_none();
-        current
-            .chain(given)
-            .filter(is_first)
-            .map(Into::into)
-            .collect()
+        let new: Vec<&str> = old.iter().copied().chain(given).filter(is_first).collect();
+        if is_option && (old.len() > 1 || new == old) && !new.iter().any(|it| it.contains(' ')) {
+            return Setting::Option(new.join(" "));
+        }
+        Setting::List(new.into_iter().map(Into::into).collect())
     }
 
     fn setting(&self, current: &[(&str, &str)]) -> Result<Setting> {
         let setting = match (self.ensure, &self.value) {
-            (_, None) if !self.only_values => Setting::List(self.merged(current)),
+            (_, None) if !self.only_values => self.merged(current),
             (Ensure::Absent, _) => Setting::NONE,
             (Ensure::Present, Some(value)) => Setting::Option(value.0.to_string()),
             (Ensure::Present, None) => {

@@ -86,7 +86,7 @@ pub(super) fn set(old: &[u8], names: &[String], wanted: Option<&Entry>) -> Vec<u
 }
 
 /// Whether a path is below a directory. Nothing counts as below `/`, which the kernel mounts.
-fn is_below(path: &str, directory: &str) -> bool {
+pub(super) fn is_below(path: &str, directory: &str) -> bool {
     path.strip_prefix(directory)
         .is_some_and(|rest| rest.starts_with('/'))
 }

@@ -187,6 +187,12 @@ impl Resource for Mount {
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let is_replaced = seen.file && self.ensure != Ensure::Absent;
+        if is_replaced
+            && !cx.common.gives("options")
+            && let Some(lost) = openwrt::lost_options(&cx.common.name, cx.known, host)
+        {
+            return [lost].into();
+        }
         let Some(old) = is_replaced.then(|| self.boot(cx, host).ok()?.old).flatten() else {
             return Vec::new();
         };

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{live, options};
+use super::{fstab, live, options};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Known;
@@ -53,6 +53,16 @@ pub(super) fn plan<'a>(
     edits.add_if_needed(script, Box::new(edit), host)
 }
 
+/// A warning if the default would replace the options that a disk has.
+pub(super) fn lost_options(path: &str, known: &Known, host: &dyn Host) -> Option<String> {
+    let config = UciFile::read("fstab", known, host).ok()?.config;
+    let section = config.find(Selector::ByOption("mount", "target", path))?;
+    let old = options::redacted(config.value(section, "options")?);
+    Some(format!(
+        "options is not given, so defaults replaces {old} in /etc/config/fstab"
+    ))
+}
+
 /// The option by which `block` finds a disk, and its value.
 fn disk(device: &str) -> Option<(&'static str, &str)> {
     match device.split_once('=') {
@@ -95,9 +105,18 @@ fn command(entry: &Entry) -> String {
 /// The script with the command for a mount point, or without one.
 fn with_command(old: &[u8], path: &str, command: Option<&str>) -> Vec<u8> {
     let key_of = |line: &str| Some(line.rsplit_once(MARK)?.1.into());
-    let before_exit = lines::split(old).take_while(|line| !line.starts_with(b"exit"));
-    let (reached, rest) = old.split_at(before_exit.map(<[u8]>::len).sum());
-    [&entries::set(reached, key_of, path, command), rest].concat()
+    // The command must be reached, and must not hide a mount below its own.
+    let is_too_late = |line: &[u8]| {
+        let is_child = |point: String| fstab::is_below(&point, path);
+        line.starts_with(b"exit") || key_of(&lines::text(line)).is_some_and(is_child)
+    };
+    let early = lines::split(old).take_while(|line| !is_too_late(line));
+    let (early, late) = old.split_at(early.map(<[u8]>::len).sum());
+    [
+        entries::set(early, key_of, path, command),
+        entries::set(late, key_of, path, None),
+    ]
+    .concat()
 }
 
 const BLOCK: &str = "/sbin/block";
