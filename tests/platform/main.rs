@@ -236,7 +236,7 @@ fn a_directory_swapped_for_a_link_leads_nobody_astray() {
 
 #[test]
 #[ignore = "needs root"]
-fn a_replaced_file_keeps_its_owner_and_a_new_owner_keeps_special_bits() {
+fn a_replaced_file_keeps_its_owner_and_a_new_owner_loses_setuid() {
     let folder = Folder::new();
     let path = folder.file("tool", "old");
     chown(&path, Some(SOMEBODY), Some(SOMEBODY)).unwrap();
@@ -257,7 +257,7 @@ fn a_replaced_file_keeps_its_owner_and_a_new_owner_keeps_special_bits() {
             },
         )
         .unwrap();
-    assert_eq!(seen(&path), (0, SOMEBODY, 0o4755));
+    assert_eq!(seen(&path), (0, SOMEBODY, 0o755));
 }
 
 #[test]
