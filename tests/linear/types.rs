@@ -86,8 +86,10 @@ fn converged(resource: &str, n: usize) -> (Case, Memory) {
     for program in ["apt-get", "apt-cache", "dpkg-query", "crond"] {
         host = host.with_command(&format!("/usr/bin/{program}"), Reply::exits(1));
     }
-    for folder in numbered("/etc/service/s@\n", n).lines() {
-        host.place_directory(folder);
+    if resource.starts_with("service") {
+        for folder in numbered("/etc/service/s@\n", n).lines() {
+            host.place_directory(folder);
+        }
     }
     case.run(Mode::default(), &mut host).expect("a first run");
     (case, host)

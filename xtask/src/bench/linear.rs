@@ -15,6 +15,8 @@ const MOST: f64 = 2.2;
 /// If twice the input costs less, the work does not depend on the input, and the test shows
 /// nothing.
 const LEAST: f64 = 1.5;
+/// The work of this function of the C library depends on what earlier tests have freed.
+const FREE_BLOCK_SEARCH: &str = "_int_malloc";
 /// A quadratic test. It must be found.
 const CONTROL: &str = "control: ";
 
@@ -30,7 +32,7 @@ pub fn run() -> Outcome {
     // callgrind writes a file each time the function returns: counts.1, counts.2 and so on.
     let runner = format!(
         "target.'cfg(all())'.runner='valgrind --tool=callgrind --toggle-collect=linear::counted \
-         --dump-after=linear::counted --callgrind-out-file={}'",
+         --dump-after=linear::counted --compress-strings=no --callgrind-out-file={}'",
         counts.display()
     );
     let mut test = shell::cargo_for_tests("test");
@@ -45,7 +47,8 @@ pub fn run() -> Outcome {
         let total = text
             .lines()
             .find_map(|line| line.strip_prefix("totals: ")?.trim().parse().ok());
-        total.with_context(|| format!("{path}: no total"))
+        let total: f64 = total.with_context(|| format!("{path}: no total"))?;
+        Ok(total - own_cost(&text, FREE_BLOCK_SEARCH))
     };
     let mut worse = Vec::new();
     let mut ratios = Vec::new();
@@ -79,4 +82,19 @@ pub fn run() -> Outcome {
         ratios.len()
     );
     Ok(fs::remove_dir_all(&folder)?)
+}
+
+/// The instructions of a function in a file of callgrind, without those of its calls.
+fn own_cost(counts: &str, function: &str) -> f64 {
+    let (mut is_inside, mut is_of_call, mut sum) = (false, false, 0.0);
+    for line in counts.lines() {
+        if let Some(name) = line.strip_prefix("fn=") {
+            is_inside = name == function;
+        } else if is_inside && !is_of_call && !line.starts_with(char::is_alphabetic) {
+            let cost = line.split(' ').nth(1).and_then(|cost| cost.parse().ok());
+            sum += cost.unwrap_or(0.0);
+        }
+        is_of_call = line.starts_with("calls=");
+    }
+    sum
 }

@@ -123,10 +123,10 @@ fn paragraphs(text: &str, names: &[Text]) -> NameMap<Reported> {
 }
 
 fn lines(text: &str, names: &[Text], init: &Init) -> NameMap<Reported> {
+    let lines = by_word(text, 1);
     let report = |name: &Text| {
-        let is_about_it = |line: &&str| line.split(' ').nth(1) == Some(&*format!("{name}:"));
         let output = Output {
-            stdout: text.lines().find(is_about_it)?.into(),
+            stdout: lines.get(&format!("{name}:"))?.as_bytes().into(),
             ..Output::default()
         };
         init.runs.answer(name, &output)
@@ -140,9 +140,9 @@ fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> NameMap<Re
     if !matches!(host.stat_target("/run/openrc/softlevel"), Ok(Some(_))) {
         return NameMap::default();
     }
+    let lines = by_word(text, 0);
     let report = |name: &Text| {
-        let is_about_it = |line: &&str| line.split_whitespace().next() == Some(&**name);
-        let (_, state) = text.lines().find(is_about_it)?.rsplit_once('[')?;
+        let (_, state) = lines.get(name)?.rsplit_once('[')?;
         let script = host.read(&format!("{SCRIPTS}/{name}"), MAX_SCRIPT).ok()?;
         let script = String::from_utf8_lossy(&script);
         let is_usual =
@@ -151,6 +151,14 @@ fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> NameMap<Re
         init.runs.named(state)
     };
     each(names, report)
+}
+
+/// The lines of a text by one of their words. Of several, the first counts.
+fn by_word(text: &str, at: usize) -> NameMap<&str> {
+    let lines = text.lines().rev();
+    lines
+        .filter_map(|line| Some((line.split_whitespace().nth(at)?.into(), line)))
+        .collect()
 }
 
 fn object(text: &str, names: &[Text]) -> NameMap<Reported> {
