@@ -243,6 +243,10 @@ impl<'a> Sandbox<'a> {
         let mut script = String::new();
         if self.options.private_run {
             script += "/bin/mount -t tmpfs -o mode=0755 tmpfs /run || exit 99\n";
+            // Runs that do not share the lock must not share the state.
+            let state = quote(&self.base.join("var-lib-ccm").to_string_lossy());
+            script += &format!("/bin/mkdir -p -m 700 {state} /var/lib/ccm\n");
+            script += &format!("/bin/mount --bind {state} /var/lib/ccm || exit 99\n");
         }
         let Some(mounts) = &step.mounts else {
             return script + "exec \"$@\"";
