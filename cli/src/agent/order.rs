@@ -23,7 +23,7 @@ pub(crate) struct Settings {
     pub(crate) context: Option<String>,
     pub(crate) level: Option<Level>,
     /// The directory with the default cache; `None` for the usual state directory. An agent keeps
-    /// the one that it has started with.
+    /// this directory until it restarts.
     pub(crate) state: Option<String>,
 }
 

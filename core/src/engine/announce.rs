@@ -1,4 +1,4 @@
-//! Tells the resources of a run which paths a manifest is about to manage.
+//! Records the paths that a manifest manages, before its resources run.
 
 use super::step::is_managed;
 use super::{Note, Plan, Run, Stage};

@@ -1,5 +1,5 @@
-//! Finds consecutive resources that can be changed in one step, as several packages, and tells
-//! each package of the others.
+//! Finds consecutive resources that can be changed in one step, such as packages, and records
+//! all packages of the manifest.
 
 use alloc::vec::Vec;
 use core::time::Duration;

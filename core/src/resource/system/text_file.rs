@@ -145,7 +145,7 @@ impl TextFile {
             make_parents(path, &Attributes::of_mode(0o755), host)?;
             self.attributes
         };
-        // Whoever can read a file can hold its lock, and must not be able to prevent a change.
+        // Any reader of the file can hold its lock, so a timeout is only a warning.
         let lock = host.lock_file(path).unwrap_or_else(|error| {
             warnings.push(format!("{error}; it was changed without the lock"));
             None

@@ -107,7 +107,7 @@ fn bucket(sequence: &[u8], size: usize) -> usize {
 }
 
 const SEQUENCE: usize = 4;
-/// So many searches cost less than the index.
+/// The number of searches after which a file gets its index.
 const WITHOUT_INDEX: usize = 16;
 
 #[cfg(test)]

@@ -30,7 +30,7 @@ pub(super) enum Database {
 /// The keys of name, version, architecture, status, provided names and replaced names.
 pub(super) type Keys = [&'static str; 6];
 
-/// What is known of the packages of a manager between two commands that make changes.
+/// The state of a manager's packages, valid until the next command that makes changes.
 #[derive(Debug)]
 pub(super) struct Snapshot {
     pub(super) manager: &'static Manager,

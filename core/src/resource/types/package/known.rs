@@ -33,7 +33,7 @@ pub struct Known {
 #[derive(Debug, Default)]
 struct Entry {
     declared: Option<Declared>,
-    /// Whether a resource of this name has had its turn.
+    /// Whether a resource of this name has run.
     is_reported: bool,
     /// The change that was begun before the turn of its resource.
     early: Option<Verb>,
@@ -64,7 +64,7 @@ impl Known {
         });
     }
 
-    /// Records that a resource has had its turn.
+    /// Records that a resource has run.
     pub(crate) fn finish(&self, common: &Arc<Common>, is_skipped: bool) {
         self.update(&common.name, &mut |entry| {
             if !is_skipped {
@@ -93,7 +93,7 @@ impl Known {
             .collect()
     }
 
-    /// Whether a manifest wants a package of this very name.
+    /// Whether a manifest wants a package with exactly this name.
     pub(super) fn wants(&self, name: &str) -> bool {
         let entries = self.entries.borrow();
         let declared = entries.get(name).and_then(|entry| entry.declared.as_ref());
