@@ -6,6 +6,11 @@ use core::cell::Cell;
 use crate::error::{Error, Result};
 use crate::value::{Text, Value};
 
+/// The variable with an entry of `each`.
+pub(crate) const ITEM: &str = "Item";
+/// The variable with the key or the index of that entry.
+pub(crate) const KEY: &str = "Key";
+
 /// The environment of an evaluation. It is the same for all three languages.
 #[derive(Clone, Copy)]
 pub struct Scope<'a> {

@@ -4,6 +4,7 @@
 
 mod checks;
 mod dry_runs;
+mod each;
 mod events;
 mod functions;
 mod machine;

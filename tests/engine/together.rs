@@ -91,6 +91,15 @@ fn missing_packages_are_installed_in_one_transaction() {
 }
 
 #[test]
+fn the_packages_of_each_share_a_transaction() {
+    let mut host = debian(&[]).with_command("apt-get install * a b c", installs(&["a", "b", "c"]));
+    let each = "each: [a, b, c], name: '{{ Item }}', ensure: present, require: ['file#/etc/*']";
+    let told = run(&packages(&[each]), &mut host);
+    assert_eq!(told.lines.len(), 3);
+    assert_eq!(installed(&host), ["a b c"]);
+}
+
+#[test]
 fn after_a_failed_transaction_the_error_belongs_to_the_right_package() {
     let refused = || Reply::exits(100).with_stderr("E: Unable to locate package b\n");
     let mut host = debian(&[])

@@ -88,10 +88,12 @@ fn manifests(kind: &Type, property: &Property, value: &str, data: &str) -> [Stri
     })
 }
 
+/// All properties but those that make several resources of one.
 fn all() -> impl Iterator<Item = (&'static Type, &'static Property)> {
     TYPES
         .iter()
         .flat_map(|kind| kind.properties().map(move |property| (kind, property)))
+        .filter(|(_, property)| !property.name.starts_with("each"))
 }
 
 fn is_text(property: &Property) -> bool {

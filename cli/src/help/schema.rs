@@ -210,6 +210,10 @@ fn styles(kind: &Type) -> Value {
 
 fn of_property(property: &Property) -> Value {
     let mut schema = of(property.schema);
+    if property.name == "each" {
+        let types = ["array", "object", "string", "null"].map(Value::from);
+        schema.insert("type", types.to_vec());
+    }
     schema.insert("description", property.about.trim());
     if let Some(default) = (property.default)() {
         schema.insert("default", default);

@@ -64,9 +64,15 @@ impl Request {
             item.as_map()
                 .is_none_or(|map| map.get("defaults").is_none())
         };
-        if let Some(items) = properties.as_list()
-            && items.iter().filter(is_named).count() > 1
-        {
+        let items = properties.as_list().unwrap_or_default();
+        let named = items.iter().filter_map(Value::as_map).flat_map(Map::iter);
+        let mut bodies = named.map(|(_, body)| body).chain([properties]);
+        if bodies.any(|body| body.as_map().is_some_and(|map| map.get("each").is_some())) {
+            return Err(Error::invalid(
+                "each is only for manifests: a request has one resource",
+            ));
+        }
+        if items.iter().filter(is_named).count() > 1 {
             return Err(Error::invalid("multiple resources found"));
         }
         Ok(Self {
@@ -137,6 +143,7 @@ mod tests {
         assert!(Request::read("").is_err() && Request::read("protocol: x.y").is_err());
         assert!(refusal("").contains("missing type"));
         assert!(refusal("type: exec").contains("missing properties"));
+        assert!(refusal("type: exec\nproperties: {name: a, each: []}").contains("each"));
         assert!(refusal("type: zz\nproperties: {}").contains("zz"));
         assert!(refusal("type: exec\nproperties: [a: {}, b: {}]").contains("multiple"));
     }

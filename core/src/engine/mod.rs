@@ -24,6 +24,7 @@
 
 mod announce;
 pub mod api;
+mod each;
 mod ending;
 pub mod event;
 mod forecast;
@@ -35,6 +36,7 @@ mod mode;
 mod nested;
 mod pending;
 pub mod plan;
+mod references;
 mod register;
 mod rendered;
 mod secrets;
@@ -42,6 +44,7 @@ pub mod session;
 mod step;
 pub mod summary;
 mod together;
+mod wildcard;
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -241,6 +244,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
             let rest = plan.resources.get(at..).unwrap_or_default();
             group = together::prepare(rest, plan, run, stage);
         }
+        stage.session.follow_wildcards(resource, run);
         let mut event = step::take(resource, plan, run, stage);
         group.finish(resource, &mut event, stage.session);
         unchecked = if event.outcome == Outcome::default() {

@@ -14,7 +14,8 @@
 //! A run without changes does not write.
 //!
 //! The subscriptions in a child manifest are only known when that has been read. Until then, its
-//! `apply` counts as a subscriber of everything.
+//! `apply` counts as a subscriber of everything. What a `*` matches is only known at the turn of
+//! the subscriber. Until then, every change is kept.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -24,10 +25,10 @@ use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
-use super::{Plan, Run};
+use super::{Plan, Run, wildcard};
 use crate::error::Result;
 use crate::host::Files;
-use crate::resource::{Common, Ready, Reference, Type};
+use crate::resource::{Common, Planned, Ready, Reference, Type};
 use crate::span::Source;
 use crate::text::hex;
 use crate::text::secret::hide_user_info;
@@ -54,6 +55,8 @@ pub(super) struct Pending {
     subscribers: NameMap<Vec<Text>>,
     /// The `apply` resources whose manifests have not been read.
     unread: Vec<Text>,
+    /// How many subscribers with `*` are still to have their turn.
+    wildcards: usize,
     /// How many refreshes were written down.
     refreshes: u32,
 }
@@ -156,8 +159,8 @@ impl Pending {
         result
     }
 
-    /// Whether a resource must be refreshed because of an earlier run.
-    pub(super) fn is_due(&self, resource: &Ready) -> bool {
+    /// Whether a resource that follows these others must be refreshed because of an earlier run.
+    pub(super) fn is_due(&self, resource: &Ready, followed: &[Reference]) -> bool {
         if self.left.is_empty() {
             return false;
         }
@@ -166,7 +169,30 @@ impl Pending {
             let mut found = self.left.iter().filter_map(|(_, changes)| changes.get(&of));
             found.any(|due| due.has(&id))
         };
-        resource.common.subscribe.iter().map(name).any(is_due)
+        followed.iter().map(name).any(is_due)
+    }
+
+    /// The changes of earlier runs that match a reference with `*`.
+    pub(super) fn left_matching<'a>(&'a self, pattern: &'a str) -> impl Iterator<Item = &'a Text> {
+        let left = self.left.iter();
+        left.flat_map(move |(_, changes)| wildcard::matching(changes, pattern))
+    }
+
+    pub(super) fn has_wildcard(common: &Common) -> bool {
+        let mut references = common.subscribe.iter();
+        references.any(|to| wildcard::is_in(to.as_str()))
+    }
+
+    /// Adds the subscriptions of a resource with `*`.
+    pub(super) fn follow(&mut self, resource: &Planned, followed: &[Reference]) {
+        if self.directory.is_none() {
+            return;
+        }
+        self.wildcards = self.wildcards.saturating_sub(1);
+        let id = Text::from(resource.id());
+        for to in followed {
+            self.subscribers.or_default(&name(to)).push(id.clone());
+        }
     }
 
     /// Reads the subscriptions of a manifest that is about to run.
@@ -175,12 +201,17 @@ impl Pending {
             return;
         }
         let mut subscribers: NameMap<Vec<Text>> = NameMap::default();
-        let mut unread = Vec::new();
+        let (mut unread, mut wildcards) = (Vec::new(), Vec::new());
         // A dry run refreshes nothing, and neither do health checks.
         let resources = plan.resources.iter().filter(|_| run.mode.changes());
         for resource in resources {
             if resource.kind.name == "apply" {
                 unread.push(resource.id().into());
+            }
+            if Self::has_wildcard(&resource.common) {
+                self.wildcards += 1;
+                wildcards.push(resource.id().into());
+                continue;
             }
             for to in &resource.common.subscribe {
                 let known = subscribers.or_default(&name(to));
@@ -188,7 +219,8 @@ impl Pending {
             }
         }
         if let Some(within) = &run.within {
-            self.read_child(&["apply#", within].concat(), &subscribers, &unread);
+            wildcards.extend_from_slice(&unread);
+            self.read_child(&["apply#", within].concat(), &subscribers, &wildcards);
         }
         self.unread.extend(unread);
         for (of, found) in subscribers.iter() {
@@ -196,8 +228,9 @@ impl Pending {
         }
     }
 
-    /// The subscribers in a child manifest take the place of its `apply`.
-    fn read_child(&mut self, apply: &str, subscribers: &NameMap<Vec<Text>>, unread: &[Text]) {
+    /// The subscribers in a child manifest take the place of its `apply`. What the `open` ones
+    /// follow is not known yet.
+    fn read_child(&mut self, apply: &str, subscribers: &NameMap<Vec<Text>>, open: &[Text]) {
         if let Some(at) = self.unread.iter().position(|unread| &**unread == apply) {
             self.unread.swap_remove(at);
         }
@@ -207,7 +240,7 @@ impl Pending {
                 && waiting.remove(apply)
             {
                 let found = subscribers.get(of).into_iter().flatten();
-                waiting.extend(found.chain(unread).cloned());
+                waiting.extend(found.chain(open).cloned());
             }
             (of.clone(), due)
         };
@@ -226,7 +259,7 @@ impl Pending {
         plan: &Plan,
         files: &mut dyn Files,
     ) -> Result<()> {
-        if self.subscribers.is_empty() && self.unread.is_empty() {
+        if self.subscribers.is_empty() && self.unread.is_empty() && self.wildcards == 0 {
             return Ok(());
         }
         let mut names = names(resource.kind, &resource.common);
@@ -257,7 +290,7 @@ impl Pending {
     }
 
     fn is_followed(&self, name: &Text) -> bool {
-        !self.unread.is_empty() || self.subscribers.get(name).is_some()
+        self.wildcards > 0 || !self.unread.is_empty() || self.subscribers.get(name).is_some()
     }
 
     /// Forgets the latest change, as it failed and the resource is as it was.
@@ -274,6 +307,7 @@ impl Pending {
     pub(super) fn done(
         &mut self,
         resource: &Ready,
+        followed: &[Reference],
         met: &Met<'_>,
         files: &mut dyn Files,
     ) -> Result<()> {
@@ -282,7 +316,7 @@ impl Pending {
         }
         let id = Text::from(resource.id());
         let mut is_first = false;
-        for of in resource.common.subscribe.iter().map(name) {
+        for of in followed.iter().map(name) {
             if let Some(done) = self.changed.get_mut(&of) {
                 is_first |= done.insert(id.clone());
             }
@@ -339,6 +373,9 @@ impl Pending {
 
     /// Who is still to follow a change of this manifest; `None` if everybody has.
     fn rest(&self, of: &Text, due: Due, is_lost: bool, met: &Met<'_>) -> Option<Due> {
+        if self.wildcards > 0 {
+            return Some(due);
+        }
         let known = self.subscribers.get(of).into_iter().flatten();
         let known = known.chain(&self.unread).cloned();
         let (waiting, done): (BTreeSet<Text>, BTreeSet<Text>) = known.partition(|id| due.has(id));

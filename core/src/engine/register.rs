@@ -19,6 +19,7 @@ const PROPERTY: &str = "register_when_stable";
 /// # Errors
 /// If a template fails, or an entry is not valid.
 pub(super) fn entries(common: &Common, env: &Env<'_>) -> Result<Vec<Entry>> {
+    let env = common.env(env);
     let read = |written: &Value| {
         let members = written.as_map().map(|map| env.expand_members(map));
         Entry::read(&members.transpose()?.map_or(Value::Null, Value::Map))

@@ -19,19 +19,22 @@ use super::id::EventId;
 use super::key::Key;
 use super::pending::Pending;
 use super::summary::Summary;
+use super::{Run, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
-use crate::resource::{Known, Ready, Reference};
+use crate::resource::{Known, Planned, Ready, Reference};
 use crate::span::Source;
 use crate::text::secret::{Secrets, hide_credentials, hide_user_info};
-use crate::value::Text;
 use crate::value::json::{self, JsonStyle};
+use crate::value::{NameMap, Text};
 
 /// What later resources and the summary need to know of earlier events.
 #[derive(Debug, Default)]
 pub struct Session {
     /// The latest event of each resource, by name and by alias.
     latest: BTreeMap<Key, Past>,
+    /// `type#name` of the resources that have changed or failed. A `*` can ignore all others.
+    notable: NameMap<()>,
     /// Counts all events.
     summary: Summary,
     /// Counts the events of this process.
@@ -235,6 +238,12 @@ impl Session {
             let named = self.latest.get(&alias).is_some_and(|known| known.named);
             self.latest.insert(alias, past(named));
         }
+        if record.outcome.changed || !record.is_met() {
+            for name in [&record.name].into_iter().chain(&record.alias) {
+                let name = [&record.kind, "#", name].concat();
+                self.notable.insert(name.into(), ());
+            }
+        }
         let first = !known.is_some_and(|known| known.named);
         self.summary.unique += u64::from(first);
         first
@@ -267,6 +276,46 @@ impl Session {
         self.past(reference).is_some()
     }
 
+    fn is_wildcard(&self, reference: &Reference) -> bool {
+        wildcard::is_in(reference.as_str()) && !self.knows(reference)
+    }
+
+    /// Replaces each reference with `*` by the earlier resources that match and can have an effect:
+    /// they have changed or failed, or a refresh is due for them.
+    pub(super) fn named<'a>(&self, references: &'a [Reference]) -> Cow<'a, [Reference]> {
+        if !references.iter().any(|it| self.is_wildcard(it)) {
+            return references.into();
+        }
+        let mut named = Vec::new();
+        for reference in references {
+            if !self.is_wildcard(reference) {
+                named.push(reference.clone());
+                continue;
+            }
+            let pattern = reference.as_str();
+            let due = self.pending.left_matching(pattern);
+            let due = due.filter(|name| self.notable.get(name).is_none());
+            let names = wildcard::matching(&self.notable, pattern).chain(due);
+            let found = names.filter_map(|name| Reference::parse(name.clone()));
+            named.extend(found.filter(|found| self.knows(found)));
+        }
+        named.into()
+    }
+
+    /// Whether an event that cannot be read may be a change that a `*` matches.
+    pub(super) fn may_hide_change(&self, references: &[Reference]) -> bool {
+        self.unreadable.is_some() && references.iter().any(|it| self.is_wildcard(it))
+    }
+
+    /// Tells the refreshes that are due what a subscriber with `*` follows, now that its turn has
+    /// come.
+    pub(super) fn follow_wildcards(&mut self, resource: &Planned, run: &Run) {
+        if run.mode.changes() && Pending::has_wildcard(&resource.common) {
+            let named = self.named(&resource.common.subscribe);
+            self.pending.follow(resource, &named);
+        }
+    }
+
     /// Whether a `require` is met: the resource ran and did not fail.
     ///
     /// # Errors
@@ -296,9 +345,9 @@ impl Session {
     /// # Errors
     /// When the refreshes that are due cannot be written.
     pub(super) fn done(&mut self, resource: &Ready, files: &mut dyn Files) -> Result<()> {
-        let latest = &self.latest;
+        let (latest, named) = (&self.latest, self.named(&resource.common.subscribe));
         let met = |name: &str| met(latest, name);
-        self.pending.done(resource, &met, files)
+        self.pending.done(resource, &named, &met, files)
     }
 
     /// Writes down the refreshes that are due at the end of a run.

@@ -4,9 +4,9 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::{Event, Plan, Run, Session, Stage, step};
+use super::{Event, Plan, Run, Session, Stage, step, wildcard};
 use crate::host::Host;
-use crate::resource::{Common, Planned, Ready};
+use crate::resource::{Common, Planned, Ready, Reference};
 use crate::value::NameMap;
 
 /// Resources that were looked at together and are yet to have their turn.
@@ -105,8 +105,13 @@ fn group<'a>(rest: &'a [Planned], session: &Session) -> &'a [Planned] {
         let Common {
             control, require, ..
         } = &*resource.common;
-        let is_met = |reference| session.is_met(reference).unwrap_or(false);
-        resource.kind.name == first.kind.name && control.is_none() && require.iter().all(is_met)
+        let is_met = |reference: &Reference| session.is_met(reference).unwrap_or(false);
+        // It may match a resource of this group, which has no event yet.
+        let is_open = |it: &Reference| it.kind() == first.kind.name && wildcard::is_in(it.as_str());
+        resource.kind.name == first.kind.name
+            && control.is_none()
+            && !require.iter().any(is_open)
+            && session.named(require).iter().all(is_met)
     };
     let mut end = 0;
     for resource in rest.iter().take_while(is_certain) {

@@ -10,14 +10,29 @@ use crate::names::Fuel;
 use crate::span::Source;
 use crate::value::NameMap;
 
+/// Compiled expressions by their text.
+#[derive(Debug, Default)]
+pub(super) struct Compiled {
+    pub(super) programs: RefCell<NameMap<Rc<Program>>>,
+    pub(super) conditions: RefCell<NameMap<Rc<Program>>>,
+}
+
 impl Env<'_> {
+    /// The expressions that were compiled for the variables of this environment.
+    pub(super) fn compiled(&self) -> &Compiled {
+        match self.entry {
+            Some(_) => &self.world.compiled_for_each,
+            None => &self.world.compiled,
+        }
+    }
+
     /// Compiles the expressions of a text without evaluating them, to find mistakes early.
     pub(crate) fn compile_text(&self, text: &str) -> Result<()> {
         let fuel = Fuel::new();
         let compile = |source: &Source| Program::compile(source, &self.scope(&fuel));
         for found in expressions(text)? {
             cached(
-                &self.world.programs,
+                &self.compiled().programs,
                 text.get(found.inner).unwrap_or(""),
                 compile,
             )?;
@@ -28,7 +43,7 @@ impl Env<'_> {
     /// As [`Env::compile_text`], for a condition.
     pub(crate) fn compile_condition(&self, expression: &str) -> Result<()> {
         let compile = |source: &Source| Program::compile_bool(source, &self.scope(&Fuel::new()));
-        cached(&self.world.conditions, expression, compile).map(drop)
+        cached(&self.compiled().conditions, expression, compile).map(drop)
     }
 }
 

@@ -90,7 +90,7 @@ impl<'a> FileTemplates<'a> {
             Language::Jet => {
                 let template = jet::Template::parse(source, &Delimiters::new(left, right))?;
                 let scope = Scope {
-                    variables: self.env.world().variables(),
+                    variables: self.env.variables(),
                     functions: self,
                     fuel,
                 };
@@ -116,7 +116,7 @@ impl<'a> FileTemplates<'a> {
 
     /// The dot of a Go template: `.Data` and `.data`, `.Facts` and `.facts`, and the environment.
     fn variables(&self) -> Value {
-        let variables = self.env.world().variables().iter();
+        let variables = self.env.variables().iter();
         let both = variables.flat_map(|(name, value)| {
             [name.to_string(), name.to_ascii_lowercase()].map(|name| (name.into(), value.clone()))
         });

@@ -78,7 +78,15 @@ impl Env<'_> {
     fn lookup(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         between("lookup", "1 or 2 arguments", arguments, &[1, 2])?;
         let path = text("lookup", arguments, 0)?;
-        let (found, nodes) = lookup::find_counted(&self.world.roots(), path)?;
+        let roots = self.world.roots();
+        let (found, nodes) = match self.entry {
+            Some(entry) => {
+                let [facts, data, environ] = roots;
+                let (item, key) = (("item", entry.item()), ("key", entry.key()));
+                lookup::find_counted(&[facts, data, environ, item, key], path)?
+            }
+            None => lookup::find_counted(&roots, path)?,
+        };
         // Visiting a node takes about as long as two steps. The result has at most as many nodes.
         let nodes = nodes as u64;
         fuel.step(nodes.saturating_mul(2))?;
@@ -93,7 +101,7 @@ impl Env<'_> {
             (Some(default), _) if !matches!(default, Value::Null) => Ok(default.clone()),
             (_, Missing::Empty) => Ok(Value::from("")),
             (_, Missing::Refused) => {
-                let nearest = self.world.nearest_to(path);
+                let nearest = self.nearest_to(path);
                 let path = path.into();
                 Err(RenderFault::LookupMissing { path, nearest }.into())
             }
@@ -228,7 +236,7 @@ impl Env<'_> {
         let template = jet::Template::parse(source, delimiters)?;
         let offered = self.for_jet();
         template.render(&Scope {
-            variables: self.world.variables(),
+            variables: self.variables(),
             functions: &offered,
             fuel,
         })

@@ -22,11 +22,11 @@
 
 use alloc::borrow::ToOwned;
 use alloc::format;
-use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
+pub(crate) use each::Entry;
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
 pub use functions::Offered;
@@ -35,7 +35,7 @@ pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub use tree::literals;
 pub(crate) use whole::whole_expression;
 
-use self::compile::cached;
+use self::compile::{Compiled, cached};
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, RenderFault, Result};
 use crate::expr::Program;
@@ -44,9 +44,10 @@ use crate::names::{Fuel, Scope};
 use crate::span::{Source, Span};
 use crate::text::path;
 use crate::value::show::{append_bounded, reserve};
-use crate::value::{Map, NameMap, Shape, Value};
+use crate::value::{Map, Shape, Value};
 
 mod compile;
+mod each;
 mod field;
 mod files;
 mod functions;
@@ -71,9 +72,9 @@ pub struct World {
     located: RefCell<String>,
     missing: Missing,
     nil: Nil,
-    /// Compiled expressions by their text, since manifests often repeat them.
-    programs: RefCell<NameMap<Rc<Program>>>,
-    conditions: RefCell<NameMap<Rc<Program>>>,
+    compiled: Compiled,
+    /// The expressions of resources with `each`, which have more variables.
+    compiled_for_each: Compiled,
 }
 
 /// The result of `lookup` without a default if the path does not exist.
@@ -129,8 +130,8 @@ impl World {
             located: RefCell::default(),
             missing,
             nil: Nil::Printed,
-            programs: RefCell::default(),
-            conditions: RefCell::default(),
+            compiled: Compiled::default(),
+            compiled_for_each: Compiled::default(),
         }
     }
 
@@ -247,6 +248,7 @@ impl World {
 #[derive(Clone, Copy)]
 pub struct Env<'a> {
     world: &'a World,
+    entry: Option<&'a Entry>,
     files: Option<&'a dyn Files>,
     network: Option<&'a dyn Network>,
     clock: Option<&'a dyn Clock>,
@@ -259,6 +261,7 @@ impl<'a> Env<'a> {
     pub fn new(world: &'a World, host: &'a dyn Host) -> Self {
         Self {
             world,
+            entry: None,
             files: Some(host),
             network: Some(host),
             clock: Some(host),
@@ -294,6 +297,7 @@ impl<'a> Env<'a> {
     pub fn confined(world: &'a World) -> Self {
         Self {
             world,
+            entry: None,
             files: None,
             network: None,
             clock: None,
@@ -306,6 +310,7 @@ impl<'a> Env<'a> {
     pub fn timed(world: &'a World, clock: &'a dyn Clock) -> Self {
         Self {
             world,
+            entry: None,
             files: None,
             network: None,
             clock: Some(clock),
@@ -404,7 +409,7 @@ impl<'a> Env<'a> {
         let fuel = Fuel::new();
         let scope = self.scope(&fuel);
         let compile = |source: &Source| Program::compile_bool(source, &scope);
-        cached(&self.world.conditions, expression, compile)?
+        cached(&self.compiled().conditions, expression, compile)?
             .evaluate_bool(&scope)
             .map_err(|fault| self.suggest_path(fault))
     }
@@ -420,7 +425,7 @@ impl<'a> Env<'a> {
     fn evaluate_with(&self, expression: &str, fuel: &Fuel) -> Result<Value> {
         let scope = self.scope(fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
-        cached(&self.world.programs, expression, compile)?
+        cached(&self.compiled().programs, expression, compile)?
             .evaluate_value(&scope)
             .map_err(|fault| self.suggest_path(fault))
     }
@@ -435,7 +440,7 @@ impl<'a> Env<'a> {
         let before = site.source.text().get(..site.span.end as usize);
         let is_end = |letter: char| !(letter.is_alphanumeric() || "._-".contains(letter));
         let path = before.unwrap_or_default().rsplit(is_end).next();
-        match self.world.nearest_to(path.unwrap_or_default()) {
+        match self.nearest_to(path.unwrap_or_default()) {
             Some(nearest) => fault.with_hint(&format!("did you mean {nearest}?")),
             None => fault,
         }
@@ -521,7 +526,7 @@ impl<'a> Env<'a> {
         if pass.null == Printed::Refused {
             let fault = RenderFault::NilInText {
                 expression: inner.into(),
-                nearest: self.world.nearest_to(inner),
+                nearest: self.nearest_to(inner),
             };
             return Err(pass.sited(fault.into(), expression));
         }
@@ -535,7 +540,7 @@ impl<'a> Env<'a> {
     #[must_use]
     pub fn scope<'s>(&'s self, fuel: &'s Fuel) -> Scope<'s> {
         Scope {
-            variables: &self.world.variables,
+            variables: self.variables(),
             functions: self,
             fuel,
         }

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::World;
+use super::{Env, World};
 use crate::text::nearest::nearest;
 use crate::value::{Map, Value};
 
@@ -22,47 +22,53 @@ impl World {
     /// Checks whether a path exists.
     #[must_use]
     pub fn known_path(&self, path: &str) -> Known {
-        let plain = |letter: char| letter.is_alphanumeric() || "._-".contains(letter);
-        let Some((root, rest)) = path.split_once('.').filter(|_| path.chars().all(plain)) else {
-            return Known::Fine;
-        };
-        let mut roots = self.variables().iter();
-        let Some((_, top)) = roots.find(|(name, _)| name.eq_ignore_ascii_case(root)) else {
-            return Known::Fine;
-        };
-        let mut value = top;
-        let mut parent = String::from(root);
-        for name in rest.split('.') {
-            let map = match value {
-                Value::Map(map) => map,
-                Value::Null => {
-                    let found = elsewhere(top, rest).map(|found| format!("{root}.{found}"));
-                    return Known::Missing(found);
-                }
-                // The language reports what is wrong with a member of a text.
-                _ => return Known::Fine,
-            };
-            if let Some(member) = map.field(name) {
-                value = member;
-                parent = format!("{parent}.{name}");
-                continue;
-            }
-            let near = nearest(name, map.iter().map(|(key, _)| &**key));
-            return Known::Missing(match near {
-                Some(near) => Some(format!("{parent}.{near}")),
-                None => elsewhere(top, rest).map(|found| format!("{root}.{found}")),
-            });
-        }
-        Known::Fine
+        known_in(self.variables(), path)
     }
+}
 
+impl Env<'_> {
     /// The most similar existing path, if the given one does not exist.
     pub(super) fn nearest_to(&self, path: &str) -> Option<String> {
-        match self.known_path(path) {
+        match known_in(self.variables(), path) {
             Known::Missing(nearest) => nearest,
             Known::Fine => None,
         }
     }
+}
+
+fn known_in(variables: &[(&str, Value)], path: &str) -> Known {
+    let plain = |letter: char| letter.is_alphanumeric() || "._-".contains(letter);
+    let Some((root, rest)) = path.split_once('.').filter(|_| path.chars().all(plain)) else {
+        return Known::Fine;
+    };
+    let mut roots = variables.iter();
+    let Some((_, top)) = roots.find(|(name, _)| name.eq_ignore_ascii_case(root)) else {
+        return Known::Fine;
+    };
+    let mut value = top;
+    let mut parent = String::from(root);
+    for name in rest.split('.') {
+        let map = match value {
+            Value::Map(map) => map,
+            Value::Null => {
+                let found = elsewhere(top, rest).map(|found| format!("{root}.{found}"));
+                return Known::Missing(found);
+            }
+            // The language reports what is wrong with a member of a text.
+            _ => return Known::Fine,
+        };
+        if let Some(member) = map.field(name) {
+            value = member;
+            parent = format!("{parent}.{name}");
+            continue;
+        }
+        let near = nearest(name, map.iter().map(|(key, _)| &**key));
+        return Known::Missing(match near {
+            Some(near) => Some(format!("{parent}.{near}")),
+            None => elsewhere(top, rest).map(|found| format!("{root}.{found}")),
+        });
+    }
+    Known::Fine
 }
 
 /// The first key at any depth that ends like the path: `host.info.platformFamily` for `os.family`.

@@ -26,7 +26,7 @@ impl Env<'_> {
         };
         match self.strict_typed(text)? {
             Value::Null => {
-                let nearest = self.world.nearest_to(expression);
+                let nearest = self.nearest_to(expression);
                 let hint = nearest.map(|path| format!("did you mean {path}? If not, "));
                 Err(Error::invalid(format!(
                     "{expression:?} is null; {}give a default with ?? or lookup(key, default)",
@@ -48,7 +48,7 @@ impl Env<'_> {
         match self.strict_typed(text)? {
             Value::Null => Err(RenderFault::NilInText {
                 expression: expression.into(),
-                nearest: self.world.nearest_to(expression),
+                nearest: self.nearest_to(expression),
             }
             .into()),
             value => Ok(padded(as_text(&value)?, text)),

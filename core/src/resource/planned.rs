@@ -242,6 +242,7 @@ impl Planned {
     /// # Errors
     /// When an expression fails.
     pub fn resolve(&self, env: &Env<'_>) -> Result<Ready> {
+        let env = &self.common.env(env);
         let mut common = self.common.clone();
         if self.kind.is_path
             && let Some(name) = at_new_home(&common.name, env)?

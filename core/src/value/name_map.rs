@@ -2,6 +2,7 @@
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
+use core::ops::Bound;
 
 use super::Text;
 
@@ -86,6 +87,13 @@ impl<V> NameMap<V> {
     /// The values, in the order of insertion.
     pub(crate) fn values_mut(&mut self) -> &mut [V] {
         &mut self.values
+    }
+
+    /// The names that begin with a text, sorted.
+    pub(crate) fn starting_with<'a>(&'a self, start: &'a str) -> impl Iterator<Item = &'a Text> {
+        let from = (Bound::Included(start), Bound::Unbounded);
+        let names = self.indices.range::<str, _>(from).map(|(name, _)| name);
+        names.take_while(move |name| name.starts_with(start))
     }
 
     /// Names and values, sorted by name.

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use crate::error::Result;
 use crate::error::expr::ExprFault;
-use crate::names::{Scope, Signature};
+use crate::names::{ITEM, KEY, Scope, Signature};
 use crate::span::{Source, Span};
 use crate::text::nearest::nearest;
 use crate::text::pattern::Pattern;
@@ -205,6 +205,8 @@ impl Checker<'_> {
 
     fn variable(&self, name: &str) -> Option<Type> {
         self.scope.variable(name).map(|value| match value {
+            // One compiled expression serves all entries of `each`, whatever their types.
+            _ if [ITEM, KEY].contains(&name) => Type::UNKNOWN,
             Value::Map(map) if map.shape() == Shape::Texts => Type::TEXT_MAP,
             Value::Map(_) | Value::Null => Type::MAP,
             Value::Bool(_) => Type::BOOL,

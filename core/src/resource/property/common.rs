@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 use core::time::Duration;
@@ -10,7 +11,7 @@ use super::read::{Block, Reading};
 use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
 use crate::error::{Error, Result};
 use crate::registration::Entry;
-use crate::render::{has_expression, literal, literals, whole_expression};
+use crate::render::{self, Env, has_expression, literal, literals, whole_expression};
 use crate::resource::Type;
 use crate::span::Site;
 use crate::text::path;
@@ -43,9 +44,16 @@ pub struct Common {
     pub site: Site,
     /// The map with the properties, and the map with their defaults.
     written: [Option<Node>; 2],
+    /// The entry of `each` that the resource stands for.
+    pub(crate) entry: Option<Arc<render::Entry>>,
 }
 
 impl Common {
+    /// The environment of this resource's templates, given that of its manifest.
+    pub(crate) fn env<'a>(&'a self, of_manifest: &Env<'a>) -> Env<'a> {
+        of_manifest.with_entry(self.entry.as_deref())
+    }
+
     /// The position of a property, or of the resource if it does not have the property.
     #[must_use]
     pub fn place(&self, property: &str) -> Site {
@@ -88,6 +96,7 @@ impl Common {
             return Err(Error::invalid("name is required").at(block.site("name")));
         }
         let at_home = kind.at_home(&name, &block.reading().env);
+        let entry = block.reading().entry.cloned();
         Ok(Self {
             name: at_home.map_or(name, Into::into),
             // The type reads it, because it knows the possible values.
@@ -99,7 +108,7 @@ impl Common {
                 .iter()
                 .map(|node| HealthCheck::read(node, block.reading()))
                 .collect::<Result<_>>()?,
-            require: block.references("require", false)?,
+            require: block.references("require", entry.is_some())?,
             subscribe: if kind.triggered {
                 block.references("subscribe", true)?
             } else {
@@ -109,6 +118,7 @@ impl Common {
             register_when_stable: read_registrations(block)?,
             site,
             written: written.map(Option::<&Node>::cloned),
+            entry,
         })
     }
 }

@@ -15,6 +15,16 @@ pub static COMMON: &[Property] = &[
         Schema::Text,
         "what is managed, such as a path, a command or the name of a package",
     ),
+    row(
+        "each",
+        Schema::Form("a list or a map"),
+        "one resource for each entry, in whose templates Item is the entry and Key its index or key. A map is taken in the order of its keys. A manifest can have 100,000 resources",
+    ),
+    row(
+        "each_from",
+        Schema::Integer,
+        "the Key of the first entry of a list in each; by default 0",
+    ),
     flagged(
         "alias",
         row(
@@ -41,7 +51,7 @@ pub static COMMON: &[Property] = &[
         row(
             "require",
             Schema::List(&REFERENCE),
-            "resources that must not have failed before; otherwise this one is skipped",
+            "resources that must not have failed before; otherwise this one is skipped. * stands for any text, unless an earlier resource has exactly this name",
         ),
     ),
     row(
@@ -62,7 +72,7 @@ pub static SUBSCRIBE: Property = Property {
     ..row(
         "subscribe",
         Schema::List(&REFERENCE),
-        "resources that refresh this one when they change",
+        "earlier resources that refresh this one when they change. * stands for any text, unless an earlier resource has exactly this name",
     )
 };
 

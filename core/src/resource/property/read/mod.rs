@@ -10,19 +10,21 @@
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 use core::time::Duration;
 
 use self::hints::{kind, meant_reference};
 use crate::error::{Error, Result};
-use crate::render::{Env, Field, Template, has_expression, probable_mistake};
+use crate::render::{self, Env, Field, Template, has_expression, probable_mistake};
 use crate::resource::{Property, Reference, Type};
 use crate::span::{Site, Source, Span};
 use crate::text::time::duration;
 use crate::value::{Int, Map, Text};
 use crate::yaml::{Entry, Node};
 
+mod each;
 mod hints;
 mod input;
 mod typed;
@@ -40,6 +42,8 @@ pub struct Reading<'a> {
     /// warning.
     pub strict: bool,
     warnings: RefCell<Vec<Error>>,
+    /// The entry of `each` for which a resource is read.
+    pub(super) entry: Option<&'a Arc<render::Entry>>,
 }
 
 impl<'a> Reading<'a> {
@@ -51,6 +55,15 @@ impl<'a> Reading<'a> {
             env,
             strict,
             warnings: RefCell::default(),
+            entry: None,
+        }
+    }
+
+    /// Prepares to read the same source for an entry of `each`.
+    pub(crate) fn of_entry<'e>(&'e self, entry: &'e Arc<render::Entry>) -> Reading<'e> {
+        Reading {
+            entry: Some(entry),
+            ..Reading::new(self.source, self.env.with_entry(Some(entry)), self.strict)
         }
     }
 

@@ -97,7 +97,7 @@ impl Block<'_> {
         Ok(result.map_or_else(|| node.clone(), |value| Node::result(&value, node.span)))
     }
 
-    fn evaluate(&self, key: &str, node: &Node) -> Result<Option<Value>> {
+    pub(super) fn evaluate(&self, key: &str, node: &Node) -> Result<Option<Value>> {
         let result = whole(node).map_or(Ok(None), |text| self.reading.env.whole(text));
         result.map_err(|error| self.failed(key, node, error))
     }

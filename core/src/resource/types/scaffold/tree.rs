@@ -97,11 +97,12 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
             return Err(Error::invalid(text).with_missing(&directory));
         }
     }
-    let own;
+    let (own, entry);
     let env = match &scaffold.data {
         Some(data) => {
             own = env.world().with_data(Value::Map(data.clone()));
-            env.in_world(&own)
+            entry = env.entry().map(|entry| entry.in_world(&own));
+            env.in_world(&own).with_entry(entry.as_ref())
         }
         None => *env,
     };

@@ -1,0 +1,99 @@
+//! Finds each `require` and `subscribe` that no earlier resource satisfies.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Session, wildcard};
+use crate::error::Error;
+use crate::resource::{Planned, Reference};
+use crate::text::nearest::hint;
+use crate::value::{NameMap, Text};
+
+/// The resources that references can name, in the order in which they finish.
+#[derive(Default)]
+pub(super) struct Earlier {
+    /// `type#name` and `type#alias`.
+    names: NameMap<()>,
+    /// The types for which an `each` gave no resource, so that `*` may match none.
+    emptied: Vec<Text>,
+    /// Resources may have run whose names are not known, such as those of a child manifest.
+    pub(super) is_incomplete: bool,
+    reported: usize,
+}
+
+impl Earlier {
+    pub(super) fn add(&mut self, resource: &Planned) {
+        let common = &resource.common;
+        for name in [&common.name].into_iter().chain(&common.alias) {
+            self.add_name(resource.kind.name, name);
+        }
+    }
+
+    pub(super) fn add_name(&mut self, kind: &str, name: &str) {
+        self.names.insert([kind, "#", name].concat().into(), ());
+    }
+
+    /// Notes that an `each` of this type was empty.
+    pub(super) fn add_none(&mut self, kind: &Text) {
+        if !self.emptied.contains(kind) {
+            self.emptied.push(kind.clone());
+        }
+    }
+
+    /// Warns of the references of a resource that name nothing. `all` are the resources of its
+    /// manifest. Those that the session has events of exist already.
+    pub(super) fn unsatisfied(
+        &mut self,
+        resource: &Planned,
+        all: &[Planned],
+        session: &Session,
+    ) -> Vec<Error> {
+        let common = &resource.common;
+        let mut warnings = Vec::new();
+        for (word, references) in [
+            ("require", &common.require),
+            ("subscribe", &common.subscribe),
+        ] {
+            for reference in references {
+                if !self.is_incomplete && self.reported < MOST && !self.has(reference, session) {
+                    self.reported += 1;
+                    warnings.push(unmet(word, reference, resource, all));
+                }
+            }
+        }
+        warnings
+    }
+
+    fn has(&self, reference: &Reference, session: &Session) -> bool {
+        let text = reference.as_str();
+        if !wildcard::is_in(text) {
+            return self.names.get(text).is_some() || session.knows(reference);
+        }
+        session.summary().total > 0
+            || self.emptied.iter().any(|kind| **kind == *reference.kind())
+            || wildcard::matching(&self.names, text).next().is_some()
+    }
+}
+
+/// How many references are reported. Each takes a search through the manifest.
+const MOST: usize = 100;
+
+/// How many resources are compared with a reference that nothing satisfies.
+const COMPARED: usize = 1_000;
+
+#[cold]
+fn unmet(word: &str, reference: &Reference, of: &Planned, all: &[Planned]) -> Error {
+    let why = if wildcard::is_in(reference.as_str()) {
+        "which matches no earlier resource".into()
+    } else if let Some(later) = all.iter().find(|other| other.is(reference)) {
+        let line = later.common.site.position().line;
+        format!("which only comes later, in line {line}")
+    } else {
+        let ids: Vec<String> = all.iter().take(COMPARED).map(Planned::id).collect();
+        let near = hint(reference.as_str(), ids.iter().map(String::as_str));
+        format!("which is not in this manifest{near}")
+    };
+    let text = format!("{} has {word} {reference}, {why}", of.id());
+    Error::invalid(text).at(of.common.site.clone())
+}

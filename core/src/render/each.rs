@@ -1,0 +1,52 @@
+//! The variables `Item` and `Key` of a resource with `each`.
+
+use super::{Env, World};
+use crate::names::{ITEM, KEY};
+use crate::value::Value;
+
+/// One entry of `each`, with the variables of the world that it is used in.
+#[derive(Debug)]
+pub(crate) struct Entry {
+    variables: [(&'static str, Value); 5],
+}
+
+impl Entry {
+    /// The key is text for a map, and the index for a list.
+    pub(crate) fn new(world: &World, key: Value, item: Value) -> Self {
+        let [facts, data, environ] = world.variables.clone();
+        Self {
+            variables: [facts, data, environ, (ITEM, item), (KEY, key)],
+        }
+    }
+
+    /// The same entry in another world.
+    pub(crate) fn in_world(&self, world: &World) -> Self {
+        Self::new(world, self.key().clone(), self.item().clone())
+    }
+
+    pub(crate) fn item(&self) -> &Value {
+        &self.variables[3].1
+    }
+
+    pub(crate) fn key(&self) -> &Value {
+        &self.variables[4].1
+    }
+}
+
+impl<'a> Env<'a> {
+    /// The same environment, in which `Item` and `Key` are those of an entry.
+    pub(crate) fn with_entry(self, entry: Option<&'a Entry>) -> Self {
+        Self { entry, ..self }
+    }
+
+    /// The entry of `each` that is being evaluated.
+    pub(crate) fn entry(&self) -> Option<&'a Entry> {
+        self.entry
+    }
+
+    /// The variables of expressions and templates.
+    pub(super) fn variables(&self) -> &'a [(&'static str, Value)] {
+        self.entry
+            .map_or(&self.world.variables, |entry| &entry.variables)
+    }
+}
