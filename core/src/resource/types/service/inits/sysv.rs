@@ -1,16 +1,18 @@
 //! The scripts of SysV init, and those of BusyBox systems such as Buildroot.
 
 use alloc::format;
+use alloc::string::String;
 
 use super::Rules;
-use crate::error::Result;
-use crate::host::Host;
-use crate::resource::Offer;
+use crate::error::{Error, Result};
+use crate::host::{Host, Output};
+use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::Unit;
 use crate::resource::types::service::{mark, process};
+use crate::resource::{Done, Offer};
 
 pub(super) const INIT: Init = Init {
     offer: Offer {
@@ -78,6 +80,18 @@ impl Rules for SysV {
         process::of_script(unit, host)
     }
 
+    /// A script without `reload` may exit with 0, after its usage or without a word.
+    fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
+        let output = unit.act(verb, host)?;
+        if verb == Verb::Reload && !has_reloaded(&unit.script_text(host), &output) {
+            return Err(Error::invalid(format!(
+                "the script of {} has no reload: use `on_change: restart`",
+                unit.name
+            )));
+        }
+        Ok(Done::default())
+    }
+
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         let Some(entry) = unit.numbered_script() else {
             return unit.enable(enable, host);
@@ -89,4 +103,15 @@ impl Rules for SysV {
             host,
         )
     }
+}
+
+/// Whether a `reload` that has succeeded was understood by the script.
+fn has_reloaded(script: &str, output: &Output) -> bool {
+    let is_usage = |stream: &[u8]| {
+        let text = String::from_utf8_lossy(stream).to_ascii_lowercase();
+        text.starts_with("usage") && text.contains("start")
+    };
+    let has_no_branch =
+        script.contains("start)") && !script.contains("reload") && !script.contains("*)");
+    !has_no_branch && !is_usage(&output.stdout) && !is_usage(&output.stderr)
 }
