@@ -86,6 +86,11 @@ fn secret_value(line: &str, next: &str, above: &str, below: &str) -> Option<usiz
         "content" => !is_world_readable(line, above, below),
         // `line` is a type with a secret property of the same name, which is a text.
         "line" => !is_collection(line.get(*end..).unwrap_or(""), next),
+        // The options of a `uci` are a map. Those of a `mount` are a text.
+        "options" => {
+            let value = line.get(*end..).unwrap_or("");
+            is_collection(value, next) || value.contains("{{")
+        }
         key => is_secret(key),
     };
     keys(line).find(is_secret).map(|(_, end)| end)

@@ -6,6 +6,7 @@
 
 use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::any::Any;
 use core::cell::{OnceCell, RefCell};
@@ -42,6 +43,8 @@ pub struct Known {
     pub(super) services: service::Known,
     /// The files with entries of many resources.
     pub(super) files: AssertUnwindSafe<ParsedFiles>,
+    /// What the `uci` resources so far have needed for each section and option.
+    pub(super) uci_values: RefCell<NameMap<String>>,
     layout: OnceCell<&'static Layout>,
 }
 

@@ -173,6 +173,15 @@ fn more(kind: &str) -> Vec<Flag> {
             header.optionality = Optionality::Repeating;
             vec![option("--owner", None, "USER:GROUP", owner), header]
         }
+        "uci" => [
+            ("--option", "an option of the section; empty removes it"),
+            ("--list", "a value of a list of the section"),
+        ]
+        .map(|(long, about)| Flag {
+            optionality: Optionality::Repeating,
+            ..option(long, None, "NAME=VALUE", about)
+        })
+        .into(),
         "service" => vec![switch("--disable", "do not start it at boot")],
         _ => Vec::new(),
     }

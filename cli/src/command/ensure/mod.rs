@@ -118,6 +118,9 @@ impl Ensure {
             "file" => self.file(&mut properties, flags, host)?,
             "exec" => default(&mut properties, "timeout", "1m"),
             "package" => default(&mut properties, "ensure", "present"),
+            "uci" if flags.has("option") || flags.has("list") => {
+                properties.insert("options", uci_options(flags)?);
+            }
             "service" if flags.has("disable") => {
                 if properties.get("enable").is_some() {
                     return Err(exclusive("--enable", "--disable"));
@@ -240,6 +243,31 @@ fn attributes(
 fn may_be_planted(file: &str, found: &Stat, host: &(impl Files + Accounts)) -> bool {
     let directory = host.stat_target(&path::parent(file)).ok().flatten();
     found.uid != host.current().0 && directory.is_some_and(|it| it.mode & 0o002 != 0)
+}
+
+/// The `options` of a `uci`, from `--option` and `--list`.
+fn uci_options(flags: &GivenFlags<'_>) -> Result<Map> {
+    let mut options = Map::new();
+    for flag in ["list", "option"] {
+        for pair in flags.values(flag) {
+            let (name, value) = pair
+                .split_once('=')
+                .ok_or_else(|| Error::invalid(format!("--{flag} must have the form NAME=VALUE")))?;
+            let value = match (flag, options.get(name)) {
+                ("list", Some(Value::List(items))) => {
+                    Value::list(items.iter().cloned().chain([value.into()]).collect())
+                }
+                ("list", _) => Value::list(vec![value.into()]),
+                (_, None) => value.into(),
+                _ => {
+                    let text = format!("{name} is given twice: use --list for each of its values");
+                    return Err(Error::invalid(text));
+                }
+            };
+            options.insert(name, value);
+        }
+    }
+    Ok(options)
 }
 
 /// Sets a property that was not given.

@@ -152,6 +152,17 @@ impl Input<'_> {
         Ok(items.into_iter().map(|node| self.part(node)).collect())
     }
 
+    /// The value as YAML reads it, without evaluating it.
+    pub(crate) fn value(&self) -> Value {
+        self.node.to_value()
+    }
+
+    /// The value of the property, then that of its default, with the results of whole expressions.
+    pub(crate) fn layers(&self) -> Result<Vec<Input<'_>>> {
+        let layers = self.block.layers(self.key)?;
+        Ok(layers.into_iter().map(|node| self.part(node)).collect())
+    }
+
     fn part(&self, node: Node) -> Input<'_> {
         Input { node, ..*self }
     }

@@ -83,7 +83,12 @@ impl Change<'_> {
             (None, None) if options.iter().all(|(_, it)| it.statements().is_empty()) => Ok(false),
             (None, None) => {
                 let missing = format!("section {name}");
-                let text = format!("{missing} does not exist: a `uci` with `kind` makes it");
+                let hint = match name {
+                    Selector::Named(_) => ": a `uci` with `kind` makes it",
+                    Selector::Numbered(..) => "",
+                    Selector::ByOption(..) => ": a `uci` for the section, with `options`, makes it",
+                };
+                let text = format!("{missing} does not exist{hint}");
                 Err(Error::invalid(text).with_missing(&missing))
             }
         }
@@ -99,7 +104,7 @@ impl Change<'_> {
         match (&self.wanted, config.find(self.section)) {
             (Wanted::Absent, _) => {
                 for section in config.find_all(self.section) {
-                    remove(&mut texts, &section.statements);
+                    remove(&mut texts, &own_statements(&config, section));
                 }
             }
             (Wanted::Present { options, .. }, Some(found)) => {
@@ -151,13 +156,38 @@ fn set(config: &Config, section: &Section, options: &[(&str, Setting)], texts: &
     for (option, _) in wrong.clone() {
         remove(texts, section.positions(option));
     }
-    for (option, value) in wrong {
+    let is_new = |(option, _): &&(&str, Setting)| section.positions(option).is_empty();
+    let replaced = wrong.clone().filter(|it| !is_new(it));
+    for (option, value) in replaced.chain(wrong.filter(is_new)) {
         let place = section.positions(option).first().or(last);
         if let Some(text) = place.and_then(|at| texts.get_mut(*at)) {
             end_line(text);
             value.write(option, text);
         }
     }
+}
+
+/// The statements of a section, without the comments at its end that are not indented. These are
+/// about the next section, or are sections that were commented out.
+fn own_statements(config: &Config, section: &Section) -> Vec<usize> {
+    let (mut own, mut comments) = (Vec::new(), Vec::new());
+    for &at in &section.statements {
+        let Some(statement) = config.statements.get(at) else {
+            continue;
+        };
+        if statement.keyword() == "config" {
+            comments.clear();
+        }
+        if !statement.words.is_empty() {
+            own.append(&mut comments);
+        }
+        if comments.is_empty() && !statement.text.starts_with(b"#") {
+            own.push(at);
+        } else {
+            comments.push(at);
+        }
+    }
+    own
 }
 
 fn remove(texts: &mut [Vec<u8>], places: &[usize]) {

@@ -8,7 +8,7 @@ use core::fmt;
 use core::slice::Iter;
 
 use crate::error::{Error, Result};
-use crate::value::NameMap;
+use crate::value::{NameMap, Text};
 
 /// A parsed file. Its statements together have all its bytes.
 #[derive(Default)]
@@ -33,6 +33,7 @@ pub(super) struct Statement {
 #[derive(Default)]
 pub(crate) struct Section {
     pub(crate) kind: String,
+    pub(crate) name: Text,
     /// Whether its name is one that `uci` has made up.
     pub(super) is_unnamed: bool,
     /// The positions of all its statements.
@@ -85,15 +86,16 @@ impl Config {
             return *known;
         }
         let (at, is_unnamed) = (self.sections.len(), name.is_empty());
-        let name = if is_unnamed {
-            generated_name(kind, at)
+        let name: Text = if is_unnamed {
+            generated_name(kind, at).into()
         } else {
             name.into()
         };
-        self.by_name.insert(name.into(), at);
+        self.by_name.insert(name.clone(), at);
         self.by_kind.or_default(kind).push(at);
         self.sections.push(Section {
             kind: kind.into(),
+            name,
             is_unnamed,
             ..Section::default()
         });
@@ -131,10 +133,14 @@ impl Config {
     fn index_options(&self) -> NameMap<Vec<usize>> {
         let mut index = NameMap::<Vec<usize>>::default();
         for (at, section) in self.sections.iter().enumerate() {
-            for (option, _) in section.options.iter() {
-                let value = self.value(section, option).unwrap_or_default();
-                let selector = Selector::ByOption(&section.kind, option, value);
-                index.or_default(&format!("{selector}")).push(at);
+            for option in section.options() {
+                for value in self.values(section, option) {
+                    let selector = Selector::ByOption(&section.kind, option, value);
+                    let found = index.or_default(&format!("{selector}"));
+                    if found.last() != Some(&at) {
+                        found.push(at);
+                    }
+                }
             }
         }
         index
@@ -151,6 +157,14 @@ impl Config {
         all.filter(|setting| *setting != ("option", "")).collect()
     }
 
+    /// The values that `uci` reads: `option` replaces those before it, and `list` adds one.
+    pub(crate) fn values(&self, section: &Section, option: &str) -> Vec<&str> {
+        let all = self.settings(section, option);
+        let first = all.iter().rposition(|(keyword, _)| *keyword == "option");
+        let counted = all.iter().skip(first.unwrap_or(0));
+        counted.map(|(_, value)| *value).collect()
+    }
+
     /// The value of an option. The last statement counts.
     pub(crate) fn value(&self, section: &Section, option: &str) -> Option<&str> {
         self.settings(section, option).pop().map(|(_, value)| value)
@@ -158,6 +172,11 @@ impl Config {
 }
 
 impl Section {
+    /// The names of its options.
+    pub(crate) fn options(&self) -> impl Iterator<Item = &Text> {
+        self.options.iter().map(|(name, _)| name)
+    }
+
     /// The positions of the statements of an option.
     pub(super) fn positions(&self, option: &str) -> &[usize] {
         self.options.get(option).map_or(&[], Vec::as_slice)

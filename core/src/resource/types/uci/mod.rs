@@ -1,0 +1,333 @@
+//! `uci`: an option or a section in the configuration of OpenWrt, `/etc/config`.
+//!
+//! `system::uci` changes the text of a file. Services read it when they are reloaded: a `service`
+//! that subscribes to the option does that.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::render::Env;
+use crate::resource::property::read::Block;
+use crate::resource::property::{Ensure, RawText, properties};
+use crate::resource::system::text_file::Edits;
+use crate::resource::system::uci::{Change, Config, Selector, Setting, UciFile, Wanted, shown};
+use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::value::{NameMap, Text, Value};
+
+mod cautions;
+mod options;
+mod path;
+
+pub use options::Options;
+use path::{Path, is_line, is_name};
+
+properties! {
+    /// Sets an option of OpenWrt, or a section with its options.
+    ///
+    /// ```yaml
+    ///     - uci:
+    ///         - network.lan.ipaddr: {value: 192.168.7.1}
+    ///         - "system.@system[0].hostname": {value: router7}
+    ///         - dhcp.lan.dhcp_option: {values: ["6,192.168.7.1"]}
+    ///         - firewall.guest:
+    ///             kind: zone
+    ///             options: {name: guest, input: REJECT, network: [guest, iot], masq: null}
+    ///         - "dhcp.@host[name=nas]": {options: {ip: 192.168.7.5, dns: true}}
+    ///         - "firewall.@rule[name=Allow-Ping].enabled": {value: "0"}
+    ///         - "firewall.@rule[name=Allow-IGMP]": {ensure: absent}
+    /// ```
+    ///
+    /// The name is `file.section` or `file.section.option`. A section is one of these:
+    ///
+    /// - `lan`: the section with that name. With `kind`, it is made if it is missing.
+    /// - `@system[0]`: the first section of that type; `-1` is the last. It is never made or removed.
+    /// - `@host[name=nas]`: the section of that type with that value in the option or list. The value
+    ///   can have any character, and quotes around it. A missing section is made, except by a resource
+    ///   for one option. If several match, `absent` removes them all, and anything else is an error.
+    ///
+    /// All `options` are set in one write, and the other options of the section stay. With
+    /// `ccm ensure uci`, they are `--option NAME=VALUE` and `--list NAME=VALUE`.
+    ///
+    /// ccm changes the files in `/etc/config`, and warns of a `uci set` that was not committed.
+    /// An empty value removes the option, as with `uci`. `--diff` and `ccm status` show only values
+    /// that are known to be harmless, such as addresses, names and switches.
+    pub struct Uci<T> {
+        /// the wanted state
+        ensure: Ensure = Ensure::Present,
+        /// the value of an option
+        #[secret]
+        value: Option<RawText<T>>,
+        /// the values of a list
+        #[secret]
+        values: Vec<T>,
+        /// the list has no other values; if false, these are added to it, or with absent removed
+        only_values: bool = true,
+        /// the type of a section, such as interface
+        kind: Option<Text>,
+        /// options of a section: text, a number, true (1), false (0), a list, or null to remove one
+        #[secret]
+        options: Options,
+    }
+}
+
+/// Whether the file must change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct State {
+    is_wrong: bool,
+}
+
+impl Resource for Uci {
+    const NAME: &'static str = "uci";
+    type Provider = Offer;
+    const PROVIDERS: &'static [Offer] = &[Offer::own("openwrt")];
+    const DONE: &'static str = "is set";
+    type State = State;
+    type Action = Ensure;
+
+    fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
+        let name = &*common.name;
+        let Some(path) = Path::parse(name) else {
+            let mut text =
+                format!("{name:?} must have the form file.section or file.section.option");
+            if name.contains(['@', '[']) {
+                text += "; a section without a name is @type[0] or @type[option=value]";
+            }
+            return Err(common.name_fault(text));
+        };
+        let has_options = common.gives("options");
+        let sets_options = has_options && read.ensure == Ensure::Present;
+        if path.option.is_none() && matches!(path.section, Selector::Numbered(..)) && !sets_options
+        {
+            let text = "a section without a name cannot be made or removed: \
+                        after a removal, the next section has its number; \
+                        find it by an option, as in @rule[name=Allow-Ping]";
+            return Err(common.name_fault(text));
+        }
+        if read.ensure == Ensure::Absent {
+            return Ok(());
+        }
+        let (name, kind) = match path.section {
+            Selector::Named(name) => (name, None),
+            Selector::Numbered(kind, _) => ("", Some(kind)),
+            Selector::ByOption(kind, option, _) => (option, Some(kind)),
+        };
+        // OpenWrt refuses the whole file if it has such a name.
+        if name.contains('-') || path.option.is_some_and(|name| name.contains('-')) {
+            return Err(common.name_fault("the name of a section or option cannot have a -: use _"));
+        }
+        if read.kind.as_deref().is_some_and(|kind| !is_name(kind)) {
+            return Err(block.fault("kind", "kind can have letters, digits, _ and -"));
+        }
+        let has_value = read.value.is_some() || common.gives("values");
+        if read.value.is_some() && !read.values.is_empty() {
+            return Err(block.fault("values", "value and values cannot be used together"));
+        }
+        let (key, text) = match (path.option, read.kind.as_deref()) {
+            (Some(_), _) if has_options => ("options", "options needs the name of a section"),
+            (Some(_), None) if has_value => return Ok(()),
+            (Some(_), _) => ("value", "an option needs value or values"),
+            (None, _) if has_value => ("value", "a section has options, not value or values"),
+            (None, Some(given)) if kind.is_some_and(|kind| kind != given) => {
+                ("kind", "kind differs from the type in the name")
+            }
+            (None, None) if kind.is_none() && !has_options => {
+                ("kind", "a section needs kind, as interface, or options")
+            }
+            (None, _) => return Ok(()),
+        };
+        Err(block.fault(key, text))
+    }
+
+    fn render(&mut self, common: &Common, _: &Env<'_>) -> Result<()> {
+        if self.ensure == Ensure::Absent {
+            return Ok(());
+        }
+        let value = self.value.as_ref().map(|value| &value.0);
+        if !value.into_iter().chain(&self.values).all(|it| is_line(it)) {
+            let site = common.place(if value.is_some() { "value" } else { "values" });
+            return Err(Error::invalid("a value must be a single line").at(site));
+        }
+        let path = path_of(common)?;
+        if let Selector::ByOption(_, key, wanted) = path.section
+            && let Wanted::Present { options, .. } = self.change(&path, &Config::default()).wanted
+            && let Some((_, setting)) = options.iter().find(|(option, _)| *option == key)
+            && setting.statements().iter().all(|(_, it)| *it != wanted)
+            && !self.merges(&path)
+        {
+            let text = format!(
+                "{key} must keep the value in the name of the resource, \
+                 or the next run would not find the section"
+            );
+            return Err(Error::invalid(text).at(common.place("options")));
+        }
+        Ok(())
+    }
+
+    fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        Ok(State {
+            is_wrong: !self.edits(cx, host)?.is_empty(),
+        })
+    }
+
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Ensure> {
+        seen.is_wrong.then_some(self.ensure)
+    }
+
+    fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
+        self.edits(cx, host)?.write(host)
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Ensure,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        Some(self.edits(cx, host).ok()?.difference(host))
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        let Some(path) = Path::parse(&cx.common.name) else {
+            return Vec::new();
+        };
+        let change = self.change(&path, &Config::default());
+        let staged = cautions::staged(path.file, &change, seen.is_wrong, cx.known, host);
+        let mut warnings = Vec::from_iter(staged);
+        if !self.merges(&path) {
+            warnings.extend(cautions::contested(path.file, &change, cx.known));
+        }
+        let removes = seen.is_wrong && self.ensure == Ensure::Absent;
+        if removes && self.only_values && !self.values.is_empty() {
+            let text =
+                "absent removes the whole list; with `only_values: false`, only these values";
+            warnings.push(text.into());
+        }
+        if removes && path.option.is_none() && cx.common.gives("options") {
+            warnings.push("absent removes the whole section; null removes one option".into());
+        }
+        warnings
+    }
+
+    fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
+        match action {
+            Ensure::Present => "Would have changed the configuration".into(),
+            Ensure::Absent => "Would have removed it from the configuration".into(),
+        }
+    }
+
+    fn may_create(name: &str, missing: &str) -> bool {
+        let path = Path::parse(name).filter(|path| path.option.is_none());
+        path.is_some_and(|path| missing == format!("section {}", path.section))
+    }
+
+    fn details(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Details {
+        let name = member("name", Some(&*cx.common.name));
+        // `ccm status` asks with `absent`. An event must not show the values of its resource.
+        let is_shown = self.ensure == Ensure::Absent;
+        let found = || {
+            let path = Path::parse(&cx.common.name)?;
+            let config = UciFile::read(path.file, cx.known, host).ok()?.config;
+            let section = config.find(path.section)?;
+            let value = |option: &str| {
+                let values = config.values(section, option);
+                let values: Vec<&str> = values.iter().map(|it| shown(option, it)).collect();
+                (is_shown && !values.is_empty()).then(|| Value::from(values.join(" ")))
+            };
+            if let Some(option) = path.option {
+                return Some([member("value", value(option)), None]);
+            }
+            let options = section.options();
+            let options = options.filter_map(|option| Some((option.clone(), value(option)?)));
+            let options = is_shown.then(|| Value::Map(options.collect()));
+            Some([
+                member("kind", Some(&*section.kind)),
+                member("options", options),
+            ])
+        };
+        let [first, second] = found().unwrap_or_default();
+        Details::of(&[name, first, second])
+    }
+}
+
+fn path_of(common: &Common) -> Result<Path<'_>> {
+    Path::parse(&common.name).ok_or_else(|| Error::invalid("the name is not valid"))
+}
+
+impl Uci {
+    fn edits<'a>(&'a self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
+        let path = path_of(cx.common)?;
+        let mut file = UciFile::read(path.file, cx.known, host)?;
+        if self.ensure == Ensure::Present {
+            file = file.required()?;
+        }
+        let change = self.change(&path, &file.config);
+        let mut edits = Edits::default();
+        file.plan(change, &mut edits)?;
+        Ok(edits)
+    }
+
+    /// What the section must have. It depends on the file only if [`Uci::merges`].
+    fn change<'a>(&'a self, path: &Path<'a>, config: &Config) -> Change<'a> {
+        let section = path.section;
+        let wanted = match (path.option, self.ensure) {
+            (None, Ensure::Absent) => Wanted::Absent,
+            (None, Ensure::Present) => Wanted::Present {
+                kind: match section {
+                    Selector::Named(_) => self.kind.as_deref(),
+                    Selector::Numbered(..) => None,
+                    Selector::ByOption(kind, ..) => Some(kind),
+                },
+                options: self.options.settings(),
+            },
+            (Some(option), _) => {
+                let found = config.find(section);
+                let current = found.map_or(Vec::new(), |found| config.settings(found, option));
+                Wanted::Present {
+                    kind: None,
+                    options: [(option, self.setting(&current))].into(),
+                }
+            }
+        };
+        Change { section, wanted }
+    }
+
+    /// Whether the resource adds values to a list, or removes some.
+    fn merges(&self, path: &Path<'_>) -> bool {
+        path.option.is_some() && self.value.is_none() && !self.only_values
+    }
+
+    /// The current list with the values of this resource, or without them.
+    fn merged(&self, current: &[(&str, &str)]) -> Setting {
+        // OpenWrt also takes the words of an option as a list.
+        let (old, is_option): (Vec<&str>, _) = match current {
+            [("option", words)] => (words.split_ascii_whitespace().collect(), true),
+            _ => (current.iter().map(|(_, value)| *value).collect(), false),
+        };
+        let given = self.values.iter().map(|value| &**value);
+        let mut done = NameMap::default();
+        if self.ensure == Ensure::Absent {
+            done = given.clone().map(|value| (value.into(), 0_usize)).collect();
+        }
+        let is_first = |value: &&str| done.insert((*value).into(), 0).is_none();
+        let new: Vec<&str> = old.iter().copied().chain(given).filter(is_first).collect();
+        if is_option && (old.len() > 1 || new == old) && !new.iter().any(|it| it.contains(' ')) {
+            return Setting::Option(new.join(" "));
+        }
+        Setting::List(new.into_iter().map(Into::into).collect())
+    }
+
+    fn setting(&self, current: &[(&str, &str)]) -> Setting {
+        match (self.ensure, &self.value) {
+            (_, None) if !self.only_values => self.merged(current),
+            (Ensure::Absent, _) => Setting::NONE,
+            (Ensure::Present, Some(value)) => Setting::Option(value.0.to_string()),
+            (Ensure::Present, None) => {
+                Setting::List(self.values.iter().map(ToString::to_string).collect())
+            }
+        }
+    }
+}
