@@ -4,7 +4,7 @@ use ccm_core::value::{Map, Member, Value};
 use nix::sys::sysinfo::sysinfo;
 use nix::sys::utsname::uname;
 
-use super::{Roots, int, map, platform, record, text, virtualization};
+use super::{Roots, int, map, packages, platform, record, text, virtualization};
 
 pub(super) const INFO: &[Member] = &[
     Member::new("Hostname", "hostname"),
@@ -20,6 +20,10 @@ pub(super) const INFO: &[Member] = &[
     Member::new("VirtualizationSystem", "virtualizationSystem"),
     Member::new("VirtualizationRole", "virtualizationRole"),
     Member::new("HostID", "hostId"),
+    Member::new("PlatformCodename", "platformCodename"),
+    Member::new("PackageCodename", "packageCodename"),
+    Member::new("PackageArch", "packageArch"),
+    Member::new("ReleaseArch", "releaseArch"),
 ];
 
 pub(super) fn facts(roots: &Roots, wanted: bool) -> Value {
@@ -39,6 +43,7 @@ fn info(roots: &Roots) -> Value {
     let guest = virtualization::detect(roots);
     let uptime = uptime(roots);
     let distribution = platform::detect(roots);
+    let packages = packages::detect(roots, &distribution.family);
     let mut members = vec![
         ("bootTime", int(boot_time(roots, guest.system, uptime))),
         ("hostId", host_id(roots).into()),
@@ -55,10 +60,14 @@ fn info(roots: &Roots) -> Value {
             said(kernel.as_ref().map(|kernel| kernel.release())),
         ),
         ("os", "linux".into()),
+        ("packageArch", packages.arch.into()),
+        ("packageCodename", packages.base_codename.into()),
         ("platform", distribution.name.into()),
+        ("platformCodename", packages.codename.into()),
         ("platformFamily", distribution.family.into()),
         ("platformVersion", distribution.version.into()),
         ("procs", int(processes(roots))),
+        ("releaseArch", packages.release_arch.into()),
         ("uptime", int(uptime)),
         ("virtualizationRole", guest.role.into()),
         ("virtualizationSystem", guest.system.into()),

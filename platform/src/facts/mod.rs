@@ -6,7 +6,7 @@
 //! ([`ccm_core::value::Shape::Record`]).
 
 use std::cell::OnceCell;
-use std::fs::OpenOptions;
+use std::fs::{File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
 use std::time::{Duration, Instant};
 
@@ -23,6 +23,7 @@ mod host;
 mod memory;
 mod netlink;
 mod network;
+mod packages;
 mod partition;
 mod platform;
 pub mod transfer;
@@ -173,9 +174,35 @@ impl Roots {
     }
 
     fn etc(&self, name: &str) -> Option<String> {
-        text(&format!("{}/{name}", self.etc))
+        text(&self.followed(format!("{}/{name}", self.etc)))
+    }
+
+    /// Opens a file of the system, such as `/bin/sh`.
+    fn open(&self, path: &str) -> Option<File> {
+        open(&self.followed(format!("{}{path}", self.root)))
+    }
+
+    /// A path after the symlinks at its end. An absolute target is below the root too.
+    fn followed(&self, mut path: String) -> String {
+        if self.root.is_empty() {
+            return path;
+        }
+        for _ in 0..MOST_LINKS {
+            let Ok(target) = std::fs::read_link(&path) else {
+                break;
+            };
+            let target = target.to_string_lossy();
+            path = match path.rsplit_once('/') {
+                Some((folder, _)) if !target.starts_with('/') => format!("{folder}/{target}"),
+                _ => format!("{}{target}", self.root),
+            };
+        }
+        path
     }
 }
+
+/// How many symlinks in a row are followed, as by the kernel.
+const MOST_LINKS: usize = 40;
 
 /// Maximum size of a system file in bytes. A mount table of ten thousand lines has two megabytes.
 const LARGEST: u64 = 8 << 20;
@@ -183,17 +210,22 @@ const LARGEST: u64 = 8 << 20;
 /// The text of a system file; `None` if it cannot be read. Invalid UTF-8 is replaced. This never
 /// blocks.
 fn text(path: &str) -> Option<String> {
-    let mut file = OpenOptions::new()
-        .read(true)
-        .custom_flags(O_NONBLOCK | O_NOCTTY)
-        .open(path)
-        .ok()?;
+    let mut file = open(path)?;
     let mut bytes = Vec::with_capacity(4096);
     read_up_to(LARGEST, &mut file, &mut bytes).ok()?;
     Some(
         String::from_utf8(bytes)
             .unwrap_or_else(|odd| String::from_utf8_lossy(odd.as_bytes()).into_owned()),
     )
+}
+
+fn open(path: &str) -> Option<File> {
+    let flags = O_NONBLOCK | O_NOCTTY;
+    OpenOptions::new()
+        .read(true)
+        .custom_flags(flags)
+        .open(path)
+        .ok()
 }
 
 /// A struct of the reference, as a map.
