@@ -119,8 +119,13 @@ impl Tree for Placed<'_> {
                  `outside_links: true` allows that"
             ))),
             Link::Hard(target) => {
-                let target = self.member_name(target.as_bytes())?;
-                self.tree.add_link(name, Link::Hard(&target))
+                let placed = self.member_name(target.as_bytes())?;
+                if self.is_stripped(&placed) {
+                    return Err(Error::invalid(format!(
+                        "member {name} is a hard link to {target}, which strip leaves out"
+                    )));
+                }
+                self.tree.add_link(name, Link::Hard(&placed))
             }
         }
     }
