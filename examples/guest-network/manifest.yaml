@@ -1,0 +1,69 @@
+# A guest network on OpenWrt: a Wi-Fi of its own that reaches the internet and nothing else, with
+# fixed addresses for some devices.
+#
+#     ccm apply --noop --diff examples/guest-network/manifest.yaml
+#     ccm apply examples/guest-network/manifest.yaml
+#
+# Choose your own key first. Each section is one write to the flash. The services are reloaded: a
+# restart of `network` would take all interfaces down.
+data:
+  ssid: Guests
+  # @validate len(value) >= 8
+  key: change this key
+  radio: radio0
+  subnet: 192.168.3
+  leases:
+    printer: { mac: "02:00:00:00:00:10", host: 10 }
+    tv: { mac: "02:00:00:00:00:11", host: 11 }
+
+ccm:
+  resources:
+    - uci:
+        - "network.@device[name=br-guest]":
+            options: { type: bridge, bridge_empty: true }
+        - network.guest:
+            kind: interface
+            options:
+              proto: static
+              device: br-guest
+              ipaddr: "{{ Data.subnet }}.1"
+              netmask: 255.255.255.0
+
+        - wireless.guest:
+            kind: wifi-iface
+            options:
+              device: "{{ Data.radio }}"
+              mode: ap
+              network: guest
+              ssid: "{{ Data.ssid }}"
+              encryption: sae-mixed
+              key: "{{ Data.key }}"
+              isolate: true
+
+        - dhcp.guest:
+            kind: dhcp
+            options: { interface: guest, start: 100, limit: 150, leasetime: 1h }
+
+        - "firewall.@zone[name=guest]":
+            options: { network: [guest], input: REJECT, output: ACCEPT, forward: REJECT }
+        - firewall.guest_wan:
+            kind: forwarding
+            options: { src: guest, dest: wan }
+        - "firewall.@rule[name=Allow-Guest-DNS]":
+            options: { src: guest, proto: [tcp, udp], dest_port: 53, target: ACCEPT }
+        - "firewall.@rule[name=Allow-Guest-DHCP]":
+            options: { src: guest, proto: udp, dest_port: 67, family: ipv4, target: ACCEPT }
+
+    - uci:
+        each: "{{ Data.leases }}"
+        name: "dhcp.@host[name={{ Key }}]"
+        options:
+          mac: "{{ Item.mac }}"
+          ip: "{{ Data.subnet }}.{{ Item.host }}"
+
+    # The firewall comes first, so that the network never runs without its rules.
+    - service:
+        - defaults: { on_change: reload }
+        - firewall: { subscribe: ["uci#firewall.*"] }
+        - network: { subscribe: ["uci#network.*", "uci#wireless.*"] }
+        - dnsmasq: { subscribe: ["uci#dhcp.*"] }
