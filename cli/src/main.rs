@@ -58,7 +58,7 @@ fn serve(console: &mut Console) -> u8 {
             exit::SUCCESS
         }
         Request::Wrong(text) => {
-            console.out.error(&format!("ccm: error: {text}\n"));
+            console.out.message(&format!("ccm: error: {text}\n"));
             exit::FAILURE
         }
     }

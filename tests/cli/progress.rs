@@ -1,48 +1,13 @@
 //! What a user sees while ccm works: a terminal shows more than a log file.
 
-use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
-use std::process::{Child, Command, Stdio};
+use std::process::Stdio;
 use std::sync::mpsc::channel;
-
-use nix::pty::openpty;
 
 use super::call::{ccm, command, ended};
 use super::support::Folder;
-
-/// Starts a call whose three streams are a terminal, and returns the other end of it.
-fn on_terminal(command: &mut Command) -> (Child, File) {
-    let terminal = openpty(None, None).unwrap();
-    let stream = || Stdio::from(terminal.slave.try_clone().unwrap());
-    let run = command
-        .env("TERM", "xterm")
-        .stdin(stream())
-        .stdout(stream())
-        .stderr(stream())
-        .spawn()
-        .unwrap();
-    // The command keeps its streams, and the terminal would never end.
-    command
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null());
-    (run, File::from(terminal.master))
-}
-
-/// Reads until a text appears, or to the end.
-fn read_until(terminal: &mut File, text: &str) -> String {
-    let mut seen = Vec::new();
-    let mut buffer = [0; 1024];
-    while !String::from_utf8_lossy(&seen).contains(text) {
-        // After the last writer has gone, reading from a terminal fails.
-        match terminal.read(&mut buffer) {
-            Ok(count) if count > 0 => seen.extend_from_slice(&buffer[..count]),
-            _ => break,
-        }
-    }
-    String::from_utf8_lossy(&seen).into_owned()
-}
+use super::terminal::{on_terminal, read_until};
 
 /// A resource that ends when the file `go` appears in the folder.
 fn patient(folder: &Folder) {
@@ -61,11 +26,11 @@ fn a_terminal_shows_the_resource_at_work_and_its_time() {
     let status = read_until(&mut terminal, "exec#slow: ");
     assert!(status.contains("exec#slow: "), "{status}");
     folder.file("go", "");
-    let rest = read_until(&mut terminal, "Total Errors");
+    let rest = read_until(&mut terminal, "1 changed");
     assert_eq!(run.wait().unwrap().code(), Some(0));
     // The line is cleared before the next one is written.
     assert!(
-        rest.contains("\r\x1b[K \x1b[33mWARN \x1b[0m exec#slow changed"),
+        rest.contains("\r\x1b[K\x1b[32mchanged\x1b[0m  exec#slow  ran"),
         "{rest:?}"
     );
 }
@@ -134,7 +99,8 @@ const FAILS: &str = "ccm: {resources: [exec: {name: bad, provider: shell, comman
 fn output_of_several_lines_is_indented_on_a_terminal_and_escaped_in_a_log_file() {
     let folder = Folder::new();
     folder.file("m.yaml", FAILS);
-    let (mut run, mut terminal) = on_terminal(&mut command(&folder, &["apply", "m.yaml"]));
+    let call = ["apply", "m.yaml", "--format", "log"];
+    let (mut run, mut terminal) = on_terminal(&mut command(&folder, &call));
     let shown = read_until(&mut terminal, "Total Errors").replace('\r', "");
     assert_eq!(run.wait().unwrap().code(), Some(4));
     assert!(
@@ -158,7 +124,7 @@ fn a_warning_shows_the_line_on_a_terminal_and_is_one_line_in_a_log_file() {
     );
     let (mut run, mut terminal) =
         on_terminal(&mut command(&folder, &["apply", "m.yaml", "--noop"]));
-    let shown = read_until(&mut terminal, "Total Errors").replace('\r', "");
+    let shown = read_until(&mut terminal, "Dry run").replace('\r', "");
     run.wait().unwrap();
     assert!(
         shown.contains("ccm: warning: exec#/bin/true has require exec#none"),

@@ -6,11 +6,11 @@ use ccm_platform::environment;
 
 use crate::console::logger::Console;
 use crate::exit;
+use crate::run::Setup;
 use crate::run::guard::Guard;
 use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
 use crate::run::register::destination;
-use crate::run::{Setup, Shown};
 
 /// Declares a command that applies a manifest and reports on it, as [`crate::run::options::run_command`]
 /// does for every run.
@@ -109,6 +109,11 @@ impl Request {
         console: &Console,
         load: impl FnOnce(&Setup<'_>, &Loader) -> Result<Loaded>,
     ) -> Result<u8> {
+        if self.render && self.options.format.is_some() {
+            return Err(Error::invalid(
+                "--render and --format cannot be used together",
+            ));
+        }
         let hiera = self.hiera.or_else(|| environment::CCM_HIERA_DATA.value());
         let options = Options {
             hiera: hiera.map_or(Data::None, Data::Required),
@@ -120,8 +125,7 @@ impl Request {
             if self.render {
                 render(&setup.render(&loaded)?, console)
             } else {
-                let report = self.report;
-                setup.apply(&loaded, &loader, Shown::Run { report })
+                setup.apply(&loaded, &loader, self.report)
             }
         });
         setup.end(result)

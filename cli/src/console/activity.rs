@@ -22,6 +22,8 @@ struct Task {
     began: Instant,
     /// Whether the log says already that it is still running.
     is_reported: bool,
+    /// Whether output of its command has been shown.
+    has_output: bool,
 }
 
 /// What takes the time.
@@ -48,6 +50,7 @@ impl Activity {
             work,
             began: Instant::now(),
             is_reported: false,
+            has_output: false,
         });
     }
 
@@ -63,6 +66,13 @@ impl Activity {
             Work::Resource(resource) => Some(resource.title()),
             Work::Step(_) => None,
         })
+    }
+
+    /// The name of the task at work, when the first line of its output is shown.
+    pub(super) fn introduce(&self) -> Option<String> {
+        let mut tasks = self.0.borrow_mut();
+        let task = tasks.last_mut()?;
+        (!std::mem::replace(&mut task.has_output, true)).then(|| task.work.name())
     }
 
     /// The task at work and how long it has taken, if the log should say that it is still running.

@@ -6,8 +6,11 @@
 //! - Standard error has warnings, and what `--info` and `--debug` add: `ccm: warning: …`, with the
 //!   line of the manifest. A log file has logfmt with the time.
 //!
+//! A run has two more forms on standard output, the report and JSON: see [`Format`].
+//!
 //! The error that ends a call has the form for people in both cases: see [`crate::console::problem`].
 
+use std::cell::Cell;
 use std::fmt::Write;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -21,6 +24,7 @@ use ccm_platform::{Linux, environment};
 use super::activity::{self, Activity, Work};
 use super::output::Output;
 use super::private::Private;
+use super::screen;
 
 /// How important an entry is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,6 +90,28 @@ impl Default for Verbosity {
     }
 }
 
+/// How a run is shown on standard output.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Format {
+    /// For people: what has changed or failed.
+    Report,
+    /// A line for each resource, as in the reference.
+    Log,
+    /// A line of JSON for each event. All other text goes to standard error.
+    Json,
+}
+
+impl argh::FromArgValue for Format {
+    fn from_arg_value(text: &str) -> Result<Self, String> {
+        match text {
+            "report" => Ok(Self::Report),
+            "log" => Ok(Self::Log),
+            "json" => Ok(Self::Json),
+            _ => Err("it must be report, log or json".into()),
+        }
+    }
+}
+
 /// The two streams and their logs. All clones share them.
 #[derive(Clone)]
 pub(crate) struct Console {
@@ -94,6 +120,7 @@ pub(crate) struct Console {
     pub(crate) activity: Rc<Activity>,
     pub(crate) private: Rc<Private>,
     colours: bool,
+    format: Cell<Format>,
     /// There is only one log, on standard error: that of the agent.
     only_log: Option<LogFormat>,
 }
@@ -104,7 +131,7 @@ pub(crate) type Pairs<'a> = &'a [(&'a str, String)];
 impl Console {
     pub(crate) fn new(verbosity: Verbosity) -> Self {
         let out = Rc::new(Output::new());
-        let no_colour = environment::NO_COLOR.value().is_some();
+        let no_colour = environment::NO_COLOR.value().is_some() || screen::is_serial();
         let colours = out.is_terminal() && !out.is_dumb() && !no_colour;
         Self {
             out,
@@ -112,6 +139,7 @@ impl Console {
             activity: Rc::default(),
             private: Rc::default(),
             colours,
+            format: Cell::new(Format::Log),
             only_log: None,
         }
     }
@@ -127,7 +155,45 @@ impl Console {
             activity: Rc::clone(&self.activity),
             private: Rc::clone(&self.private),
             colours: false,
+            format: Cell::new(Format::Log),
             only_log: Some(format),
+        }
+    }
+
+    /// Chooses the format of a run. By default a terminal gets the report, and all else the log.
+    pub(crate) fn choose(&self, format: Option<Format>) {
+        let is_for_people = self.out.is_terminal() && self.only_log.is_none();
+        let default = if is_for_people {
+            Format::Report
+        } else {
+            Format::Log
+        };
+        self.format.set(format.unwrap_or(default));
+    }
+
+    pub(crate) fn format(&self) -> Format {
+        self.format.get()
+    }
+
+    /// Writes lines of the report, made to fit. The first `painted` bytes get a colour.
+    pub(crate) fn report(&self, text: &str, indent: usize, (colour, painted): (u8, usize)) {
+        let text = self.out.screen.wrap(&hide_credentials(text), indent);
+        match text.split_at_checked(painted) {
+            Some((start, rest)) if self.colours && painted > 0 => {
+                self.out
+                    .text(&format!("\x1b[{colour}m{start}\x1b[0m{rest}"));
+            }
+            _ => self.out.text(&text),
+        }
+        self.out.flush();
+    }
+
+    /// Writes text that is not an entry of the log, such as the message of a manifest.
+    pub(crate) fn remark(&self, text: &str) {
+        match self.format() {
+            Format::Report => self.report(text, 0, (0, 0)),
+            Format::Log => self.out.text(text),
+            Format::Json => self.out.message(text),
         }
     }
 
@@ -156,11 +222,18 @@ impl Console {
 
     /// Writes an entry to standard output.
     pub(crate) fn user(&self, level: Level, text: &str, pairs: Pairs<'_>) {
-        if self.only_log.is_some() {
+        if self.only_log.is_some() || self.format() == Format::Json {
             if level >= self.verbosity.user {
                 self.log(level, text, pairs);
             }
             return;
+        }
+        if self.format() == Format::Report {
+            let mut line = text.to_owned();
+            for (name, value) in pairs {
+                line.extend([" ", name, "=", value]);
+            }
+            return self.report(&line, 2, (0, 0));
         }
         pairs
             .iter()
@@ -173,7 +246,14 @@ impl Console {
     /// Writes a line that a command has printed. Of a progress bar only the last state is shown.
     pub(crate) fn output(&self, line: &str) {
         let line = line.trim_end_matches('\r');
-        self.user(Level::Info, line.rsplit('\r').next().unwrap_or(line), &[]);
+        let line = line.rsplit('\r').next().unwrap_or(line);
+        if self.format() != Format::Report {
+            return self.user(Level::Info, line, &[]);
+        }
+        if let Some(name) = self.activity.introduce() {
+            self.report(&format!("output of {name}:"), 2, (0, 0));
+        }
+        self.report(&format!("  | {line}"), 4, (0, 0));
     }
 
     /// Begins an entry for standard output.
@@ -199,6 +279,8 @@ impl Console {
     /// A unified diff, on a terminal in colours.
     pub(crate) fn diff(&self, text: &str) {
         let mut lines = String::with_capacity(text.len());
+        let is_report = self.format() == Format::Report;
+        let is_json = self.format() == Format::Json;
         for line in text.lines() {
             let colour = match line.as_bytes().first() {
                 Some(b'-') => 31,
@@ -206,15 +288,23 @@ impl Console {
                 Some(b'@') => 36,
                 _ => 0,
             };
-            let is_coloured = self.colours && colour != 0;
+            let is_coloured = self.colours && colour != 0 && !is_json;
             if is_coloured {
                 // Writing to a String cannot fail.
                 let _ok = write!(lines, "\x1b[{colour}m");
             }
-            escape(&mut lines, line, " ");
+            if is_report && !line.is_ascii() {
+                lines.push_str(&self.out.screen.plain(line));
+            } else {
+                escape(&mut lines, line, " ");
+            }
             lines.push_str(if is_coloured { "\x1b[0m\n" } else { "\n" });
         }
-        self.out.text(&lines);
+        if is_json {
+            self.out.error(&lines);
+        } else {
+            self.out.text(&lines);
+        }
     }
 
     /// Whether entries of a level appear on standard error.
@@ -235,7 +325,7 @@ impl Console {
         match self.only_log {
             None if self.out.is_read_by_people() => {
                 let entry = sentence(level, resource.as_deref(), text, pairs);
-                self.out.error(&entry);
+                self.out.message(&entry);
             }
             None => self.out.error(&logfmt(level, resource, text, pairs)),
             Some(format) => {

@@ -12,6 +12,7 @@ use ccm_platform::stream::Stream;
 use ccm_platform::{Linux, environment};
 
 use super::logger::escape;
+use super::screen::Screen;
 
 /// Standard output, which is buffered, and standard error, which is not. It is used through shared
 /// references, because a run writes, and so do the commands that it runs.
@@ -21,22 +22,29 @@ pub(crate) struct Output {
     patience: Cell<Patience>,
     /// Whether standard output is a terminal.
     is_terminal: bool,
-    /// Whether standard error is a terminal.
-    is_read_by_people: bool,
     /// Whether the terminal understands no escape sequences.
     is_dumb: bool,
     /// Whether the cursor is in a status line.
     has_status: Cell<bool>,
+    /// What standard output can show.
+    pub(crate) screen: Screen,
+    /// What standard error can show, if it is a terminal.
+    pub(crate) error_screen: Option<Screen>,
 }
 
 impl Output {
     pub(crate) fn new() -> Self {
+        let (stdout, stderr) = (Stream::output(), Stream::error());
+        let is_terminal = std::io::stdout().is_terminal();
         Self {
-            stdout: Channel::new(Stream::output()),
-            stderr: Channel::new(Stream::error()),
+            screen: Screen::of(&stdout, is_terminal),
+            error_screen: std::io::stderr()
+                .is_terminal()
+                .then(|| Screen::of(&stderr, true)),
+            stdout: Channel::new(stdout),
+            stderr: Channel::new(stderr),
             patience: Cell::new(Patience::RUN),
-            is_terminal: std::io::stdout().is_terminal(),
-            is_read_by_people: std::io::stderr().is_terminal(),
+            is_terminal,
             is_dumb: environment::TERM.value().is_none_or(|term| term == "dumb"),
             has_status: Cell::default(),
         }
@@ -55,7 +63,7 @@ impl Output {
 
     /// Whether standard error is a terminal.
     pub(crate) fn is_read_by_people(&self) -> bool {
-        self.is_read_by_people
+        self.error_screen.is_some()
     }
 
     /// Whether the terminal understands no escape sequences.
@@ -65,7 +73,7 @@ impl Output {
 
     /// Whether [`Output::status`] shows something.
     pub(crate) fn has_status_line(&self) -> bool {
-        self.is_read_by_people && !self.is_dumb
+        self.is_read_by_people() && !self.is_dumb
     }
 
     /// Shows a line below all other output until something else is written. The end of a long line
@@ -74,11 +82,12 @@ impl Output {
         const NO_WRAP: &str = "\x1b[?7l";
         const WRAP: &str = "\x1b[?7h";
         // Text that waits for its reader comes first.
-        if !self.has_status_line() || !self.stderr.is_idle() {
+        let is_free = self.has_status_line() && self.stderr.is_idle();
+        let Some(screen) = self.error_screen.filter(|_| is_free) else {
             return;
-        }
+        };
         let mut line = format!("{CLEAR}{NO_WRAP}");
-        escape(&mut line, &hide_credentials(text), " ");
+        escape(&mut line, &screen.plain(&hide_credentials(text)), " ");
         self.has_status.set(true);
         self.stderr.add(&(line + WRAP), self.patience.get());
         self.stderr.flush();
@@ -119,6 +128,14 @@ impl Output {
         self.stderr
             .add(&hide_credentials(text), self.patience.get());
         self.stderr.flush();
+    }
+
+    /// Writes a message for people to standard error. On a terminal its lines are made to fit.
+    pub(crate) fn message(&self, text: &str) {
+        match self.error_screen {
+            Some(screen) => self.error(&screen.wrap(&hide_credentials(text), 2)),
+            None => self.error(text),
+        }
     }
 
     /// Writes what standard output can take now.

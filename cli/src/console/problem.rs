@@ -11,17 +11,22 @@ use std::borrow::Cow;
 use ccm_core::Error;
 use ccm_core::resource::excerpt::secret_from;
 use ccm_core::span::Site;
-use ccm_core::text::secret::REDACTED;
+use ccm_core::text::secret::{REDACTED, hide_credentials};
 
 use super::logger::{Console, Level, escape};
 use super::private::Private;
+use super::screen::{Screen, fitting, width};
 use crate::exit;
 
 /// Shows the error that ends a call, and returns the exit code.
 pub(crate) fn show(console: &Console, error: &Error) -> u8 {
     let mut shown = String::from("ccm: error: ");
-    escape(&mut shown, &text(error, &console.private), "\n");
-    console.out.error(&shown);
+    escape(
+        &mut shown,
+        &text(error, &console.private, console.out.error_screen),
+        "\n",
+    );
+    console.out.message(&shown);
     exit::FAILURE
 }
 
@@ -33,7 +38,7 @@ pub(crate) fn warn(console: &Console, error: &Error) {
 /// Writes an error to the log on standard error. A log file gets no lines of the manifest.
 pub(crate) fn report(console: &Console, level: Level, error: &Error) {
     let text = if console.out.is_read_by_people() {
-        text(error, &console.private)
+        text(error, &console.private, console.out.error_screen)
     } else {
         line(error, &console.private)
     };
@@ -41,10 +46,10 @@ pub(crate) fn report(console: &Console, level: Level, error: &Error) {
 }
 
 /// The error, and the lines of its sites that are in a file.
-fn text(error: &Error, private: &Private) -> String {
+fn text(error: &Error, private: &Private, screen: Option<Screen>) -> String {
     let mut text = private.message(error) + "\n";
     for site in places(error) {
-        snippet(&mut text, &site);
+        snippet(&mut text, &site, screen);
     }
     text
 }
@@ -78,8 +83,8 @@ fn places(error: &Error) -> Vec<Site> {
 /// How many columns of a line are shown, since a manifest may be one line of a megabyte.
 const WIDTH: usize = 160;
 
-/// Adds the line of a site, with marks below the wrong word.
-pub(crate) fn snippet(text: &mut String, site: &Site) {
+/// Adds the line of a site, with marks below the wrong word. On a screen, both are made to fit.
+pub(crate) fn snippet(text: &mut String, site: &Site, screen: Option<Screen>) {
     let place = format!("  {site}");
     if site.source.is_private() {
         return text.push_str(&format!("{place} |  (not shown: this data is private)\n"));
@@ -90,6 +95,15 @@ pub(crate) fn snippet(text: &mut String, site: &Site) {
         let visible = &line[..secret];
         column = column.min(visible.chars().count() + 1);
         line = format!("{visible} {REDACTED}").into();
+    }
+    if screen.is_some() {
+        // The password of an address would not be recognised after a cut.
+        let before: String = line.chars().take(column).collect();
+        line = hide_credentials(&line).into_owned().into();
+        column = hide_credentials(&before)
+            .chars()
+            .count()
+            .min(line.chars().count());
     }
     let from = column.saturating_sub(WIDTH / 2);
     let shown: String = line
@@ -107,6 +121,23 @@ pub(crate) fn snippet(text: &mut String, site: &Site) {
         .chars()
         .count();
     let marks = meant.clamp(1, WIDTH.saturating_sub(column - from).max(1));
+    if let Some(screen) = screen {
+        let byte = |letters| {
+            shown
+                .char_indices()
+                .nth(letters)
+                .map_or(shown.len(), |(at, _)| at)
+        };
+        let (start, end) = (byte(column - from), byte(column - from + marks));
+        let cut = |is_cut: bool| if is_cut { CUT } else { "" };
+        let before = [cut(from > 0), &shown[..start]].concat();
+        let after = [&shown[end..], cut(line.chars().nth(from + WIDTH).is_some())].concat();
+        let parts = [&*place, &before, &shown[start..end], &after];
+        return text.push_str(&fitted(
+            parts.map(|part| screen.plain(part)),
+            screen.columns,
+        ));
+    }
     text.push_str(&format!("{place} |  {shown}\n"));
     text.push_str(&format!(
         "{:width$} |  {:column$}{:^<marks$}\n",
@@ -118,13 +149,44 @@ pub(crate) fn snippet(text: &mut String, site: &Site) {
     ));
 }
 
+/// The two lines of an excerpt within some columns. If the line does not fit beside its place, it
+/// comes below. If it is still too long, its ends are cut off.
+fn fitted([mut place, mut before, marked, after]: [String; 4], columns: usize) -> String {
+    const BAR: &str = " |  ";
+    let (mut text, mut rest) = (String::new(), [&*marked, after.trim_end()].concat());
+    if width(&place) + BAR.len() + width(&before) + width(&rest).max(1) > columns {
+        text = std::mem::replace(&mut place, " ".into()) + "\n";
+        before = before.trim_start().into();
+    }
+    let room = columns - width(&place) - BAR.len();
+    let kept = room.saturating_sub(width(&rest).max(1)).max(room / 2);
+    if width(&before) > kept {
+        // One more column, in case the cut is inside a wide character.
+        let dropped = fitting(&before, width(&before) - kept + CUT.len() + 1);
+        before.replace_range(..dropped, CUT);
+    }
+    let left = room - width(&before);
+    let mut marks = width(&marked);
+    if width(&rest) > left {
+        rest.truncate(fitting(&rest, left - CUT.len()));
+        marks = marks.min(width(&rest));
+        rest.push_str(CUT);
+    }
+    let [gutter, blanks] = [&place, &before].map(|part| " ".repeat(width(part)));
+    let marks = "^".repeat(marks.max(1));
+    text + &format!("{place}{BAR}{before}{rest}\n{gutter}{BAR}{blanks}{marks}\n")
+}
+
+/// Marks the end of a line that was cut off.
+const CUT: &str = "...";
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use ccm_core::span::{Source, Span};
 
     fn text(error: &Error) -> String {
-        super::text(error, &Private::default())
+        super::text(error, &Private::default(), None)
     }
 
     #[test]

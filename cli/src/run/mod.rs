@@ -9,6 +9,7 @@ mod lock;
 pub(crate) mod options;
 pub(crate) mod register;
 pub(crate) mod report;
+mod table;
 pub(crate) mod trace;
 
 use std::cell::Cell;
@@ -26,19 +27,10 @@ use ccm_platform::{Linux, state, trusted};
 use self::load::Loader;
 use self::options::Options;
 use self::register::Registrar;
-use self::report::{Reporter, announce, describe_levels, describe_plan};
+use self::report::{Reporter, describe_levels, describe_plan};
 use self::trace::Traced;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
-
-/// What is printed besides the lines of the resources.
-#[derive(Clone, Copy)]
-pub(crate) enum Shown {
-    /// The messages of the manifest, a line before the run, and a summary if `report` is set.
-    Run { report: bool },
-    /// Nothing.
-    Lines,
-}
 
 /// Everything that is needed to run manifests.
 pub(crate) struct Setup<'a> {
@@ -55,6 +47,7 @@ impl<'a> Setup<'a> {
                 "--noop and --monitor-only cannot be used together",
             ));
         }
+        console.choose(options.format);
         let lines = console.clone();
         let machine = Linux::new()
             .with_nats_context(options.context.clone())
@@ -164,11 +157,26 @@ impl<'a> Setup<'a> {
     }
 
     /// Runs a manifest that was loaded.
-    pub(crate) fn apply(&mut self, loaded: &Loaded, loader: &Loader, shown: Shown) -> Result<u8> {
+    pub(crate) fn apply(
+        &mut self,
+        loaded: &Loaded,
+        loader: &Loader,
+        has_summary: bool,
+    ) -> Result<u8> {
         self.leave_ram();
         let session = self.session();
+        let (run, plan, _lock) = self.prepare(loaded, loader, &session)?;
         let mut reporter = Reporter::new(self.console);
-        self.carry_out(loaded, loader, session, shown, &mut reporter)
+        reporter.open(loaded.source.name(), &plan, run.mode);
+        let summary = self.perform(&plan, &run, loader, session, &mut reporter);
+        if let Some(message) = plan.post_message.as_ref().filter(|_| summary.errors == 0) {
+            self.console.remark(&format!("{message}\n"));
+        }
+        let stop = self.host.stop_requested();
+        if has_summary {
+            reporter.summarise(&summary, stop.is_some());
+        }
+        Ok(summary.exit_code(self.options.detailed, stop))
     }
 
     /// Takes over the state that an earlier version has left in RAM.
@@ -216,7 +224,9 @@ impl<'a> Setup<'a> {
             digest: None,
         };
         let loader = Loader::default();
-        self.carry_out(&loaded, &loader, session, Shown::Lines, observer)
+        let (run, plan, _lock) = self.prepare(&loaded, &loader, &session)?;
+        let summary = self.perform(&plan, &run, &loader, session, observer);
+        Ok(summary.exit_code(self.options.detailed, self.host.stop_requested()))
     }
 
     /// Runs a manifest for the agent, which has an observer of its own. Also returns whether the
@@ -234,25 +244,6 @@ impl<'a> Setup<'a> {
         });
         let summary = self.perform(&plan, &run, loader, session, observer);
         Ok((summary, has_checks))
-    }
-
-    fn carry_out(
-        &mut self,
-        loaded: &Loaded,
-        loader: &Loader,
-        session: Session,
-        shown: Shown,
-        observer: &mut dyn Observer,
-    ) -> Result<u8> {
-        let (run, plan, _lock) = self.prepare(loaded, loader, &session)?;
-        if let Shown::Run { .. } = shown {
-            self.announce(&plan, loaded);
-        }
-        let summary = self.perform(&plan, &run, loader, session, observer);
-        if let Shown::Run { report } = shown {
-            self.conclude(&plan, &summary, report);
-        }
-        Ok(summary.exit_code(self.options.detailed, self.host.stop_requested()))
     }
 
     /// Everything up to the first resource. The run goes on only while the lock is held.
@@ -324,24 +315,5 @@ impl<'a> Setup<'a> {
             }
         }
         summary
-    }
-
-    fn announce(&self, plan: &Plan, loaded: &Loaded) {
-        if let Some(message) = &plan.pre_message {
-            self.console.out.text(&format!("\n{message}\n"));
-        }
-        let name = loaded.source.name().to_string();
-        announce(self.console, &name, plan, self.options.monitor_only);
-    }
-
-    fn conclude(&self, plan: &Plan, summary: &Summary, report: bool) {
-        if let Some(message) = plan.post_message.as_ref().filter(|_| summary.errors == 0) {
-            self.console.out.text(&format!("{message}\n"));
-        }
-        if report {
-            self.console
-                .out
-                .text(&format!("\n{}", summary.run_report()));
-        }
     }
 }

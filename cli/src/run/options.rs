@@ -3,6 +3,7 @@
 use ccm_core::value::Map;
 
 use super::register::Destination;
+use crate::console::logger::Format;
 
 /// The flags of a run.
 #[derive(Default)]
@@ -26,6 +27,8 @@ pub(crate) struct Options {
     pub(crate) lock_timeout: Option<String>,
     /// Show how files change.
     pub(crate) diff: bool,
+    /// How the run is shown; by default this depends on standard output.
+    pub(crate) format: Option<Format>,
     /// Flush written files to the disk.
     pub(crate) sync: bool,
     /// Use exit codes that differ between changed and unchanged.
@@ -92,6 +95,9 @@ macro_rules! run_command {
             /// show how files and directories change, also with --noop
             #[argh(switch)]
             diff: bool,
+            /// report, log or json (default: report on a terminal, else log)
+            #[argh(option, arg_name = "FORMAT")]
+            format: Option<$crate::console::logger::Format>,
             /// end with 0 unchanged, 2 changed, 4 failed, 6 changed and failed
             #[argh(switch)]
             detailed_exitcodes: bool,
@@ -121,6 +127,7 @@ macro_rules! run_command {
                     hiera: $crate::run::options::Data::None,
                     lock_timeout: self.lock_timeout.clone(),
                     diff: self.diff,
+                    format: self.format,
                     sync: !self.no_sync,
                     detailed: self.detailed_exitcodes,
                     context: self.context.clone(),

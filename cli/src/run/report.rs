@@ -1,12 +1,15 @@
-//! The log of a run: one line for each resource. Scripts read it, so its words and their order are
-//! those of the reference.
+//! Shows a run in the format that was chosen. The log has one line for each resource. Scripts read
+//! it, so its words and their order are those of the reference. [`super::table`] has the report for
+//! people.
 
-use ccm_core::engine::{Event, Note, Observer, Outcome, Plan, Tally};
+use ccm_core::engine::{Event, Mode, Note, Observer, Outcome, Plan, Summary, Tally};
 use ccm_core::hiera::UsedLevel;
 use ccm_core::resource::{Planned, Ready};
+use ccm_core::value::json::{self, JsonStyle};
 
+use super::table::Table;
 use crate::console::activity::Work;
-use crate::console::logger::{Console, Level, Line, shown};
+use crate::console::logger::{Console, Format, Level, Line, shown};
 use crate::console::problem;
 
 /// Shows a run on a console.
@@ -14,6 +17,7 @@ pub(crate) struct Reporter<'a> {
     console: &'a Console,
     /// For each resource that has begun, how many resources of its child manifest were stable.
     stable: Vec<u64>,
+    table: Table<'a>,
 }
 
 impl<'a> Reporter<'a> {
@@ -21,7 +25,55 @@ impl<'a> Reporter<'a> {
         Self {
             console,
             stable: Vec::new(),
+            table: Table::new(console),
         }
+    }
+
+    /// Begins the run of a manifest, with its message.
+    pub(crate) fn open(&mut self, name: &str, plan: &Plan, mode: Mode) {
+        let format = self.console.format();
+        if let Some(message) = &plan.pre_message {
+            let gap = if format == Format::Log { "\n" } else { "" };
+            self.console.remark(&format!("{gap}{message}\n"));
+        }
+        match format {
+            Format::Report => self.table.open(plan, mode),
+            Format::Log => announce(self.console, name, plan, mode.health_only),
+            Format::Json => {}
+        }
+    }
+
+    /// Shows the summary of a run.
+    pub(crate) fn summarise(&self, summary: &Summary, is_interrupted: bool) {
+        match self.console.format() {
+            Format::Report => self.table.summarise(summary, is_interrupted),
+            Format::Log => self
+                .console
+                .out
+                .text(&format!("\n{}", summary.run_report())),
+            Format::Json => {
+                let summary = json::to_string(summary, JsonStyle::COMPACT);
+                self.json(summary.map(|summary| format!("{{\"summary\":{summary}}}")));
+            }
+        }
+    }
+
+    /// Writes a line of JSON. The control characters that JSON allows are escaped too.
+    fn json(&self, written: ccm_core::Result<String>) {
+        let text = match written {
+            Ok(text) => text,
+            Err(error) => return problem::warn(self.console, &error),
+        };
+        let mut line = String::with_capacity(text.len() + 1);
+        for letter in text.chars() {
+            if letter.is_control() {
+                line += &format!("\\u{:04x}", u32::from(letter));
+            } else {
+                line.push(letter);
+            }
+        }
+        self.console.out.text(&(line + "\n"));
+        self.console.out.flush();
     }
 
     /// Ends the resource that has begun last.
@@ -37,6 +89,7 @@ impl<'a> Reporter<'a> {
 impl Observer for Reporter<'_> {
     fn begin(&mut self, resource: &Planned) {
         self.stable.push(0);
+        self.table.begin();
         self.console
             .activity
             .begin(Work::Resource(resource.clone()));
@@ -61,6 +114,11 @@ impl Observer for Reporter<'_> {
         {
             return;
         }
+        match self.console.format() {
+            Format::Report => return self.table.event(event),
+            Format::Json => return self.json(json::to_string(event, JsonStyle::COMPACT)),
+            Format::Log => {}
+        }
         let (level, word) = word(event);
         let line = self
             .console
@@ -75,13 +133,23 @@ impl Observer for Reporter<'_> {
             .filter(|_| self.console.out.is_terminal())
         {
             let mut excerpt = String::new();
-            problem::snippet(&mut excerpt, site);
+            problem::snippet(&mut excerpt, site, Some(self.console.out.screen));
             self.console.out.text(&excerpt);
         }
     }
 
+    fn wants_status(&self) -> bool {
+        self.console.format() == Format::Json
+    }
+
     fn note(&mut self, note: &Note<'_>) {
+        let is_log = self.console.format() == Format::Log;
+        let is_report = self.console.format() == Format::Report;
         match note {
+            // The event of the resource says how it ended.
+            Note::CheckFailed { .. } | Note::Child { .. } if !is_log => {}
+            Note::Diff(text) if is_report => self.table.keep_diff(text),
+            Note::Terminating { within } if is_report => self.table.terminate(*within),
             Note::CheckFailed {
                 kind,
                 name,
@@ -120,7 +188,10 @@ impl Observer for Reporter<'_> {
                 health_only,
             } => {
                 describe_plan(self.console, name, plan);
-                announce(self.console, name, plan, *health_only);
+                self.table.expect(plan);
+                if is_log {
+                    announce(self.console, name, plan, *health_only);
+                }
             }
             Note::Child { name, tally } => self.child(name, tally),
             Note::Warning { text, .. } => {
@@ -158,7 +229,7 @@ impl Reporter<'_> {
 }
 
 /// Logs that the resources of a manifest run now.
-pub(crate) fn announce(console: &Console, name: &str, plan: &Plan, health_only: bool) {
+fn announce(console: &Console, name: &str, plan: &Plan, health_only: bool) {
     let manifest = ("manifest", name.to_owned());
     let resources = ("resources", plan.resources.len().to_string());
     if health_only {

@@ -17,8 +17,8 @@ use super::system::paths::at_new_home;
 use super::turn::{self, Ask, Taken};
 use super::types::apply;
 use super::{
-    Common, Context, Details, Fields, Known, Occasion, Provider, Purpose, Reading, Reference,
-    Resource, Type, offer,
+    Common, Context, Deltas, Details, Fields, Known, Occasion, Provider, Purpose, Reading,
+    Reference, Resource, Type, offer,
 };
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -46,6 +46,8 @@ pub struct Ready {
     /// Name, requirements, checks.
     pub common: Arc<Common>,
     pub(super) own: Arc<dyn Acting>,
+    /// What differed, once the resource has had its turn. Its event shows them.
+    pub(crate) deltas: Deltas,
 }
 
 // Only the name: the code to format all properties would make the program larger.
@@ -98,7 +100,14 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
 /// The properties of any type, evaluated.
 pub(super) trait Acting: Any {
     fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str>;
-    fn take(&self, of: &Common, why: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken>;
+    fn take(
+        &self,
+        of: &Common,
+        why: Occasion,
+        ask: Ask<'_>,
+        deltas: &mut Deltas,
+        host: &mut dyn Host,
+    ) -> Result<Taken>;
     fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
     fn unseen(&self) -> Cow<'static, str>;
     fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
@@ -120,6 +129,7 @@ impl<R: Resource> Acting for R {
         common: &Common,
         occasion: Occasion,
         ask: Ask<'_>,
+        deltas: &mut Deltas,
         host: &mut dyn Host,
     ) -> Result<Taken> {
         let asked = common.provider.as_deref();
@@ -130,7 +140,7 @@ impl<R: Resource> Acting for R {
             occasion,
             known: ask.known,
         };
-        turn::take(self, cx, ask, host)
+        turn::take(self, cx, ask, deltas, host)
     }
 
     fn look(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<Details> {
@@ -253,6 +263,7 @@ impl Planned {
             kind: self.kind,
             own: self.own.resolve(&common, env)?,
             common,
+            deltas: Deltas::default(),
         })
     }
 
@@ -345,7 +356,18 @@ impl Ready {
     /// # Errors
     /// When the state cannot be read or the change fails.
     pub fn take(&self, occasion: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken> {
-        self.own.take(&self.common, occasion, ask, host)
+        self.take_listing(occasion, ask, &mut Deltas::default(), host)
+    }
+
+    /// As [`Ready::take`], and lists what differs.
+    pub(crate) fn take_listing(
+        &self,
+        occasion: Occasion,
+        ask: Ask<'_>,
+        deltas: &mut Deltas,
+        host: &mut dyn Host,
+    ) -> Result<Taken> {
+        self.own.take(&self.common, occasion, ask, deltas, host)
     }
 
     /// Reads the state.

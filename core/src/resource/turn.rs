@@ -7,7 +7,7 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Context, Details, Difference, Done, Known, Occasion, Resource};
+use super::{Context, Deltas, Details, Difference, Done, Known, Occasion, Resource};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -52,6 +52,7 @@ pub(super) fn take<R: Resource>(
     resource: &R,
     cx: Context<'_, R>,
     ask: Ask<'_>,
+    deltas: &mut Deltas,
     host: &mut dyn Host,
 ) -> Result<Taken> {
     let seen = resource.observe(&cx, host)?;
@@ -65,6 +66,7 @@ pub(super) fn take<R: Resource>(
         },
         occasion,
         ask,
+        deltas,
         host,
     )
 }
@@ -73,6 +75,7 @@ fn run(
     steps: &mut dyn Steps,
     occasion: Occasion,
     mut ask: Ask<'_>,
+    deltas: &mut Deltas,
     host: &mut dyn Host,
 ) -> Result<Taken> {
     let remark = steps.remark();
@@ -81,6 +84,10 @@ fn run(
     }
     let mut decision = steps.decision();
     let diff = occasion.diff.then(|| steps.difference(host)).flatten();
+    let is_listed_later = decision.as_ref().map(|it| it.is_listed_later);
+    if is_listed_later == Some(false) {
+        steps.deltas(host, deltas);
+    }
     let (mut done, mut obstacle) = (Done::default(), None);
     if occasion.noop {
         obstacle = steps.foresee(host);
@@ -91,6 +98,9 @@ fn run(
             (ask.tell)(&new);
         }
         decision.take_if(|_| done.had_no_effect);
+    }
+    if is_listed_later == Some(true) {
+        steps.deltas(host, deltas);
     }
     Ok(Taken {
         refreshed: decision.as_ref().is_some_and(|it| it.is_refresh),
@@ -125,6 +135,8 @@ struct Decision {
     would: Cow<'static, str>,
     is_refresh: bool,
     is_stable_when_done: bool,
+    /// Whether [`Resource::deltas`] is called after the change.
+    is_listed_later: bool,
 }
 
 /// The methods of [`Resource`], for a resource whose state was read.
@@ -133,6 +145,7 @@ trait Steps {
     fn cautions(&self, host: &dyn Host) -> Vec<String>;
     fn decision(&self) -> Option<Decision>;
     fn difference(&self, host: &dyn Host) -> Option<Difference>;
+    fn deltas(&self, host: &dyn Host, deltas: &mut Deltas);
     fn foresee(&self, host: &dyn Host) -> Option<Error>;
     fn carry_out(&self, host: &mut dyn Host) -> Result<Done>;
     fn is_as_seen(&self, host: &dyn Host) -> bool;
@@ -163,12 +176,20 @@ impl<R: Resource> Steps for Observed<'_, R> {
             would: R::dry_run_message(action),
             is_refresh: R::refreshes(action),
             is_stable_when_done: R::STABLE_WHEN_DONE,
+            is_listed_later: R::TOGETHER,
         })
     }
 
     fn difference(&self, host: &dyn Host) -> Option<Difference> {
         self.resource
             .difference(&self.cx, self.action.as_ref()?, host)
+    }
+
+    fn deltas(&self, host: &dyn Host, deltas: &mut Deltas) {
+        if let Some(action) = &self.action {
+            self.resource
+                .deltas(&self.cx, &self.seen, action, host, deltas);
+        }
     }
 
     fn foresee(&self, host: &dyn Host) -> Option<Error> {

@@ -104,6 +104,13 @@ impl Stream {
         result
     }
 
+    /// The width of the terminal; `None` for another stream, and for a serial line that has no size.
+    #[must_use]
+    pub fn columns(&self) -> Option<usize> {
+        let size = rustix::termios::tcgetwinsize(self.descriptor()).ok()?;
+        (size.ws_col > 0).then_some(size.ws_col.into())
+    }
+
     fn descriptor(&self) -> BorrowedFd<'_> {
         match &self.descriptor {
             Descriptor::Output(stream) => stream.as_fd(),

@@ -12,7 +12,7 @@ use ccm_platform::source;
 
 use super::flags::GivenFlags;
 use super::{Ensure, manifest};
-use crate::console::logger::{Console, Level};
+use crate::console::logger::{Console, Format, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::run::Setup;
@@ -24,8 +24,14 @@ impl Ensure {
             let text = format!("ccm ensure api knows only `piped`, not {}", self.name);
             return Err(Error::invalid(text));
         }
+        if self.format.is_some() {
+            return Err(Error::invalid(
+                "ccm ensure api answers in JSON, or with --yaml in YAML: leave out --format",
+            ));
+        }
         let flags = GivenFlags(&self.property);
         let mut options = self.all_options();
+        options.format = Some(Format::Log);
         if let Some(file) = flags.value("data") {
             options.hiera = Data::Required(file.into());
         }

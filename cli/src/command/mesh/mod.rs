@@ -228,6 +228,7 @@ impl Modules {
 impl Apply {
     fn run(self, console: &Console) -> Result<u8> {
         let request = self.request();
+        console.choose(request.options.format);
         let host = &Linux::new().with_nats_context(request.options.context.clone());
         let node = match self.node {
             Some(node) => node,

@@ -11,7 +11,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::{
-    Common, Context, Details, Difference, Done, Offer, REMOVAL_OF, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, REMOVAL_OF, Resource, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -111,6 +111,30 @@ impl Resource for Group {
         let is_unclear = seen.exists && self.ensure == Ensure::Absent && !self.members.is_empty();
         let text = "absent removes the whole group; `only_groups` of a user takes one member out";
         Vec::from_iter(is_unclear.then(|| text.into()))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        match action {
+            Action::Create => deltas.act("create", ""),
+            Action::Remove => deltas.act("remove", ""),
+            Action::Change => {
+                let [old, new] = [&seen.found, &seen.wanted].map(|tables| {
+                    tables
+                        .entry(File::Group, &cx.common.name)
+                        .unwrap_or_default()
+                });
+                deltas.value("gid", old.text(ID), new.text(ID));
+                deltas.value("members", old.text(MEMBERS), new.text(MEMBERS));
+                deltas.or_name("members in /etc/gshadow");
+            }
+        }
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -14,7 +14,7 @@ use crate::resource::system::entries;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource};
+use crate::resource::{Common, Context, Deltas, Details, Difference, Done, Offer, Resource};
 use crate::value::Text;
 
 properties! {
@@ -126,6 +126,27 @@ impl Resource for Hostname {
         host: &dyn Host,
     ) -> Option<Difference> {
         Some(self.edits(cx, host).ok()?.difference(host))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        files: &Self::Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        let (name, is_live) = (&*cx.common.name, files.contains(&KERNEL));
+        if is_live {
+            deltas.value("name", seen.kernel.as_deref().unwrap_or_default(), name);
+        }
+        if files.contains(&STORED) && !(is_live && seen.stored == seen.kernel) {
+            deltas.value(
+                "name at boot",
+                seen.stored.as_deref().unwrap_or_default(),
+                name,
+            );
+        }
     }
 
     fn dry_run_message(_: &Self::Action) -> Cow<'static, str> {

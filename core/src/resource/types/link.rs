@@ -10,7 +10,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::real_path;
-use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
 use crate::text::path;
 use crate::value::Text;
 
@@ -138,6 +138,23 @@ impl Resource for Link {
                 Err(Error::invalid(text).with_missing(parent))
             }
             _ => Ok(()),
+        }
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        let target = self.target.as_deref().unwrap_or_default();
+        match (action, seen) {
+            (Action::Remove, _) => deltas.act("remove", ""),
+            (_, State::Link(old)) => deltas.value("target", old, target),
+            (_, State::Missing) => deltas.act("create", ""),
+            (_, State::Other) => deltas.value("type", "file", "link"),
         }
     }
 

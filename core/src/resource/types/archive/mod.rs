@@ -13,11 +13,12 @@ use crate::error::{Error, Result};
 use crate::host::{Archive as Source, FileKind, Host, Stat};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
-use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
 use crate::text::{address, path};
 use crate::value::{Map, Text};
 
 mod act;
+mod delta;
 mod read;
 mod record;
 
@@ -233,6 +234,17 @@ impl Resource for Archive {
             return Err(Error::invalid(format!("{source} does not exist")).with_missing(source));
         }
         Ok(())
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        seen: &State,
+        steps: &Vec<Step>,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        delta::list(self, seen, steps, host, deltas);
     }
 
     fn dry_run_message(steps: &Vec<Step>) -> Cow<'static, str> {

@@ -14,7 +14,9 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
 use crate::resource::system::processes;
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::value::Text;
 
 mod command;
@@ -154,6 +156,29 @@ impl Resource for Cron {
 
     fn remark(seen: &State) -> Option<String> {
         seen.warning.clone()
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        _: &State,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        if self.ensure == Ensure::Absent {
+            return deltas.act("remove", "");
+        }
+        let own = self.own_place(&Daemon::of(cx.known, host), cx, host);
+        match own {
+            Ok(own) if own.has_job() => own.table.deltas(&own.job, deltas),
+            _ if seen.exists => deltas.act("move", ""),
+            _ => deltas.act("create", ""),
+        }
+        for path in seen.wrong.iter().filter(|path| **path != seen.path) {
+            deltas.act("remove", &format!("job in {path}"));
+        }
+        deltas.or_name(&seen.path);
     }
 
     fn dry_run_message(to: &State) -> Cow<'static, str> {

@@ -8,6 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::resource::Deltas;
 use crate::text::lines;
 use crate::value::NameMap;
 
@@ -76,6 +77,26 @@ impl Table {
         match &*(0..self.lines.len()).filter(is_similar).collect::<Vec<_>>() {
             [only] => Some(*only),
             several => several.iter().copied().find(|at| text(at) == wanted),
+        }
+    }
+
+    /// Lists how the line of a job differs. A command may have a secret, so it is only named.
+    pub(super) fn deltas(&self, job: &Job<'_>, deltas: &mut Deltas) {
+        let Some(&at) = self.lines_of(job).last() else {
+            return;
+        };
+        let old = lines::text(&self.lines[at]);
+        let old = split_mark(&old).map_or(&*old, |(before, _)| before);
+        let [old, new] = [old, job.line.as_deref().unwrap_or_default()].map(|line| {
+            let words: Vec<&str> = line.split_ascii_whitespace().collect();
+            let (schedule, rest) = words.split_at(words.len() - after_schedule(line).count());
+            let (user, command) = rest.split_at(usize::from(job.has_own_file).min(rest.len()));
+            [schedule, user, command].map(|words| words.join(" "))
+        });
+        deltas.value("schedule", &old[0], &new[0]);
+        deltas.value("user", &old[1], &new[1]);
+        if old[2] != new[2] {
+            deltas.name("command");
         }
     }
 

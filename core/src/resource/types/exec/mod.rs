@@ -17,7 +17,7 @@ use crate::resource::property::{
 };
 use crate::resource::system::command::{TAIL, environment_of, said};
 use crate::resource::{
-    Common, Context, Details, Done, Occasion, Offer, Provider, Resource, member,
+    Common, Context, Deltas, Details, Done, Occasion, Offer, Provider, Resource, member,
 };
 use crate::text::path;
 use crate::value::{Text, Value};
@@ -150,6 +150,24 @@ impl Resource for Exec {
 
     fn verify(&self, _: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
         verify(self, done, host)
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        _: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        deltas.act(
+            "run",
+            if *action == Action::AskGuard {
+                "guard"
+            } else {
+                ""
+            },
+        );
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

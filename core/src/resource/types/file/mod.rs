@@ -22,13 +22,14 @@ use crate::host::{FileKind, Host, Modeless, Stat};
 use crate::resource::property::read::Block;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
-use crate::resource::{Common, Context, Details, Done, Offer, Resource};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource};
 use crate::text::path;
 use crate::value::{Map, Text};
 
 mod act;
 mod backup;
 mod block;
+mod delta;
 mod keep;
 mod look;
 mod metadata;
@@ -241,6 +242,17 @@ impl Resource for File {
                 self.ensure.word()
             ))),
         }
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        delta::list(self, seen, action, host, deltas);
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -22,8 +22,8 @@ const DEPTH: usize = 100;
 /// How much is to be changed in a directory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Changes {
-    written: usize,
-    removed: usize,
+    pub(super) written: usize,
+    pub(super) removed: usize,
 }
 
 impl Changes {

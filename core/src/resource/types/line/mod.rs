@@ -17,7 +17,7 @@ use crate::resource::system::diff::Difference;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
-use crate::resource::{Common, Context, Details, Done, Offer, Resource, member};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
 use crate::text::path;
 use crate::value::Text;
 
@@ -25,7 +25,7 @@ mod backrefs;
 mod edit;
 mod search;
 
-use edit::{Edit, Insertion};
+use edit::{Edit, Insertion, Patch};
 use search::Lines;
 
 properties! {
@@ -235,6 +235,27 @@ impl Resource for Line {
     fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
         self.create
             .then(|| self.path.as_deref().unwrap_or(&common.name))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &State,
+        _: &Ensure,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit()) else {
+            return deltas.act("create", "the file");
+        };
+        for (at, patch) in edit.patches(&lines).unwrap_or_default() {
+            let action = match patch {
+                Patch::InsertBefore(_) => "add",
+                Patch::Replace(_) => "replace",
+                Patch::Remove => "remove",
+            };
+            deltas.act(action, &format!("line {}", at + 1));
+        }
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {

@@ -13,7 +13,9 @@ use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{command, entries};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::value::Text;
 
 mod kernel;
@@ -121,6 +123,26 @@ impl Resource for Module {
 
     fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
         Some(self.edits(cx, host).ok()?.difference(host))
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        _: &State,
+        to: &State,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        let (now, at_boot) = match self.ensure {
+            Ensure::Present => ("load", "add"),
+            Ensure::Absent => ("unload", "remove"),
+        };
+        if to.live {
+            deltas.act(now, "");
+        }
+        if to.file {
+            deltas.act(at_boot, "boot entry");
+        }
     }
 
     fn dry_run_message(to: &State) -> Cow<'static, str> {

@@ -17,7 +17,9 @@ use crate::resource::system::command;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::text_file::{Edits, TextFile};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::text::mount_table::Entry;
 use crate::value::Text;
 
@@ -216,6 +218,46 @@ impl Resource for Mount {
 
     fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
         Some(self.boot(cx, host).ok()?.edits.difference(host))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &State,
+        to: &State,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        if to.point {
+            deltas.act("create", "mount point");
+        }
+        match to.live {
+            Some(Live::Mount) => deltas.act("mount", ""),
+            Some(Live::Remount) => deltas.act("remount", ""),
+            Some(Live::Unmount) => deltas.act("unmount", ""),
+            None => {}
+        }
+        if !to.file {
+            return;
+        }
+        let new = self.entry(&cx.common.name);
+        match self.boot(cx, host).ok().and_then(|boot| boot.old) {
+            _ if self.ensure == Ensure::Absent => deltas.act("remove", "boot entry"),
+            None => deltas.act("add", "boot entry"),
+            Some(old) if old == new => deltas.name("boot entry"),
+            Some(old) => {
+                deltas.value("device", &old.device, &new.device);
+                deltas.value("fstype", &old.fstype, &new.fstype);
+                let is_public = |text: &str| options::redacted(text) == text;
+                if is_public(&old.options) && is_public(&new.options) {
+                    deltas.value("options", &old.options, &new.options);
+                } else if old.options != new.options {
+                    deltas.name("options");
+                }
+                deltas.value("pass", &format!("{}", old.pass), &format!("{}", new.pass));
+                deltas.or_name("boot entry");
+            }
+        }
     }
 
     fn dry_run_message(to: &State) -> Cow<'static, str> {

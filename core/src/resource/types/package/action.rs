@@ -2,12 +2,14 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
+use alloc::string::String;
 use core::cmp::Ordering;
 
 use super::answers::Found;
 use super::known::Scope;
 use super::marks::Marks;
 use super::{Ensure, Manager, Package, State, state};
+use crate::resource::Deltas;
 use crate::value::Text;
 
 /// The change that is necessary.
@@ -16,6 +18,10 @@ pub struct Action {
     pub(super) verb: Verb,
     /// The wanted state.
     pub(super) ensure: Text,
+    /// The version that was installed before.
+    pub(super) from: Option<String>,
+    /// The wanted hold, if it differs.
+    pub(super) hold: Option<bool>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,6 +57,23 @@ impl Verb {
 }
 
 impl Action {
+    /// Lists the change, which leads to this version if it is known.
+    pub(super) fn deltas(&self, version: Option<&str>, deltas: &mut Deltas) {
+        let (action, from) = (self.verb.name(), self.from.as_deref());
+        match self.verb {
+            Verb::Install => deltas.add(action, "", None, version),
+            // The lists were fetched first, so the version was not known.
+            Verb::Upkeep if from.is_none() => deltas.add("install", "", None, version),
+            Verb::Upkeep => deltas.add("upgrade", "", from, version),
+            Verb::Upgrade | Verb::Downgrade => deltas.add(action, "", from, version),
+            Verb::Remove | Verb::Purge => deltas.add(action, "", from, None),
+            Verb::Hold | Verb::Release => {}
+        }
+        if let Some(hold) = self.hold {
+            deltas.act(if hold { "hold" } else { "release" }, "");
+        }
+    }
+
     /// What a dry run reports.
     pub(super) fn would(&self) -> Cow<'static, str> {
         let (verb, ensure) = (self.verb.name(), &*self.ensure);
@@ -98,6 +121,19 @@ pub(super) fn done_earlier(
         let before = state::best(before, version, scope.manager);
         compare(&wanted.ensure, version, before.as_ref(), scope.manager)
     })
+}
+
+/// The version that was installed before the transactions of this run.
+pub(super) fn version_before(name: &str, seen: &State, scope: Scope<'_>) -> Option<String> {
+    let found = match scope.original(name).filter(|_| !seen.is_provided) {
+        Some(mut before) => {
+            let own = seen.found.as_ref().map_or(name, |found| &found.name);
+            before.retain(|found| found.name == own);
+            state::best(before, None, scope.manager)
+        }
+        None => seen.found.clone(),
+    };
+    found.filter(Found::is_installed).map(|found| found.version)
 }
 
 fn compare(

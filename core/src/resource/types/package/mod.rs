@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
-use crate::resource::{Common, Context, Details, Done, Offer, Provider, Ready, Resource};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Ready, Resource};
 use crate::value::Text;
 
 mod action;
@@ -145,7 +145,14 @@ impl Resource for Package {
             .or_else(|| action::done_earlier(self, &cx.common.name, seen, cx.into()))
             .or_else(|| (is_due && !cx.occasion.noop).then_some(Verb::Upkeep))?;
         let ensure = cx.common.ensure.clone();
-        Some(Action { verb, ensure })
+        let from = action::version_before(&cx.common.name, seen, cx.into());
+        let hold = self.hold.filter(|hold| *hold != seen.is_held);
+        Some(Action {
+            verb,
+            ensure,
+            from,
+            hold,
+        })
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {
@@ -188,6 +195,22 @@ impl Resource for Package {
     fn remark(seen: &State) -> Option<String> {
         let names = &seen.dependants;
         (!names.is_empty()).then(|| format!("would also remove {}", names.join(", ")))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        let version = if cx.occasion.noop {
+            self.ensure.version().or(seen.available.as_deref())
+        } else {
+            seen.installed().map(|found| &*found.version)
+        };
+        action.deltas(version, deltas);
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

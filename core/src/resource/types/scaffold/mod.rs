@@ -18,7 +18,9 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::text::path;
 use crate::value::{Map, Text, Value};
 
@@ -196,6 +198,26 @@ impl Resource for Scaffold {
             FileChange::new(&path, old, new, false, host).into()
         };
         Some(Difference::in_directory(&removed, &written, show))
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        if let Action::Remove(_) = action {
+            return deltas.act("remove", "");
+        }
+        for name in &seen.0.wrong {
+            deltas.act("write", name);
+        }
+        for name in &seen.0.foreign {
+            deltas.act("remove", name);
+        }
+        deltas.or_name("directories");
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -16,11 +16,12 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
-use crate::resource::{Common, Context, Details, Done, Offer, Provider, Resource};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Resource};
 use crate::value::Text;
 
 mod action;
 mod all;
+mod delta;
 mod init;
 mod inits;
 pub(crate) mod later;
@@ -181,6 +182,17 @@ impl Resource for Service {
             let _nothing_to_check = later::of(cx.known).take();
         }
         Ok(reached)
+    }
+
+    fn deltas(
+        &self,
+        _: &Context<'_, Self>,
+        _: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        action.deltas(deltas);
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -9,7 +9,9 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 
 mod boot;
@@ -153,6 +155,27 @@ impl Resource for Sysctl {
 
     fn difference(&self, cx: &Context<'_, Self>, _: &Wrong, host: &dyn Host) -> Option<Difference> {
         Some(boot::plan(self, cx, host).ok()?.edits.difference(host))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &Self::State,
+        wrong: &Wrong,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        // Such as net.ipv4.tcp_fastopen_key and net.ipv6.conf.all.stable_secret.
+        let is_secret = cx.common.name.ends_with("_key") || cx.common.name.ends_with("secret");
+        match &seen.0 {
+            _ if !wrong.live => {}
+            Some(old) if !is_secret => deltas.value("value", old, &self.spaced_value()),
+            _ => deltas.name("value"),
+        }
+        if wrong.file {
+            let is_set = self.ensure == Ensure::Present;
+            deltas.act(if is_set { "set" } else { "remove" }, "boot entry");
+        }
     }
 
     fn dry_run_message(wrong: &Wrong) -> Cow<'static, str> {

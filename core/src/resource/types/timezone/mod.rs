@@ -13,7 +13,9 @@ use crate::resource::system::layout::Settings;
 use crate::resource::system::real_path::require_trust;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::text::path;
 
 mod zone;
@@ -139,6 +141,28 @@ impl Resource for Timezone {
         Some(Difference::joined(
             link.into_iter().chain([files]).collect(),
         ))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &State,
+        wrong: &State,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        if wrong.localtime {
+            let target = last_link(host).and_then(|link| host.read_link(&link));
+            let target = target.unwrap_or_default();
+            if let Some((_, old)) = target.split_once("zoneinfo/") {
+                deltas.value("zone", old, &cx.common.name);
+            }
+        }
+        deltas.or_name(if wrong.localtime {
+            "zone"
+        } else {
+            "stored zone"
+        });
     }
 
     fn dry_run_message(_: &State) -> Cow<'static, str> {

@@ -13,11 +13,14 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
 use crate::resource::system::crontabs;
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::value::Text;
 
 mod account;
+mod delta;
 mod home;
 mod key;
 mod key_file;
@@ -239,6 +242,24 @@ impl Resource for User {
                 .map(|home| Difference::of_path("remove", &home)),
         );
         Some(Difference::joined(all))
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        _: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        match action {
+            Action::Create => deltas.act("create", ""),
+            Action::Change => delta::list(&cx.common.name, seen, deltas),
+            Action::Remove => deltas.act("remove", ""),
+        }
+        if let Some(home) = &seen.leftover {
+            deltas.act("remove", home);
+        }
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -73,7 +73,7 @@ impl User {
     }
 }
 
-fn field_of(file: File, name: &str, tables: &Tables) -> String {
+pub(super) fn field_of(file: File, name: &str, tables: &Tables) -> String {
     let field = tables
         .entry(file, name)
         .and_then(|entry| entry.fields().nth(PASSWORD));
@@ -83,7 +83,7 @@ fn field_of(file: File, name: &str, tables: &Tables) -> String {
 }
 
 /// A field without its lock. It is never empty, because that would let anybody in.
-fn unlocked(field: &str) -> &str {
+pub(super) fn unlocked(field: &str) -> &str {
     match field.trim_start_matches('!') {
         "" => NO_PASSWORD,
         hash => hash,

@@ -1,0 +1,181 @@
+//! Fits text to a terminal: its width, and the characters that it can show.
+
+use ccm_core::text::unicode;
+use ccm_platform::environment::{COLUMNS, LANG, LC_ALL, LC_CTYPE, TERM};
+use ccm_platform::stream::Stream;
+
+use super::logger::escape;
+
+/// What a stream can show.
+#[derive(Clone, Copy)]
+pub(crate) struct Screen {
+    /// How many columns a line may have. A file or pipe has no limit.
+    pub(crate) columns: usize,
+    is_unicode: bool,
+}
+
+impl Screen {
+    pub(crate) fn of(stream: &Stream, is_terminal: bool) -> Self {
+        let given = || COLUMNS.value()?.parse().ok().filter(|given| *given > 0);
+        let columns = if is_terminal {
+            // Some terminals start a new line as soon as the last column is filled.
+            stream.columns().or_else(given).unwrap_or(80).max(NARROWEST) - 1
+        } else {
+            usize::MAX
+        };
+        let locale = [LC_ALL, LC_CTYPE, LANG].iter().find_map(|it| it.value());
+        let locale = locale.unwrap_or_default().to_ascii_lowercase();
+        Self {
+            columns,
+            is_unicode: (locale.contains("utf-8") || locale.contains("utf8")) && !is_serial(),
+        }
+    }
+
+    /// The text in characters that the screen can show. Line ends stay.
+    pub(crate) fn plain(self, text: &str) -> String {
+        let mut escaped = String::new();
+        escape(&mut escaped, text, "\n");
+        let mut plain = String::new();
+        for letter in escaped.chars() {
+            match letter {
+                '\t' => plain.push(' '),
+                // These change the direction of the text that follows.
+                '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => plain.push('?'),
+                _ if letter.is_ascii() || self.is_unicode => plain.push(letter),
+                '→' => plain.push_str("->"),
+                _ => plain.push('?'),
+            }
+        }
+        plain
+    }
+
+    /// The plain text, with each long line broken between words and continued at this column. Only
+    /// a word that is wider than the screen is broken: after a slash, if it has one.
+    pub(crate) fn wrap(self, text: &str, indent: usize) -> String {
+        let mut wrapped = String::new();
+        for line in self.plain(text).lines() {
+            let (mut rest, mut start) = (line, 0);
+            while let Some(end) = self.end_of_line(rest, start) {
+                wrapped.push_str(rest[..end].trim_end());
+                rest = rest[end..].trim_start();
+                if rest.is_empty() {
+                    break;
+                }
+                // A long word starts further left, if it fits then.
+                let word = &rest[..fitting(rest, self.columns + 1)];
+                let word = width(word.split(' ').next().unwrap_or(word));
+                let spare = self.columns.checked_sub(word);
+                start = spare.map_or(indent, |spare| spare.min(indent));
+                wrapped.push('\n');
+                wrapped.push_str(&" ".repeat(start));
+            }
+            wrapped.push_str(rest);
+            wrapped.push('\n');
+        }
+        wrapped
+    }
+
+    /// Where a text that starts at a column must be broken; `None` if it fits.
+    fn end_of_line(self, text: &str, start: usize) -> Option<usize> {
+        let end = fitting(text, self.columns - start);
+        if text[end..].starts_with(' ') {
+            return Some(end);
+        }
+        let after = |mark| text[..end].rfind(mark).map(|at| at + 1);
+        (end < text.len()).then(|| after(' ').or_else(|| after('/')).unwrap_or(end))
+    }
+}
+
+/// Whether the terminal is one that has neither colours nor UTF-8, as on a serial console.
+pub(crate) fn is_serial() -> bool {
+    // `vte` is a modern terminal.
+    let is_old = |name: &str| name.starts_with("vt") && !name.starts_with("vte");
+    TERM.value()
+        .is_some_and(|name| name == "dumb" || is_old(&name))
+}
+
+/// The number of columns that a text fills.
+pub(crate) fn width(text: &str) -> usize {
+    text.chars().map(letter_width).sum()
+}
+
+/// How many bytes of a text fit into some columns.
+pub(crate) fn fitting(text: &str, columns: usize) -> usize {
+    let mut used = 0;
+    let is_beyond = |letter| {
+        used += letter_width(letter);
+        used > columns
+    };
+    text.find(is_beyond).unwrap_or(text.len())
+}
+
+fn letter_width(letter: char) -> usize {
+    if letter < '\u{300}' {
+        return 1;
+    }
+    if matches!(unicode::category(letter).short(), "Mn" | "Me" | "Cf") {
+        return 0;
+    }
+    let is_wide = WIDE
+        .iter()
+        .any(|(first, last)| (first..=last).contains(&&letter));
+    1 + usize::from(is_wide)
+}
+
+/// A terminal that reports fewer columns gets lines of this width.
+const NARROWEST: usize = 20;
+
+/// The characters of two columns: the scripts of East Asia, and most emoji.
+const WIDE: [(char, char); 15] = [
+    ('\u{1100}', '\u{115f}'),
+    ('\u{2705}', '\u{2705}'),
+    ('\u{274c}', '\u{274c}'),
+    ('\u{2e80}', '\u{a4cf}'),
+    ('\u{ac00}', '\u{d7a3}'),
+    ('\u{f900}', '\u{faff}'),
+    ('\u{fe30}', '\u{fe6f}'),
+    ('\u{ff01}', '\u{ff60}'),
+    ('\u{ffe0}', '\u{ffe6}'),
+    ('\u{1f300}', '\u{1f64f}'),
+    ('\u{1f680}', '\u{1f6ff}'),
+    ('\u{1f7e0}', '\u{1f7f0}'),
+    ('\u{1f90c}', '\u{1f9ff}'),
+    ('\u{1fa70}', '\u{1faff}'),
+    ('\u{20000}', '\u{3fffd}'),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NARROW: Screen = Screen {
+        columns: 12,
+        is_unicode: true,
+    };
+
+    #[test]
+    fn a_line_is_broken_between_words() {
+        assert_eq!(
+            NARROW.wrap("one two three four", 2),
+            "one two\n  three four\n"
+        );
+        assert_eq!(NARROW.wrap("one two five six", 2), "one two five\n  six\n");
+        assert_eq!(NARROW.wrap("日本語 日本語", 2), "日本語\n  日本語\n");
+    }
+
+    #[test]
+    fn a_long_word_moves_left_and_a_longer_one_is_broken_after_a_slash() {
+        assert_eq!(NARROW.wrap("a /etc/passwd", 4), "a\n /etc/passwd\n");
+        assert_eq!(NARROW.wrap("/etc/ssh/config", 2), "/etc/ssh/\n  config\n");
+        assert_eq!(NARROW.wrap("abcdefghijklmn", 2), "abcdefghijkl\n  mn\n");
+    }
+
+    #[test]
+    fn a_screen_without_utf8_gets_ascii() {
+        let screen = Screen {
+            is_unicode: false,
+            ..NARROW
+        };
+        assert_eq!(screen.plain("ä → b\t\x1b"), "? -> b \\u{1b}");
+    }
+}

@@ -1,0 +1,266 @@
+//! The report for people: a line for each resource that has changed or failed, and a summary.
+//!
+//! ```text
+//! changed  file#/etc/motd  mode 0644 → 0600
+//! changed  service#nginx   reloaded because file#/etc/motd changed
+//! 2 changed, 5 unchanged in 120ms
+//! ```
+//!
+//! Lines appear while the run goes on, so the width of the column of names comes from the plan.
+
+use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
+use ccm_core::resource::Delta;
+
+use crate::console::logger::{Console, Level, shown};
+use crate::console::problem;
+use crate::console::screen::width;
+
+/// The lines of one run.
+pub(super) struct Table<'a> {
+    console: &'a Console,
+    mode: Mode,
+    /// The column where the details begin; `None` for the single resource of `ccm ensure`.
+    column: Option<usize>,
+    /// The resources of all manifests so far that have not begun.
+    waiting: u64,
+    /// The resources that would change. A real run has some if a child manifest is a dry run.
+    foreseen: u64,
+    /// The diff of the resource at work, which is shown below its line.
+    diff: String,
+}
+
+impl<'a> Table<'a> {
+    pub(super) fn new(console: &'a Console) -> Self {
+        Self {
+            console,
+            mode: Mode::default(),
+            column: None,
+            waiting: 0,
+            foreseen: 0,
+            diff: String::new(),
+        }
+    }
+
+    /// Begins the run of a manifest. Names get at most half of the room beside the outcome.
+    pub(super) fn open(&mut self, plan: &Plan, mode: Mode) {
+        let start = name_column(mode.noop);
+        let widths = plan.resources.iter().map(|resource| {
+            // The names in a child manifest are not known yet.
+            let least = if resource.kind.name == "apply" { 32 } else { 0 };
+            width(&resource.title()).max(least)
+        });
+        let half = (self.console.out.screen.columns.min(160) - start) / 2;
+        self.column = Some(start + widths.max().unwrap_or(0).min(half) + GAP);
+        self.mode = mode;
+        self.expect(plan);
+    }
+
+    /// Counts the resources of a manifest that is about to run.
+    pub(super) fn expect(&mut self, plan: &Plan) {
+        self.waiting += plan.resources.len() as u64;
+    }
+
+    /// Counts a resource that begins.
+    pub(super) fn begin(&mut self) {
+        self.waiting = self.waiting.saturating_sub(1);
+    }
+
+    pub(super) fn keep_diff(&mut self, text: &str) {
+        self.diff = text.into();
+    }
+
+    /// Shows the line of a resource, if it has one, with the place of its error and its diff.
+    pub(super) fn event(&mut self, event: &Event) {
+        let diff = std::mem::take(&mut self.diff);
+        let (word, colour) = outcome(event);
+        self.foreseen += u64::from(word == WOULD_CHANGE);
+        if colour == GREY && self.column.is_some() && !self.console.shows(Level::Info) {
+            return;
+        }
+        let screen = self.console.out.screen;
+        let start = name_column(event.noop);
+        let name = screen.plain(&event.title().replace('\n', "\\n"));
+        let mut line = format!("{word:start$}{name}");
+        let details = details(event);
+        if !details.is_empty() {
+            let gap = self.column.unwrap_or(0).saturating_sub(width(&line));
+            line += &" ".repeat(gap.max(GAP));
+            line += &details.replace('\n', &format!("\n{:1$}", "", start + GAP));
+        }
+        if let Some(site) = event.site.as_ref().filter(|_| !event.inherited) {
+            line.push('\n');
+            problem::snippet(&mut line, site, Some(screen));
+        }
+        self.console
+            .report(&line, start + GAP, (colour, word.len()));
+        self.console.diff(&diff);
+    }
+
+    /// Says that a manifest ends early.
+    pub(super) fn terminate(&self, within: Option<&str>) {
+        let name = within.unwrap_or("The run");
+        let text = format!("{name} ends here, because fail_on_error is set.");
+        self.console.report(&text, GAP, (0, 0));
+    }
+
+    /// Shows the counts that are not zero, and the time.
+    pub(super) fn summarise(&self, summary: &Summary, is_interrupted: bool) {
+        let Mode {
+            noop, health_only, ..
+        } = self.mode;
+        let changed = summary.changed.saturating_sub(self.foreseen);
+        let passed = summary.checks[Health::Ok as usize];
+        let counts = [
+            (changed, "changed"),
+            (self.foreseen, WOULD_CHANGE),
+            (summary.failed, if noop { "would fail" } else { "failed" }),
+            (summary.skipped, "skipped"),
+            (if health_only { 0 } else { summary.stable }, "unchanged"),
+            (self.waiting, "not started"),
+            (
+                passed,
+                if passed == 1 {
+                    "check passed"
+                } else {
+                    "checks passed"
+                },
+            ),
+        ];
+        let mut parts = Vec::new();
+        for (count, word) in counts {
+            if count > 0 {
+                parts.push(format!("{count} {word}"));
+            }
+        }
+        if parts.is_empty() {
+            parts.push("nothing to do".into());
+        }
+        let start = match (is_interrupted, noop) {
+            (true, _) => "Interrupted:",
+            (false, true) if self.foreseen + summary.failed == 0 => {
+                "Dry run: nothing would change,"
+            }
+            (false, true) => "Dry run:",
+            (false, false) if summary.exit_code(false, None) != 0 => "Failed:",
+            (false, false) => "Done:",
+        };
+        let colour = if summary.exit_code(false, None) != 0 || is_interrupted {
+            RED
+        } else {
+            GREEN
+        };
+        let line = format!(
+            "{start} {} in {}",
+            parts.join(", "),
+            shown(summary.duration)
+        );
+        self.console
+            .report(&line, GAP, (colour, start.find(':').unwrap_or(0)));
+    }
+}
+
+/// The column where the name of a resource begins.
+fn name_column(noop: bool) -> usize {
+    GAP + if noop { WOULD_CHANGE } else { "changed" }.len()
+}
+
+/// The first word of a line, and its colour. Grey lines are only shown on request.
+fn outcome(event: &Event) -> (&'static str, u8) {
+    let outcome = event.outcome;
+    match (outcome.failed, outcome.changed, event.noop) {
+        (true, _, true) => ("would fail", RED),
+        (true, _, false) => ("failed", RED),
+        _ if !event.unmet.is_empty() => ("skipped", YELLOW),
+        _ if outcome.skipped => ("skipped", GREY),
+        (false, true, true) => (WOULD_CHANGE, CYAN),
+        (false, true, false) => ("changed", GREEN),
+        (false, false, _) => ("ok", GREY),
+    }
+}
+
+/// What differed, and what went wrong.
+fn details(event: &Event) -> String {
+    let differences = event.differences();
+    let listed = differences.iter().take(LISTED);
+    let mut parts: Vec<String> = listed.map(|delta| phrase(delta, event.noop)).collect();
+    if differences.len() > LISTED {
+        parts.push(format!("and {} more", differences.len() - LISTED));
+    }
+    // A dry run cannot look at what an earlier resource is yet to create.
+    match event.would.as_deref() {
+        Some(would) if parts.is_empty() => parts.push(would.replacen("Would", "would", 1)),
+        Some(would) => parts.extend(would.rfind(", once ").map(|at| would[at + 2..].into())),
+        None => {}
+    }
+    for reference in &event.unmet {
+        parts.push(format!("requires {}", reference.as_str()));
+    }
+    if event.outcome.skipped && event.unmet.is_empty() {
+        parts.push("by its control".into());
+    }
+    let mut text = parts.join(", ").replace('\n', "\\n");
+    for error in &event.errors {
+        text.push_str(if text.is_empty() { "" } else { "; " });
+        // The excerpt below names the position.
+        let place = event.site.as_ref().map(|site| format!(" ({site})"));
+        let error = place.map_or(error.clone(), |place| error.replacen(&place, "", 1));
+        text += &error
+            .replace("; stderr: ", "\nstderr: ")
+            .replace("; stdout: ", "\nstdout: ");
+    }
+    for checked in &event.health {
+        if checked.status != Health::Ok && !text.contains(&checked.output) {
+            let output: String = checked.output.chars().take(300).collect();
+            text += &format!("\n{}: {output}", checked.name);
+        }
+    }
+    text
+}
+
+/// One difference in words: `mode 0644 → 0600`, `upgraded 1.2 → 1.3`, `reloaded because …`.
+fn phrase(delta: &Delta, noop: bool) -> String {
+    let verb = match delta.action {
+        "change" => String::new(),
+        verb if noop => verb.into(),
+        verb => past(verb),
+    };
+    let mut words = vec![&*verb, &delta.what];
+    for (at, value) in [&delta.from, &delta.to].into_iter().flatten().enumerate() {
+        words.push(if at > 0 { "→" } else { "" });
+        words.push(if value.is_empty() { "(none)" } else { value });
+    }
+    let changed = if noop { WOULD_CHANGE } else { "changed" };
+    let reason = match delta.because.as_deref() {
+        None => String::new(),
+        Some([]) => "because of a change in an earlier run".into(),
+        Some([one]) => format!("because {one} {changed}"),
+        Some([one, more @ ..]) => format!("because {one} and {} more {changed}", more.len()),
+    };
+    words.push(&reason);
+    words.retain(|word| !word.is_empty());
+    words.join(" ")
+}
+
+/// The past tense of the action of a difference.
+fn past(verb: &str) -> String {
+    match verb {
+        "hold" => "held".into(),
+        "run" => "ran".into(),
+        "set" => "set".into(),
+        "stop" => "stopped".into(),
+        "write" => "wrote".into(),
+        _ => [verb.strip_suffix('e').unwrap_or(verb), "ed"].concat(),
+    }
+}
+
+const WOULD_CHANGE: &str = "would change";
+/// The blanks between two columns.
+const GAP: usize = 2;
+/// How many differences of a resource are shown. Its event has all.
+const LISTED: usize = 6;
+
+const RED: u8 = 31;
+const GREEN: u8 = 32;
+const YELLOW: u8 = 33;
+const CYAN: u8 = 36;
+const GREY: u8 = 90;

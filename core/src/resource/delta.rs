@@ -1,0 +1,134 @@
+//! What differed between the machine and the wanted state, for events and the report.
+//!
+//! Each type fills the list in [`super::Resource::deltas`]. It names secrets, and never gives their
+//! values.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use serde::ser::{Serialize, SerializeMap, Serializer};
+
+use crate::host::{Host, Stat};
+use crate::text::secret::Secrets;
+
+/// One thing that differed, such as the mode of a file.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Delta {
+    /// What is done about it, as a verb: `change`, `create`, `reload`.
+    pub action: &'static str,
+    /// The property, key or file; empty for the resource as a whole.
+    pub what: String,
+    /// The old value, if it is known and not a secret.
+    pub from: Option<String>,
+    /// The new value, if it is known and not a secret.
+    pub to: Option<String>,
+    /// For a refresh: the resources that have changed. Empty if an earlier run changed them.
+    pub because: Option<Vec<String>>,
+}
+
+impl Serialize for Delta {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("action", self.action)?;
+        let what = Some(&self.what).filter(|what| !what.is_empty());
+        let (from, to) = (self.from.as_ref(), self.to.as_ref());
+        for (key, text) in [("what", what), ("from", from), ("to", to)] {
+            if let Some(text) = text {
+                map.serialize_entry(key, text)?;
+            }
+        }
+        if let Some(because) = &self.because {
+            map.serialize_entry("because", because)?;
+        }
+        map.end()
+    }
+}
+
+/// Everything that differed for one resource.
+#[derive(Clone, Debug, Default)]
+pub struct Deltas(pub(crate) Vec<Delta>);
+
+impl Deltas {
+    /// Adds an action without values. `what` is empty for the resource as a whole.
+    pub fn act(&mut self, action: &'static str, what: &str) {
+        self.add(action, what, None, None);
+    }
+
+    /// Adds a change of something whose values are secret, large or unknown.
+    pub fn name(&mut self, what: &str) {
+        self.act("change", what);
+    }
+
+    /// Adds a change of a value, unless the two are equal.
+    pub fn value(&mut self, what: &str, from: &str, to: &str) {
+        if from != to {
+            self.add("change", what, Some(from), Some(to));
+        }
+    }
+
+    /// Adds an action with the values that are known.
+    pub fn add(&mut self, action: &'static str, what: &str, from: Option<&str>, to: Option<&str>) {
+        self.0.push(Delta {
+            action,
+            what: what.into(),
+            from: from.map(Into::into),
+            to: to.map(Into::into),
+            because: None,
+        });
+    }
+
+    /// Names something if nothing more exact was found.
+    pub(super) fn or_name(&mut self, what: &str) {
+        if self.0.is_empty() {
+            self.name(what);
+        }
+    }
+
+    /// Adds the owner, group and mode of a file, as far as they are wanted and differ. `ids` has the
+    /// numbers of the wanted names.
+    pub(super) fn attributes(
+        &mut self,
+        found: &Stat,
+        (owner, group): (Option<&str>, Option<&str>),
+        ids: (Option<u32>, Option<u32>),
+        mode: Option<u32>,
+        host: &dyn Host,
+    ) {
+        if let Some(owner) = owner.filter(|_| ids.0 != Some(found.uid)) {
+            let old = host.user_name(found.uid);
+            self.value("owner", &old.unwrap_or(found.uid.to_string()), owner);
+        }
+        if let Some(group) = group.filter(|_| ids.1 != Some(found.gid)) {
+            let old = host.group_name(found.gid);
+            self.value("group", &old.unwrap_or(found.gid.to_string()), group);
+        }
+        if let Some(mode) = mode {
+            let [old, new] = [found.mode, mode].map(|bits| format!("{bits:04o}"));
+            self.value("mode", &old, &new);
+        }
+    }
+
+    /// Says why the first action, which is a refresh, is necessary.
+    pub(crate) fn explain(&mut self, changed: Vec<String>) {
+        if let Some(refresh) = self.0.first_mut() {
+            refresh.because = Some(changed);
+        }
+    }
+
+    /// Removes private data and the passwords of addresses. If one value has a secret, the other is
+    /// likely to have one too, so both are dropped.
+    pub(crate) fn hide(&mut self, private: &Secrets) {
+        let has_secret = |text: &Option<String>| {
+            text.as_ref()
+                .is_some_and(|text| private.hide(text) != **text)
+        };
+        for delta in &mut self.0 {
+            if has_secret(&delta.from) || has_secret(&delta.to) {
+                (delta.from, delta.to) = (None, None);
+            }
+            delta.what = private.hide(&delta.what).into_owned();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+//! What differs about a service.
+
+use super::action::{Action, Boot, Verb};
+use crate::resource::Deltas;
+
+impl Action {
+    /// Lists the changes. A refresh comes first.
+    pub(super) fn deltas(self, deltas: &mut Deltas) {
+        let run = self.run.map(|verb| match verb {
+            Verb::StartCrashed => "start",
+            Verb::Start | Verb::Stop | Verb::Restart | Verb::Reload => verb.words(),
+        });
+        let boot = self.enable.map(|boot| match boot {
+            Boot::Enable | Boot::Reenable => "enable",
+            Boot::Disable => "disable",
+        });
+        let mask = self.mask.map(|mask| if mask { "mask" } else { "unmask" });
+        for action in [run, boot, mask].into_iter().flatten() {
+            deltas.act(action, "");
+        }
+    }
+}
