@@ -56,7 +56,8 @@ impl Screen {
         for line in self.plain(text).lines() {
             let (mut rest, mut start) = (line, 0);
             while let Some(end) = self.end_of_line(rest, start) {
-                wrapped.push_str(rest[..end].trim_end());
+                let done = rest[..end].trim_end();
+                wrapped.push_str(done);
                 rest = rest[end..].trim_start();
                 if rest.is_empty() {
                     break;
@@ -66,7 +67,7 @@ impl Screen {
                 let word = width(word.split(' ').next().unwrap_or(word));
                 let spare = self.columns.checked_sub(word);
                 start = spare.map_or(indent, |spare| spare.min(indent));
-                wrapped.push('\n');
+                wrapped.push_str(if done.is_empty() { "" } else { "\n" });
                 wrapped.push_str(&" ".repeat(start));
             }
             wrapped.push_str(rest);
@@ -166,6 +167,7 @@ mod tests {
     #[test]
     fn a_long_word_moves_left_and_a_longer_one_is_broken_after_a_slash() {
         assert_eq!(NARROW.wrap("a /etc/passwd", 4), "a\n /etc/passwd\n");
+        assert_eq!(NARROW.wrap("    /etc/passwd", 4), " /etc/passwd\n");
         assert_eq!(NARROW.wrap("/etc/ssh/config", 2), "/etc/ssh/\n  config\n");
         assert_eq!(NARROW.wrap("abcdefghijklmn", 2), "abcdefghijkl\n  mn\n");
     }

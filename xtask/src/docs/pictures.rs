@@ -33,12 +33,14 @@ pub fn run() -> Outcome {
     let _there_is_none_at_first = std::fs::remove_dir_all(MADE);
     let mut lines = Vec::new();
     for flags in CALLS {
-        let words = format!("apply --no-report{flags} {MANIFEST}");
+        let words = format!("apply{flags} {MANIFEST}");
         lines.push(vec![(PROMPT, format!("# ccm {words}"))]);
         // `script` gives the program a terminal, where it uses colours.
         let call = format!("{} {words}", program.display());
         let mut script = Command::new("script");
         script.args(["-qec", &call, "/dev/null"]);
+        script.envs([("TERM", "xterm"), ("LC_ALL", "C.UTF-8"), ("COLUMNS", "110")]);
+        script.env_remove("NO_COLOR");
         let output = shell::output(script.current_dir(shell::root()))?;
         lines.extend(output.lines().map(|line| coloured(line.trim_end())));
         lines.push(Vec::new());

@@ -62,9 +62,12 @@ impl Action {
         let (action, from) = (self.verb.name(), self.from.as_deref());
         match self.verb {
             Verb::Install => deltas.add(action, "", None, version),
-            // The lists were fetched first, so the version was not known.
-            Verb::Upkeep if from.is_none() => deltas.add("install", "", None, version),
-            Verb::Upkeep => deltas.add("upgrade", "", from, version),
+            // The lists were fetched first, so the change was not known.
+            Verb::Upkeep => match (from, version) {
+                (Some(from), Some(to)) => deltas.value("", from, to),
+                (None, _) => deltas.add("install", "", None, version),
+                (_, None) => deltas.add("remove", "", from, None),
+            },
             Verb::Upgrade | Verb::Downgrade => deltas.add(action, "", from, version),
             Verb::Remove | Verb::Purge => deltas.add(action, "", from, None),
             Verb::Hold | Verb::Release => {}
