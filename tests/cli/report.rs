@@ -247,3 +247,18 @@ fn json_has_a_line_for_each_event_and_nothing_else() {
         run.stderr
     );
 }
+
+#[test]
+fn a_refresh_that_is_due_from_an_earlier_run_says_so() {
+    let folder = site(&[
+        "file: {name: DIR/a, alias: a, ensure: present}",
+        "exec: {name: load, command: cat DIR/go, refreshonly: true, subscribe: [file#a]}",
+    ]);
+    assert!(shown(&folder, &[], &UTF8, 80).ends_with("Failed: 1 changed, 1 failed\n"));
+    folder.file("go", "");
+    let text = shown(&folder, &[], &UTF8, 80);
+    assert!(
+        text.contains("  ran because of a change in an earlier run\n"),
+        "{text}"
+    );
+}

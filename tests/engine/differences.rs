@@ -231,3 +231,11 @@ fn a_refresh_names_only_the_resources_that_have_changed() {
         ["", "create", "start", "restart because file#/etc/new"]
     );
 }
+
+#[test]
+fn a_wildcard_names_each_changed_resource_once() {
+    let resources = "file: {name: /etc/a, alias: a, ensure: present}, file: {name: /etc/b, ensure: present}, \
+        exec: {name: /bin/true, refreshonly: true, subscribe: ['file#*']}";
+    let last = listed(resources, false, &mut used()).pop().unwrap();
+    assert_eq!(last, "run because file#/etc/a+file#/etc/b");
+}

@@ -340,6 +340,20 @@ impl Session {
         }
     }
 
+    /// The resources of these references that have changed. Each is named once, also if a `*`
+    /// matches its name and its alias.
+    pub(super) fn changed(&self, references: &[Reference]) -> Vec<String> {
+        let (mut events, mut names) = (NameMap::default(), Vec::new());
+        for reference in &*self.named(references) {
+            if let Some(past) = self.past(reference).filter(|past| past.changed)
+                && events.insert(format!("{}", past.id).into(), ()).is_none()
+            {
+                names.push(hide_credentials(reference.as_str()).into_owned());
+            }
+        }
+        names
+    }
+
     /// Remembers that a subscriber was refreshed, or did not need it.
     ///
     /// # Errors
