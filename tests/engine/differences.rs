@@ -183,7 +183,19 @@ const CASES: &[(&str, &str)] = &[
         "timezone: {name: Asia/Tokyo}",
         "change zone from UTC to Asia/Tokyo",
     ),
-    ("uci: {name: dhcp.lan.start, value: '2'}", "set"),
+    ("uci: {name: dhcp.lan.start, value: '2'}", "set start"),
+    (
+        "uci: {name: dhcp.lan, options: {start: 1, key: hunter2}}",
+        "set key",
+    ),
+    (
+        "uci: {name: dhcp.lan, options: {start: null}}",
+        "remove start",
+    ),
+    (
+        "uci: {name: 'dhcp.@host[name=a]', options: {ip: 10.0.0.2}}",
+        "create",
+    ),
     (
         "user: {name: ann, shell: /bin/ash, groups: [wheel], password: $6$new$new, locked: true}",
         "change shell from /bin/sh to /bin/ash, change groups from  to wheel, change password, lock",

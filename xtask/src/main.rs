@@ -62,7 +62,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            installs, upgrades and removes our packages with the real package managers
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [TARGET…]
                            damaged input, a million of each kind
-  pictures                 draws the pictures of the README: real output, and the figures of `compare`
+  pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`
   reference                writes docs/reference and docs/schemas
   release VERSION [--target T]… [--edition E]…
                            as `dist`, if version, changelog and checkout are ready for a release
@@ -108,7 +108,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         bench::MEASURE => bench::measure_child(rest),
         "packages" => system::packages::run(flags::read(rest)?),
         "powercut" => powercut::run(flags::read(rest)?),
-        "pictures" => flags::none(rest).and_then(|()| docs::pictures::run()),
+        "pictures" => docs::pictures::run(flags::read(rest)?),
         "reboot" => system::reboot::run(flags::read(rest)?),
         "reference" => flags::none(rest).and_then(|()| docs::reference::run()),
         "release" => dist::release::run(flags::read(rest)?),

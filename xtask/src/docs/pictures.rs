@@ -2,6 +2,7 @@
 //! program, and the [`chart`] of what [`compare`] has measured.
 
 use std::fmt::Write as _;
+use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::Context;
@@ -28,8 +29,14 @@ const LINE: usize = 20;
 const CHARACTER: f64 = 8.4;
 const MARGIN: usize = 16;
 
-pub fn run() -> Outcome {
-    let program = shell::build_ccm()?;
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+}
+
+pub fn run(Flags { ccm }: Flags) -> Outcome {
+    let program = shell::ccm(ccm)?;
     let _there_is_none_at_first = std::fs::remove_dir_all(MADE);
     let mut lines = Vec::new();
     for flags in CALLS {

@@ -15,10 +15,13 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{Change, Config, Selector, Setting, UciFile, Wanted, shown};
-use crate::resource::{Common, Context, Details, Difference, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+};
 use crate::value::{NameMap, Text, Value};
 
 mod cautions;
+mod delta;
 mod options;
 mod path;
 
@@ -210,6 +213,17 @@ impl Resource for Uci {
             warnings.push("absent removes the whole section; null removes one option".into());
         }
         warnings
+    }
+
+    fn deltas(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &State,
+        _: &Ensure,
+        host: &dyn Host,
+        deltas: &mut Deltas,
+    ) {
+        delta::list(self, cx, host, deltas);
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
