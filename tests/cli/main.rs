@@ -8,6 +8,7 @@ mod support;
 mod agent;
 mod bundle;
 mod call;
+mod check;
 mod documents;
 mod ensure;
 mod errors;

@@ -6,16 +6,16 @@
 use super::call::ccm;
 use super::support::Folder;
 
-struct Case {
-    name: String,
-    files: Vec<(String, String)>,
-    said: String,
+pub(crate) struct Case {
+    pub(crate) name: String,
+    pub(crate) files: Vec<(String, String)>,
+    pub(crate) said: String,
 }
 
-fn cases() -> Vec<Case> {
+pub(crate) fn cases_of(text: &str) -> Vec<Case> {
     let mut cases: Vec<Case> = Vec::new();
     let mut after = false;
-    for line in include_str!("messages.txt").lines() {
+    for line in text.lines() {
         if let Some(name) = line.strip_prefix("=== ") {
             cases.push(Case {
                 name: name.into(),
@@ -64,7 +64,7 @@ fn said(case: &Case) -> String {
 
 #[test]
 fn each_mistake_has_its_message() {
-    let cases = cases();
+    let cases = cases_of(include_str!("messages.txt"));
     assert!(cases.len() > 40, "{} cases", cases.len());
     let differing = cases
         .iter()

@@ -9,6 +9,7 @@
 mod agent;
 mod apply;
 mod bundle;
+mod check;
 pub(crate) mod ensure;
 mod facts;
 mod hiera;
@@ -43,6 +44,7 @@ enum Command {
     Agent(agent::Agent),
     Apply(apply::Apply),
     Bundle(bundle::Bundle),
+    Check(check::Check),
     Ensure(ensure::Ensure),
     Facts(facts::Facts),
     Hiera(hiera::Hiera),
@@ -79,6 +81,7 @@ impl Ccm {
             Command::Agent(agent) => agent.run(console),
             Command::Apply(apply) => apply.run(console),
             Command::Bundle(bundle) => bundle.run(console),
+            Command::Check(check) => check.run(console),
             Command::Ensure(ensure) => ensure.run(console),
             Command::Facts(facts) => facts.run(console),
             Command::Hiera(hiera) => hiera.run(console),

@@ -30,6 +30,28 @@ pub(crate) fn show(console: &Console, error: &Error) -> u8 {
     exit::FAILURE
 }
 
+/// An error after `start`, with the lines of its sites.
+pub(crate) fn described(console: &Console, start: &str, error: &Error) -> String {
+    let mut shown = String::new();
+    escape(
+        &mut shown,
+        &[start, &text(error, &console.private)].concat(),
+        "\n",
+    );
+    shown
+}
+
+/// An error after `start`, with its position only.
+pub(crate) fn summarized(console: &Console, start: &str, error: &Error) -> String {
+    let mut shown = String::new();
+    escape(
+        &mut shown,
+        &[start, &line(error, &console.private)].concat(),
+        "",
+    );
+    shown + "\n"
+}
+
 /// Shows an error that does not end the call.
 pub(crate) fn warn(console: &Console, error: &Error) {
     report(console, Level::Warn, error);
@@ -67,7 +89,7 @@ fn line(error: &Error, private: &Private) -> String {
 
 /// The positions of an error in files. Where an expression is wrong, this is the position within
 /// the expression.
-fn places(error: &Error) -> Vec<Site> {
+pub(crate) fn places(error: &Error) -> Vec<Site> {
     let mut places = Vec::new();
     let mut expression: Option<&Site> = None;
     for site in error.sites() {

@@ -28,6 +28,8 @@ pub(crate) struct Guard {
     allow_rollback: bool,
     /// The name of this machine, if it is not its host name.
     node: Option<String>,
+    /// Manifests are only checked, so a bundle may be for any machine.
+    is_for_check: bool,
     /// Bundles that were loaded but not run yet: the identity of their manifest, their name and
     /// version.
     loaded: RefCell<Vec<(String, String, u64)>>,
@@ -45,6 +47,18 @@ impl Guard {
             allow_rollback,
             ..Self::default()
         })
+    }
+
+    /// For manifests that are not applied here: the policy and the versions of this machine do not
+    /// count.
+    pub(crate) fn for_check(key: Option<String>) -> Self {
+        let required = key.is_some();
+        Self {
+            trust: Trust { required, key },
+            allow_rollback: true,
+            is_for_check: true,
+            ..Self::default()
+        }
     }
 
     /// The same on a machine whose name in bundles is not its host name.
@@ -74,7 +88,7 @@ impl Guard {
 
     /// Refuses a bundle for another machine.
     pub(crate) fn check_machine(&self, seal: &Seal) -> Result<()> {
-        let Some(machine) = &seal.machine else {
+        let Some(machine) = seal.machine.as_ref().filter(|_| !self.is_for_check) else {
             return Ok(());
         };
         let own = self.node.clone().or_else(environment::host_name);

@@ -111,15 +111,25 @@ pub(crate) fn overlay(
     host: &Linux,
     console: &Console,
 ) -> Result<Option<hiera::Resolved>> {
-    let Some(loaded) = overlay_source(data, host, console)? else {
-        return Ok(None);
-    };
+    let loaded = overlay_source(data, host, console)?;
+    let resolve = |loaded| resolve_overlay(&loaded, facts, environ, host, console);
+    loaded.map(resolve).transpose()
+}
+
+/// Resolves external data that was read.
+pub(crate) fn resolve_overlay(
+    loaded: &source::Loaded,
+    facts: &Value,
+    environ: &Map,
+    host: &Linux,
+    console: &Console,
+) -> Result<hiera::Resolved> {
     let source = source::data_source(&loaded.name, &loaded.text);
     let resolved = resolve(&source, facts, environ, host)?;
     if source.is_private() {
         console.private.add(&resolved.data);
     }
-    Ok(Some(resolved))
+    Ok(resolved)
 }
 
 /// Resolves a document of data with its hierarchy.
@@ -133,7 +143,12 @@ pub(crate) fn resolve(
     hiera::Document::read(source)?.resolve(&Env::timed(&world, host), &hiera::Options::default())
 }
 
-fn overlay_source(data: &Data, host: &Linux, console: &Console) -> Result<Option<source::Loaded>> {
+/// Reads the external data.
+pub(crate) fn overlay_source(
+    data: &Data,
+    host: &Linux,
+    console: &Console,
+) -> Result<Option<source::Loaded>> {
     match data {
         Data::None => Ok(None),
         Data::Required(source) => {

@@ -103,6 +103,14 @@ fn attempts(
     }
 }
 
+/// Finds the mistakes of a check that show without running it.
+pub(super) fn read(check: &HealthCheck, env: &Env<'_>) -> Result<()> {
+    match &check.probe {
+        Probe::Nagios { command } => exec::words::split(command).map(drop),
+        Probe::Goss { rules } => goss::read(&goss::resolve(rules, env)?),
+    }
+}
+
 /// Runs a check once.
 fn probe(
     check: &HealthCheck,

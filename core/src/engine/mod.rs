@@ -18,12 +18,15 @@
 //! `register` announces the services of resources that are in the wanted state. `ending` looks at
 //! started daemons once more, after the last resource.
 //!
+//! `check` takes the same steps for another machine, as far as they need none.
+//!
 //! Four modules look beyond a single resource: `pending` keeps refreshes that are due for the next
 //! run, `forecast` knows what a dry run would have created so far, `together` finds resources that
 //! can be changed in one step, and `nested` runs child manifests.
 
 mod announce;
 pub mod api;
+pub mod check;
 mod each;
 mod ending;
 pub mod event;

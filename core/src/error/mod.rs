@@ -29,6 +29,7 @@ pub type Result<T, E = Error> = core::result::Result<T, E>;
 /// An error, with positions and contexts. It is as small as a pointer.
 pub struct Error(Box<Inner>);
 
+#[derive(Clone)]
 struct Inner {
     kind: Kind,
     /// The positions, innermost first: in the expression, then in the manifest.
@@ -229,6 +230,11 @@ impl Error {
             (None, Kind::System(system)) if system.cause == Cause::NotFound => Some(&system.object),
             _ => None,
         }
+    }
+
+    /// A second error with the same content.
+    pub(crate) fn copy(&self) -> Self {
+        Self(self.0.clone())
     }
 
     /// What is wrong.

@@ -80,8 +80,9 @@ impl Hierarchy<'_> {
 }
 
 impl Level<'_> {
-    /// The reason why this level is empty, if it names a fact that does not exist on this machine.
-    pub(super) fn unknown_path(&self, world: &World) -> Option<String> {
+    /// The fact that this level names and the reason why it is empty, if that fact does not exist
+    /// on this machine.
+    pub(super) fn unknown_path(&self, world: &World) -> Option<(&str, String)> {
         let is_end = |letter: char| !(letter.is_alphanumeric() || "._-".contains(letter));
         let start = ["facts.", "Facts."]
             .iter()
@@ -92,9 +93,9 @@ impl Level<'_> {
             Known::Missing(nearest) => {
                 let near =
                     nearest.map_or_else(String::new, |near| format!("did you mean {near}? "));
-                Some(format!(
-                    "fact {path} does not exist; {near}\"ccm facts\" lists the facts"
-                ))
+                let reason =
+                    format!("fact {path} does not exist; {near}\"ccm facts\" lists the facts");
+                Some((path, reason))
             }
         }
     }

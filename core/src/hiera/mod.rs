@@ -223,8 +223,12 @@ impl Document {
             let (name, counts) = env
                 .matched(level.text, fuel)
                 .map_err(|fault| level.blame(fault))?;
-            if !counts && let Some(reason) = level.unknown_path(env.world()) {
+            if !counts && let Some((fact, reason)) = level.unknown_path(env.world()) {
                 resolved.warn_of_level(level, Some(reason));
+                let warning = resolved.warnings.pop();
+                resolved
+                    .warnings
+                    .extend(warning.map(|it| it.with_missing(fact)));
                 // The missing fact was printed as <nil>, which needs no second warning.
                 env.world().take_nils();
             }

@@ -104,11 +104,33 @@ impl Document {
     /// # Errors
     /// If the text is not valid YAML, or not a valid manifest.
     pub fn read(source: &Source, unknown: Unknown) -> Result<Self> {
-        Self::of(yaml::read(source, &Limits::default())?, unknown)
+        let (mut warnings, mut faults) = (Vec::new(), Vec::new());
+        let document = Self::of(source, unknown, &mut warnings, &mut faults)?;
+        first_fault(faults)?;
+        Ok(Self {
+            warnings,
+            ..document
+        })
     }
 
-    fn of(yaml: yaml::Document, unknown: Unknown) -> Result<Self> {
-        let mut warnings = Vec::new();
+    /// As [`Document::read`], but goes on after an unknown key or a resource in the wrong form.
+    /// Also returns whether all resources were read.
+    pub(crate) fn read_all(source: &Source, mistakes: &mut Vec<Error>) -> Result<(Self, bool)> {
+        let mut faults = Vec::new();
+        let document = Self::of(source, Unknown::Warn, mistakes, &mut faults)?;
+        let is_whole = faults.is_empty();
+        mistakes.append(&mut faults);
+        Ok((document, is_whole))
+    }
+
+    /// `faults` gets the errors of the resources that are left out.
+    fn of(
+        source: &Source,
+        unknown: Unknown,
+        warnings: &mut Vec<Error>,
+        faults: &mut Vec<Error>,
+    ) -> Result<Self> {
+        let yaml = yaml::read(source, &Limits::default())?;
         let source = yaml.source().clone();
         let at = |span| source.at(span);
         let root = yaml.root();
@@ -127,7 +149,7 @@ impl Document {
             "manifest",
             unknown,
             &source,
-            &mut warnings,
+            warnings,
         )?;
         let ccm = root
             .get("ccm")
@@ -139,21 +161,21 @@ impl Document {
             "section ccm",
             unknown,
             &source,
-            &mut warnings,
+            warnings,
         )?;
         Ok(Self {
             pre_message: message(ccm, "pre_message", &source)?,
             post_message: message(ccm, "post_message", &source)?,
             fail_on_error: flag(ccm, "fail_on_error", &source)?,
-            resources: Resources::of(ccm, &source)?,
-            warnings,
+            resources: Resources::of(ccm, &source, faults)?,
+            warnings: Vec::new(),
             yaml,
         })
     }
 }
 
 impl Resources {
-    fn of(ccm: &Node, source: &Source) -> Result<Self> {
+    fn of(ccm: &Node, source: &Source, faults: &mut Vec<Error>) -> Result<Self> {
         let inline = ccm.entry("resources");
         let jet = ccm
             .entry("resources_jet_file")
@@ -165,7 +187,7 @@ impl Resources {
                  it needs: - apply: {name: sites.yaml, data: {sites: \"{{ Data.sites }}\"}}",
             )
             .at(source.at(jet.span))),
-            (Some(inline), None) => Items::of(&inline.value, source).map(Self::Inline),
+            (Some(inline), None) => Items::written(&inline.value, source, faults).map(Self::Inline),
             (None, Some(jet)) => {
                 let site = source.at(jet.value.span);
                 let file = jet
@@ -191,6 +213,12 @@ impl Items {
     /// # Errors
     /// If an item has neither style.
     pub fn of(list: &Node, source: &Source) -> Result<Self> {
+        let mut faults = Vec::new();
+        let items = Self::written(list, source, &mut faults)?;
+        first_fault(faults).map(|()| items)
+    }
+
+    fn written(list: &Node, source: &Source, faults: &mut Vec<Error>) -> Result<Self> {
         let items = list
             .items()
             .ok_or_else(|| mistakes::not_a_list(list, source))?;
@@ -199,7 +227,7 @@ impl Items {
                 Error::invalid("the manifest must contain resources").at(source.at(list.span))
             );
         }
-        Self::numbered(items, source, |_| false)
+        Ok(Self::numbered(items, source, |_| false, faults))
     }
 
     /// Reads the output of a jet template. A loop over an empty list leaves nothing, or a type
@@ -207,22 +235,33 @@ impl Items {
     pub(super) fn printed(list: &Node, source: &Source) -> Result<Self> {
         let items = list.items().or(list.is_null().then_some(&[]));
         let items = items.ok_or_else(|| mistakes::not_a_list(list, source))?;
-        Self::numbered(items, source, |item| match item.entries() {
+        let is_empty = |item: &Node| match item.entries() {
             Some([only]) => only.value.is_null() || matches!(only.value.items(), Some([])),
             _ => false,
-        })
+        };
+        let mut faults = Vec::new();
+        let items = Self::numbered(items, source, is_empty, &mut faults);
+        first_fault(faults).map(|()| items)
     }
 
-    fn numbered(items: &[Node], source: &Source, skip: fn(&Node) -> bool) -> Result<Self> {
+    fn numbered(
+        items: &[Node],
+        source: &Source,
+        skip: fn(&Node) -> bool,
+        faults: &mut Vec<Error>,
+    ) -> Self {
         let mut all = Self {
             source: source.clone(),
             list: Vec::with_capacity(items.len()),
         };
         for (number, node) in (1..).zip(items).filter(|(_, node)| !skip(node)) {
-            all.take(number, node)
-                .map_err(|error| error.doing(format!("resource item {number}")))?;
+            if let Err(error) = all.take(number, node)
+                && faults.len() < MOST_FAULTS
+            {
+                faults.push(error.doing(format!("resource item {number}")));
+            }
         }
-        Ok(all)
+        all
     }
 
     /// Reads one item of the list: a resource, a list of resources with the same type, or null,
@@ -311,6 +350,13 @@ impl Items {
         }));
         Ok(())
     }
+}
+
+/// How many resources in the wrong form are reported.
+const MOST_FAULTS: usize = 100;
+
+fn first_fault(faults: Vec<Error>) -> Result<()> {
+    faults.into_iter().next().map_or(Ok(()), Err)
 }
 
 fn map<'a>(node: &'a Node, what: &str, source: &Source) -> Result<&'a [Entry]> {

@@ -14,6 +14,7 @@ mod given;
 mod mistakes;
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -25,7 +26,7 @@ use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
-use crate::render::{Env, World};
+use crate::render::{Env, Target, World};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, Value};
@@ -75,17 +76,23 @@ impl Manifest {
     /// # Errors
     /// If the data cannot be resolved or breaks a rule, or a message cannot be evaluated.
     pub fn resolve(document: Document, inputs: &Inputs<'_>) -> Result<Self> {
-        Self::resolve_with(document, inputs, GivenLists::Join)
+        Self::resolve_with(document, inputs, GivenLists::Join, None)
     }
 
-    /// As [`Manifest::resolve`], with a rule for the lists of the given data.
+    /// As [`Manifest::resolve`], with a rule for the lists of the given data. For a target, broken
+    /// rules are warnings, so that the rest can be checked.
     pub(crate) fn resolve_with(
         document: Document,
         inputs: &Inputs<'_>,
         lists: GivenLists,
+        target: Option<Rc<Target>>,
     ) -> Result<Self> {
         let mut warnings = document.warnings;
         let resolved = data(&document.yaml, inputs, lists)?;
+        match resolved.enforce() {
+            Err(broken) if target.is_some() => warnings.push(broken),
+            result => result?,
+        }
         warnings.extend(resolved.warnings);
         let world = World::new(
             inputs.facts.clone(),
@@ -93,7 +100,8 @@ impl Manifest {
             inputs.environ.clone(),
         )
         .in_directory(inputs.directory)
-        .with_unpacked(inputs.unpacked);
+        .with_unpacked(inputs.unpacked)
+        .for_target(target);
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
@@ -114,7 +122,7 @@ impl Manifest {
     }
 }
 
-/// Merges the data of all sources and checks their rules.
+/// Merges the data of all sources, and their rules.
 fn data(
     yaml: &crate::yaml::Document,
     inputs: &Inputs<'_>,
@@ -129,7 +137,6 @@ fn data(
     if let Some(overlay) = inputs.overlay {
         own.merge(overlay);
     }
-    own.enforce()?;
     Ok(own)
 }
 
@@ -140,9 +147,11 @@ const JET_FILE: u64 = 4 << 20;
 /// path always starts at the directory of the manifest, even if it is absolute. Only `~` is a home
 /// directory, as everywhere.
 fn printed(file: &str, inputs: &Inputs<'_>, env: &Env<'_>) -> Result<Items> {
-    let path = env
-        .at_home(file)
-        .unwrap_or_else(|| path::join(&[inputs.directory, file]));
+    let at_home = env.at_home(file);
+    if at_home.is_some() {
+        env.require_machine(file)?;
+    }
+    let path = at_home.unwrap_or_else(|| path::join(&[inputs.directory, file]));
     let bytes = inputs.host.read(&path, JET_FILE)?;
     let text = String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{path} is not UTF-8 text")))?;
@@ -156,7 +165,12 @@ fn printed(file: &str, inputs: &Inputs<'_>, env: &Env<'_>) -> Result<Items> {
     Items::printed(document.root(), &source)
 }
 
-fn message(message: Option<&Message>, key: &str, env: &Env<'_>) -> Result<Option<String>> {
+/// Evaluates `pre_message` or `post_message`.
+pub(crate) fn message(
+    message: Option<&Message>,
+    key: &str,
+    env: &Env<'_>,
+) -> Result<Option<String>> {
     let Some(message) = message else {
         return Ok(None);
     };

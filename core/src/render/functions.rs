@@ -114,12 +114,16 @@ impl Env<'_> {
         let files = self.files.ok_or(RenderFault::Unavailable { function })?;
         // A system call takes about as long as this many steps.
         fuel.step(100)?;
-        Ok(files.stat_target(&self.locate(path))?.is_some().into())
+        let full = self.locate(path);
+        self.require_readable(&full)?;
+        Ok(files.stat_target(&full)?.is_some().into())
     }
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
     pub(super) fn read(&self, path: &str, fuel: &Fuel) -> Result<String> {
-        self.read_located(&self.locate(path), fuel)
+        let full = self.locate(path);
+        self.require_readable(&full)?;
+        self.read_located(&full, fuel)
     }
 
     /// As [`Env::read`], for a path that includes the directory of the manifest already.
@@ -251,6 +255,7 @@ impl Env<'_> {
         let Some(network) = self.network else {
             return Err(RenderFault::Unavailable { function: NAME }.into());
         };
+        self.require_machine(&format!("kv://{bucket}/{key}"))?;
         let bytes = network.key_value(bucket, key)?;
         fuel.allocate(bytes.len())?;
         let value = String::from_utf8(bytes).map_err(|_| {

@@ -22,6 +22,7 @@
 
 use alloc::borrow::ToOwned;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
@@ -32,6 +33,7 @@ pub use files::{FileTemplates, Language};
 pub use functions::Offered;
 pub use nearest::Known;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
+pub(crate) use target::Target;
 pub use tree::literals;
 pub(crate) use whole::whole_expression;
 
@@ -55,6 +57,7 @@ mod nearest;
 mod registrations;
 mod scan;
 mod sprig;
+mod target;
 mod tree;
 mod whole;
 
@@ -72,6 +75,8 @@ pub struct World {
     located: RefCell<String>,
     missing: Missing,
     nil: Nil,
+    /// The machine that templates are evaluated for, if that is not this one.
+    target: Option<Rc<Target>>,
     compiled: Compiled,
     /// The expressions of resources with `each`, which have more variables.
     compiled_for_each: Compiled,
@@ -130,6 +135,7 @@ impl World {
             located: RefCell::default(),
             missing,
             nil: Nil::Printed,
+            target: None,
             compiled: Compiled::default(),
             compiled_for_each: Compiled::default(),
         }
@@ -171,6 +177,7 @@ impl World {
         Self::of(facts, data, environ, self.missing)
             .in_directory(self.directory.clone())
             .with_unpacked(self.unpacked)
+            .for_target(self.target.clone())
     }
 
     /// The gathered facts.
@@ -202,6 +209,9 @@ impl World {
         let full = path::resolve(&self.directory, path);
         if !path::is_absolute(path) {
             self.located.borrow_mut().clone_from(&full);
+            if let Some(target) = &self.target {
+                target.add_beside(&full);
+            }
         }
         full
     }
@@ -275,6 +285,9 @@ impl<'a> Env<'a> {
     pub fn at_home(&self, path: &str) -> Option<String> {
         let below = path.strip_prefix('~')?;
         let (user, rest) = below.split_once('/').unwrap_or((below, ""));
+        if self.is_for_target() {
+            return Some(Target::home(user, rest));
+        }
         let accounts = self.accounts?;
         let uid = if user.is_empty() {
             accounts.current().0

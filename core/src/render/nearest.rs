@@ -30,7 +30,12 @@ impl Env<'_> {
     /// The most similar existing path, if the given one does not exist.
     pub(super) fn nearest_to(&self, path: &str) -> Option<String> {
         match known_in(self.variables(), path) {
-            Known::Missing(nearest) => nearest,
+            Known::Missing(nearest) => {
+                if let Some(target) = &self.world.target {
+                    target.add_missing(path, nearest.is_some());
+                }
+                nearest
+            }
             Known::Fine => None,
         }
     }

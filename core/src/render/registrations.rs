@@ -32,6 +32,7 @@ impl Env<'_> {
         let Some(network) = self.network else {
             return Err(RenderFault::Unavailable { function: NAME }.into());
         };
+        self.require_machine("the service registry")?;
         let entries = network.registrations(filter)?;
         fuel.allocate(usize::try_from(entries.extent().weight).unwrap_or(usize::MAX))?;
         Ok(entries)

@@ -75,6 +75,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("dnf", ForCases("dnf")),
     ("dpkg-scanpackages", ForCases("dpkg-dev")),
     ("jq", ForCases("jq")),
+    ("nginx", ForCases("nginx")),
     ("openssl", ForCases("openssl")),
     ("python3", ForCases("python3")),
     ("rpmbuild", ForCases("rpm")),

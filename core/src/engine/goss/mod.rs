@@ -57,6 +57,69 @@ pub(super) fn check(rules: &Value, directory: &str, host: &dyn Host) -> Result<(
     Ok(report.finish())
 }
 
+/// Finds unknown kinds and properties, without looking at the machine.
+pub(super) fn read(rules: &Value) -> Result<()> {
+    for (kind, resources) in sections(rules)? {
+        let Some(kind) = kind else { continue };
+        for (name, wanted) in resources.iter() {
+            rules_of(kind, &wanted.as_map().cloned().unwrap_or_default())
+                .map_err(|error| error.doing(format!("{} {name}", kind.name)))?;
+        }
+    }
+    Ok(())
+}
+
+/// The properties of one resource that are compared, with their expected values.
+fn rules_of<'a>(kind: &Kind, wanted: &'a Map) -> Result<Vec<(&'static str, &'a Value)>> {
+    let known = || kind.rules.iter().chain(kind.settings).chain(&REMARKS);
+    if let Some((unknown, _)) = wanted
+        .iter()
+        .find(|(key, _)| !known().any(|name| *name == &***key))
+    {
+        let near = hint(unknown, known().copied());
+        return Err(Error::invalid(format!("unknown property {unknown}{near}")));
+    }
+    let rules = kind
+        .rules
+        .iter()
+        .filter_map(|rule| Some((*rule, wanted.get(rule)?)));
+    let rules: Vec<_> = rules
+        .filter(|(_, value)| !matches!(value, Value::Null))
+        .collect();
+    if rules.is_empty() {
+        let text = format!("has no rule: add {}", kind.rules.join(", "));
+        return Err(Error::invalid(text));
+    }
+    Ok(rules)
+}
+
+/// The resources of a document of rules by their kind. `gossfile` has none.
+///
+/// # Errors
+/// If a kind is unknown, or a section is not a map.
+fn sections(rules: &Value) -> Result<Vec<(Option<&'static Kind>, &Map)>> {
+    let mut sections = Vec::new();
+    let rules = rules
+        .as_map()
+        .filter(|rules| !rules.is_empty())
+        .ok_or_else(|| Error::invalid("goss_rules must be a map of rules, such as file:"))?;
+    for (name, resources) in rules.iter() {
+        let kind = KINDS.iter().find(|kind| *kind.name == **name);
+        if kind.is_none() && &**name != "gossfile" {
+            let near = hint(name, KINDS.iter().map(|kind| kind.name));
+            let text = format!("goss_rules: unknown kind {name}{near}");
+            return Err(Error::invalid(text));
+        }
+        let resources = resources.as_map().ok_or_else(|| {
+            Error::invalid(format!(
+                "goss_rules: {name} must be a map of names with their properties"
+            ))
+        })?;
+        sections.push((kind, resources));
+    }
+    Ok(sections)
+}
+
 /// Properties of every kind that are not rules.
 const REMARKS: [&str; 3] = ["title", "meta", "skip"];
 
@@ -85,22 +148,7 @@ struct Report {
 impl Report {
     /// Checks a document of rules.
     fn add(&mut self, rules: &Value, directory: &str, host: &dyn Host) -> Result<()> {
-        let rules = rules
-            .as_map()
-            .filter(|rules| !rules.is_empty())
-            .ok_or_else(|| Error::invalid("goss_rules must be a map of rules, such as file:"))?;
-        for (name, resources) in rules.iter() {
-            let kind = KINDS.iter().find(|kind| *kind.name == **name);
-            if kind.is_none() && &**name != "gossfile" {
-                let near = hint(name, KINDS.iter().map(|kind| kind.name));
-                let text = format!("goss_rules: unknown kind {name}{near}");
-                return Err(Error::invalid(text));
-            }
-            let resources = resources.as_map().ok_or_else(|| {
-                Error::invalid(format!(
-                    "goss_rules: {name} must be a map of names with their properties"
-                ))
-            })?;
+        for (kind, resources) in sections(rules)? {
             let Some(kind) = kind else {
                 self.files(resources, directory, host)?;
                 continue;
@@ -152,25 +200,7 @@ impl Report {
         wanted: &Map,
         host: &dyn Host,
     ) -> Result<()> {
-        let known = || kind.rules.iter().chain(kind.settings).chain(&REMARKS);
-        if let Some((unknown, _)) = wanted
-            .iter()
-            .find(|(key, _)| !known().any(|name| *name == &***key))
-        {
-            let near = hint(unknown, known().copied());
-            return Err(Error::invalid(format!("unknown property {unknown}{near}")));
-        }
-        let rules = kind
-            .rules
-            .iter()
-            .filter_map(|rule| Some((*rule, wanted.get(rule)?)));
-        let rules: Vec<_> = rules
-            .filter(|(_, value)| !matches!(value, Value::Null))
-            .collect();
-        if rules.is_empty() {
-            let text = format!("has no rule: add {}", kind.rules.join(", "));
-            return Err(Error::invalid(text));
-        }
+        let rules = rules_of(kind, wanted)?;
         self.count += rules.len();
         if matches!(wanted.get("skip"), Some(Value::Bool(true))) {
             self.skipped += rules.len();

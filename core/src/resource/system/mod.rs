@@ -14,6 +14,7 @@ pub(crate) mod paths;
 pub(crate) mod processes;
 pub(crate) mod purge;
 pub(crate) mod real_path;
+pub(crate) mod sources;
 pub(crate) mod text_file;
 pub(crate) mod uci;
 pub(crate) mod validate;

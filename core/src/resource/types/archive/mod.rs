@@ -11,8 +11,10 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{Archive as Source, FileKind, Host, Stat};
+use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
+use crate::resource::system::sources::Copied;
 use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
 use crate::text::{address, path};
 use crate::value::{Map, Text};
@@ -105,6 +107,19 @@ impl Resource for Archive {
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
         read::check(read, &common.name, block)
+    }
+
+    fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
+        let copied = Copied {
+            property: "url",
+            source: self.url.as_str(),
+            is_directory: false,
+            checksum: self.checksum.as_ref(),
+        };
+        match self.ensure {
+            Ensure::Present => copied.check(env),
+            Ensure::Absent => Ok(()),
+        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

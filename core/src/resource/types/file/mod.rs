@@ -19,6 +19,7 @@ use core::fmt;
 
 use crate::error::{Cause, Error, Kind, Result};
 use crate::host::{FileKind, Host, Modeless, Stat};
+use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
@@ -174,6 +175,10 @@ impl Resource for File {
             claims.push(("content", format!("{source:?} {content:?}")));
         }
         claims
+    }
+
+    fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
+        self.check_copied(env)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

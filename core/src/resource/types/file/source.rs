@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::File;
+use super::{Ensure, File};
 use crate::error::{Error, Result};
 use crate::host::{Content, Download, Host};
 use crate::render::Env;
@@ -12,6 +12,7 @@ use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, TextValue};
 use crate::resource::system::download::{self, Digest};
 use crate::resource::system::paths::locate_source;
+use crate::resource::system::sources::Copied;
 use crate::text::address::is_remote;
 use crate::value::{Text, Value};
 
@@ -77,6 +78,21 @@ impl Source<Text> {
 }
 
 impl File {
+    /// See [`Copied::check`].
+    pub(super) fn check_copied(&self, env: &Env<'_>) -> Result<()> {
+        let is_copied = self.ensure == Ensure::Present || self.is_tree();
+        let Some(source) = self.source.as_ref().filter(|_| is_copied) else {
+            return Ok(());
+        };
+        let copied = Copied {
+            property: "source",
+            source: &source.0,
+            is_directory: self.is_tree(),
+            checksum: self.checksum.as_ref(),
+        };
+        copied.check(env)
+    }
+
     pub(super) fn request_headers(&self) -> Vec<(String, String)> {
         self.headers
             .as_ref()

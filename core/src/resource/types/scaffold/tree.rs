@@ -80,11 +80,12 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
         return Ok(());
     };
     if scaffold.ensure == Ensure::Absent
-        && (scaffold.source.is_missing() || Record::exists(target, files))
+        && (scaffold.source.is_missing() || env.is_for_target() || Record::exists(target, files))
     {
         return Ok(());
     }
     let directory = scaffold.source.directory.clone();
+    env.require_readable(&directory)?;
     match files.stat_target(&directory)? {
         Some(found) if found.kind == FileKind::Directory => {}
         Some(_) => {

@@ -1,0 +1,285 @@
+//! Finds the mistakes of a manifest without the machine that it is for.
+//!
+//! The steps are those of a run, up to the point where a resource would look at the machine: the
+//! data and its rules, the properties, `control`, the templates, sources and child manifests. A
+//! mistake does not end the check, and what a run only warns of is a mistake too.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::references::Earlier;
+use super::{Loaded, Run, Session, each, health, nested, plan, register, step};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::manifest::{Document, GivenLists, Items, Manifest, message};
+use crate::render::{Env, Known, Target, World, has_expression};
+use crate::resource::apply::Apply;
+use crate::resource::property::read::Reading;
+use crate::resource::{Planned, offer};
+use crate::text::address::has_scheme;
+use crate::value::NameMap;
+
+/// What was found in a manifest, for one or more machines.
+#[derive(Debug, Default)]
+pub struct Check {
+    findings: Vec<Finding>,
+    /// The index of each finding by its text and place.
+    indices: NameMap<usize>,
+    /// How many machines were checked.
+    machines: usize,
+}
+
+/// A mistake, or something that could not be checked.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Finding {
+    /// What it is, and where.
+    pub error: Error,
+    /// False if only the target can tell whether it is right.
+    pub is_mistake: bool,
+    /// The machines that it concerns, counted from 0 in the order in which they were checked.
+    pub machines: Vec<usize>,
+    /// A level of the hierarchy names a fact that is missing. That is fine if one machine has it.
+    is_missing_fact: bool,
+}
+
+/// Loads a manifest, given a directory and a path relative to it.
+type Load<'a> = dyn Fn(&str, &str) -> Result<Loaded> + 'a;
+
+impl Check {
+    /// Checks a manifest for one more machine. `has_sample_facts` says that the facts of the run
+    /// are those of some other machine. The host is only asked for the time, and for files beside
+    /// the manifest.
+    pub fn add_machine(
+        &mut self,
+        loaded: &Loaded,
+        run: Result<Run>,
+        has_sample_facts: bool,
+        (host, load): (&dyn Host, &Load<'_>),
+    ) {
+        let mut walk = Walk {
+            check: self,
+            target: Rc::new(Target::new(has_sample_facts)),
+            earlier: Earlier::default(),
+            host,
+            load,
+        };
+        match run {
+            Ok(run) => {
+                let overlay = run.overlay.iter().flat_map(|overlay| &overlay.warnings);
+                let world = World::sandbox(run.facts.clone());
+                overlay.for_each(|warning| walk.warning(warning.copy(), &world));
+                walk.manifest(loaded, &run, None);
+            }
+            Err(error) => walk.fault(error),
+        }
+        self.machines += 1;
+    }
+
+    /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
+    pub fn add_mistake(&mut self, error: Error) {
+        self.findings.push(Finding {
+            error,
+            is_mistake: true,
+            machines: Vec::new(),
+            is_missing_fact: false,
+        });
+    }
+
+    /// The findings in the order of the manifest.
+    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
+        let findings = self.findings.iter();
+        findings.filter(|it| !it.is_missing_fact || it.machines.len() == self.machines)
+    }
+
+    /// Adds a finding, unless the same was found for another machine or entry of `each`.
+    fn add(&mut self, error: Error, is_mistake: bool, is_missing_fact: bool) {
+        let mut key = error.kind().to_string();
+        for site in error.sites() {
+            key += &format!("\n{} {}", site.source.name(), site.span.start);
+        }
+        let known = self.indices.get(&key).copied();
+        match known.and_then(|index| self.findings.get_mut(index)) {
+            Some(known) if known.machines.last() == Some(&self.machines) => {}
+            Some(known) => known.machines.push(self.machines),
+            None => {
+                self.indices.insert(key.into(), self.findings.len());
+                self.findings.push(Finding {
+                    error,
+                    is_mistake,
+                    machines: [self.machines].into(),
+                    is_missing_fact,
+                });
+            }
+        }
+    }
+}
+
+/// The check for one machine.
+struct Walk<'a> {
+    check: &'a mut Check,
+    target: Rc<Target>,
+    earlier: Earlier,
+    host: &'a dyn Host,
+    load: &'a Load<'a>,
+}
+
+/// What reading an item of a manifest gave.
+struct Read {
+    /// The number of its resources.
+    count: usize,
+    error: Option<(Error, bool)>,
+    warnings: Vec<Error>,
+}
+
+impl Walk<'_> {
+    /// Adds the error of the latest step.
+    fn fault(&mut self, error: Error) {
+        self.check.add(error, !self.target.take_unknown(), false);
+    }
+
+    fn mistakes(&mut self, errors: Vec<Error>) {
+        for error in errors {
+            self.check.add(error, true, false);
+        }
+    }
+
+    /// Adds a warning about data.
+    fn warning(&mut self, warning: Error, world: &World) {
+        let fact = warning.missing().map(|path| world.known_path(path));
+        let is_open = self.target.has_sample_facts && matches!(fact, Some(Known::Missing(None)));
+        self.check.add(warning, !is_open, fact.is_some());
+    }
+
+    fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<&Apply>) {
+        let mut faults = Vec::new();
+        let document = Document::read_all(&loaded.source, &mut faults);
+        self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
+        self.mistakes(faults);
+        let resolved = document.and_then(|(mut document, _)| {
+            let messages = [
+                ("pre_message", document.pre_message.take()),
+                ("post_message", document.post_message.take()),
+            ];
+            let lists = parent.map_or(GivenLists::Join, nested::lists);
+            let inputs = nested::inputs(loaded, run, parent, self.host);
+            let target = Some(self.target.clone());
+            Ok((
+                Manifest::resolve_with(document, &inputs, lists, target)?,
+                messages,
+            ))
+        });
+        let (manifest, messages) = match resolved {
+            Ok(resolved) => resolved,
+            Err(error) => {
+                self.earlier.is_incomplete = true;
+                return self.fault(error);
+            }
+        };
+        for warning in manifest.warnings {
+            self.warning(warning, &manifest.world);
+        }
+        let env = Env::new(&manifest.world, self.host);
+        for (key, text) in &messages {
+            if let Err(error) = message(text.as_ref(), key, &env) {
+                self.fault(error);
+            }
+        }
+        self.items(&manifest.items, &env, run, parent);
+    }
+
+    /// All items are read first, since a wrong reference may name a later resource.
+    fn items(&mut self, items: &Items, env: &Env<'_>, run: &Run, parent: Option<&Apply>) {
+        // Unknown properties are warnings this way, so that reading goes on after them.
+        let reading = Reading::new(&items.source, *env, false);
+        let (mut all, mut results) = (Vec::new(), Vec::new());
+        for item in &items.list {
+            let before = all.len();
+            let error = each::read(item, &reading, &mut all).err();
+            results.push(Read {
+                count: all.len() - before,
+                error: error.map(|error| (error, !self.target.take_unknown())),
+                warnings: reading.take_warnings(),
+            });
+        }
+        let (session, mut resources) = (Session::default(), all.iter());
+        for (item, read) in items.list.iter().zip(results) {
+            for resource in resources.by_ref().take(read.count) {
+                let unsatisfied = self.earlier.unsatisfied(resource, &all, &session);
+                self.mistakes(unsatisfied);
+                self.resource(resource, env, run);
+                self.earlier.add(resource);
+            }
+            self.mistakes(read.warnings);
+            let written = item.name.as_deref();
+            let written = written.or_else(|| item.body.get("name")?.text());
+            let is_plain = |name: &&str| matches!(has_expression(name), Ok(false));
+            match (&read.error, written.filter(is_plain)) {
+                (None, _) if read.count == 0 => self.earlier.add_none(&item.kind),
+                (None, _) => {}
+                (Some(_), Some(name)) if &*item.kind != "apply" => {
+                    self.earlier.add_name(&item.kind, name);
+                }
+                (Some(_), _) => self.earlier.is_incomplete = true,
+            }
+            if let Some((error, is_mistake)) = read.error {
+                self.check.add(error, is_mistake, false);
+            }
+        }
+        self.mistakes(plan::contested(&all));
+        if let Some(Err(error)) =
+            parent.map(|parent| nested::require_allowed(items.source.name(), parent, &all))
+        {
+            self.fault(error);
+        }
+    }
+
+    fn resource(&mut self, resource: &Planned, env: &Env<'_>, run: &Run) {
+        let common = &*resource.common;
+        let provider = common.provider.as_deref();
+        let provider = offer::require_known(&(resource.kind.offers)(), provider);
+        self.step(resource, provider);
+        // If the condition cannot be evaluated here, the resource may run.
+        if self.step(resource, step::is_managed(common, env)) == Some(false) {
+            return;
+        }
+        let ready = self.step(resource, resource.resolve(env));
+        self.step(resource, register::entries(common, env));
+        for check in &common.health_checks {
+            let read = health::read(check, &common.env(env));
+            self.step(resource, read.map_err(|it| it.about("health_checks")));
+        }
+        let Some(wanted) = ready.as_ref().and_then(|ready| ready.child()) else {
+            return;
+        };
+        let name = &*common.name;
+        let is_beside = if has_scheme(name) {
+            env.require_machine(name)
+        } else {
+            env.require_readable(&env.locate(name))
+        };
+        let child =
+            is_beside.and_then(|()| nested::open(name, wanted, env.world(), run, self.load));
+        match self.step(resource, child) {
+            Some((loaded, run)) => self.manifest(&loaded, &run, Some(wanted)),
+            None => self.earlier.is_incomplete = true,
+        }
+    }
+
+    /// Adds the error of a step, with the resource and its position.
+    fn step<T>(&mut self, resource: &Planned, result: Result<T>) -> Option<T> {
+        result.map_err(|error| self.blame(resource, error)).ok()
+    }
+
+    fn blame(&mut self, resource: &Planned, mut error: Error) {
+        if error.sites().iter().all(|it| it.source.name().is_empty()) {
+            let property = error.property().unwrap_or("name");
+            error = error.at(resource.common.place(property));
+        }
+        let secrets = resource.secrets();
+        let error = error.reworded(|text| String::from(secrets.hide(text)));
+        self.fault(error.doing(["in ", &resource.id()].concat()));
+    }
+}

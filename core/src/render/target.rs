@@ -1,0 +1,97 @@
+//! Evaluation for another machine, as `ccm check` does it.
+//!
+//! Only the files beside the manifest are read. A template that needs anything else fails, and
+//! [`Target::take_unknown`] then tells that this is not a mistake.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use core::cell::{Cell, RefCell};
+
+use super::{Env, World};
+use crate::error::{Error, Result};
+use crate::text::path;
+use crate::text::secret::hide_credentials;
+use crate::value::NameMap;
+
+/// What is known of the machine that a manifest is checked for.
+#[derive(Debug, Default)]
+pub(crate) struct Target {
+    /// The facts are those of some other machine, so the target may have more.
+    pub(crate) has_sample_facts: bool,
+    /// The full paths of files that were named relative to a manifest.
+    beside: RefCell<NameMap<()>>,
+    /// The latest error is about something that only the target knows.
+    is_unknown: Cell<bool>,
+}
+
+impl Target {
+    pub(crate) fn new(has_sample_facts: bool) -> Self {
+        Self {
+            has_sample_facts,
+            ..Self::default()
+        }
+    }
+
+    /// Whether an error since the last call was about something that only the target knows.
+    pub(crate) fn take_unknown(&self) -> bool {
+        self.is_unknown.take()
+    }
+
+    pub(super) fn add_beside(&self, full: &str) {
+        self.beside.borrow_mut().insert(full.into(), ());
+    }
+
+    /// A likely home directory. The accounts of this machine say nothing about the target.
+    pub(super) fn home(user: &str, rest: &str) -> String {
+        match user {
+            "" | "root" => path::join(&["/root", rest]),
+            user => path::join(&["/home", user, rest]),
+        }
+    }
+
+    /// Notes that a path such as `Facts.rack` is missing. It may exist on the target, unless it
+    /// looks like a misspelling.
+    pub(super) fn add_missing(&self, path: &str, has_similar: bool) {
+        let root = path.split('.').next().unwrap_or(path);
+        let is_open = root.eq_ignore_ascii_case("environ")
+            || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar;
+        self.is_unknown.set(is_open);
+    }
+}
+
+impl World {
+    /// Makes this a world for another machine.
+    pub(crate) fn for_target(mut self, target: Option<Rc<Target>>) -> Self {
+        self.target = target;
+        self
+    }
+}
+
+impl Env<'_> {
+    /// Whether templates are evaluated for another machine.
+    pub(crate) fn is_for_target(&self) -> bool {
+        self.world.target.is_some()
+    }
+
+    /// Fails if something that only the machine can tell is needed for another machine.
+    pub(crate) fn require_machine(&self, what: &str) -> Result<()> {
+        let Some(target) = &self.world.target else {
+            return Ok(());
+        };
+        target.is_unknown.set(true);
+        let what = hide_credentials(what);
+        Err(Error::invalid(format!("{what} is read on the target")))
+    }
+
+    /// As [`Env::require_machine`], unless this is a path that [`Env::locate`] has found beside the
+    /// manifest.
+    pub(crate) fn require_readable(&self, located: &str) -> Result<()> {
+        match &self.world.target {
+            Some(target) if target.beside.borrow().get(located).is_none() => {
+                self.require_machine(located)
+            }
+            _ => Ok(()),
+        }
+    }
+}

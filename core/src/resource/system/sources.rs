@@ -1,0 +1,46 @@
+//! The sources of files and archives, when a manifest is checked for another machine. A run looks
+//! at a source only when it needs it.
+
+use alloc::format;
+
+use super::download::Digest;
+use crate::error::{Error, Result};
+use crate::host::FileKind;
+use crate::render::Env;
+
+/// What a resource copies.
+pub(crate) struct Copied<'a> {
+    /// The property that names it.
+    pub(crate) property: &'static str,
+    /// The full path, or the address.
+    pub(crate) source: &'a str,
+    pub(crate) is_directory: bool,
+    pub(crate) checksum: Option<&'a Digest>,
+}
+
+impl Copied<'_> {
+    /// Requires that a source beside the manifest is as the resource needs it.
+    pub(crate) fn check(&self, env: &Env<'_>) -> Result<()> {
+        let Some(files) = env.files().filter(|_| env.is_for_target()) else {
+            return Ok(());
+        };
+        let (property, source) = (self.property, self.source);
+        let fault = |text: &str| Error::invalid(format!("{property} {source} {text}"));
+        env.require_readable(source)
+            .map_err(|error| error.about(property))?;
+        let wrong = match files.stat_target(source)?.map(|found| found.kind) {
+            None => "does not exist",
+            Some(FileKind::Directory) if self.is_directory => return Ok(()),
+            Some(_) if self.is_directory => "is not a directory",
+            Some(FileKind::Regular) => match self.checksum {
+                Some(wanted) if files.digest(source)? != wanted.as_str() => {
+                    let text = format!("has the checksum {}", files.digest(source)?);
+                    return Err(fault(&text).about("checksum"));
+                }
+                _ => return Ok(()),
+            },
+            Some(_) => "is not a regular file",
+        };
+        Err(fault(wrong).about(property))
+    }
+}

@@ -1,0 +1,239 @@
+//! `ccm check`.
+//!
+//! `mistakes.txt` has common mistakes in the format of `messages.txt`. The expected text is the line,
+//! the column and the message of each finding.
+
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::call::ccm;
+use super::messages::{Case, cases_of};
+use super::support::Folder;
+
+const FACTS: &str = r#"{"host": {"info": {"hostname": "gw", "platformFamily": "debian"}}}"#;
+
+/// Checks `m.yaml`, and returns the JSON.
+fn check(folder: &Folder, flags: &[&str]) -> Value {
+    let ended = ccm(folder, &[&["check", "--json", "m.yaml"], flags].concat());
+    let result: Value = serde_json::from_str(&ended.stdout).expect(&ended.stderr);
+    assert_eq!(ended.code, i32::from(result["ok"] == false));
+    result
+}
+
+/// `LINE:COLUMN MESSAGE` of each finding of a list.
+fn lines(list: &Value) -> Vec<String> {
+    let line = |it: &Value| {
+        let message = it["message"].as_str().unwrap();
+        format!("{}:{} {message}\n", it["line"], it["column"])
+    };
+    list.as_array().unwrap().iter().map(line).collect()
+}
+
+fn folder_of(case: &Case) -> Folder {
+    let folder = Folder::new();
+    for (name, text) in &case.files {
+        folder.file(name, text);
+    }
+    folder.file("gw.json", FACTS);
+    folder
+}
+
+fn site(resources: &[&str]) -> Folder {
+    let folder = Folder::new();
+    folder.file("m.yaml", manifest(resources));
+    folder
+}
+
+fn manifest(resources: &[&str]) -> String {
+    let lines: Vec<String> = resources.iter().map(|it| format!("  - {it}\n")).collect();
+    format!("ccm:\n  resources:\n{}", lines.concat())
+}
+
+/// Requires one finding for each text, in this order.
+fn assert_found(list: &Value, texts: &[&str]) {
+    let lines = lines(list);
+    assert_eq!(lines.len(), texts.len(), "{lines:#?}");
+    for (line, text) in lines.iter().zip(texts) {
+        assert!(line.contains(text), "{text} is not in {line}");
+    }
+}
+
+#[test]
+fn each_common_mistake_is_found_at_its_place() {
+    let cases = cases_of(include_str!("mistakes.txt"));
+    assert_eq!(cases.len(), 30);
+    for case in cases {
+        let result = check(&folder_of(&case), &["--facts", "gw.json"]);
+        let found = lines(&result["mistakes"]).concat();
+        assert_eq!(found, case.said, "{}", case.name);
+    }
+}
+
+#[test]
+fn what_a_dry_run_finds_without_the_machine_is_found() {
+    let cases = cases_of(include_str!("messages.txt"));
+    let is_missed = |case: &&Case| check(&folder_of(case), &["--facts", "gw.json"])["ok"] == true;
+    let missed: Vec<&str> = cases.iter().filter(is_missed).map(|it| &*it.name).collect();
+    let of_the_machine = [
+        "an owner that does not exist",
+        "a group that does not exist, in the defaults",
+        "a directory that does not exist",
+        "a program that does not exist",
+    ];
+    assert_eq!(missed, of_the_machine);
+}
+
+#[test]
+fn all_examples_are_accepted() {
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples");
+    let folders = examples.read_dir().unwrap().map(|it| it.unwrap().path());
+    let manifests = folders.flat_map(|it| [it.join("manifest.yaml"), it.join("early.yaml")]);
+    let manifests: Vec<_> = manifests.filter(|it| it.exists()).collect();
+    assert!(manifests.len() >= 5, "{manifests:?}");
+    for manifest in manifests {
+        let ended = ccm(&Folder::new(), &["check", manifest.to_str().unwrap()]);
+        assert_eq!(ended.code, 0, "{}{}", ended.stdout, ended.stderr);
+    }
+}
+
+#[test]
+fn all_mistakes_are_reported_in_one_call() {
+    let folder = site(&[
+        "file: [{name: /a, ensure: present}]",
+        "file: {name: /b, ensure: present, mod: '0644', onwer: root}",
+        "service: {name: c, provider: systmed}",
+        "file: {name: /d, ensure: present, source: missing}",
+        "file: {name: /e, ensure: directory, source: m.yaml, recurse: true}",
+        &format!(
+            "archive: {{name: /f.tar, ensure: present, url: f.tar, checksum: '{:064}'}}",
+            0
+        ),
+        "scaffold: {name: /g, ensure: present, source: templates}",
+        "exec: {name: h, health_checks: [{goss_rules: {prot: {}}}]}",
+        "apply: {name: child.yaml, data: {port: 80}}",
+    ]);
+    folder.file("f.tar", "");
+    std::fs::create_dir(folder.path("templates")).unwrap();
+    folder.file("templates/g", "\n[[ nothing() ]]");
+    let child = manifest(&["exec: {name: i, command: 'echo {{ Data.prot }}'}"]);
+    folder.file("child.yaml", child + "data:\n  # @require\n  user:\n");
+    let texts = [
+        "the name is the key",
+        "4:39 unknown property mod",
+        "4:52 unknown property onwer",
+        "5:34 in service#c: unknown provider systmed",
+        "missing does not exist",
+        "is not a directory",
+        "has the checksum e3b0c442",
+        "2:4 in scaffold#/g",
+        "unknown kind prot",
+        "user",
+        "did you mean Data.port?",
+    ];
+    assert_found(&check(&folder, &[])["mistakes"], &texts);
+}
+
+#[test]
+fn references_are_followed_through_child_manifests() {
+    let folder = site(&[
+        "apply: {name: child.yaml}",
+        "exec: {name: a, require: ['file#/in', 'file#/i*', 'file#/inn']}",
+    ]);
+    folder.file(
+        "child.yaml",
+        manifest(&["file: {name: /in, ensure: absent}"]),
+    );
+    assert_found(&check(&folder, &[])["mistakes"], &["require file#/inn"]);
+}
+
+#[test]
+fn a_mistake_is_reported_once_with_the_machines_that_have_it() {
+    let folder = site(&[
+        "file: {each: [a, b], name: '/{{ Item }}', ensure: present, content: '{{ Facts.rack }}'}",
+        "file: {name: /c, ensure: present, source: c, control: {if: Facts.role == 'db'}}",
+    ]);
+    folder.file("a.yaml", "role: web\nrack: 1");
+    folder.file("b.yaml", "role: db");
+    folder.file("c.yaml", "role: web");
+    let flags = [
+        "--facts", "a.yaml", "--facts", "b.yaml", "--facts", "c.yaml",
+    ];
+    let result = check(&folder, &flags);
+    assert_found(&result["mistakes"], &["Facts.rack", "does not exist"]);
+    assert_eq!(
+        result["mistakes"][0]["facts"],
+        serde_json::json!(["b.yaml", "c.yaml"])
+    );
+    assert_eq!(
+        result["mistakes"][1]["facts"],
+        serde_json::json!(["b.yaml"])
+    );
+    let text = ccm(&folder, &[&["check", "m.yaml"], &flags[..]].concat()).stdout;
+    assert!(
+        text.starts_with("error: with b.yaml, c.yaml: in file#/a"),
+        "{text}"
+    );
+    assert!(text.ends_with("2 mistakes found.\n"), "{text}");
+}
+
+#[test]
+fn a_fact_of_the_hierarchy_is_a_mistake_if_no_machine_has_it() {
+    let folder = Folder::new();
+    let hierarchy =
+        "hierarchy: {order: [\"r:{{ lookup('facts.rack') }}\"]}\noverrides: {'r:1': {}}\n";
+    folder.file("m.yaml", manifest(&["exec: {name: a}"]) + hierarchy);
+    folder.file("a.yaml", "rack: 1");
+    folder.file("b.yaml", "{}");
+    assert_found(
+        &check(&folder, &["--facts", "b.yaml"])["mistakes"],
+        &["facts.rack"],
+    );
+    assert_eq!(
+        check(&folder, &["--facts", "b.yaml", "--facts", "a.yaml"])["ok"],
+        true
+    );
+    assert_found(
+        &check(&folder, &[])["not_checked"],
+        &["facts.rack", "users"],
+    );
+}
+
+#[test]
+fn what_needs_the_target_is_listed_and_is_no_mistake() {
+    let folder = site(&[
+        "file: {name: /a, ensure: present, content: \"{{ template('a.jet') }}\"}",
+        "file: {name: /b, ensure: present, source: 'https://user:hunter2@localhost/b'}",
+        "file: {name: /c, ensure: present, content: '{{ Facts.rack }}'}",
+        "apply: {name: /etc/local.yaml}",
+        "exec: {name: d, require: ['file#/of-the-child'], control: {if: \"fileExists('/d')\"}}",
+    ]);
+    folder.file("a.jet", "[[ file(\"/etc/passwd\") ]]");
+    let result = check(&folder, &[]);
+    let texts = [
+        "/etc/passwd",
+        "localhost/b",
+        "Facts.rack",
+        "/etc/local.yaml",
+        "/d is",
+        "users",
+    ];
+    assert_found(&result["not_checked"], &texts);
+    assert_eq!(result["ok"], true);
+    assert!(!result.to_string().contains("hunter2"));
+}
+
+#[test]
+fn data_that_uses_data_is_a_mistake() {
+    let folder = site(&["exec: {name: a}"]);
+    folder.file("more.yaml", "data: {a: 1, b: \"{{ lookup('data.a') }}\"}");
+    let result = check(&folder, &["--hiera", "more.yaml"]);
+    assert_found(&result["mistakes"], &["finds nothing"]);
+}
+
+#[test]
+fn an_input_that_cannot_be_read_is_a_mistake_in_json_too() {
+    assert_found(&check(&Folder::new(), &[])["mistakes"], &["m.yaml"]);
+    let result = check(&site(&["exec: {name: a}"]), &["--facts", "none.json"]);
+    assert_found(&result["mistakes"], &["none.json"]);
+}
