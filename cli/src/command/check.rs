@@ -7,6 +7,7 @@ use ccm_core::Result;
 use ccm_core::engine::check::{self, Finding};
 use ccm_core::engine::{Mode, Run};
 use ccm_core::manifest::Unknown;
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_platform::{Linux, facts};
@@ -47,7 +48,7 @@ pub(crate) struct Check {
 }
 
 /// What no check can tell.
-const STATE: &str = "the users, groups, packages, services, programs and files of the target";
+const STATE: &str = "the users, packages, services, programs and files of the target";
 
 impl Check {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
@@ -57,11 +58,13 @@ impl Check {
         }
         let (mistakes, unchecked): (Vec<_>, Vec<_>) =
             check.findings().partition(|finding| finding.is_mistake);
-        console.out.text(&if self.json {
-            self.as_json(&mistakes, &unchecked, console)?
+        if self.json {
+            console
+                .out
+                .text(&self.as_json(&mistakes, &unchecked, console)?);
         } else {
-            self.as_text(&mistakes, &unchecked, console)
-        });
+            self.show(&mistakes, &unchecked, console);
+        }
         Ok(if mistakes.is_empty() {
             exit::SUCCESS
         } else {
@@ -117,28 +120,33 @@ impl Check {
         files.map(String::as_str).collect()
     }
 
-    fn as_text(&self, mistakes: &[&Finding], unchecked: &[&Finding], console: &Console) -> String {
+    fn show(&self, mistakes: &[&Finding], unchecked: &[&Finding], console: &Console) {
         let only = |finding: &Finding| match self.files(finding) {
             files if (1..self.facts.len()).contains(&files.len()) => {
                 format!("with {}: ", files.join(", "))
             }
             _ => String::new(),
         };
-        let mut text = String::new();
         for finding in mistakes {
-            let start = format!("error: {}", only(finding));
-            text += &problem::described(console, &start, &finding.error);
+            problem::list(
+                console,
+                &format!("error: {}", only(finding)),
+                &finding.error,
+            );
         }
         for finding in unchecked {
             let start = format!("not checked: {}", only(finding));
-            text += &problem::summarized(console, &start, &finding.error);
+            problem::list_briefly(console, &start, &finding.error);
         }
-        text += &format!("not checked: {STATE}\n");
-        text + &match mistakes.len() {
-            0 => "No mistakes found.\n".into(),
-            1 => "1 mistake found.\n".into(),
-            count => format!("{count} mistakes found.\n"),
-        }
+        let summary = match mistakes.len() {
+            0 => "No mistakes".into(),
+            1 => "1 mistake".into(),
+            count => format!("{count} mistakes"),
+        };
+        problem::print(
+            console,
+            &format!("not checked: {STATE}\n{summary} found.\n"),
+        );
     }
 
     fn as_json(
@@ -149,7 +157,8 @@ impl Check {
     ) -> Result<String> {
         let record = |finding: &&Finding| {
             let mut record = Map::new();
-            record.insert("message", console.private.message(&finding.error));
+            let message = console.private.message(&finding.error);
+            record.insert("message", &*hide_credentials(&message));
             let files = self.files(finding).into_iter().map(Value::from);
             record.insert("facts", files.collect::<Vec<_>>());
             if let Some(site) = problem::places(&finding.error).first() {

@@ -30,26 +30,29 @@ pub(crate) fn show(console: &Console, error: &Error) -> u8 {
     exit::FAILURE
 }
 
-/// An error after `start`, with the lines of its sites.
-pub(crate) fn described(console: &Console, start: &str, error: &Error) -> String {
-    let mut shown = String::new();
-    escape(
-        &mut shown,
-        &[start, &text(error, &console.private)].concat(),
-        "\n",
-    );
-    shown
+/// Shows an error as a result, after `start` and with the lines of its sites.
+pub(crate) fn list(console: &Console, start: &str, error: &Error) {
+    let screen = Some(console.out.screen).filter(|_| console.out.is_terminal());
+    let text = text(error, &console.private, screen);
+    print(console, &[start, &text].concat());
 }
 
-/// An error after `start`, with its position only.
-pub(crate) fn summarized(console: &Console, start: &str, error: &Error) -> String {
-    let mut shown = String::new();
-    escape(
-        &mut shown,
-        &[start, &line(error, &console.private)].concat(),
-        "",
+/// As [`list`], with the position only.
+pub(crate) fn list_briefly(console: &Console, start: &str, error: &Error) {
+    print(
+        console,
+        &[start, &line(error, &console.private), "\n"].concat(),
     );
-    shown + "\n"
+}
+
+/// Writes lines to standard output. On a terminal they are made to fit.
+pub(crate) fn print(console: &Console, text: &str) {
+    let mut shown = String::new();
+    escape(&mut shown, &hide_credentials(text), "\n");
+    if console.out.is_terminal() {
+        shown = console.out.screen.wrap(&shown, 2);
+    }
+    console.out.text(&shown);
 }
 
 /// Shows an error that does not end the call.
