@@ -9,6 +9,8 @@
 //! | `console` | commands after `$ `, each followed by its whole output |
 //! | `yaml not run: REASON`, … | an excerpt, or something that no test machine has |
 //!
+//! The commands run on a terminal of 80 columns, except those of the agent's page.
+//!
 //! Times and the numbers of new keys differ from run to run and are not compared. With
 //! `CCM_WRITE_PAGES=1` the outputs in the pages are replaced by those of this run; read the
 //! difference before it is committed.
@@ -42,9 +44,15 @@ fn the_guide_does_what_it_says() {
 }
 
 #[test]
-#[ignore = "needs mounts"]
+#[ignore = "needs mounts, age"]
 fn the_recipes_do_what_they_say() {
     follow("docs/cookbook.md");
+}
+
+#[test]
+#[ignore = "needs mounts"]
+fn a_check_does_what_its_page_says() {
+    follow("docs/checking.md");
 }
 
 #[test]
@@ -67,7 +75,8 @@ fn follow(page: &str) {
     let is_true = |seen: &String| timeless(seen) == timeless(&text);
     let mut seen = text.clone();
     for _ in 0..3 {
-        let machine = Machine::new();
+        // The end of a terminal would end the agent that its page starts.
+        let machine = Machine::new(page != "docs/agent.md");
         seen = run(page, &text, &machine);
         if is_true(&seen) {
             return;
@@ -136,9 +145,10 @@ fn timeless(text: &str) -> Vec<String> {
             _ => word,
         });
         let line = words.collect::<Vec<_>>().join(" ");
-        match line.split_once("Run Time: ") {
-            Some((before, _)) => format!("{before}Run Time:"),
-            None => line,
+        let is_summary = ["Done: ", "Dry run: ", "Failed: "].map(|it| line.starts_with(it));
+        match line.rsplit_once(" in ") {
+            Some((before, _)) if is_summary.contains(&true) => before.to_owned(),
+            _ => line,
         }
     };
     text.lines().map(line).collect()
@@ -155,12 +165,13 @@ const PRIVATE: [(&str, &str); 6] = [
     ("home", "/root"),
 ];
 
-struct Machine(Folder);
+/// The folder of a machine, and whether its commands run on a terminal.
+struct Machine(Folder, bool);
 
 impl Machine {
     /// A machine called `web1`.
-    fn new() -> Self {
-        let machine = Self(Folder::new());
+    fn new(has_terminal: bool) -> Self {
+        let machine = Self(Folder::new(), has_terminal);
         for (name, at) in PRIVATE {
             fs::create_dir_all(at).unwrap();
             fs::create_dir(machine.0.path(name)).unwrap();
@@ -171,6 +182,10 @@ impl Machine {
             .unwrap();
         assert!(copied.success());
         fs::copy(env!("CARGO_BIN_EXE_ccm"), machine.0.path("bin/ccm")).unwrap();
+        // The pages create these files.
+        for name in ["aliases", "motd", "ntp.conf", "sudoers.d/ops"] {
+            let _is_missing = fs::remove_file(machine.0.path(&format!("etc/{name}")));
+        }
         machine
     }
 
@@ -195,8 +210,13 @@ impl Machine {
 
     fn run(&self, command: &str) -> String {
         let mounts = PRIVATE.map(|(name, at)| format!("mount --bind {} {at}; ", self.0.path(name)));
+        let shell = if self.1 {
+            "script /dev/null -qc"
+        } else {
+            "sh -c"
+        };
         let script = format!(
-            "set -e; {}hostname web1; cd /root; exec sh -c \"$0\" 2>&1",
+            "set -e; {}hostname web1; cd /root; exec {shell} \"$0\" 2>&1",
             mounts.concat()
         );
         let output = Command::new("unshare")
@@ -205,6 +225,7 @@ impl Machine {
             .env_clear()
             .env("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin")
             .env("HOME", "/root")
+            .env("LANG", "C.UTF-8")
             .output()
             .unwrap();
         // The pages assume a machine with cron, which the tests do not install.
@@ -212,6 +233,7 @@ impl Machine {
         let lines = printed.split_inclusive('\n');
         lines
             .filter(|line| !line.contains("no cron daemon is installed"))
+            .map(|line| line.replace("\r\n", "\n"))
             .collect()
     }
 }

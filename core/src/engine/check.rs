@@ -249,7 +249,7 @@ impl Walk<'_> {
         self.step(resource, register::entries(common, env));
         for check in &common.health_checks {
             let read = health::read(check, &common.env(env));
-            self.step(resource, read.map_err(|it| it.about("health_checks")));
+            self.step(resource, read.map_err(|it| it.at(check.site.clone())));
         }
         let Some(wanted) = ready.as_ref().and_then(|ready| ready.child()) else {
             return;

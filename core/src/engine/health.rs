@@ -97,7 +97,7 @@ fn attempts(
         });
         if attempt >= check.tries || host.stop_requested().is_some() {
             let text = format!("health check status {:?}", status.name());
-            return (checked, Some(Error::invalid(text).about("health_checks")));
+            return (checked, Some(Error::invalid(text).at(check.site.clone())));
         }
         host.sleep(check.try_sleep);
     }

@@ -44,6 +44,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("nats", Go(&tools::NATS)),
     ("nats-server", Go(&tools::NATS_SERVER)),
     ("ccm-released", History),
+    ("age", Package("age")),
     ("busybox", Package("busybox-static")),
     // Only this build has crond. No program has its name, so cases that name it always get it.
     ("busybox-static", Package("busybox-static")),

@@ -276,6 +276,8 @@ pub struct HealthCheck {
     pub written: (Option<Text>, Option<Text>),
     /// The time limit of an attempt.
     pub timeout: Option<Duration>,
+    /// The position in the manifest.
+    pub(crate) site: Site,
 }
 
 /// What a health check does.
@@ -307,6 +309,7 @@ impl HealthCheck {
             try_sleep: try_sleep.unwrap_or(Duration::from_secs(1)),
             timeout: timeout.filter(|timeout| !timeout.is_zero()),
             written: (sleep_text, timeout_text),
+            site: reading.source.at(node.span),
         })
     }
 
