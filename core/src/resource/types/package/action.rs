@@ -59,7 +59,10 @@ impl Verb {
 impl Action {
     /// Lists the change, which leads to this version if it is known.
     pub(super) fn deltas(&self, version: Option<&str>, deltas: &mut Deltas) {
-        let (action, from) = (self.verb.name(), self.from.as_deref());
+        let action = self.verb.name();
+        // rpm has the epoch 0 for a version without one.
+        let [from, version] = [self.from.as_deref(), version]
+            .map(|version| version.map(|it| it.strip_prefix("0:").unwrap_or(it)));
         match self.verb {
             Verb::Install => deltas.add(action, "", None, version),
             // The lists were fetched first, so the change was not known.
