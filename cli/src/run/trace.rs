@@ -394,6 +394,10 @@ impl Processes for Traced<'_> {
         self.host.is_in_chroot()
     }
 
+    fn is_offline(&self) -> bool {
+        self.host.is_offline()
+    }
+
     fn proxy_variables(&self) -> Vec<String> {
         self.host.proxy_variables()
     }

@@ -523,6 +523,12 @@ pub trait Processes {
     /// then belongs to another system.
     fn is_in_chroot(&self) -> bool;
 
+    /// Whether the files are those of a system that is not running, as with `--root`. Its programs
+    /// may be for another processor. [`Processes::is_in_chroot`] is then true too.
+    fn is_offline(&self) -> bool {
+        false
+    }
+
     /// Sets the host name of the running kernel by its system call. `false` if that is refused.
     fn set_hostname(&mut self, _name: &str) -> bool {
         false

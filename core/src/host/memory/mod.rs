@@ -40,6 +40,7 @@ pub struct Memory {
     registrations: Option<Value>,
     refusals: BTreeMap<String, Cause>,
     read_only: bool,
+    is_offline: bool,
     /// Free bytes of every file system.
     free: u64,
     modeless: Option<String>,
@@ -77,6 +78,7 @@ impl Memory {
             registrations: None,
             refusals: BTreeMap::new(),
             read_only: false,
+            is_offline: false,
             free: 1 << 30,
             modeless: None,
             modeless_reported: Cell::new(false),
@@ -112,6 +114,13 @@ impl Memory {
     pub fn with_key_value(mut self, bucket: &str, key: &str, value: &str) -> Self {
         let name = format!("{bucket}/{key}");
         self.key_values.insert(name, value.as_bytes().to_vec());
+        self
+    }
+
+    /// Makes it a system that is not running, as with `--root`.
+    #[must_use]
+    pub fn offline(mut self) -> Self {
+        self.is_offline = true;
         self
     }
 

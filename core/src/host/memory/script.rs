@@ -160,9 +160,13 @@ impl Processes for Memory {
         self.answer(command).map(|(_, output)| output)
     }
 
-    /// True if the machine has a file `/proc/1/root`.
+    /// True if the machine is offline, or has a file `/proc/1/root`.
     fn is_in_chroot(&self) -> bool {
-        self.text("/proc/1/root").is_some()
+        self.is_offline || self.text("/proc/1/root").is_some()
+    }
+
+    fn is_offline(&self) -> bool {
+        self.is_offline
     }
 
     fn runs(&self) -> u64 {
