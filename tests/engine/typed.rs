@@ -41,6 +41,7 @@ fn least(kind: &Type, property: &str) -> (&'static str, &'static str) {
             "/a",
             "ensure: directory, source: /b, recurse: true, purge: true",
         ),
+        ("file", "values") => ("/a", "ensure: present, into: json"),
         ("file" | "link" | "mount", _) => ("/a", "ensure: absent"),
         ("line", "backrefs") => ("a", "path: /a, line: a, pattern: a"),
         ("line", _) => ("a", "path: /a, line: a"),

@@ -13,7 +13,11 @@
     unreachable_pub
 )]
 
+#[path = "../engine/machine.rs"]
+#[allow(dead_code)]
+mod machine;
 mod mutate;
+mod settings;
 mod targets;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

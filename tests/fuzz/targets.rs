@@ -13,6 +13,8 @@ use ccm_core::value::{Map, Value, json, lookup};
 use ccm_core::{gotmpl, hiera, jet, manifest, yaml};
 use serde_json::Value as Json;
 
+use crate::settings;
+
 pub struct Target {
     pub name: &'static str,
     pub corpus: fn() -> Vec<String>,
@@ -56,6 +58,29 @@ pub const TARGETS: &[Target] = &[
             "{\"", "[", "\\ud800", "1e", "-", "null", ":", ",", "\\u", "true",
         ],
         run: |text| drop(json::parse(text)),
+    },
+    Target {
+        name: "into ini",
+        corpus: settings::ini_files,
+        words: &[
+            "[a]\n", "\\\n", "\r\n", "\n  ", " ;", " #", "=", ":", "\"", "\nk", "dtparam=", ",",
+        ],
+        run: settings::ini,
+    },
+    Target {
+        name: "into json",
+        corpus: || texts("gjson", "json"),
+        words: &[
+            "\"a\":{},",
+            "\"name\":1,",
+            "\r\n",
+            "\n\t",
+            " ",
+            "\\\"",
+            "\\u0061",
+            "{}",
+        ],
+        run: settings::json,
     },
     Target {
         name: "expressions",

@@ -20,6 +20,7 @@ mod languages;
 #[allow(dead_code)]
 mod machine;
 mod runs;
+mod settings;
 mod types;
 
 /// The work to count. Its input exists already.
@@ -106,6 +107,7 @@ fn main() {
     shapes.extend(languages::shapes());
     shapes.extend(data::shapes());
     shapes.extend(runs::shapes());
+    shapes.extend(settings::shapes());
     shapes.extend(types::shapes());
     // The arguments are a filter and a factor for the number of parts. Flags of cargo are ignored.
     let mut words = std::env::args()

@@ -83,7 +83,7 @@ fn keys(line: &str) -> impl Iterator<Item = (&str, usize)> {
 /// The byte after the first key of a line whose value is secret.
 fn secret_value(line: &str, next: &str, above: &str, below: &str) -> Option<usize> {
     let is_secret = |(key, end): &(&str, usize)| match *key {
-        "content" => !is_world_readable(line, above, below),
+        "content" | "values" => !is_world_readable(line, above, below),
         // `line` is a type with a secret property of the same name, which is a text.
         "line" => !is_collection(line.get(*end..).unwrap_or(""), next),
         // The options of a `uci` are a map. Those of a `mount` are a text.

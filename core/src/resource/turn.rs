@@ -173,7 +173,7 @@ impl<R: Resource> Steps for Observed<'_, R> {
 
     fn decision(&self) -> Option<Decision> {
         self.action.as_ref().map(|action| Decision {
-            would: R::dry_run_message(action),
+            would: self.resource.dry_run_text(action),
             is_refresh: R::refreshes(action),
             is_stable_when_done: R::STABLE_WHEN_DONE,
             is_listed_later: R::TOGETHER,

@@ -10,6 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::pattern::Pattern;
 use crate::error::{Error, Result};
 
 /// The name of a region and the form of its marks.
@@ -33,6 +34,15 @@ pub enum Position {
     End,
 }
 
+/// The line that a new region is next to. If no line matches, [`Region::position`] counts.
+#[derive(Clone, Copy)]
+pub(crate) enum Anchor<'a> {
+    /// Before the first line that matches.
+    Before(&'a Pattern),
+    /// After the last line that matches.
+    After(&'a Pattern),
+}
+
 /// A file after its region was removed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Rest {
@@ -51,6 +61,16 @@ pub enum Rest {
 /// If marks in the file do not match, if it has two regions with this id, or if the content holds a
 /// mark of the region. The file must then stay as it is.
 pub fn put(existing: Option<&[u8]>, region: &Region<'_>, content: &[u8]) -> Result<Vec<u8>> {
+    put_at(existing, region, None, content)
+}
+
+/// As [`put`], with a line that a new region is next to.
+pub(crate) fn put_at(
+    existing: Option<&[u8]>,
+    region: &Region<'_>,
+    anchor: Option<Anchor<'_>>,
+    content: &[u8],
+) -> Result<Vec<u8>> {
     let marks = Marks::of(region)?;
     if lines(content).any(|line| marks.is_mark(&content[line])) {
         return Err(Error::invalid(format!(
@@ -62,7 +82,15 @@ pub fn put(existing: Option<&[u8]>, region: &Region<'_>, content: &[u8]) -> Resu
     let mut file = Vec::with_capacity(existing.len() + content.len() + 2 * marks.end.len() + 8);
     let newline = newline(existing);
     let start = start(existing).filter(|_| region.position == Position::Start);
-    match (marks.find(existing)?, start) {
+    let found = marks.find(existing)?;
+    let anchor = anchor.filter(|_| found.is_none());
+    let start = match anchor.and_then(|anchor| anchor.offset(existing)) {
+        Some(at) => self::start(existing)
+            .map(|first| at.max(first))
+            .filter(|at| *at < existing.len()),
+        None => start,
+    };
+    match (found, start) {
         // A region above `#!` keeps the script from running: it is moved below that line.
         (Some(found), Some(_))
             if found.whole.start == 0 && existing[found.whole.end..].starts_with(b"\n#!") =>
@@ -122,6 +150,32 @@ pub fn content<'f>(existing: &'f [u8], region: &Region<'_>) -> Result<Option<&'f
     Ok(Marks::of(region)?
         .find(existing)?
         .map(|found| &existing[found.inside]))
+}
+
+impl Anchor<'_> {
+    /// The offset for a new region. Another region counts as one line, since its resource would
+    /// remove what is put into it.
+    fn offset(self, file: &[u8]) -> Option<usize> {
+        let (Self::Before(pattern) | Self::After(pattern)) = self;
+        let (mut open, mut is_found, mut offset) = (None, false, None);
+        for line in lines(file) {
+            let text = super::lines::text(&file[line.clone()]);
+            let start = open.unwrap_or(line.start);
+            if text.contains(" BEGIN ccm ") {
+                open = Some(start);
+            } else if text.contains(" END ccm ") {
+                open = None;
+            }
+            is_found |= pattern.is_match(&text);
+            match self {
+                Self::Before(_) if is_found => return Some(start),
+                Self::After(_) if is_found => offset = Some(line.end),
+                Self::Before(_) | Self::After(_) => {}
+            }
+            is_found &= open.is_some();
+        }
+        offset
+    }
 }
 
 struct Marks {

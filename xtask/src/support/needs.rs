@@ -75,6 +75,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("curl", ForCases("curl")),
     ("dnf", ForCases("dnf")),
     ("dpkg-scanpackages", ForCases("dpkg-dev")),
+    ("git", ForCases("git")),
     ("jq", ForCases("jq")),
     ("nginx", ForCases("nginx")),
     ("openssl", ForCases("openssl")),

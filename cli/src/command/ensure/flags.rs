@@ -159,10 +159,12 @@ fn more(kind: &str) -> Vec<Flag> {
         "file" => {
             let owner = "owner and group (default: those of the caller)";
             let content = "a file that contains the content, a template";
+            let values = "the keys for --into ini or json, such as '{all: {gpu_mem: 32}}'";
             let stream = "the stream of the service registry (REGISTRATION)";
             vec![
                 option("--owner", None, "USER:GROUP", owner),
                 option("--content-file", None, "FILE", content),
+                option("--values", None, "YAML", values),
                 option("--registration", Some('R'), "STREAM", stream),
             ]
         }

@@ -9,9 +9,11 @@ mod flags;
 
 use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::resource::Type;
+use ccm_core::span::Source;
 use ccm_core::text::{address, path};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
+use ccm_core::yaml::{self, Node};
 use ccm_core::{Error, Result};
 use ccm_platform::environment;
 
@@ -175,6 +177,12 @@ impl Ensure {
             }
             to.insert("content", text(file, host)?);
         }
+        if let Some(text) = flags.value("values") {
+            let source = Source::private("--values", text);
+            let document = yaml::read(&source, &yaml::Limits::default())?;
+            let is_json = flags.value("into") == Some("json");
+            to.insert("values", as_typed(document.root(), is_json)?);
+        }
         if let Some(source) = flags.value("source")
             && let Some(path) = address::local_path(source)?
             && host.stat_target(&path)?.is_none()
@@ -191,6 +199,29 @@ impl Ensure {
             _ => attributes(to, &path, 0o644, flags, host),
         }
         Ok(())
+    }
+}
+
+/// The data of `--values`, in which no number loses its digits on the way into the manifest.
+fn as_typed(node: &Node, is_json: bool) -> Result<Value> {
+    if let Some(items) = node.items() {
+        let items = items.iter().map(|item| as_typed(item, is_json));
+        return items.collect::<Result<_>>().map(Value::list);
+    }
+    if let Some(entries) = node.entries() {
+        let mut members = Vec::new();
+        for entry in entries {
+            members.push((entry.key.clone(), as_typed(&entry.value, is_json)?));
+        }
+        return Ok(Map::from_entries(members).into());
+    }
+    let text = node.text().unwrap_or_default();
+    match node.to_value() {
+        Value::Int(_) | Value::Float(_) | Value::Bool(_) if !is_json => Ok(text.into()),
+        Value::Int(_) | Value::Float(_) if !json::is_valid(text) => Err(Error::invalid(
+            "--values has a number that JSON cannot spell so: write it in decimal, or in quotes",
+        )),
+        value => Ok(value),
     }
 }
 

@@ -50,6 +50,12 @@ pub fn is_valid(text: &str) -> bool {
     document(text, Reading::Check).is_ok()
 }
 
+/// The offset and the description of what makes a text invalid. It quotes nothing of the text.
+pub(crate) fn first_fault(text: &str) -> Option<(usize, String)> {
+    let fault = document(text, Reading::Check).err()?;
+    Some((fault.at, fault.text.split(", found").next()?.into()))
+}
+
 /// A float as an integer if it is integral and fits in 64 bits.
 #[must_use]
 pub fn number(float: f64) -> Value {

@@ -48,6 +48,16 @@ impl Input<'_> {
         Error::invalid(text.into() + quotes).at(self.block.reading.site(self.node.span))
     }
 
+    /// The value as written.
+    pub(crate) fn node(&self) -> &Node {
+        &self.node
+    }
+
+    /// The properties that the value is among.
+    pub(crate) fn block(&self) -> &Block<'_> {
+        self.block
+    }
+
     /// The environment that texts are evaluated in.
     #[must_use]
     pub fn env(&self) -> &Env<'_> {

@@ -89,7 +89,7 @@ pub(super) fn difference(
     let old = Side::of(path, host);
     let new = match action {
         Action::RemoveFile => Side::Missing,
-        Action::Write { .. } if wanted.into.is_some() => {
+        Action::Write { .. } if wanted.part.is_some() => {
             let found = host.stat(path).ok()?;
             match block::after(wanted, common, found.as_ref(), host).ok()? {
                 After::Same => return None,
@@ -107,6 +107,11 @@ pub(super) fn difference(
         },
         _ => return None,
     };
+    // The files of other programs may have comments in any encoding.
+    let [old, new] = [old, new].map(|side| match side {
+        Side::Bytes(bytes) if wanted.values.is_some() => Side::of_text(&bytes),
+        side => side,
+    });
     let is_private = wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0);
     Some(FileChange::new(path, old, new, is_private, host).into())
 }
@@ -198,7 +203,7 @@ fn write(
         None => Ok(()),
     };
     let check: Option<&Check<'_>> = wanted.validate.as_ref().map(|_| &check as _);
-    if wanted.into.is_some() {
+    if wanted.part.is_some() {
         return write_block(wanted, common, attributes, check, host);
     }
     let headers = wanted.request_headers();
@@ -210,7 +215,7 @@ fn write(
     host.write_checked(path, content, attributes, check)
 }
 
-/// Changes a region of the file. The rest is read when the file is written, so that a change made
+/// Changes a part of the file. The rest is read when the file is written, so that a change made
 /// by somebody else since the comparison is kept.
 fn write_block(
     wanted: &File,
@@ -242,7 +247,7 @@ fn write_block(
 fn default_mode(wanted: &File, action: &Action) -> Option<u32> {
     match action {
         Action::MakeDirectory | Action::ReplaceLink => Some(0o755),
-        Action::Write { change, .. } if wanted.into.is_none() => match change {
+        Action::Write { change, .. } if wanted.part.is_none() => match change {
             Change::Create | Change::CreateEmpty | Change::ReplaceLink => Some(0o644),
             Change::Change | Change::RemoveBlock => None,
         },

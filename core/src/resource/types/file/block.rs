@@ -1,14 +1,16 @@
 //! `into: block`: the content is a marked region of a file that others write too.
+//!
+//! The other values of `into` read and write the file in the same way, and are passed on from here.
 
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Ensure, File, Position};
+use super::{Ensure, File, Part, Position, settings};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Stat};
 use crate::resource::Common;
 use crate::resource::system::managed::Managed;
-use crate::text::region::{self, Region, Rest};
+use crate::text::region::{self, Anchor, Region, Rest};
 
 /// Maximum size of a file with a region.
 const LIMIT: u64 = 16 << 20;
@@ -56,8 +58,9 @@ pub(super) fn after(
         None => changed(wanted, common, None),
         Some(found) if found.kind == FileKind::Symlink => {
             let target = host.read_link(path)?;
+            let part = wanted.part.unwrap_or(Part::Block).word();
             Err(Error::invalid(format!(
-                "{path} is a symlink to {target}, and into: block does not follow \
+                "{path} is a symlink to {target}, and into: {part} does not follow \
                  symlinks: manage {target} itself"
             )))
         }
@@ -65,21 +68,26 @@ pub(super) fn after(
     }
 }
 
-/// Puts the wanted region into the content of a file, or removes it.
+/// Puts the wanted region or keys into the content of a file, or removes them.
 pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> Result<After> {
     let region = region_of(wanted, common);
-    if wanted.ensure == Ensure::Absent {
-        let Some(before) = before else {
-            return Ok(After::Same);
-        };
-        return Ok(match region::remove(before, &region)? {
-            Rest::Unchanged => After::Same,
-            Rest::Bytes(rest) => After::Bytes(rest),
-            Rest::Nothing => After::Gone,
-        });
-    }
-    let content = wanted.content.as_ref().map_or("", |content| &*content.0);
-    let after = region::put(before, &region, content.as_bytes())?;
+    let after = match (wanted.ensure, before, &wanted.values) {
+        (Ensure::Absent, None, _) => return Ok(After::Same),
+        (_, _, Some(values)) => settings::put(wanted, &values.0, &common.name, before)?,
+        (Ensure::Absent, Some(before), None) => {
+            return Ok(match region::remove(before, &region)? {
+                Rest::Unchanged => After::Same,
+                Rest::Bytes(rest) => After::Bytes(rest),
+                Rest::Nothing => After::Gone,
+            });
+        }
+        (Ensure::Present | Ensure::Directory, _, None) => {
+            let content = wanted.content.as_ref().map_or("", |content| &*content.0);
+            let after = wanted.after.as_ref().map(|it| Anchor::After(&it.0));
+            let anchor = after.or(wanted.before.as_ref().map(|it| Anchor::Before(&it.0)));
+            region::put_at(before, &region, anchor, content.as_bytes())?
+        }
+    };
     Ok(if before == Some(&after) {
         After::Same
     } else {

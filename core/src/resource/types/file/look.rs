@@ -49,7 +49,7 @@ pub(super) fn observe(
         tree: tree::Changes::default(),
     };
     if wanted.ensure == Ensure::Absent {
-        if wanted.into.is_some() {
+        if wanted.part.is_some() {
             state.content = compare(wanted, common, &state, host)?;
         }
         return Ok(state);
@@ -108,7 +108,7 @@ fn refuse_kind(wanted: &File, path: &str, seen: &State) -> Result<()> {
 /// Compares the content. Most differences show in the size, without reading.
 fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Result<Bytes> {
     let path = &*common.name;
-    if wanted.into.is_some() {
+    if wanted.part.is_some() {
         return compare_block(wanted, common, seen, host);
     }
     let Some(met) = seen.met() else {

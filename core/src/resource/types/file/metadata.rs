@@ -22,7 +22,7 @@ pub(super) fn of(wanted: &File, path: &Text, seen: &State, host: &dyn Host) -> D
         .and_then(|_| match &wanted.content {
             Some(RawText(content))
                 if seen.content == Bytes::Same
-                    && wanted.into.is_none()
+                    && wanted.part.is_none()
                     && wanted.ensure == Ensure::Present =>
             {
                 Some(hex(&Sha256::digest(content.as_bytes())))

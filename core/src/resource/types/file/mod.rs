@@ -9,7 +9,8 @@
 //! - `difference` decides what is to be done, `act` does it.
 //! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
 //! - `backup` keeps the old content.
-//! - `block` changes a region of a file.
+//! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
+//!   and `ini` and `json` are the editors of the two formats.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -21,6 +22,7 @@ use crate::error::{Cause, Error, Kind, Result};
 use crate::host::{FileKind, Host, Modeless, Stat};
 use crate::render::Env;
 use crate::resource::property::read::Block;
+use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
 use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource};
@@ -31,17 +33,22 @@ mod act;
 mod backup;
 mod block;
 mod delta;
+mod ini;
+mod json;
 mod keep;
 mod look;
 mod metadata;
 mod place;
 mod read;
+mod settings;
 mod source;
 mod tree;
+mod values;
 
 pub use crate::resource::property::Mode;
 pub use crate::resource::system::validate::Validate;
 pub use source::Source;
+pub use values::Values;
 
 properties! {
     /// Manages a file or directory.
@@ -62,6 +69,23 @@ properties! {
     ///
     /// `source` copies a file as it is. To have the `{{ }}` in a file computed, use
     /// `content: "{{ template('motd.templ') }}"`.
+    ///
+    /// `into: ini` and `into: json` set some keys of a file that others own, and keep all other
+    /// bytes. Null removes a key. `ensure: absent` removes the named keys, and never the file.
+    ///
+    /// ```yaml
+    ///     - file:
+    ///         - /etc/systemd/journald.conf:
+    ///             ensure: present
+    ///             into: ini
+    ///             values:
+    ///               Journal: {Storage: volatile, SystemMaxUse: null}
+    ///         - /etc/docker/daemon.json:
+    ///             ensure: present
+    ///             into: json
+    ///             values:
+    ///               log-opts: {max-size: 10m}
+    /// ```
     pub struct File<T> {
         /// the wanted state
         ensure: Ensure,
@@ -103,14 +127,23 @@ properties! {
         parents: bool = false,
         /// replace the content of an existing file
         replace: bool = true,
-        /// manage only a marked region of the file, and leave the rest alone. Each further region in
-/// the same file needs an alias
-        into: Option<Into>,
+        /// manage only a part of the file, and leave the rest alone: a marked region with the
+        /// content, or the keys in values. Each further region in the same file needs an alias
+        #[flag("into")]
+        part as "into": Option<Part>,
+        /// the keys for into: ini or json, whose texts are templates; null removes a key. In INI a
+        /// map is a section, a list is a key with several lines, and {} is a key without a value
+        #[secret(is_private)]
+        values: Option<Values<T>>,
         /// the characters that start a comment in the file
         comment: Text = "#".into(),
         /// where a new region goes; a first line such as #!/bin/sh stays first
         position: Position = Position::End,
-        /// the content is a template
+        /// put a new region after the last line that matches this regular expression
+        after: Option<Regex>,
+        /// put a new region before the first line that matches this regular expression
+        before: Option<Regex>,
+        /// the content and the values are templates
         template: bool = true,
         /// checks the new file before it replaces the old one; not in a dry run
         validate: Option<Validate>,
@@ -118,6 +151,8 @@ properties! {
         /// larger file is not replaced. Directories are not copied
         backup: bool = false,
     }
+    /// Whether a region is managed. [`File::part`] also has the other parts of a file.
+    kept into: Option<Into> = None;
 }
 
 keywords! {
@@ -137,6 +172,19 @@ keywords! {
     pub enum Into {
         /// A region between marks.
         Block = "block",
+    }
+}
+
+keywords! {
+    /// The part of the file that is managed.
+    #[non_exhaustive]
+    pub enum Part {
+        /// A region between marks.
+        Block = "block",
+        /// Keys of an INI file.
+        Ini = "ini",
+        /// Keys of a JSON file.
+        Json = "json",
     }
 }
 
@@ -165,7 +213,7 @@ impl Resource for File {
     }
 
     fn claims(read: &Self::Read) -> Vec<(&'static str, String)> {
-        if read.into.is_some() {
+        if read.part.is_some() {
             return Vec::new();
         }
         let content = read.content.as_ref().map(|content| content.0.as_ref());
@@ -178,6 +226,7 @@ impl Resource for File {
     }
 
     fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
+        settings::check(self)?;
         self.check_copied(env)
     }
 
@@ -219,6 +268,8 @@ impl Resource for File {
 
     fn unseen(&self) -> Cow<'static, str> {
         let change = match self.ensure {
+            Ensure::Present if self.values.is_some() => settings::WOULD_SET,
+            Ensure::Absent if self.values.is_some() => settings::WOULD_REMOVE,
             Ensure::Present => "Would have created the file",
             Ensure::Directory => "Would have created directory",
             Ensure::Absent => "Would have removed the file",
@@ -264,6 +315,10 @@ impl Resource for File {
         action.would()
     }
 
+    fn dry_run_text(&self, action: &Action) -> Cow<'static, str> {
+        settings::would(self, action).unwrap_or_else(|| action.would())
+    }
+
     fn remark(seen: &State) -> Option<String> {
         let modeless = seen.modeless.filter(|modeless| !modeless.was_reported);
         modeless.map(|_| {
@@ -286,7 +341,7 @@ impl<T> File<T> {
     /// Whether the content of the file is managed.
     #[must_use]
     pub fn manages_content(&self) -> bool {
-        self.content.is_some() || self.source.is_some()
+        self.content.is_some() || self.source.is_some() || self.values.is_some()
     }
 
     /// Whether some users may not read the file, so that its content is a secret. Also true without
@@ -413,7 +468,8 @@ pub enum Change {
     Change,
     /// A symlink is replaced by a file.
     ReplaceLink,
-    /// A region of the file is removed, and the file with it if nothing else is in there.
+    /// A region of the file is removed, and the file with it if nothing else is in there. Or keys
+    /// are removed, and the file stays.
     RemoveBlock,
 }
 
@@ -447,13 +503,17 @@ impl Action {
                     Change::ReplaceLink => "Would have replaced the symlink by a file",
                     Change::RemoveBlock => "Would have removed the block from the file",
                 };
-                return match validate {
-                    Some(line) => format!("{text}, if {line} accepts it").into(),
-                    None => text.into(),
-                };
+                return if_accepted(text, validate.as_ref());
             }
         };
         text.into()
+    }
+}
+
+fn if_accepted(text: &'static str, validate: Option<&Text>) -> Cow<'static, str> {
+    match validate {
+        Some(line) => format!("{text}, if {line} accepts it").into(),
+        None => text.into(),
     }
 }
 
@@ -510,7 +570,7 @@ fn difference(wanted: &File, seen: &State) -> Option<(Action, Difference)> {
 }
 
 fn to_remove(wanted: &File, seen: &State) -> Option<Action> {
-    if wanted.into.is_some() {
+    if wanted.part.is_some() {
         return (seen.content == Bytes::Other).then(|| Action::write(wanted, Change::RemoveBlock));
     }
     Some(match seen.found.as_ref()?.kind {

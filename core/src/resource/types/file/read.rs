@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{Ensure, File, keep};
+use super::{Ensure, File, Into, Part, keep, settings};
 use crate::error::Result;
 use crate::render::{Field, has_expression};
 use crate::resource::Common;
@@ -15,6 +15,8 @@ use crate::value::{Text, Value};
 impl File<Field<Text>> {
     pub(super) fn check(&mut self, common: &Common, block: &Block<'_>) -> Result<()> {
         require_path(common)?;
+        self.into = (self.part == Some(Part::Block)).then_some(Into::Block);
+        self.check_values(block)?;
         if !self.template {
             self.content = block
                 .literal("content")?
@@ -38,7 +40,7 @@ impl File<Field<Text>> {
             let text = "force is only for ensure: absent and ensure: directory";
             return Err(block.fault("force", text));
         }
-        let writes = self.ensure == Ensure::Present || self.into.is_some();
+        let writes = self.ensure == Ensure::Present || self.part.is_some();
         if self.validate.is_some() && !writes {
             let text = "validate is only for the content of a file";
             return Err(block.fault("validate", text));
@@ -46,10 +48,13 @@ impl File<Field<Text>> {
         if self.force && &*common.name == "/" {
             return Err(block.fault("force", "force cannot be used on /"));
         }
-        for key in ["comment", "position"] {
+        for key in ["comment", "position", "after", "before"] {
             if self.into.is_none() && block.node(key).is_some() {
                 return Err(block.fault(key, format!("{key} is only for into: block")));
             }
+        }
+        if self.after.is_some() && self.before.is_some() {
+            return Err(block.fault("before", "after and before cannot be used together"));
         }
         if self.into.is_some() && (self.ensure == Ensure::Directory || self.source.is_some()) {
             return Err(block.fault("into", "into: block is only for the content of a file"));
@@ -69,6 +74,51 @@ impl File<Field<Text>> {
                 .warn(block.fault(key, format!("{key} has no effect on a directory")));
         }
         Ok(())
+    }
+
+    /// Checks the properties of `into: ini` and `into: json`.
+    fn check_values(&mut self, block: &Block<'_>) -> Result<()> {
+        let Some(part @ (Part::Ini | Part::Json)) = self.part else {
+            return match self.values {
+                Some(_) => Err(block.fault("values", "values needs into: ini or into: json")),
+                None => Ok(()),
+            };
+        };
+        let fault = |key, text| Err(block.fault(key, format!("into: {} {text}", part.word())));
+        for (is_wrong, key, text) in [
+            (
+                self.content.is_some(),
+                "content",
+                "takes values, not content",
+            ),
+            (
+                self.source.is_some(),
+                "source",
+                "takes values, not a source",
+            ),
+            (
+                self.ensure == Ensure::Directory,
+                "into",
+                "is only for files",
+            ),
+            (!self.replace, "replace", "always replaces the given values"),
+        ] {
+            if is_wrong {
+                return fault(key, text);
+            }
+        }
+        let Some(values) = &mut self.values else {
+            return fault("into", "needs values");
+        };
+        // Reading has made the texts literal. A rendered manifest quotes them as templates.
+        self.template = true;
+        if part == Part::Ini {
+            values.0.keep_spelling();
+        }
+        if values.0.has_computed_key() {
+            return Ok(());
+        }
+        settings::check(self).map_err(|error| error.at(block.site("values")))
     }
 
     fn check_source(&self, block: &Block<'_>) -> Result<()> {

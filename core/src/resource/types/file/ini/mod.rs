@@ -1,0 +1,298 @@
+//! Changes keys of an INI file, and keeps all other bytes.
+//!
+//! `read` splits the file into items, and `wanted` has the keys to set. This module finds the items
+//! of each key, and notes for each item what replaces it and what is inserted before it.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use self::read::{Dialect, Item, Kind, Parts, header, separators, uncommented};
+use self::style::{Style, push_value};
+use self::wanted::{Key, Section, end_of_name};
+use super::settings::{Edit, line_end};
+use crate::error::Result;
+use crate::text::lines;
+use crate::value::NameMap;
+
+mod read;
+mod style;
+mod wanted;
+
+pub(super) use wanted::check;
+
+/// The file with the values.
+///
+/// # Errors
+/// The file cannot be parsed.
+pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
+    let dialect = Dialect::of(edit.path);
+    let items = read::items(edit.path, file)?;
+    let mut editor = Editor {
+        items: &items,
+        dialect,
+        model: Style::of_last(&items).unwrap_or_default(),
+        is_dense: is_dense(&items),
+        replaced: vec![None; items.len()],
+        inserted: vec![Vec::new(); items.len() + 1],
+    };
+    let mut sections = wanted::sections(edit, dialect);
+    editor.find(&mut sections);
+    for section in sections.values_mut().iter() {
+        editor.change_section(section);
+    }
+    // New sections come last, after the new keys of the last section.
+    for section in sections.values_mut().iter() {
+        editor.add_section(section);
+    }
+    Ok(editor.write(line_end(file).as_bytes()))
+}
+
+struct Editor<'a> {
+    items: &'a [Item<'a>],
+    dialect: Dialect,
+    /// The style for a section without entries.
+    model: Style<'a>,
+    /// Whether a new section has no empty line above it.
+    is_dense: bool,
+    /// For each item, the line that replaces it, without its end. An empty line removes it.
+    replaced: Vec<Option<Vec<u8>>>,
+    /// The new lines before each item, and at the end. They end in LF.
+    inserted: Vec<Vec<u8>>,
+}
+
+impl<'a> Editor<'a> {
+    /// Notes where the file has the wanted sections and keys, and removes unwanted sections.
+    fn find(&mut self, sections: &mut NameMap<Section<'_>>) {
+        let mut start = 0_usize;
+        for end in 0..=self.items.len() {
+            if self
+                .items
+                .get(end)
+                .is_some_and(|it| it.kind != Kind::Header)
+            {
+                continue;
+            }
+            let title = start.checked_sub(1);
+            let name = title.and_then(|title| header(self.items[title].line));
+            let section = sections.get_mut(&self.dialect.name(name.unwrap_or_default()));
+            // A section `[]` is not the place outside of sections.
+            if let Some(section) = section.filter(|_| name != Some(b"")) {
+                section.last = Some((start, end));
+                for at in title.unwrap_or(0)..end {
+                    match self.items[at].kind {
+                        Kind::Header | Kind::Entry if section.is_removed => {
+                            self.replaced[at] = Some(Vec::new());
+                        }
+                        Kind::Entry => self.find_entry(at, section),
+                        Kind::Comment => self.find_comment(at, section),
+                        Kind::Header | Kind::Blank => {}
+                    }
+                }
+            }
+            start = end + 1;
+        }
+    }
+
+    fn find_entry(&self, at: usize, section: &mut Section<'_>) {
+        if let Some((key, separator)) = self.key_of(self.items[at].line, section) {
+            section.keys[key].found.push((at, separator));
+        }
+    }
+
+    fn find_comment(&self, at: usize, section: &mut Section<'_>) {
+        if let Some((key, Some(_))) = self.key_of(uncommented(self.items[at].line), section) {
+            section.keys[key].commented = Some(at);
+        }
+    }
+
+    /// The index of the wanted key that a line has, and the offset of the separator after it.
+    fn key_of(&self, line: &[u8], section: &Section<'_>) -> Option<(usize, Option<usize>)> {
+        let [equals, colon] = separators(line);
+        let is_sign = |at: &usize| matches!(line.get(*at), Some(b'=' | b','));
+        let after_name = end_of_name(line).map(|end| Some(end).filter(is_sign));
+        let mut all = after_name
+            .into_iter()
+            .chain([equals.or(colon), colon.or(equals)]);
+        all.find_map(|separator| {
+            let name = self
+                .dialect
+                .name(&line[Parts::of(line, separator, false).key]);
+            Some((*section.indices.get(&name)?, separator))
+        })
+    }
+
+    fn change_section(&mut self, section: &Section<'_>) {
+        let Some((start, end)) = section.last else {
+            return;
+        };
+        let own_style = Style::of_last(&self.items[start..end]);
+        let place = self.place(start, end);
+        for key in &section.keys {
+            let commented = key.commented.filter(|at| *at >= start);
+            let example =
+                commented.and_then(|at| Style::of_comment(self.items[at].line, &self.model));
+            let style = own_style.or(example).unwrap_or(self.model);
+            self.change_key(key, &style, commented.map_or(place, |at| at + 1));
+        }
+    }
+
+    /// The item before which a section gets its new keys.
+    fn place(&self, start: usize, end: usize) -> usize {
+        let is = |at: &usize, kind| self.items[*at].kind == kind;
+        if let Some(last) = (start..end).rfind(|at| is(at, Kind::Entry)) {
+            return last + 1;
+        }
+        if end == self.items.len() {
+            return (start..end)
+                .rfind(|at| !is(at, Kind::Blank))
+                .map_or(start, |at| at + 1);
+        }
+        // The comments right above a header belong to it, unless they start the file.
+        let blank = (start..end).rfind(|at| is(at, Kind::Blank));
+        blank.unwrap_or(if start == 0 { end } else { start })
+    }
+
+    /// Gives a key its lines. A key that has none yet gets them before the item `place`.
+    fn change_key(&mut self, key: &Key<'_>, style: &Style<'_>, place: usize) {
+        let skipped = if key.is_whole {
+            0
+        } else {
+            key.found.len().saturating_sub(1)
+        };
+        let (mut old, mut new) = (&key.found[skipped..], &key.values[..]);
+        let mut place = old.first().map_or(place, |(at, _)| *at);
+        // Equal lines at both ends stay, so that one value more or less changes one line.
+        while let ([first, old_rest @ ..], [value, new_rest @ ..]) = (old, new)
+            && self.has(*first, *value)
+        {
+            (old, new, place) = (old_rest, new_rest, first.0 + 1);
+        }
+        while let ([old_rest @ .., last], [new_rest @ .., value]) = (old, new)
+            && self.has(*last, *value)
+        {
+            (old, new) = (old_rest, new_rest);
+        }
+        for (index, found) in old.iter().enumerate() {
+            self.replaced[found.0] = match new.get(index) {
+                Some(value) if self.has(*found, *value) => None,
+                Some(value) => Some(self.with_value(*found, &key.name, *value, style)),
+                None => Some(Vec::new()),
+            };
+            place = found.0 + 1;
+        }
+        let sibling = key
+            .found
+            .last()
+            .and_then(|it| Style::of(self.items[it.0].line));
+        for value in new.iter().skip(old.len()) {
+            let line = sibling.as_ref().unwrap_or(style).line(&key.name, *value);
+            self.inserted[place].extend_from_slice(&line);
+        }
+    }
+
+    /// Whether an entry has a value. A key without a value means true.
+    fn has(&self, (at, separator): (usize, Option<usize>), value: Option<&str>) -> bool {
+        let Item { line, .. } = self.items[at];
+        let parts = Parts::of(line, separator, self.dialect.has_inline_comments);
+        let (Some(_), Some(value)) = (separator, value) else {
+            return separator.is_none() && matches!(value, None | Some("true"));
+        };
+        let with_comment = line[parts.value.start..].trim_ascii();
+        !self.items[at].is_continued
+            && [&line[parts.value], with_comment].contains(&value.as_bytes())
+    }
+
+    /// The first line of an entry with another value.
+    fn with_value(
+        &self,
+        (at, separator): (usize, Option<usize>),
+        key: &str,
+        value: Option<&str>,
+        style: &Style<'_>,
+    ) -> Vec<u8> {
+        let Item { line, .. } = self.items[at];
+        let parts = Parts::of(line, separator, self.dialect.has_inline_comments);
+        let mut new = line[..parts.value.start].to_vec();
+        if let (Some(sign), Some(value)) = (separator, value) {
+            // `key =` and `key:` have lost the blank that goes with their style.
+            let is_spaced = sign > parts.key.end || line[sign] == b':';
+            if is_spaced && parts.value == (sign + 1..sign + 1) && !value.is_empty() {
+                new.push(b' ');
+            }
+            push_value(&mut new, value);
+        } else {
+            new.truncate(parts.key.end);
+            new.append(&mut style.assignment(key, value));
+        }
+        // A value with a comment of its own replaces the old comment.
+        if !self.dialect.has_inline_comments
+            || read::comment(&new, parts.value.start.min(new.len())) == new.len()
+        {
+            let rest = &line[parts.value.end..];
+            if rest.starts_with(b"#") || rest.starts_with(b";") {
+                new.push(b' ');
+            }
+            new.extend_from_slice(rest);
+        }
+        new
+    }
+
+    fn add_section(&mut self, section: &Section<'_>) {
+        let mut lines = Vec::new();
+        for key in section.keys.iter().filter(|_| section.last.is_none()) {
+            for value in &key.values {
+                lines.append(&mut self.model.line(&key.name, *value));
+            }
+        }
+        if lines.is_empty() {
+            return;
+        }
+        let end = &mut self.inserted[self.items.len()];
+        let follows_text =
+            !end.is_empty() || self.items.last().is_some_and(|it| it.kind != Kind::Blank);
+        if follows_text && !self.is_dense {
+            end.push(b'\n');
+        }
+        end.extend_from_slice(&[b"[", section.name.as_bytes(), b"]\n", &lines].concat());
+    }
+
+    /// The new file. A new line ends as the line above it does.
+    fn write(&self, mut line_end: &'a [u8]) -> Vec<u8> {
+        let mut file = Vec::new();
+        for (at, inserted) in self.inserted.iter().enumerate() {
+            let is_open = file.last().is_some_and(|last| *last != b'\n');
+            if !inserted.is_empty() {
+                // An empty line ends a value that a backslash would continue.
+                let is_joined = lines::content(&file).ends_with(b"\\") && inserted[0] != b'\n';
+                file.extend_from_slice(
+                    &line_end.repeat(usize::from(is_open) + usize::from(is_joined)),
+                );
+                for line in lines::split(inserted) {
+                    file.extend_from_slice(lines::content(line));
+                    file.extend_from_slice(line_end);
+                }
+                // A file without a final line end stays so.
+                file.truncate(file.len() - if is_open { line_end.len() } else { 0 });
+            }
+            let Some(Item { whole, .. }) = self.items.get(at) else {
+                break;
+            };
+            let own_end = &whole[lines::content(whole).len()..];
+            if own_end.ends_with(b"\n") {
+                line_end = own_end;
+            }
+            match &self.replaced[at] {
+                None => file.extend_from_slice(whole),
+                Some(line) if line.is_empty() => {}
+                Some(line) => file.extend_from_slice(&[line, own_end].concat()),
+            }
+        }
+        file
+    }
+}
+
+/// Whether the sections of a file follow each other without an empty line.
+fn is_dense(items: &[Item<'_>]) -> bool {
+    let has = |kind, items: &[Item<'_>]| items.iter().filter(|it| it.kind == kind).count();
+    has(Kind::Header, items) > 1 && has(Kind::Blank, items) == 0
+}

@@ -1,0 +1,181 @@
+//! The sections and keys that `values` names, and what they may contain.
+
+use alloc::format;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::read::{Dialect, comment};
+use crate::error::Result;
+use crate::resource::types::file::settings::Edit;
+use crate::resource::types::file::values::{Setting, fault};
+use crate::value::{NameMap, Text};
+
+/// The keys of a Raspberry Pi whose lines each have a name, and the sign after that name:
+/// `dtparam=audio=on`, `dtoverlay=w1-gpio,gpiopin=4`.
+const NAMED: [(&str, u8); 2] = [("dtparam=", b'='), ("dtoverlay=", b',')];
+
+/// A section. The keys outside of sections are in the one with the empty name.
+#[derive(Default)]
+pub(super) struct Section<'a> {
+    pub(super) name: &'a str,
+    pub(super) is_removed: bool,
+    /// The keys in the order written, and their indices by name.
+    pub(super) keys: Vec<Key<'a>>,
+    pub(super) indices: NameMap<usize>,
+    /// The items of the file from its last header to the next one.
+    pub(super) last: Option<(usize, usize)>,
+}
+
+pub(super) struct Key<'a> {
+    pub(super) name: Text,
+    /// A value for each line; `None` for a line with only the key.
+    pub(super) values: Vec<Option<&'a str>>,
+    /// Whether the key has no other lines than these.
+    pub(super) is_whole: bool,
+    /// The items of the file with this key, and the offsets of their separators.
+    pub(super) found: Vec<(usize, Option<usize>)>,
+    /// The last comment of the section that has this key, such as `#Storage=auto`.
+    pub(super) commented: Option<usize>,
+}
+
+/// The sections in the order written.
+pub(super) fn sections<'a>(edit: Edit<'a>, dialect: Dialect) -> NameMap<Section<'a>> {
+    let mut sections: NameMap<Section<'a>> = NameMap::default();
+    sections.or_default("");
+    for member @ (name, setting) in edit.members {
+        let (section_name, keys) = match setting {
+            Setting::Map(keys) => (&**name, &keys[..]),
+            _ => ("", core::slice::from_ref(member)),
+        };
+        if matches!(setting, Setting::Null) {
+            sections
+                .or_default(&dialect.name(name.as_bytes()))
+                .is_removed = true;
+        }
+        let section = sections.or_default(&dialect.name(section_name.as_bytes()));
+        section.name = section_name;
+        for (name, setting) in keys {
+            let mut key = Key::new(name, setting);
+            if edit.removes {
+                (key.values, key.is_whole) = (Vec::new(), true);
+            }
+            let name = dialect.name(key.name.as_bytes());
+            section.indices.insert(name.into(), section.keys.len());
+            section.keys.push(key);
+        }
+    }
+    sections
+}
+
+impl<'a> Key<'a> {
+    fn new(name: &Text, setting: &'a Setting) -> Self {
+        let value = |setting: &'a Setting| match setting {
+            Setting::Scalar(_, text) => Some(&**text),
+            _ => None,
+        };
+        let (values, is_whole) = match setting {
+            Setting::Null => (Vec::new(), true),
+            Setting::List(items) => (items.iter().map(value).collect(), true),
+            single => (vec![value(single)], false),
+        };
+        let mut key = Self {
+            name: name.clone(),
+            values,
+            is_whole,
+            found: Vec::new(),
+            commented: None,
+        };
+        // `dtparam: audio=on` is `dtparam=audio: on`, and must not replace `dtparam=spi=on`.
+        if let Some(value) = value(setting).filter(|value| !value.is_empty()) {
+            let line = format!("{name}={value}");
+            if let Some(end) = end_of_name(line.as_bytes()).filter(|end| *end > name.len()) {
+                key.name = line[..end].into();
+                key.values = vec![value.get(end - name.len()..)];
+            }
+        }
+        key
+    }
+}
+
+/// The offset after `dtparam=audio` or `dtoverlay=w1-gpio` in a line. A line with several
+/// parameters has no name.
+pub(super) fn end_of_name(line: &[u8]) -> Option<usize> {
+    let (key, sign) = named(line.trim_ascii_start())?;
+    let start = line.len() - line.trim_ascii_start().len() + key.len();
+    let rest = line[start..comment(line, start)].trim_ascii_end();
+    let length = rest.iter().take_while(|byte| **byte != sign).count();
+    (length > 0 && (sign == b',' || !rest.contains(&b','))).then_some(start + length)
+}
+
+/// The row of [`NAMED`] that a text starts with.
+pub(super) fn named(text: &[u8]) -> Option<(&'static str, u8)> {
+    let mut rows = NAMED.into_iter();
+    rows.find(|(key, _)| text.starts_with(key.as_bytes()))
+}
+
+/// Refuses names and values that would not read back, or would add another key.
+pub(in crate::resource::types::file) fn check(members: &[(Text, Setting)]) -> Result<()> {
+    for (name, setting) in members {
+        match setting {
+            Setting::Map(keys) => {
+                check_section(name)?;
+                keys.iter().try_for_each(|(key, it)| check_key(key, it))?;
+            }
+            Setting::Null if !name.is_empty() => {
+                check_section(name).or(check_key(name, setting))?
+            }
+            // It may give a section.
+            Setting::Template(_) => {}
+            _ => check_key(name, setting)?,
+        }
+    }
+    Ok(())
+}
+
+fn check_section(name: &str) -> Result<()> {
+    if is_one_line(name) && !name.contains(['[', ']']) {
+        return Ok(());
+    }
+    let problem = "cannot be a section: it must be one line without [ and ], and without a blank \
+                   or a backslash at its ends";
+    Err(fault(name, problem))
+}
+
+fn check_key(key: &str, setting: &Setting) -> Result<()> {
+    let own = named(key.as_bytes()).map_or(key, |(start, _)| &key[start.len()..]);
+    let is_valid = is_one_line(own)
+        && !own.is_empty()
+        && !own.starts_with(['#', ';', '[', '!', '{', '<', ':'])
+        && !own.contains('=')
+        && comment(own.as_bytes(), 0) == own.len();
+    if !is_valid {
+        let problem = "cannot be a key: it must be one line without = and without a comment, that \
+                       starts with none of # ; [ ! { < : and has no blank or backslash at its ends";
+        return Err(fault(key, problem));
+    }
+    let values = match setting {
+        Setting::Null => &[],
+        Setting::List(items) => &items[..],
+        single => core::slice::from_ref(single),
+    };
+    for value in values {
+        let problem = match value {
+            Setting::Scalar(_, text) if !is_one_line(text) => {
+                "must have a value of one line, without a blank at its ends or a backslash at its \
+                 end (trim() removes blanks and line ends)"
+            }
+            Setting::Scalar(..) | Setting::Template(_) => continue,
+            Setting::Map(members) if members.is_empty() => continue,
+            Setting::Null | Setting::List(_) | Setting::Map(_) => {
+                "must have a value or a list of values: INI has only one level of sections"
+            }
+        };
+        return Err(fault(key, problem));
+    }
+    Ok(())
+}
+
+fn is_one_line(text: &str) -> bool {
+    let breaks = |it: char| it.is_control() && it != '\t' || matches!(it, '\u{2028}' | '\u{2029}');
+    !text.contains(breaks) && text.trim() == text && !text.ends_with('\\')
+}

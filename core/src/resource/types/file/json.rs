@@ -1,0 +1,365 @@
+//! Changes members of a JSON file, and keeps all other bytes.
+//!
+//! The reader of [`crate::value::json`] checks the syntax first, so the scanning here only has to
+//! find where things end. Objects are merged key by key; all other values are replaced.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::settings::{Edit, line_end};
+use super::values::{Setting, fault, unreadable};
+use crate::error::Result;
+use crate::resource::Purpose;
+use crate::value::{NameMap, Text, Value, json};
+
+/// Refuses what JSON cannot hold.
+pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
+    members
+        .iter()
+        .try_for_each(|(key, value)| check_value(key, value, 1))
+}
+
+fn check_value(key: &str, value: &Setting, depth: u8) -> Result<()> {
+    match value {
+        Setting::Scalar(Value::Int(_) | Value::Float(_), text) if !json::is_valid(text) => {
+            let problem = "has a number that JSON cannot spell so, such as 0644, 0x1F or .5: \
+                           write it in decimal, or in quotes for a text";
+            Err(fault(key, problem))
+        }
+        Setting::List(_) | Setting::Map(_) if depth >= json::DEPTH => {
+            Err(fault(key, &format!("is nested deeper than {depth} levels")))
+        }
+        Setting::List(items) => items
+            .iter()
+            .try_for_each(|item| check_value(key, item, depth + 1)),
+        Setting::Map(members) => members
+            .iter()
+            .try_for_each(|(key, value)| check_value(key, value, depth + 1)),
+        Setting::Null | Setting::Scalar(..) | Setting::Template(_) => Ok(()),
+    }
+}
+
+/// The file with the values. An empty file counts as an empty object.
+///
+/// # Errors
+/// The file is not a JSON object.
+pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
+    let text = readable(file);
+    let start = skip_space(file, 0);
+    if start == file.len() {
+        let empty = ["{}", line_end(file)].concat().into_bytes();
+        let new = put(&empty, edit)?;
+        return Ok(if new == empty { file.into() } else { new });
+    }
+    if let Some((at, mut problem)) = json::first_fault(&text) {
+        if matches!(file.get(at), Some(b'/' | b'#')) {
+            problem.push_str(" (JSON has no comments)");
+        }
+        return Err(unreadable(edit.path, file, at, &problem));
+    }
+    if file[start] != b'{' {
+        let problem = "expected an object, which starts with {";
+        return Err(unreadable(edit.path, file, start, problem));
+    }
+    let mut editor = Editor {
+        file,
+        text: &text,
+        removes: edit.removes,
+        out: file[..start].into(),
+    };
+    let style = Style {
+        line: Some(line_end(file).into()),
+        unit: "  ",
+        colon: ": ",
+        space: " ",
+    };
+    let end = editor.object(start, edit.members, &style);
+    editor.copy(end..file.len());
+    Ok(editor.out)
+}
+
+/// The file as text with the same offsets. Bytes that are not UTF-8 become DEL.
+fn readable(file: &[u8]) -> String {
+    let mut text = String::with_capacity(file.len());
+    for chunk in file.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().map(|_| '\x7f'));
+    }
+    text
+}
+
+/// The layout at a place of the file.
+#[derive(Clone)]
+struct Style<'a> {
+    /// The line end and the indentation before a member; `None` if members share a line.
+    line: Option<String>,
+    /// One level of indentation.
+    unit: &'a str,
+    /// What is between a key and its value.
+    colon: &'a str,
+    /// What follows a comma if members share a line.
+    space: &'a str,
+}
+
+impl Style<'_> {
+    fn deeper(&self) -> Self {
+        Self {
+            line: self.line.as_ref().map(|line| [line, self.unit].concat()),
+            ..*self
+        }
+    }
+
+    /// What comes after an opening bracket or a comma, and before a closing bracket.
+    fn gap(&self, after_comma: bool) -> &str {
+        let in_line = if after_comma { self.space } else { "" };
+        self.line.as_deref().unwrap_or(in_line)
+    }
+}
+
+/// A member of an object in the file.
+struct Member {
+    /// The offset after the brace or comma before it.
+    start: usize,
+    key: Range<usize>,
+    value: Range<usize>,
+    /// The offset of the comma or brace after it.
+    end: usize,
+    /// The index of its key among the wanted members.
+    wanted: Option<usize>,
+}
+
+struct Editor<'a> {
+    file: &'a [u8],
+    text: &'a str,
+    removes: bool,
+    out: Vec<u8>,
+}
+
+impl<'a> Editor<'a> {
+    /// Writes the object at `open` with the wanted members, and returns the offset after it.
+    fn object(&mut self, open: usize, wanted: &[(Text, Setting)], outer: &Style<'a>) -> usize {
+        let members = self.members(open, wanted);
+        let close = members
+            .last()
+            .map_or_else(|| skip_space(self.file, open + 1), |last| last.end);
+        let style = self.style_of(&members, outer);
+        // Of several members with the same key, the last one counts.
+        let mut counting = vec![None; wanted.len()];
+        for member in &members {
+            if let Some(index) = member.wanted {
+                counting[index] = Some(member.start);
+            }
+        }
+        self.out.push(b'{');
+        let mut previous: Option<&Member> = None;
+        for member in &members {
+            let setting = member.wanted.map(|index| &wanted[index].1);
+            if setting.is_some_and(|setting| self.is_removal(setting)) {
+                continue;
+            }
+            let place = match previous.replace(member) {
+                Some(previous) => {
+                    self.copy(previous.value.end..previous.end + 1);
+                    member
+                }
+                None => &members[0],
+            };
+            self.copy(place.start..place.key.start);
+            self.copy(member.key.start..member.value.start);
+            let counts = member.wanted.and_then(|index| counting[index]) == Some(member.start);
+            match setting.filter(|_| counts) {
+                Some(setting) => self.value(member.value.clone(), setting, &style),
+                None => self.copy(member.value.clone()),
+            }
+        }
+        let mut new = String::new();
+        for ((key, setting), found) in wanted.iter().zip(&counting) {
+            if found.is_none() && !self.removes && adds_something(setting) {
+                let is_first = previous.is_none() && new.is_empty();
+                write_item(&mut new, is_first, Some(key), setting, &style, false);
+            }
+        }
+        self.out.extend_from_slice(new.as_bytes());
+        match (members.last(), previous.is_none() && new.is_empty()) {
+            (Some(last), false) => self.copy(last.value.end..close),
+            (Some(_), true) => {}
+            (None, false) => self.out.extend_from_slice(outer.gap(false).as_bytes()),
+            (None, true) => self.copy(open + 1..close),
+        }
+        self.out.push(b'}');
+        close + 1
+    }
+
+    /// Writes the wanted value in the place of an old one.
+    fn value(&mut self, old: Range<usize>, wanted: &Setting, style: &Style<'a>) {
+        let text = &self.text[old.clone()];
+        let stays = match wanted {
+            Setting::Map(members) if text.starts_with('{') => {
+                self.object(old.start, members, style);
+                return;
+            }
+            Setting::Map(_) => self.removes || !adds_something(wanted),
+            _ => json::parse(text).is_ok_and(|old| old == wanted.to_value(Purpose::Event)),
+        };
+        if stays {
+            return self.copy(old);
+        }
+        let mut style = style.clone();
+        if text.starts_with(['[', '{']) && text.len() > 2 && !text.contains('\n') {
+            style.line = None;
+        }
+        let mut new = String::new();
+        write(&mut new, wanted, &style, false);
+        self.out.extend_from_slice(new.as_bytes());
+    }
+
+    fn is_removal(&self, setting: &Setting) -> bool {
+        matches!(setting, Setting::Null) || self.removes && !matches!(setting, Setting::Map(_))
+    }
+
+    fn members(&self, open: usize, wanted: &[(Text, Setting)]) -> Vec<Member> {
+        let mut indices = NameMap::default();
+        for (index, (key, _)) in wanted.iter().enumerate() {
+            indices.insert(key.clone(), index);
+        }
+        let (file, mut members, mut end) = (self.file, Vec::new(), open);
+        let token = |from: usize| {
+            let start = skip_space(file, from);
+            start..value_end(file, start)
+        };
+        while file[end] != b'}' && file[skip_space(file, end + 1)] != b'}' {
+            let (start, key) = (end + 1, token(end + 1));
+            let value = token(skip_space(file, key.end) + 1);
+            let name = json::parse(&self.text[key.clone()]).unwrap_or_default();
+            let wanted = name.as_text().and_then(|name| indices.get(name)).copied();
+            end = skip_space(file, value.end);
+            members.push(Member {
+                start,
+                key,
+                value,
+                end,
+                wanted,
+            });
+        }
+        members
+    }
+
+    /// The layout of the last member of an object, which new ones imitate.
+    fn style_of(&self, members: &[Member], outer: &Style<'a>) -> Style<'a> {
+        let Some(last) = members.last() else {
+            return outer.deeper();
+        };
+        let before = &self.text[last.start..last.key.start];
+        let colon = &self.text[last.key.end..last.value.start];
+        let mut style = Style {
+            line: None,
+            ..*outer
+        };
+        if !colon.contains('\n') {
+            style.colon = colon;
+            style.space = if colon.ends_with(' ') { " " } else { "" };
+        }
+        match before.rsplit_once('\n') {
+            Some((above, indent)) => {
+                let end = if above.ends_with('\r') { "\r\n" } else { "\n" };
+                let base = outer.gap(false).trim_start_matches(['\r', '\n']);
+                style.unit = indent.strip_prefix(base).unwrap_or(outer.unit);
+                style.line = Some([end, indent].concat());
+            }
+            None if members.len() > 1 => style.space = before,
+            None => {}
+        }
+        style
+    }
+
+    fn copy(&mut self, range: Range<usize>) {
+        self.out.extend_from_slice(&self.file[range]);
+    }
+}
+
+/// Whether a setting is more than the removal of keys.
+fn adds_something(setting: &Setting) -> bool {
+    match setting {
+        Setting::Null => false,
+        Setting::Map(members) => {
+            members.is_empty() || members.iter().any(|(_, it)| adds_something(it))
+        }
+        Setting::Scalar(..) | Setting::List(_) | Setting::Template(_) => true,
+    }
+}
+
+/// Writes a new value. In a list, null is a value and not a removal.
+fn write(out: &mut String, setting: &Setting, style: &Style<'_>, in_list: bool) {
+    let (start, inner) = (out.len() + 1, style.deeper());
+    let close = match setting {
+        Setting::Null | Setting::Template(_) => return out.push_str("null"),
+        Setting::Scalar(Value::Text(text), _) => return json::quote(out, text, false),
+        Setting::Scalar(Value::Bool(_), text) => return out.push_str(&text.to_ascii_lowercase()),
+        Setting::Scalar(_, text) => return out.push_str(text),
+        Setting::List(items) => {
+            out.push('[');
+            for item in items {
+                write_item(out, out.len() == start, None, item, &inner, true);
+            }
+            ']'
+        }
+        Setting::Map(members) => {
+            out.push('{');
+            for (key, value) in members {
+                if in_list || adds_something(value) {
+                    write_item(out, out.len() == start, Some(key), value, &inner, in_list);
+                }
+            }
+            '}'
+        }
+    };
+    if out.len() > start {
+        out.push_str(style.gap(false));
+    }
+    out.push(close);
+}
+
+/// Writes an item of a list or a member of an object, with what comes before it.
+fn write_item(
+    out: &mut String,
+    is_first: bool,
+    key: Option<&Text>,
+    value: &Setting,
+    style: &Style<'_>,
+    in_list: bool,
+) {
+    if !is_first {
+        out.push(',');
+    }
+    out.push_str(style.gap(!is_first));
+    if let Some(key) = key {
+        json::quote(out, key, false);
+        out.push_str(style.colon);
+    }
+    write(out, value, style, in_list);
+}
+
+fn skip_space(file: &[u8], from: usize) -> usize {
+    file.len() - file[from..].trim_ascii_start().len()
+}
+
+/// The offset after the value or key at `start`, which is inside of an object.
+fn value_end(file: &[u8], start: usize) -> usize {
+    let (mut depth, mut in_string, mut is_escaped) = (0_usize, false, false);
+    for (at, byte) in file.iter().enumerate().skip(start) {
+        match byte {
+            _ if is_escaped => is_escaped = false,
+            b'\\' => is_escaped = true,
+            b'"' => in_string = !in_string,
+            _ if in_string => {}
+            b'{' | b'[' => depth += 1,
+            b'}' | b']' if depth > 0 => depth -= 1,
+            b'}' | b',' | b':' | ..=b' ' if depth == 0 => return at,
+            _ => {}
+        }
+    }
+    file.len()
+}

@@ -1,0 +1,91 @@
+//! `into: ini` and `into: json`: some keys of a file that others own.
+//!
+//! This module has what both formats share. `ini` and `json` edit bytes, and do no I/O.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::values::{Setting, unreadable};
+use super::{Action, Change, Ensure, File, Part, if_accepted, ini, json};
+use crate::error::{Error, Result};
+use crate::text::lines;
+use crate::value::Text;
+
+/// What is to be done to a file.
+#[derive(Clone, Copy)]
+pub(super) struct Edit<'a> {
+    pub(super) path: &'a str,
+    pub(super) members: &'a [(Text, Setting)],
+    /// Whether all named keys are removed, whatever their values are.
+    pub(super) removes: bool,
+}
+
+/// Refuses values that the format cannot hold. Templates are skipped.
+pub(super) fn check<T>(wanted: &File<T>) -> Result<()> {
+    match (&wanted.values, wanted.part) {
+        (Some(values), Some(Part::Ini)) => ini::check(values.0.members()?),
+        (Some(values), Some(Part::Json)) => json::check(values.0.members()?),
+        (None, _) | (_, None | Some(Part::Block)) => Ok(()),
+    }
+}
+
+/// The file with the values. `before` is `None` if it does not exist.
+///
+/// # Errors
+/// The file cannot be parsed, or would not have the values afterwards.
+pub(super) fn put(
+    wanted: &File,
+    values: &Setting,
+    path: &str,
+    before: Option<&[u8]>,
+) -> Result<Vec<u8>> {
+    let edit = Edit {
+        path,
+        members: values.members()?,
+        removes: wanted.ensure == Ensure::Absent,
+    };
+    let is_json = wanted.part == Some(Part::Json);
+    let put = if is_json { json::put } else { ini::put };
+    let missing: &[u8] = if is_json { b"{}\n" } else { b"" };
+    let (mark, old) = lines::split_mark(before.unwrap_or(missing));
+    if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {
+        return Err(unreadable(path, old, 0, "it is UTF-16; save it as UTF-8"));
+    }
+    if let Some(at) = old.iter().position(|byte| *byte == 0) {
+        let problem = "it has a NUL byte, as binary files and UTF-16 do";
+        return Err(unreadable(path, old, at, problem));
+    }
+    let new = put(old, edit)?;
+    if new != old && !put(&new, edit).is_ok_and(|again| again == new) {
+        return Err(Error::invalid(format!(
+            "{path} would not read back with these values, and is left as it is: look for a key \
+             that is given in two ways, or for a line that would become a part of the one above"
+        )));
+    }
+    Ok([mark, &new].concat())
+}
+
+/// What a dry run says if keys of an existing file change.
+pub(super) fn would(wanted: &File, action: &Action) -> Option<Cow<'static, str>> {
+    let (Some(_), Action::Write { change, validate }) = (&wanted.values, action) else {
+        return None;
+    };
+    let text = match change {
+        Change::Change => WOULD_SET,
+        Change::RemoveBlock => WOULD_REMOVE,
+        Change::Create | Change::CreateEmpty | Change::ReplaceLink => return None,
+    };
+    Some(if_accepted(text, validate.as_ref()))
+}
+
+/// The line end of the first line; LF if there is none.
+pub(super) fn line_end(text: &[u8]) -> &'static str {
+    match lines::split(text).next() {
+        Some(line) if line.ends_with(b"\r\n") => "\r\n",
+        _ => "\n",
+    }
+}
+
+pub(super) const WOULD_SET: &str = "Would have changed keys in the file";
+pub(super) const WOULD_REMOVE: &str = "Would have removed keys from the file";

@@ -1,0 +1,25 @@
+# Applies examples/raspberry-pi to a machine with systemd and a config.txt.
+# Right: each program has its setting, the other lines stay, and a second run changes nothing.
+need /usr/share/zoneinfo/UTC
+. /checkout/tests/cases/providers/lib.sh
+# Stand-ins for the kernel's module and for the daemon of the journal.
+mount -t tmpfs none /sys/module; mkdir /sys/module/i2c_dev
+[ ! -e /proc/modules ] || { echo 'i2c_dev 1 0 - Live 0x0' >modules; mount --bind modules /proc/modules; }
+boot_systemd
+unit systemd-journald.service '[Service]' 'ExecStart=/bin/sleep 900'
+systemctl start systemd-journald; journal=$(systemctl show -P MainPID systemd-journald)
+mkdir -p /boot/firmware
+printf '%s\n' '# buses' '#dtparam=i2c_arm=on' '#dtparam=spi=on' '' dtparam=audio=on camera_auto_detect=1 dtoverlay=vc4-kms-v3d '' \
+    '[cm4]' otg_mode=1 '' '[all]' '' '[pi4]' arm_boost=1 '' '[all]' dtoverlay=disable-bt | tee before >/boot/firmware/config.txt
+example=/checkout/examples/raspberry-pi/manifest.yaml
+applies --noop --diff $example
+cmp before /boot/firmware/config.txt && grep -q '^ *+gpu_mem=16' out.txt || fail "the dry run is wrong"
+applies $example; stable $example
+printf '%s\n' '# buses' '#dtparam=i2c_arm=on' dtparam=i2c_arm=on '#dtparam=spi=on' '' dtparam=audio=off camera_auto_detect=0 dtoverlay=vc4-kms-v3d '' \
+    '[cm4]' otg_mode=1 '' '[all]' '' '[pi4]' '' '[all]' dtoverlay=disable-bt gpu_mem=16 dtoverlay=w1-gpio,gpiopin=4 | diff - /boot/firmware/config.txt || fail "config.txt"
+[ "$(hostname)" = greenhouse ] && grep -q '^127.0.1.1.greenhouse$' /etc/hosts || fail "the name is not set"
+[ "$(env -u TZ date -d 2024-01-01 +%Z)" = CET ] || fail "the zone is not set"
+id -nG ann | grep -qw i2c && grep -q ssh-ed25519 ~ann/.ssh/authorized_keys || fail "the user is not complete"
+grep -rqx 'i2c.dev' /etc/modules* || fail "the module is not loaded at boot"
+grep -A1 -x '#Storage=auto' /etc/systemd/journald.conf | grep -qx Storage=volatile || fail "journald.conf"
+[ "$(systemctl show -P MainPID systemd-journald)" != "$journal" ] || fail "the journal was not restarted"

@@ -1,0 +1,271 @@
+//! `file` with `into: ini`.
+
+use super::file_values::{Dice, after, check, resource};
+use super::*;
+
+#[track_caller]
+fn ini(rows: &[(&str, &str, &str)]) {
+    check("/etc/x.ini", "ini", rows);
+}
+
+#[test]
+fn only_the_value_changes() {
+    ini(&[
+        ("\ta  =\t1  \n", "{a: 2}", "\ta  =\t2  \n"),
+        ("a = 1 ; why\n", "{a: 2}", "a = 2 ; why\n"),
+        ("a = \"x ; y\" # why\n", "{a: 2}", "a = 2 # why\n"),
+        ("a = 1 ; why\n", "{a: ''}", "a =  ; why\n"),
+        ("a = 1 ; why\n", "{a: '2 ; new'}", "a = 2 ; new\n"),
+        ("a = ; why\n", "{a: 2}", "a = 2 ; why\n"),
+        ("a =\nb=\n", "{a: 1, b: 2}", "a = 1\nb=2\n"),
+        ("a = #fff\nb=x;y\n", "{a: '#000', b: z}", "a = #000\nb=z\n"),
+        ("a: http://h?q=1\n", "{a: 2}", "a: 2\n"),
+        ("a:1=4\na=5\n", "{'a:1': 6}", "a:1=6\na=5\n"),
+        ("a * : b = 1\n", "{'a * : b': 2}", "a * : b = 2\n"),
+        ("a=1\n[s]\na=1", "{s: {a: 2}}", "a=1\n[s]\na=2"),
+        ("[ s ] ; why\na=1\n", "{s: {a: 2}}", "[ s ] ; why\na=2\n"),
+        ("ab=1\nA=1\na=1\n", "{a: 2}", "ab=1\nA=1\na=2\n"),
+    ]);
+}
+
+#[test]
+fn values_and_keys_are_written_as_typed() {
+    let values = "{m: 0644, v: 1.10, x: 0x1F, t: True, y: yes, 010: a, e: ''}";
+    ini(&[(
+        "",
+        values,
+        "m=0644\nv=1.10\nx=0x1F\nt=True\ny=yes\n010=a\ne=\n",
+    )]);
+}
+
+#[test]
+fn new_keys_and_sections_imitate_their_neighbours() {
+    ini(&[
+        (
+            "[s]\n\ta = 1\n\n# t\n[t]\n",
+            "{s: {b: 2}}",
+            "[s]\n\ta = 1\n\tb = 2\n\n# t\n[t]\n",
+        ),
+        (
+            "[s]\na: 1\n",
+            "{t: {b: 2}, s: {c: 3}}",
+            "[s]\na: 1\nc: 3\n\n[t]\nb: 2\n",
+        ),
+        ("[s]\n[t]\n", "{u: {b: 2}}", "[s]\n[t]\n[u]\nb=2\n"),
+        ("a     = 1\n", "{bcd: 2}", "a     = 1\nbcd   = 2\n"),
+        ("[s]\n#a=0\n#b=0\n", "{s: {a: 1}}", "[s]\n#a=0\na=1\n#b=0\n"),
+        (
+            "# top\n\n# s\n[s]\na=1\n",
+            "{b: 2}",
+            "# top\nb=2\n\n# s\n[s]\na=1\n",
+        ),
+        ("[s]\na=1", "{s: {b: 2}}", "[s]\na=1\nb=2"),
+        (
+            "[s]\n!includedir /d\n",
+            "{s: {b: {}}}",
+            "[s]\n!includedir /d\nb\n",
+        ),
+        ("a=C:\\\n", "{b: 2}", "a=C:\\\n\nb=2\n"),
+        ("a=1\n", "{s: {b: null}, c: null, t: {}}", "a=1\n"),
+    ]);
+}
+
+#[test]
+fn the_last_line_of_a_key_counts_and_a_list_is_all_its_lines() {
+    let file = "[s]\na=1\n[t]\na=2\n[s]\n# three\na=3\n";
+    ini(&[
+        (
+            file,
+            "{s: {a: 9}}",
+            "[s]\na=1\n[t]\na=2\n[s]\n# three\na=9\n",
+        ),
+        (file, "{s: {a: [3]}}", "[s]\n[t]\na=2\n[s]\n# three\na=3\n"),
+        (
+            file,
+            "{s: {a: [1, 2, 3]}}",
+            "[s]\na=1\na=2\n[t]\na=2\n[s]\n# three\na=3\n",
+        ),
+        (
+            file,
+            "{s: {a: null, b: 1}}",
+            "[s]\n[t]\na=2\n[s]\n# three\nb=1\n",
+        ),
+        (file, "{s: null}", "[t]\na=2\n# three\n"),
+        ("a=x\n", "{a: ['', x]}", "a=\na=x\n"),
+    ]);
+}
+
+#[test]
+fn a_key_without_a_value_is_true() {
+    ini(&[
+        ("a # b=1\n", "{a: true}", "a # b=1\n"),
+        ("a # why\nb = 1\n", "{a: 0}", "a = 0 # why\nb = 1\n"),
+        ("a = 1\n", "{'': {a: {}}}", "a\n"),
+    ]);
+}
+
+#[test]
+fn lines_that_continue_a_value_go_with_it() {
+    ini(&[
+        (
+            "a=x \\\n#c\nb=y \\\n z\nb=1\n",
+            "{a: 1, b: 2}",
+            "a=1\nb=2\n",
+        ),
+        ("a =\n  b = 1\n\n  c\n\nd = 1\n", "{a: null}", "\nd = 1\n"),
+        ("a = x\n  y>=1\n", "{b: 1}", "a = x\n  y>=1\nb = 1\n"),
+        ("env = A=1\n      B=2\n", "{env: C=3}", "env = C=3\n"),
+        ("a = 1\n   b = 2\n", "{a: 3}", "a = 3\n   b = 2\n"),
+        ("a=C:\\d\\\nb=1\n", "{a: D}", "a=D\nb=1\n"),
+    ]);
+}
+
+#[test]
+fn each_parameter_and_overlay_of_a_raspberry_pi_is_a_setting() {
+    let file = "dtparam=audio=on\ndtparam=spi=on\ndtoverlay=vc4\ninclude x.txt\n";
+    let with = |old, new| file.replace(old, new);
+    ini(&[
+        (file, "{dtparam: audio=off}", &with("audio=on", "audio=off")),
+        (file, "{dtparam=spi: null}", &with("dtparam=spi=on\n", "")),
+        (
+            file,
+            "{dtoverlay: w1}",
+            &with("txt\n", "txt\ndtoverlay=w1\n"),
+        ),
+        (file, "{dtoverlay: 'vc4,cma=1'}", &with("vc4", "vc4,cma=1")),
+        (file, "{dtoverlay: vc4, dtparam: spi=on}", file),
+        (file, "{dtparam: [spi=on]}", &with("dtparam=audio=on\n", "")),
+        ("dtoverlay=a,b=1\n", "{dtoverlay: a}", "dtoverlay=a\n"),
+    ]);
+}
+
+#[test]
+fn the_path_tells_about_comments_and_case() {
+    let unit = ("ExecStart=/a ; /b\n", "{ExecStart: /a}", "ExecStart=/a\n");
+    check("/etc/a.service", "ini", &[unit]);
+    let values = "{'remote \"a\"': {url: z}}";
+    let file = "[Remote \"a\"]\n\tURL = x\n[remote \"A\"]\n\turl = y\n";
+    check(
+        "/etc/gitconfig",
+        "ini",
+        &[(file, values, &file.replace('x', "z"))],
+    );
+}
+
+#[test]
+fn nothing_can_add_another_key() {
+    for values in [
+        r#"{a: "x\nb=1"}"#,
+        r#"{a: ["x\rb=1"]}"#,
+        r#"{a: "{{ 'x\\nb=1' }}"}"#,
+        r#"{a: 'x\'}"#,
+        r#"{a: " x"}"#,
+        r#"{"a\nb": 1}"#,
+        r#"{"{{ 'a=b' }}": 1}"#,
+        r##"{"#a": 1}"##,
+        r#"{"a ;b": 1}"#,
+        r#"{"[a": 1}"#,
+        r#"{" a": 1}"#,
+        r#"{"": 1}"#,
+        r#"{"": null}"#,
+        r#"{"a] b": {c: 1}}"#,
+        r#"{"a\n": {c: 1}}"#,
+        r#"{a: {b: {c: 1}}}"#,
+        r#"{a: [[1]]}"#,
+    ] {
+        let error = refusal(&resource("/x", "ini", values));
+        assert!(error.contains("values: "), "{values}: {error}");
+    }
+}
+
+#[test]
+fn a_change_that_would_swallow_the_next_key_is_refused() {
+    let mut host = Memory::new().with_file("/x", "a = 1\n  b = 2\n");
+    let error = failure(&resource("/x", "ini", "{a: ''}"), &mut host);
+    assert!(error.contains("would not read back"), "{error}");
+}
+
+const SECTIONS: [&str; 4] = ["", "all", "pi4", "remote \"o\""];
+const KEYS: [&str; 4] = ["a", "ab", "log file", "x.y"];
+const VALUES: [&str; 7] = ["1", "0644", "a=b", "x;y", "\"q # r\"", "é [z]", ""];
+
+/// A file in one of the styles in which people save it.
+fn random_file(dice: &mut Dice) -> Vec<u8> {
+    let (end, indent) = (dice.pick(&["\n", "\r\n"]), dice.pick(&["", "\t", "   "]));
+    let mut file = Vec::from(dice.pick(&["", "\u{feff}"]));
+    for _ in 0..dice.roll(12) {
+        let (key, value) = (dice.pick(&KEYS), dice.pick(&VALUES));
+        let (sign, comment) = (dice.pick(&["=", " = "]), dice.pick(&["", " ", " ; c"]));
+        file.extend(match dice.roll(8) {
+            0 => format!("[{}]", dice.pick(&SECTIONS[1..])).into_bytes(),
+            1 => dice.pick(&[&b""[..], b"# caf\xe9", b"include z"]).into(),
+            2 => format!("#{key}={value}").into(),
+            _ => format!("{indent}{key}{sign}{value}{comment}").into(),
+        });
+        file.extend(end.bytes());
+    }
+    if dice.roll(3) == 0 && file.ends_with(b"\n") {
+        file.truncate(file.len() - end.len());
+    }
+    file
+}
+
+/// A plain reader: the values of a key, and all other lines with their ends.
+fn split<'a>(file: &'a [u8], section: &str, key: &str) -> (Vec<String>, Vec<&'a [u8]>) {
+    let file = file.strip_prefix("\u{feff}".as_bytes()).unwrap_or(file);
+    let (mut current, mut values, mut others) = (String::new(), Vec::new(), Vec::new());
+    for line in file.split_inclusive(|byte| *byte == b'\n') {
+        let text = String::from_utf8_lossy(line).replace(" ; c", "");
+        if let Some(name) = text.strip_prefix('[') {
+            current = name.trim_end().trim_end_matches(']').into();
+        }
+        match text.split_once('=') {
+            Some((name, value)) if name.trim() == key && current == section => {
+                values.push(value.trim().into());
+            }
+            _ => others.push(line),
+        }
+    }
+    (values, others)
+}
+
+#[test]
+fn in_random_files_the_value_reads_back_and_nothing_else_changes() {
+    let mut dice = Dice(25);
+    for _ in 0..3_000 {
+        let before = random_file(&mut dice);
+        let (section, key) = (dice.pick(&SECTIONS), dice.pick(&KEYS));
+        let (old, others) = split(&before, section, key);
+        let list: Vec<_> = (0..dice.roll(4)).map(|_| dice.pick(&VALUES)).collect();
+        let mut wanted: Vec<String> = list.iter().map(|it| (*it).into()).collect();
+        let value = match (dice.roll(2), &list[..]) {
+            (0, []) => "null".into(),
+            (0, [one, ..]) => {
+                wanted = old[..old.len().saturating_sub(1)].into();
+                wanted.push((*one).into());
+                format!("{one:?}")
+            }
+            _ => format!("{list:?}"),
+        };
+        let text = resource(
+            "/x",
+            "ini",
+            &format!("{{{section:?}: {{{key:?}: {value}}}}}"),
+        );
+        let new = after("/x", &text, &before);
+        let shown = format!("{text}\n{}\n{}", before.escape_ascii(), new.escape_ascii());
+        let (found, rest) = split(&new, section, key);
+        assert_eq!(found, wanted, "{shown}");
+        assert!(old != wanted || new == before, "{shown}");
+        // Only a line end, an empty line and the header of a new section may be added.
+        let (others, rest) = (others.concat(), rest.concat());
+        let added = rest.strip_prefix(&others[..]).expect(&shown).trim_ascii();
+        let header = format!("[{section}]");
+        assert!(added.is_empty() || added == header.as_bytes(), "{shown}");
+        assert_eq!(
+            new.starts_with(b"\xef"),
+            before.starts_with(b"\xef"),
+            "{shown}"
+        );
+    }
+}
