@@ -1,6 +1,6 @@
 # Applies examples/raspberry-pi to a machine with systemd and a config.txt.
 # Right: each program has its setting, the other lines stay, and a second run changes nothing.
-need /usr/share/zoneinfo/UTC
+[ -e /usr/share/zoneinfo/UTC ] || need /usr/share/zoneinfo/UTC
 . /checkout/tests/cases/providers/lib.sh
 # Stand-ins for the kernel's module and for the daemon of the journal.
 mount -t tmpfs none /sys/module; mkdir /sys/module/i2c_dev

@@ -114,7 +114,8 @@ fn lines_that_continue_a_value_go_with_it() {
         ),
         ("a =\n  b = 1\n\n  c\n\nd = 1\n", "{a: null}", "\nd = 1\n"),
         ("a = x\n  y>=1\n", "{b: 1}", "a = x\n  y>=1\nb = 1\n"),
-        ("env = A=1\n      B=2\n", "{env: C=3}", "env = C=3\n"),
+        ("env = A=1\n  B=2\n", "{env: C=3}", "env = C=3\n"),
+        ("a = if x\n      B=2\n    fi\n", "{a: 1}", "a = 1\n"),
         ("a = 1\n   b = 2\n", "{a: 3}", "a = 3\n   b = 2\n"),
         ("a=C:\\d\\\nb=1\n", "{a: D}", "a=D\nb=1\n"),
     ]);
@@ -135,6 +136,7 @@ fn each_parameter_and_overlay_of_a_raspberry_pi_is_a_setting() {
         (file, "{dtoverlay: 'vc4,cma=1'}", &with("vc4", "vc4,cma=1")),
         (file, "{dtoverlay: vc4, dtparam: spi=on}", file),
         (file, "{dtparam: [spi=on]}", &with("dtparam=audio=on\n", "")),
+        ("", "{dtoverlay=a: b=1}", "dtoverlay=a,b=1\n"),
         ("dtoverlay=a,b=1\n", "{dtoverlay: a}", "dtoverlay=a\n"),
     ]);
 }

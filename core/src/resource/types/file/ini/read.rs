@@ -154,10 +154,12 @@ fn is_indented_part(entry: &Item<'_>, line: &[u8], is_next: bool) -> bool {
         return !entry.line.ends_with(b"\\") || !looks_separate(line);
     }
     let parts = Parts::of(entry.line, separator(entry.line), false);
-    let is_aligned = own.len() == parts.value.start && own.len() > 4;
+    let is_aligned = own.len() >= parts.value.start && own.len() > 4;
+    let value = &entry.line[parts.value.clone()];
+    let is_list = parts.value.start > parts.key.end + 1 && looks_separate(value);
     parts.separator.is_some()
         && (!looks_separate(line)
-            || is_next && its.is_empty() && (parts.value.is_empty() || is_aligned))
+            || is_next && its.is_empty() && (value.is_empty() || is_aligned || is_list))
 }
 
 /// Whether a line looks like a header or like `key = value`.

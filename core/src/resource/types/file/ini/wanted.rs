@@ -86,9 +86,9 @@ impl<'a> Key<'a> {
             commented: None,
         };
         // `dtparam: audio=on` is `dtparam=audio: on`, and must not replace `dtparam=spi=on`.
-        if let Some(value) = value(setting).filter(|value| !value.is_empty()) {
+        if let Some(value) = value(setting).filter(|_| !name.contains('=')) {
             let line = format!("{name}={value}");
-            if let Some(end) = end_of_name(line.as_bytes()).filter(|end| *end > name.len()) {
+            if let Some(end) = end_of_name(line.as_bytes()) {
                 key.name = line[..end].into();
                 key.values = vec![value.get(end - name.len()..)];
             }
