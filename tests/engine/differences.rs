@@ -183,6 +183,14 @@ const CASES: &[(&str, &str)] = &[
         "timezone: {name: Asia/Tokyo}",
         "change zone from UTC to Asia/Tokyo",
     ),
+    (
+        "file: {name: /etc/motd, ensure: present, into: ini, values: {one: ~, two: true, s: {k: hunter2}}}",
+        "remove one, set s.k",
+    ),
+    (
+        "file: {name: /etc/motd, ensure: absent, into: ini, values: {one: 1, three: 3}}",
+        "remove one",
+    ),
     ("uci: {name: dhcp.lan.start, value: '2'}", "set start"),
     (
         "uci: {name: dhcp.lan, options: {start: 1, key: hunter2}}",

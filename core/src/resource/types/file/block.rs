@@ -13,7 +13,7 @@ use crate::resource::system::managed::Managed;
 use crate::text::region::{self, Anchor, Region, Rest};
 
 /// Maximum size of a file with a region.
-const LIMIT: u64 = 16 << 20;
+pub(super) const LIMIT: u64 = 16 << 20;
 
 /// What is to become of the file.
 #[derive(Debug, PartialEq, Eq)]

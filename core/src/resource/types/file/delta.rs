@@ -1,14 +1,18 @@
 //! What differs about a file or directory.
 
 use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
 
-use super::{Action, Bytes, Change, File, State};
+use super::values::Setting;
+use super::{Action, Bytes, Change, Ensure, File, State, block, settings};
 use crate::host::Host;
 use crate::resource::Deltas;
 
 /// Lists the differences. The content is only named: `--diff` shows it.
 pub(super) fn list(
     wanted: &File,
+    path: &str,
     seen: &State,
     action: &Action,
     host: &dyn Host,
@@ -22,6 +26,7 @@ pub(super) fn list(
         }
         Action::Write { change, .. } => match change {
             Change::Create | Change::CreateEmpty => return deltas.act("create", ""),
+            Change::RemoveBlock if wanted.values.is_some() => {}
             Change::RemoveBlock => return deltas.act("remove", "block"),
             Change::ReplaceLink => deltas.value("type", "link", "file"),
             Change::Change => {}
@@ -29,11 +34,11 @@ pub(super) fn list(
         Action::SetAttributes(_) | Action::Copy(_) => {}
     }
     if seen.content == Bytes::Other {
-        deltas.name(if wanted.into.is_some() {
-            "block"
-        } else {
-            "content"
-        });
+        match (&wanted.values, wanted.into) {
+            (Some(values), _) => keys(wanted, &values.0, path, host, deltas),
+            (None, Some(_)) => deltas.name("block"),
+            (None, None) => deltas.name("content"),
+        }
     }
     if let Some(found) = seen.met().filter(|_| seen.modeless.is_none()) {
         let names = (wanted.owner.as_deref(), wanted.group.as_deref());
@@ -47,3 +52,55 @@ pub(super) fn list(
         }
     }
 }
+
+/// Names the keys that differ, by trying each one alone. Their values may be secrets.
+fn keys(wanted: &File, values: &Setting, path: &str, host: &dyn Host, deltas: &mut Deltas) {
+    let (Some(keys), Ok(old)) = (single_keys(values), host.read(path, block::LIMIT)) else {
+        return deltas.name("values");
+    };
+    for key in keys {
+        if settings::put(wanted, &key.alone, path, Some(&old)).is_ok_and(|new| new != old) {
+            let removes = key.is_null || wanted.ensure == Ensure::Absent;
+            deltas.act(if removes { "remove" } else { "set" }, &key.name);
+        }
+    }
+}
+
+struct SingleKey {
+    /// The path of the key, with dots.
+    name: String,
+    /// The values without all other keys.
+    alone: Setting,
+    is_null: bool,
+}
+
+/// The innermost keys of the values; `None` if there are more than [`MAX_KEYS`].
+fn single_keys(values: &Setting) -> Option<Vec<SingleKey>> {
+    let mut keys = Vec::new();
+    for (name, value) in values.members().ok()? {
+        let within = |value| Setting::Map([(name.clone(), value)].into());
+        match value {
+            Setting::Map(members) if !members.is_empty() => {
+                for key in single_keys(value)? {
+                    keys.push(SingleKey {
+                        name: format!("{name}.{}", key.name),
+                        alone: within(key.alone),
+                        is_null: key.is_null,
+                    });
+                }
+            }
+            _ => keys.push(SingleKey {
+                name: String::from(&**name),
+                alone: within(value.clone()),
+                is_null: matches!(value, Setting::Null),
+            }),
+        }
+        if keys.len() > MAX_KEYS {
+            return None;
+        }
+    }
+    Some(keys)
+}
+
+/// Each key costs a pass over the file.
+const MAX_KEYS: usize = 32;

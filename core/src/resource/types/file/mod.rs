@@ -302,13 +302,13 @@ impl Resource for File {
 
     fn deltas(
         &self,
-        _: &Context<'_, Self>,
+        cx: &Context<'_, Self>,
         seen: &State,
         action: &Action,
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        delta::list(self, seen, action, host, deltas);
+        delta::list(self, &cx.common.name, seen, action, host, deltas);
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {
