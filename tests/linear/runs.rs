@@ -88,6 +88,18 @@ fn manifests() -> Vec<Shape> {
                 format!("    - exec: {{name: e{at}, command: /bin/true{subscribe}}}\n")
             })
         }),
+        run("each", 100, |n| {
+            format!(
+                "    - file: {{each: '{{{{ 1..{n} }}}}', name: '/etc/{{{{ Item }}}}', ensure: present, content: '{{{{ Key }}}}'}}\n"
+            )
+        }),
+        run("subscriptions with a star", 100, |n| {
+            lines(n, |at| {
+                format!(
+                    "    - exec: {{name: e{at}-a, command: /bin/true}}\n    - exec: {{name: r{at}, command: /bin/true, subscribe: ['exec#e{at}-*']}}\n"
+                )
+            })
+        }),
         run("aliases", 100, |n| {
             lines(n, |at| {
                 let require = if at == 0 {

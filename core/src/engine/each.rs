@@ -83,19 +83,20 @@ impl Warnings {
     }
 }
 
-/// Warns of entries that share a name or an alias, since a reference sees only the last of them.
+/// Warns of entries that references cannot tell apart.
 fn same_names(resources: &[Planned]) -> Option<Error> {
     let [first, second, ..] = resources else {
         return None;
     };
     let (first, second) = (&first.common, &second.common);
-    let property = if first.name == second.name {
-        "name"
-    } else if first.alias.is_some() && first.alias == second.alias {
-        "alias"
-    } else {
-        return None;
+    let property = match (&first.alias, &second.alias) {
+        (Some(one), Some(other)) if one == other => "alias",
+        (None, None) if first.name == second.name => "name",
+        _ => return None,
     };
-    let text = format!("two entries of each have the same {property}: use Item or Key in it");
+    let text = format!(
+        "two entries of each have the same {property}, so a reference sees only the last: use Item \
+         or Key in the name or in an alias"
+    );
     Some(Error::invalid(text).at(first.place(property)))
 }

@@ -5,6 +5,7 @@
 //! ratios between two programs that run in turn.
 
 pub mod compare;
+mod each;
 pub mod fleet;
 pub mod linear;
 mod network;
@@ -114,6 +115,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         "  10,000 converged: {:.2} times 1,000 (promised: 11)",
         of(many, thousand)
     );
+    each::run(&ccm, &folder)?;
     packages::run(&ccm, &folder)?;
     shell::run(shell::cargo().args([
         "bench",
