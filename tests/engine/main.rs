@@ -10,6 +10,7 @@ mod events;
 mod functions;
 mod machine;
 mod noise;
+mod offline;
 mod refreshes;
 mod registrations;
 mod resources;

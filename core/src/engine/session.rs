@@ -58,6 +58,8 @@ pub struct Session {
     pub(super) unfinished: Vec<Unfinished>,
     /// The values of private data.
     pub(super) private: Secrets,
+    /// Whether the user was told that health checks and registrations are left out.
+    pub(super) has_left_out: bool,
 }
 
 /// The latest event under a name.

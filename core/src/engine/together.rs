@@ -67,7 +67,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     let Some(ahead) = rest.first().and_then(|first| first.kind.ahead) else {
         return prepared;
     };
-    let group = group(rest, stage.session);
+    let group = group(rest, stage.session, !stage.host.is_offline());
     prepared.left = group.len();
     if group.len() < 2 || !run.mode.changes() {
         return prepared;
@@ -97,7 +97,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
 
 /// The resources from the first one that certainly have their turn one after the other: nothing
 /// that is only known later decides whether they are managed.
-fn group<'a>(rest: &'a [Planned], session: &Session) -> &'a [Planned] {
+fn group<'a>(rest: &'a [Planned], session: &Session, checks_health: bool) -> &'a [Planned] {
     let Some(first) = rest.first() else {
         return rest;
     };
@@ -117,7 +117,7 @@ fn group<'a>(rest: &'a [Planned], session: &Session) -> &'a [Planned] {
     for resource in rest.iter().take_while(is_certain) {
         end += 1;
         // A health check can end the run.
-        if !resource.common.health_checks.is_empty() {
+        if checks_health && !resource.common.health_checks.is_empty() {
             break;
         }
     }

@@ -8,6 +8,7 @@ pub(crate) mod download;
 pub(crate) mod entries;
 pub(crate) mod layout;
 pub(crate) mod managed;
+pub(crate) mod next_boot;
 pub(crate) mod owner;
 pub(crate) mod parsed;
 pub(crate) mod paths;

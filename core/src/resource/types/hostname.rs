@@ -10,10 +10,10 @@ use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
-use crate::resource::system::entries;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
+use crate::resource::system::{entries, next_boot};
 use crate::resource::{Common, Context, Deltas, Details, Difference, Done, Offer, Resource};
 use crate::value::Text;
 
@@ -21,7 +21,8 @@ properties! {
     /// Sets the name of this machine.
     ///
     /// The name is stored in `/etc/hostname`, on OpenWrt in `/etc/config/system`.
-    /// In a chroot, or without /proc, only the name for the next boot is stored.
+    /// With `--root`, in a chroot, or without /proc, only the name for the next boot is stored. In
+    /// the first two, `persist: false` does nothing.
     ///
     /// ```yaml
     ///     - hostname:
@@ -53,6 +54,8 @@ const STORED: &str = "/etc/hostname";
 pub struct State {
     kernel: Option<String>,
     stored: Option<String>,
+    /// Whether the name of the running kernel must be right.
+    needs_kernel: bool,
 }
 
 impl Resource for Hostname {
@@ -79,9 +82,13 @@ impl Resource for Hostname {
                 None => None,
             })
         };
-        let is_for_next_boot = self.persist && host.is_in_chroot();
+        let is_running = !host.is_in_chroot();
+        let kernel = if is_running { read(KERNEL)? } else { None };
         Ok(State {
-            kernel: read(KERNEL)?.filter(|_| !is_for_next_boot),
+            // Without /proc, the stored name is enough. If it must not be stored, nothing is left,
+            // which is an error.
+            needs_kernel: is_running && (kernel.is_some() || !self.persist),
+            kernel,
             stored: match cx.known.layout(host).settings {
                 Settings::Files => read(STORED)?,
                 Settings::Uci => uci::system_option("hostname", cx.known, host)?,
@@ -91,11 +98,8 @@ impl Resource for Hostname {
 
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Self::Action> {
         let differs = |name: &Option<String>| name.as_deref() != Some(&*cx.common.name);
-        // Without /proc, the stored name is enough. If it must not be stored, nothing is left,
-        // which is an error.
-        let needs_kernel = seen.kernel.is_some() || !self.persist;
         let files = [
-            (needs_kernel && differs(&seen.kernel)).then_some(KERNEL),
+            (seen.needs_kernel && differs(&seen.kernel)).then_some(KERNEL),
             (self.persist && differs(&seen.stored)).then_some(STORED),
         ];
         let files: Vec<_> = files.into_iter().flatten().collect();
@@ -117,6 +121,10 @@ impl Resource for Hostname {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Self::Action, host: &dyn Host) -> Result<()> {
         self.edits(cx, host).map(drop)
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        next_boot::unless_persistent(self.persist, &cx.common.name, host)
     }
 
     fn difference(

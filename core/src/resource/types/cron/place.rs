@@ -105,8 +105,8 @@ impl<'a> Place<'a> {
 
     fn announce(&self, host: &mut dyn Host) -> Result<()> {
         match &self.owner {
-            Some((folder, user)) => announce(folder, user, host),
-            None => Ok(()),
+            Some((folder, user)) if !host.is_offline() => announce(folder, user, host),
+            _ => Ok(()),
         }
     }
 }

@@ -40,6 +40,8 @@ properties! {
     ///             refreshonly: true
     ///             subscribe: ["file#/usr/local/share/ca-certificates/site.crt"]
     /// ```
+    ///
+    /// With `--root`, the command and its guards are programs of that system, and run inside it.
     pub struct Exec<T> {
         /// has no effect: with absent the command runs too. To skip it, use control
         ensure: Ensure = Ensure("present".into()),

@@ -12,7 +12,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::text_file::{Edits, TextFile};
-use crate::resource::system::{command, entries};
+use crate::resource::system::{command, entries, next_boot};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
 };
@@ -25,7 +25,8 @@ use kernel::{first_name, line_in};
 properties! {
     /// Loads a module of the kernel, now and at boot.
     ///
-    /// In a chroot, or without /proc and /sys, only the file for the next boot is written.
+    /// With `--root`, in a chroot, or without /proc and /sys, only the file for the next boot is
+    /// written. In the first two, `persist: false` does nothing.
     ///
     /// ```yaml
     ///     - module:
@@ -72,14 +73,13 @@ impl Resource for Module {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let is_loaded = kernel::has(&cx.common.name, cx.known, host)?;
+        let is_loaded = !host.is_offline() && kernel::has(&cx.common.name, cx.known, host)?;
         let wanted = self.ensure == Ensure::Present;
         let is_visible =
             host.stat_target("/proc/self")?.is_some() || host.stat_target("/sys/module")?.is_some();
-        let has_kernel = is_visible && !host.is_in_chroot();
         Ok(State {
             is_loaded,
-            live: is_loaded != wanted && (has_kernel || !self.persist),
+            live: is_loaded != wanted && (is_visible || !self.persist) && !host.is_in_chroot(),
             file: !self.edits(cx, host)?.is_empty(),
         })
     }
@@ -111,7 +111,7 @@ impl Resource for Module {
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
         if self.ensure == Ensure::Present || !self.persist {
-            return Vec::new();
+            return next_boot::unless_persistent(self.persist, &cx.common.name, host);
         }
         let lists = lists_with_module(cx.known.layout(host).packaged_modules, cx, host);
         let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));

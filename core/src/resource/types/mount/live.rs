@@ -27,8 +27,18 @@ pub(super) fn is_running(host: &dyn Host) -> Result<bool> {
     Ok(host.stat_target(MOUNTS)?.is_some() && !host.is_in_chroot())
 }
 
+/// Whether a directory that is made at a path now would be gone at the next boot of an offline
+/// system.
+pub(super) fn is_volatile(path: &str, host: &dyn Host) -> bool {
+    let tops = ["/dev/", "/proc/", "/run/", "/sys/"];
+    host.is_offline() && tops.iter().any(|top| path.starts_with(top))
+}
+
 /// The last mount at a path, which hides the others.
 pub(super) fn mounted_at(path: &str, known: &Known, host: &dyn Host) -> Result<Option<Entry>> {
+    if host.is_offline() {
+        return Ok(None);
+    }
     let parse = |table: &[u8]| {
         let mut mounts = NameMap::default();
         for mount in lines::split(table).filter_map(|line| Entry::parse(&lines::text(line))) {

@@ -42,9 +42,10 @@ properties! {
     /// system that it finds at the path. Do not mount in a directory that other users can write to:
     /// they could redirect the mount with a symlink, also at boot.
     ///
-    /// The mount point is made if it is missing. In a chroot, or without /proc, nothing is mounted
-    /// or unmounted. On OpenWrt a disk is also entered in `/etc/config/fstab`, which needs the
-    /// package block-mount; any other file system gets a command in `/etc/rc.local`.
+    /// The mount point is made if it is missing. With `--root`, in a chroot, or without /proc,
+    /// nothing is mounted or unmounted, and the device need not exist. On OpenWrt a disk is also
+    /// entered in `/etc/config/fstab`, which needs the package block-mount; any other file system
+    /// gets a command in `/etc/rc.local`.
     pub struct Mount {
         /// the wanted state
         ensure: Ensure = Ensure::Mounted,
@@ -146,7 +147,9 @@ impl Resource for Mount {
             (Ensure::Unmounted | Ensure::Absent, Some(_)) => Some(Live::Unmount),
             (Ensure::Unmounted | Ensure::Absent, None) | (Ensure::Present, _) => None,
         };
-        let needs_point = self.ensure != Ensure::Absent && wanted.fstype != "swap";
+        let needs_point = self.ensure != Ensure::Absent
+            && wanted.fstype != "swap"
+            && !live::is_volatile(&real, host);
         Ok(State {
             is_mounted: mounted.is_some(),
             live,

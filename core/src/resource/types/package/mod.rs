@@ -87,6 +87,10 @@ properties! {
     /// With `hold`, ccm itself still changes the version as `ensure` says. Without it, a hold is
     /// respected, except for apk, where a hold is just a version in /etc/apk/world. dnf 4 needs its
     /// versionlock plugin.
+    ///
+    /// With `--root`, the package manager of that system runs inside it. With apt, apk and opkg, a
+    /// package that is already as wanted also works on a system for another processor, except with
+    /// `latest` or `source`.
     pub struct Package {
         /// the wanted version
         ensure: Ensure,

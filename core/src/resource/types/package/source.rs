@@ -48,10 +48,17 @@ pub(super) fn version(
         Some(stat) if stat.kind != FileKind::Regular => return Err(fault("is not a file")),
         Some(_) => {}
     }
-    let read = describe
-        .iter()
-        .find_map(|pipeline| read(pipeline, path, host));
-    let (inside, version) = read.ok_or_else(|| fault("cannot be read as a package"))?;
+    let mut failure = fault("cannot be read as a package");
+    let read = describe.iter().find_map(|pipeline| {
+        read(pipeline, path, host).unwrap_or_else(|error| {
+            // The file may be fine, and the program for another processor.
+            if host.is_offline() {
+                failure = error;
+            }
+            None
+        })
+    });
+    let (inside, version) = read.ok_or(failure)?;
     if name.split(':').next() != Some(&inside) {
         return Err(fault(&format!("has package {inside}, not {name}")));
     }
@@ -70,12 +77,16 @@ pub(super) fn argument(path: &str) -> String {
 }
 
 /// The name and the version; `None` if the file has another format.
-fn read(pipeline: &str, path: &str, host: &dyn Host) -> Option<(String, String)> {
+fn read(pipeline: &str, path: &str, host: &dyn Host) -> Result<Option<(String, String)>> {
     let mut bytes = Vec::new();
     for line in pipeline.split(" | ") {
         let mut command = call::command(&call::words(line, &[&argument(path)], ""), host);
         command.input = bytes;
-        bytes = host.ask(&command).ok().filter(|it| it.code == 0)?.stdout;
+        let output = host.ask(&command)?;
+        if output.code != 0 {
+            return Ok(None);
+        }
+        bytes = output.stdout;
     }
     let text = String::from_utf8_lossy(&bytes);
     let field = |keys: [&str; 3]| {
@@ -84,5 +95,6 @@ fn read(pipeline: &str, path: &str, host: &dyn Host) -> Option<(String, String)>
             .find_map(|line| keys.iter().find_map(|key| line.strip_prefix(key)));
         Some(value?.trim().trim_matches(['"', '\'']).into())
     };
-    field(["Package:", "pkgname =", "  name:"]).zip(field(["Version:", "pkgver =", "  version:"]))
+    let name = field(["Package:", "pkgname =", "  name:"]);
+    Ok(name.zip(field(["Version:", "pkgver =", "  version:"])))
 }

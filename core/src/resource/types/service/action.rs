@@ -6,10 +6,11 @@ use alloc::vec::Vec;
 
 use super::all::Reported;
 use super::init::{Answer, Boots};
+use super::inits::systemd;
 use super::later::{self, Step};
 use super::state::{State, observe};
 use super::unit::Unit;
-use super::{Ensure, OnChange, Service, mark};
+use super::{Ensure, OnChange, Service, links, mark};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{Context, Done, Occasion};
@@ -130,7 +131,7 @@ pub(super) fn carry_out(
 ) -> Result<Done> {
     let (name, init) = (&cx.common.name, cx.provider);
     if action.mask == Some(false) {
-        Unit::find(name, init, host)?.mask(false, host)?;
+        change_mask(&Unit::find(name, init, host)?, false, host)?;
         // The mask has hidden whether the service is enabled.
         let seen = observe(wanted, name, init, Reported::default(), host)?;
         match decide(wanted, &seen, cx.occasion) {
@@ -152,15 +153,25 @@ pub(super) fn carry_out(
     let done = done?;
     enabled?;
     if action.mask == Some(true) {
-        unit.mask(true, host)?;
+        change_mask(&unit, true, host)?;
     }
     Ok(done)
+}
+
+fn change_mask(unit: &Unit, mask: bool, host: &mut dyn Host) -> Result<()> {
+    if host.is_offline() {
+        return systemd::mask(&unit.name, mask, host);
+    }
+    unit.mask(mask, host)
 }
 
 fn change_boot(unit: &Unit, boot: Option<Boot>, host: &mut dyn Host) -> Result<()> {
     let Some(boot) = boot else {
         return Ok(());
     };
+    if host.is_offline() {
+        return links::enable(unit, boot != Boot::Disable, host);
+    }
     if unit.init.rules.is_job(unit, host) {
         mark::keep(unit, host)?;
     }

@@ -5,7 +5,7 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
 
 use super::init::{Boots, Init, Report, SCRIPTS};
 use super::inits::{procd, systemd};
@@ -21,6 +21,8 @@ pub struct Known {
     /// The state of services by name.
     states: known::Memo<NameMap<Reported>>,
     pub(super) later: RefCell<Later>,
+    /// Whether the user was told that no service of this run is started.
+    pub(super) was_remarked: Cell<bool>,
 }
 
 /// What was reported of a service. `None` if it must be asked for alone.
@@ -58,7 +60,7 @@ pub(super) fn reported(
     known: &known::Known,
     host: &dyn Host,
 ) -> Reported {
-    let Some(overview) = &init.all else {
+    let Some(overview) = init.all.as_ref().filter(|_| !host.is_offline()) else {
         return Reported::default();
     };
     let read = || {

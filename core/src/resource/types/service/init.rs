@@ -16,6 +16,8 @@ use crate::resource::offer::Offer;
 pub struct Init {
     /// Its name and the programs that it needs.
     pub offer: Offer,
+    /// What `/sbin/init` may lead to on a system that boots with it.
+    pub(super) first_programs: &'static [&'static str],
     /// Starts, stops or restarts a service.
     pub(super) act: &'static str,
     /// Whether each service has a script in [`SCRIPTS`].
@@ -120,6 +122,8 @@ pub(super) struct Report {
 impl Report {
     /// The answer for a service that does not exist, if it must not run.
     pub(super) const MISSING: Self = Self::new("not found", Answer::No);
+    /// The answer for all services of a system that is not running.
+    pub(super) const OFFLINE: Self = Self::new("not booted", Answer::Unknown);
     /// The answer for a service whose process has ended without a stop.
     pub(super) const DEAD: Self = Self::new("dead", Answer::No);
     /// The answer for a service that has ended with an error.

@@ -6,16 +6,19 @@
 //! `state` observes and `action` decides and acts; `later` has what follows at the end of the run.
 //! `inits` has the init systems, in the terms of `init`. `unit` asks and changes one service, `all`
 //! asks about all of them at once. `script`, `process`, `mark` and `own` read files that answer what
-//! no command does, or what a command would take long for.
+//! no command does, or what a command would take long for. `links` enables services of a system
+//! that is not running.
 
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
+use crate::resource::system::next_boot;
 use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Resource};
 use crate::value::Text;
 
@@ -25,6 +28,7 @@ mod delta;
 mod init;
 mod inits;
 pub(crate) mod later;
+mod links;
 mod mark;
 mod own;
 mod process;
@@ -70,6 +74,12 @@ properties! {
     ///
     /// `on_change: reload` uses the `reload` of the unit or script, and fails without one; runit
     /// sends HUP. A change of the unit or script itself needs a restart.
+    ///
+    /// With `--root`, no service is started or stopped, and a refresh counts as done. `/sbin/init`
+    /// of that system decides the provider. ccm makes the links for `enable` and `mask` itself, so
+    /// the system may be for another processor. Its programs are only needed for a script of SysV
+    /// init that has no unit, for a `START` that the shell computes, and for a placeholder in
+    /// `[Install]` other than `%i`, `%j`, `%n`, `%N` and `%p`.
     pub struct Service {
         /// whether it runs now; left alone with `unmanaged`, or with only `enable: false`
         ensure: Option<Ensure>,
@@ -107,6 +117,10 @@ keywords! {
 impl Provider for Init {
     fn offer(&self) -> Offer {
         self.offer
+    }
+
+    fn is_for_next_boot(&self, host: &dyn Host) -> bool {
+        next_boot::first_program(host).is_some_and(|name| self.first_programs.contains(&&*name))
     }
 }
 
@@ -222,6 +236,14 @@ impl Resource for Service {
 
     fn remark(seen: &State) -> Option<String> {
         seen.remark()
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        let is_first = host.is_offline()
+            && self.ensure.is_some()
+            && !cx.known.services.was_remarked.replace(true);
+        let text = "this system is not running: services are only enabled and disabled";
+        Vec::from_iter(is_first.then(|| text.into()))
     }
 
     fn state_name(seen: &State) -> Text {

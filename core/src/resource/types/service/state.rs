@@ -8,7 +8,7 @@ use super::action::{Action, Boot, Verb, decide};
 use super::all::Reported;
 use super::init::{Answer, Init, Report};
 use super::unit::{POLL_INTERVAL, SETTLE_TIMEOUT, Unit, has_passed};
-use super::{Ensure, Service};
+use super::{Ensure, Service, links};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Occasion;
@@ -60,7 +60,7 @@ impl State {
                 "the service is not started, because a condition of its unit is not met".into(),
             );
         }
-        (self.runs.answer == Answer::Unknown).then(|| {
+        (self.runs.answer == Answer::Unknown && self.runs != Report::OFFLINE).then(|| {
             format!("{name} does not run here: services are only enabled and disabled, not started or stopped")
         })
     }
@@ -102,10 +102,18 @@ pub(super) fn observe(
         }
         _ => Ok(report),
     };
-    let boots = exists(init.rules.boots(&unit, reported.boots, host)?)?;
+    let boots = exists(if host.is_offline() {
+        links::boots(&unit, host)?
+    } else {
+        init.rules.boots(&unit, reported.boots, host)?
+    })?;
     // A new service is always tried, since a unit that it pulls in may meet its condition.
     unit.may_be_skipped = must_run && wanted.enable == Some(true) && boots.answer != Answer::No;
-    let runs = exists(unit.settled(reported.runs, host)?)?;
+    let runs = if host.is_offline() {
+        Report::OFFLINE
+    } else {
+        exists(unit.settled(reported.runs, host)?)?
+    };
     if boots.answer == Answer::Always && wanted.enable == Some(false) && wanted.mask != Some(true) {
         return Err(Error::invalid(format!(
             "service {name} is {} and cannot be disabled: leave `enable` out",
@@ -149,7 +157,7 @@ pub(super) fn verify(
         let Some(remaining) = decide(wanted, &state, Occasion::default()) else {
             return Ok(state);
         };
-        if has_passed(timeout, began, host) {
+        if host.is_offline() || has_passed(timeout, began, host) {
             return Err(not_reached(remaining, &state, name, host));
         }
         host.sleep(POLL_INTERVAL);

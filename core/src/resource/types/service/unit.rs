@@ -21,7 +21,7 @@ pub(super) struct Unit {
     /// Whether an unmet condition is a reason not to start it.
     pub(super) may_be_skipped: bool,
     /// The path of its script: `/etc/init.d/name`, or `/etc/init.d/S50name` on BusyBox systems.
-    script: String,
+    pub(super) script: String,
 }
 
 /// The time limit for a question.
@@ -131,7 +131,7 @@ impl Unit {
         // `rc-update -a del` also fails if the service is missing in one of the runlevels. So the
         // result decides.
         ended.or_else(|error| {
-            if self.boots(host)?.answer == wanted {
+            if self.boots(host).is_ok_and(|report| report.answer == wanted) {
                 Ok(())
             } else {
                 Err(error)

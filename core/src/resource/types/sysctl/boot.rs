@@ -11,6 +11,7 @@ use crate::host::Host;
 use crate::resource::Context;
 use crate::resource::property::Ensure;
 use crate::resource::system::entries::{self, Entries};
+use crate::resource::system::next_boot;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 
@@ -81,7 +82,8 @@ impl Parameter<'_> {
         let is_own = |path: &String| path == own || host.is_same_inode(path, own);
         let order = self.order(own);
         // systemd reads /etc/sysctl.conf only through a link in one of its folders.
-        let has_systemd = host.stat_target("/run/systemd/system")?.is_some();
+        let has_systemd = host.stat_target("/run/systemd/system")?.is_some()
+            || next_boot::first_program(host).is_some_and(|name| name == "systemd");
         let is_read = |path: &String| !has_systemd || path != "/etc/sysctl.conf";
         let Some(at) = order.iter().position(|path| is_read(path) && is_own(path)) else {
             self.boot

@@ -9,6 +9,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
+use crate::resource::system::next_boot;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
 };
@@ -19,7 +20,8 @@ mod boot;
 properties! {
     /// Sets a parameter of the kernel, now and at boot.
     ///
-    /// In a chroot, or without /proc, only the file for the next boot is written.
+    /// With `--root`, in a chroot, or without /proc, only the file for the next boot is written. In
+    /// the first two, `persist: false` does nothing.
     ///
     /// ```yaml
     ///     - sysctl:
@@ -81,12 +83,15 @@ impl Resource for Sysctl {
         let path = live_path(&cx.common.name);
         let live = live_value(&path, host);
         let file = !boot::plan(self, cx, host)?.edits.is_empty();
+        if host.is_in_chroot() {
+            return Ok((live, Wrong { live: false, file }));
+        }
         let differs = match &live {
             Some(live) => !is_shown_as(&self.spaced_value(), live),
             None if host.stat_target(&path)?.is_some() => file || !self.persist,
             None => true,
         };
-        let has_kernel = host.stat_target(PARAMETERS)?.is_some() && !host.is_in_chroot();
+        let has_kernel = host.stat_target(PARAMETERS)?.is_some();
         let is_live = self.ensure == Ensure::Present && (has_kernel || !self.persist);
         Ok((
             live,
@@ -141,7 +146,9 @@ impl Resource for Sysctl {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &Self::State, host: &dyn Host) -> Vec<String> {
-        boot::plan(self, cx, host).unwrap_or_default().warnings
+        let mut warnings = next_boot::unless_persistent(self.persist, &cx.common.name, host);
+        warnings.extend(boot::plan(self, cx, host).unwrap_or_default().warnings);
+        warnings
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, wrong: &Wrong, host: &dyn Host) -> Result<()> {
@@ -212,6 +219,9 @@ fn live_path(name: &str) -> String {
 
 /// The value in the running kernel; `None` if the parameter is missing or cannot be read.
 fn live_value(path: &str, host: &dyn Host) -> Option<String> {
+    if host.is_offline() {
+        return None;
+    }
     Some(spaced(&String::from_utf8_lossy(
         &host.read(path, 1 << 16).ok()?,
     )))

@@ -17,7 +17,8 @@ pub(super) mod runit;
 pub(super) mod systemd;
 mod sysv;
 
-/// The init systems. If several are installed, ccm uses the running one, or else the first.
+/// The init systems. If several are installed, ccm uses the running one, or else the first. For a
+/// system that is not running, `/sbin/init` decides.
 pub static INITS: [Init; 5] = [
     systemd::INIT,
     openrc::INIT,
@@ -89,4 +90,12 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         unit.enable(enable, host)
     }
+
+    /// As [`Rules::boots`], without a command. The default is right if that runs none.
+    fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
+        self.boots(unit, None, host)
+    }
+
+    /// As [`Rules::enable`], without a command where that is possible.
+    fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()>;
 }

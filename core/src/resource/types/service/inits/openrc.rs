@@ -1,6 +1,8 @@
 //! OpenRC: Alpine and Gentoo.
 
 use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::Rules;
 use crate::error::{Error, Result};
@@ -11,9 +13,9 @@ use crate::resource::types::service::init::Answer::{
     Crashed, Failing, Missing, No, Partly, Soon, Unknown, Yes,
 };
 use crate::resource::types::service::init::Sign::{Code, Holds};
-use crate::resource::types::service::init::{Boots, Init, Question, Report};
-use crate::resource::types::service::process;
+use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::{Unit, exists, text_of};
+use crate::resource::types::service::{links, process};
 
 pub(super) const INIT: Init = Init {
     offer: Offer {
@@ -21,6 +23,7 @@ pub(super) const INIT: Init = Init {
         needs: &["rc-service", "rc-update"],
         home: &["/run/openrc"],
     },
+    first_programs: &["openrc-init", "init", "busybox"],
     act: "rc-service <name> <verb>",
     has_scripts: false,
     runs: Question {
@@ -98,6 +101,26 @@ impl Rules for OpenRc {
         Ok(if is_enabled { ENABLED } else { report })
     }
 
+    fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
+        if !links::leads_somewhere(&format!("{SCRIPTS}/{}", unit.name), host) {
+            return Ok(links::NOT_FOUND);
+        }
+        let levels = linked_levels(&unit.name, host);
+        let report = in_levels(&levels.join(" "));
+        self.boots(unit, Some(report), host)
+    }
+
+    fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        let name = &unit.name;
+        if enable {
+            let link = format!("{RUNLEVELS}/default/{name}");
+            return links::make(&link, &format!("{SCRIPTS}/{name}"), host);
+        }
+        linked_levels(name, host)
+            .iter()
+            .try_for_each(|level| host.remove(&format!("{RUNLEVELS}/{level}/{name}")))
+    }
+
     fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
         child(unit, host).or_else(|| process::of_script(unit, host))
     }
@@ -129,14 +152,28 @@ fn supervised(unit: &Unit, key: &str, host: &dyn Host) -> Option<u32> {
 fn runlevels(name: &str, text: &str) -> Option<Report> {
     let mut rows = text.lines().filter_map(|line| line.split_once('|'));
     let (_, levels) = rows.find(|(service, _)| service.trim() == name)?;
+    Some(in_levels(levels))
+}
+
+/// The state of a service that is in these runlevels.
+fn in_levels(levels: &str) -> Report {
     let is_usual = levels
         .split_whitespace()
         .any(|level| USUAL.contains(&level));
-    Some(if is_usual {
+    if is_usual {
         ENABLED
+    } else if levels.is_empty() {
+        Report::new("disabled", No)
     } else {
         Report::new("in another runlevel", Partly)
-    })
+    }
+}
+
+/// The runlevels that have a link to a service.
+fn linked_levels(name: &str, host: &dyn Host) -> Vec<String> {
+    let mut levels = host.list(RUNLEVELS).unwrap_or_default();
+    levels.retain(|level| exists(&format!("{RUNLEVELS}/{level}/{name}"), host));
+    levels
 }
 
 /// Whether a service is in the runlevel that this machine has booted, or in one stacked on it.

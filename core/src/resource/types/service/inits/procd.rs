@@ -17,6 +17,7 @@ use crate::resource::types::service::init::Answer::{
 };
 use crate::resource::types::service::init::Sign::{Code, Holds};
 use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::links::make;
 use crate::resource::types::service::script::Script;
 use crate::resource::types::service::unit::{Unit, order};
 use crate::resource::types::service::{mark, process};
@@ -29,6 +30,7 @@ pub(super) const INIT: Init = Init {
         needs: &["/sbin/procd", "ubus"],
         home: &[],
     },
+    first_programs: &["init", "procd"],
     act: "<script> <verb>",
     has_scripts: true,
     runs: Question {
@@ -86,6 +88,31 @@ impl Rules for Procd {
             }
             _ => Report::linked(!links.is_empty()),
         })
+    }
+
+    fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        let mut wanted = Vec::new();
+        if enable {
+            let script = unit.read_script(host);
+            for (letter, key) in [('S', "START"), ('K', "STOP")] {
+                match script.value(key).unwrap_or_default() {
+                    "" => {}
+                    // Only the shell can compute it.
+                    order if order.parse::<u32>().is_err() => return self.enable(unit, true, host),
+                    order => wanted.push(format!("{letter}{order}{}", unit.name)),
+                }
+            }
+            if wanted.is_empty() {
+                return self.enable(unit, true, host);
+            }
+        }
+        let target = format!("../init.d/{}", path::name(&unit.script));
+        for link in &wanted {
+            make(&format!("{LINKS}/{link}"), &target, host)?;
+        }
+        let old = [links(unit, 'S', host), links(unit, 'K', host)].concat();
+        let mut left = old.iter().filter(|link| !wanted.contains(link));
+        left.try_for_each(|link| host.remove(&format!("{LINKS}/{link}")))
     }
 
     fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {

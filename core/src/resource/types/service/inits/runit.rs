@@ -16,7 +16,7 @@ use crate::resource::types::service::init::Answer::{
 use crate::resource::types::service::init::Sign::{Holds, Word};
 use crate::resource::types::service::init::{Boots, Init, Question, Report};
 use crate::resource::types::service::unit::{POLL_INTERVAL, Unit, has_passed, text_of};
-use crate::resource::types::service::{own, process};
+use crate::resource::types::service::{links, own, process};
 use crate::resource::{Done, Offer};
 
 pub(super) const INIT: Init = Init {
@@ -25,6 +25,7 @@ pub(super) const INIT: Init = Init {
         needs: &["sv"],
         home: &["/run/runit"],
     },
+    first_programs: &["runit-init", "runit"],
     act: "sv <verb> <name>",
     has_scripts: false,
     runs: Question {
@@ -84,6 +85,23 @@ impl Rules for Runit {
         } else {
             report
         })
+    }
+
+    fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
+        let places = [format!("{SERVICES}/{}", unit.name), link(unit, host)?];
+        if !places.iter().any(|it| links::leads_somewhere(it, host)) {
+            return Ok(links::NOT_FOUND);
+        }
+        self.boots(unit, None, host)
+    }
+
+    fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        let link = link(unit, host)?;
+        if enable && host.stat(&link)?.is_none() {
+            links::make(&link, &format!("{SERVICES}/{}", unit.name), host)?;
+        }
+        // With the link in place, this only creates or removes the file `down`.
+        self.enable(unit, enable, host)
     }
 
     fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {

@@ -5,12 +5,12 @@ use alloc::string::String;
 
 use super::Rules;
 use crate::error::{Error, Result};
-use crate::host::{Host, Output};
+use crate::host::{Attributes, Content, FileKind, Host, Output};
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
-use crate::resource::types::service::unit::Unit;
+use crate::resource::types::service::unit::{Unit, order};
 use crate::resource::types::service::{mark, process};
 use crate::resource::{Done, Offer};
 
@@ -20,6 +20,7 @@ pub(super) const INIT: Init = Init {
         needs: &["/etc/init.d/rcS"],
         home: &["/run/initctl"],
     },
+    first_programs: &["init", "busybox"],
     act: "<script> <verb>",
     has_scripts: true,
     runs: Question {
@@ -35,19 +36,22 @@ pub(super) const INIT: Init = Init {
     // Most states are read from pid files.
     all: None,
     explain: None,
-    boots: Boots::Linked(&[
-        "/etc/rcS.d",
-        "/etc/rc2.d",
-        "/etc/rc3.d",
-        "/etc/rc4.d",
-        "/etc/rc5.d",
-    ]),
+    boots: Boots::Linked(&RUNLEVELS),
     // The first command creates missing links, the second turns stop links into start links.
     enable: &["update-rc.d <name> defaults", "update-rc.d <name> enable"],
     disable: &["update-rc.d <name> disable"],
     mask: None,
     rules: &SysV,
 };
+
+/// The directories with the links that a boot may follow.
+const RUNLEVELS: [&str; 5] = [
+    "/etc/rcS.d",
+    "/etc/rc2.d",
+    "/etc/rc3.d",
+    "/etc/rc4.d",
+    "/etc/rc5.d",
+];
 
 #[derive(Debug)]
 struct SysV;
@@ -93,16 +97,49 @@ impl Rules for SysV {
     }
 
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
-        let Some(entry) = unit.numbered_script() else {
+        match renamed(unit, enable) {
+            Some(path) => unit.run(&format!("mv <script> {path}"), host),
+            None => unit.enable(enable, host),
+        }
+    }
+
+    /// Only `update-rc.d` can order scripts by their dependencies.
+    fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        let (Some(path), Some(old)) = (renamed(unit, enable), host.stat(&unit.script)?) else {
             return unit.enable(enable, host);
         };
-        // BusyBox starts all scripts whose names begin with an S.
-        let letter = if enable { 'S' } else { 'K' };
-        unit.run(
-            &format!("mv <script> {SCRIPTS}/{letter}{}", &entry[1..]),
-            host,
-        )
+        if path == unit.script {
+            return Ok(());
+        }
+        if old.kind == FileKind::Symlink {
+            host.make_link(&path, &host.read_link(&unit.script)?)?;
+        } else {
+            let attributes = Attributes {
+                uid: Some(old.uid),
+                gid: Some(old.gid),
+                mode: Some(old.mode),
+            };
+            host.write(&path, Content::CopyOf(&unit.script), &attributes)?;
+        }
+        host.remove(&unit.script)
     }
+}
+
+/// The new path of a script such as `S50name`. BusyBox starts all whose names begin with an S.
+fn renamed(unit: &Unit, enable: bool) -> Option<String> {
+    let letter = if enable { 'S' } else { 'K' };
+    Some(format!(
+        "{SCRIPTS}/{letter}{}",
+        &unit.numbered_script()?[1..]
+    ))
+}
+
+/// Whether a runlevel starts a script.
+pub(super) fn is_linked(script: &str, host: &dyn Host) -> bool {
+    let mut links = RUNLEVELS
+        .iter()
+        .flat_map(|folder| host.list(folder).unwrap_or_default());
+    links.any(|link| order(&link, script) == Some('S'))
 }
 
 /// Whether a `reload` that has succeeded was understood by the script.

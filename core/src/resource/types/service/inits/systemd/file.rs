@@ -72,6 +72,36 @@ impl UnitFile {
             .collect()
     }
 
+    /// The name under which the unit is enabled: a template gets its `DefaultInstance`.
+    pub(super) fn default_name(&self) -> String {
+        let instance = self.words("[Install]DefaultInstance");
+        let instance = format!("@{}.", instance.first().unwrap_or(&""));
+        self.name.replace("@.", &instance)
+    }
+
+    /// The names of units in a setting. Placeholders for parts of the unit's own name are replaced;
+    /// others, such as `%H`, stay.
+    pub(super) fn names(&self, key: &str) -> Vec<String> {
+        let name = self.default_name();
+        let stem = name.rsplit_once('.').map_or("", |(stem, _)| stem);
+        let (prefix, instance) = stem.split_once('@').unwrap_or((stem, ""));
+        let last = prefix.rsplit('-').next().unwrap_or_default();
+        let values = [
+            ("%n", &*name),
+            ("%N", stem),
+            ("%p", prefix),
+            ("%i", instance),
+            ("%j", last),
+        ];
+        let expand = |word: &str| {
+            let word = word.trim_matches(['"', '\'']).to_string();
+            values
+                .iter()
+                .fold(word, |word, (sign, value)| word.replace(sign, value))
+        };
+        self.words(key).into_iter().map(expand).collect()
+    }
+
     /// Whether the unit is inactive again after a successful start.
     pub(super) fn is_job(&self) -> bool {
         let last = |key| self.words(key).first().unwrap_or(&"").to_ascii_lowercase();
@@ -109,7 +139,7 @@ pub(in crate::resource::types::service) fn is_unit_path(path: &str) -> bool {
 }
 
 /// `tty1` of `getty@tty1.service`.
-fn instance(name: &str) -> Option<&str> {
+pub(super) fn instance(name: &str) -> Option<&str> {
     Some(name.split_once('@')?.1.rsplit_once('.')?.0)
 }
 

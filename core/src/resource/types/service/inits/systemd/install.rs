@@ -15,7 +15,7 @@ use crate::resource::types::service::init::Answer;
 use crate::resource::types::service::unit::{Unit, exists};
 
 /// The keys of the section, each with the ending of the folder in which it creates links.
-const KEYS: [(&str, &str); 3] = [
+pub(super) const KEYS: [(&str, &str); 3] = [
     ("[Install]WantedBy", "wants"),
     ("[Install]RequiredBy", "requires"),
     ("[Install]UpheldBy", "upholds"),
@@ -93,14 +93,8 @@ fn links(file: &UnitFile) -> Vec<Link> {
 
 /// The links of a unit and of those in its `Also`.
 fn links_with_others(file: &UnitFile, host: &dyn Host) -> Vec<Link> {
-    let stem = file.name.rsplit_once('.').map_or("", |(stem, _)| stem);
-    let (prefix, instance) = stem.split_once('@').unwrap_or((stem, ""));
     let mut all = links(file);
-    for other in file.words("[Install]Also") {
-        let other = other
-            .replace("%N", stem)
-            .replace("%p", prefix)
-            .replace("%i", instance);
+    for other in file.names("[Install]Also") {
         all.extend(links(&UnitFile::read(&other, host)));
     }
     all

@@ -1,7 +1,8 @@
 //! systemd.
 //!
 //! `file` reads unit files, `install` compares them with the links that enable units, and `order`
-//! finds out whether a start would wait for this run.
+//! finds out whether a start would wait for this run. `links` does the work of `systemctl` for a
+//! system that is not running.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -23,10 +24,12 @@ use crate::resource::{Done, Offer};
 
 mod file;
 mod install;
+mod links;
 mod order;
 
 use file::UnitFile;
 pub(in crate::resource::types::service) use file::{is_template, is_unit_path};
+pub(in crate::resource::types::service) use links::mask;
 
 pub(super) const INIT: Init = Init {
     offer: Offer {
@@ -34,6 +37,7 @@ pub(super) const INIT: Init = Init {
         needs: &["systemctl"],
         home: &["/run/systemd/system"],
     },
+    first_programs: &["systemd"],
     act: "systemctl <verb> --system <name>",
     has_scripts: false,
     runs: Question {
@@ -127,6 +131,18 @@ impl Rules for Systemd {
         Ok(Report::new(report.word, answer.unwrap_or(report.answer)))
     }
 
+    fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
+        self.boots(unit, boots_named(links::word(&unit.name, host)), host)
+    }
+
+    fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        if enable {
+            links::enable(unit, host)
+        } else {
+            links::disable(unit, host)
+        }
+    }
+
     fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
         UnitFile::read(&unit.name, host).is_job()
     }
@@ -199,15 +215,20 @@ pub(in crate::resource::types::service) fn reported(shown: &str) -> Reported {
     if value(shown, "LoadState") != "loaded" || value(shown, "NeedDaemonReload") != "no" {
         return Reported::default();
     }
-    let boots = match &INIT.boots {
-        Boots::Asked(question) => question.named(value(shown, "UnitFileState")),
-        Boots::Linked(_) | Boots::Watched => None,
-    };
+    let boots = boots_named(value(shown, "UnitFileState"));
     let runs = match INIT.runs.named(value(shown, "ActiveState")) {
         Some(INACTIVE) if has_succeeded(shown) => Some(ENDED),
         runs => runs,
     };
     Reported { runs, boots }
+}
+
+/// The meaning of a word of `is-enabled`.
+fn boots_named(word: &str) -> Option<Report> {
+    match &INIT.boots {
+        Boots::Asked(question) => question.named(word),
+        Boots::Linked(_) | Boots::Watched => None,
+    }
 }
 
 /// Tells a stopped unit from a job that has run, and from a unit that systemd would skip.

@@ -1,0 +1,28 @@
+//! What several types need to prepare a system that is not running.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::real_path;
+use crate::host::Host;
+use crate::text::path;
+
+/// The file name of the program that an offline system starts first, such as `systemd` or
+/// `busybox`. `None` if it has none, or if the system runs and so has better signs in `/run`.
+pub(crate) fn first_program(host: &dyn Host) -> Option<String> {
+    if !host.is_offline() {
+        return None;
+    }
+    let program = real_path::of("/sbin/init", host).ok()?;
+    host.stat(&program).ok()??;
+    Some(path::name(&program).into())
+}
+
+/// The warning about a resource that is only for the running kernel, if that belongs to another
+/// system.
+pub(crate) fn unless_persistent(persist: bool, name: &str, host: &dyn Host) -> Vec<String> {
+    let warning =
+        || format!("{name} is left out: it has `persist: false`, and this system is not running");
+    Vec::from_iter((!persist && host.is_in_chroot()).then(warning))
+}

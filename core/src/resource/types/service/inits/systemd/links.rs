@@ -1,0 +1,244 @@
+//! Does what `systemctl is-enabled`, `enable`, `disable`, `mask` and `unmask` do, with files only.
+//! See "\[Install\] Section Options" in systemd.unit(5).
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::file::{self, LOCAL, UNITS, UnitFile};
+use super::install::{self, KEYS};
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Host};
+use crate::resource::system::real_path;
+use crate::resource::types::service::init::SCRIPTS;
+use crate::resource::types::service::inits::sysv;
+use crate::resource::types::service::links::{leads_somewhere, make};
+use crate::resource::types::service::unit::{Unit, exists};
+use crate::text::path;
+
+/// The target of a mask.
+const NULL: &str = "/dev/null";
+const ALIAS: &str = "[Install]Alias";
+const ALSO: &str = "[Install]Also";
+
+/// The word that `systemctl is-enabled` prints for a unit that is not an alias.
+pub(super) fn word(name: &str, host: &dyn Host) -> &'static str {
+    let file = UnitFile::read(name, host);
+    let Some(path) = file_path(&file.name, host) else {
+        return match script(&file.name, host) {
+            Some(script) if sysv::is_linked(script, host) => "enabled",
+            Some(_) => "disabled",
+            None => "not-found",
+        };
+    };
+    if is_mask(&path, host) {
+        return "masked";
+    }
+    let (links, aliases) = (links_to(&file, LOCAL, host), aliases(&file));
+    let default = file.default_name();
+    let has_known_name = |link: &String| {
+        let name = path::name(link);
+        name == file.name || name == default || aliases.iter().any(|alias| alias == name)
+    };
+    let is_instance = file::instance(&file.name).is_some_and(|it| !it.is_empty());
+    // Links of the vendor only count for an instance.
+    let has_link_in = |units: &&str| !links_to(&file, units, host).is_empty();
+    let has = |key| !file.words(key).is_empty();
+    if links.iter().any(has_known_name) {
+        "enabled"
+    } else if is_instance && UNITS.iter().any(has_link_in) {
+        "static"
+    } else if !file::is_unit_path(&path) {
+        "linked"
+    } else if !links.is_empty() {
+        "indirect"
+    } else if has(ALIAS) || KEYS.iter().any(|(key, _)| has(key)) {
+        "disabled"
+    } else if has(ALSO) {
+        "indirect"
+    } else {
+        "static"
+    }
+}
+
+/// Makes the links that a unit and those in its `Also` ask for.
+///
+/// # Errors
+/// When the unit is masked, or another unit has one of its aliases. Nothing is written then.
+pub(super) fn enable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
+    let name = file::full_name(&unit.name);
+    let files = match file_path(&name, host) {
+        Some(path) if is_mask(&path, host) => {
+            let text = format!("{name} is masked and cannot be enabled: add `mask: false`");
+            return Err(Error::invalid(text).about("enable"));
+        }
+        Some(_) => with_others(&name, host),
+        None => None,
+    };
+    let Some(files) = files else {
+        return unit.enable(true, host);
+    };
+    let mut links = Vec::new();
+    for (file, target) in &files {
+        for link in wanted(file)? {
+            let real = real_path::of(&link, host)?;
+            if !exists(&real, host) {
+                links.push((link, target));
+            } else if path::name(&real) != path::name(target) && path::parent(&link) == LOCAL {
+                let text = format!("{} cannot be enabled: {link} exists already", file.name);
+                return Err(Error::invalid(text).about("enable"));
+            }
+        }
+    }
+    links
+        .iter()
+        .try_for_each(|(link, target)| make(link, target, host))
+}
+
+/// Removes all links to a unit and to those in its `Also`. A unit file that is a link stays.
+pub(super) fn disable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
+    let Some(files) = with_others(&file::full_name(&unit.name), host).filter(|it| !it.is_empty())
+    else {
+        return install::disable(unit, host);
+    };
+    for (file, _) in &files {
+        for link in links_to(file, LOCAL, host) {
+            host.remove(&link)?;
+            let folder = path::parent(&link);
+            if folder != LOCAL && host.list(&folder)?.is_empty() {
+                host.remove_directory(&folder, false)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Makes or removes the mask of a unit.
+///
+/// # Errors
+/// When the file of the unit is in the place of the mask.
+pub(in crate::resource::types::service) fn mask(
+    name: &str,
+    mask: bool,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let link = format!("{LOCAL}/{}", file::full_name(name));
+    match (mask, is_mask(&real_path::of(&link, host)?, host)) {
+        (true, false) if leads_somewhere(&link, host) => {
+            let text = format!("{name} cannot be masked: {link} exists already");
+            Err(Error::invalid(text).about("mask"))
+        }
+        (true, false) => make(&link, NULL, host),
+        (false, true) => host.remove(&link),
+        (true, true) | (false, false) => Ok(()),
+    }
+}
+
+/// The path of the file of a unit. If that is a link, its target.
+fn file_path(name: &str, host: &dyn Host) -> Option<String> {
+    let mut found = file::find(name, host)?;
+    if host.read_link(&found).is_ok() {
+        found = real_path::of(&found, host).ok()?;
+    }
+    (found == NULL || exists(&found, host)).then_some(found)
+}
+
+/// An empty file masks a unit too.
+fn is_mask(real: &str, host: &dyn Host) -> bool {
+    real == NULL
+        || matches!(host.stat(real), Ok(Some(it)) if it.kind == FileKind::Regular && it.size == 0)
+}
+
+/// The name of the SysV script from which systemd generates a unit at boot.
+fn script<'a>(name: &'a str, host: &dyn Host) -> Option<&'a str> {
+    let script = name.strip_suffix(".service")?;
+    leads_somewhere(&format!("{SCRIPTS}/{script}"), host).then_some(script)
+}
+
+/// A unit and all that its `Also` leads to, with the paths of their files. Missing and masked units
+/// are left out. `None` if a section has a name that only systemctl can judge.
+fn with_others(name: &str, host: &dyn Host) -> Option<Vec<(UnitFile, String)>> {
+    let mut files: Vec<(UnitFile, String)> = Vec::new();
+    let mut left = Vec::from([String::from(name)]);
+    while let Some(name) = left.pop() {
+        let name = file::aliased(&name, host).unwrap_or(name);
+        let is_new = files.iter().all(|(file, _)| file.name != name);
+        let Some(path) = file_path(&name, host).filter(|it| is_new && !is_mask(it, host)) else {
+            continue;
+        };
+        let file = UnitFile::read(&name, host);
+        let keys = KEYS.iter().map(|(key, _)| *key).chain([ALIAS, ALSO]);
+        let mut names = keys
+            .flat_map(|key| file.names(key))
+            .chain([file.default_name()]);
+        if names.any(|name| name.contains(['%', '/']) || name != file::full_name(&name)) {
+            return None;
+        }
+        // `Also=a-%N.service` in a template could go on for ever.
+        if files.len() == MAX_UNITS {
+            return None;
+        }
+        left.extend(file.names(ALSO));
+        files.push((file, path));
+    }
+    Some(files)
+}
+
+/// The paths of the links that a unit asks for.
+fn wanted(file: &UnitFile) -> Result<Vec<String>> {
+    let mut links = aliases(file);
+    let name = file.default_name();
+    for (key, kind) in KEYS {
+        for target in file.names(key) {
+            if file::is_template(&name) && !target.contains('@') {
+                let text = format!("{name} is a template: enable an instance of it");
+                return Err(Error::invalid(text).about("enable"));
+            }
+            links.push(format!("{target}.{kind}/{name}"));
+        }
+    }
+    Ok(links.iter().map(|link| format!("{LOCAL}/{link}")).collect())
+}
+
+/// The other names that a unit asks for. Those of an instance have that instance too.
+fn aliases(file: &UnitFile) -> Vec<String> {
+    let instance = format!("@{}.", file::instance(&file.name).unwrap_or_default());
+    let mut names = file.names(ALIAS);
+    for name in &mut names {
+        *name = name.replace("@.", &instance);
+    }
+    names.retain(|name| *name != file.name);
+    names
+}
+
+/// The paths of the links in a directory of units that pull a unit in or give it another name. For
+/// a template, those of all instances.
+fn links_to(file: &UnitFile, units: &str, host: &dyn Host) -> Vec<String> {
+    let (template, aliases) = (file::template(&file.name), aliases(file));
+    let leads_there = |link: &str| {
+        let target = host.read_link(link).unwrap_or_default();
+        let target = path::name(&target);
+        target == file.name
+            || template.as_deref() == Some(target)
+                && aliases.iter().any(|it| it == path::name(link))
+    };
+    let mut links = Vec::new();
+    for entry in host.list(units).unwrap_or_default() {
+        let path = format!("{units}/{entry}");
+        if !KEYS.iter().any(|(_, kind)| entry.ends_with(kind)) {
+            links.extend((entry != file.name && leads_there(&path)).then_some(path));
+            continue;
+        }
+        for name in host.list(&path).unwrap_or_default() {
+            let link = format!("{path}/{name}");
+            let is_named = name == file.name || file::template(&name).as_ref() == Some(&file.name);
+            if leads_there(&link) || is_named && host.read_link(&link).is_ok() {
+                links.push(link);
+            }
+        }
+    }
+    links
+}
+
+/// The most units that are enabled together.
+const MAX_UNITS: usize = 256;
