@@ -32,6 +32,9 @@ fn open_streams() {
 
 fn main() -> ExitCode {
     fault::explain_panics();
+    if ccm_platform::root::serve_as_first_process() {
+        return ExitCode::SUCCESS;
+    }
     let mut console = Console::new(Verbosity::default());
     let code = serve(&mut console);
     ExitCode::from(if console.finish() {

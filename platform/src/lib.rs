@@ -15,6 +15,7 @@
 //!   months; [`cache`] keeps what it has from other machines.
 //! - [`trusted`] reads files that no user named: keys, the policy, `.env`. [`state`] keeps files
 //!   between runs.
+//! - [`root`] makes a mounted disk the root of a run.
 //! - `open` opens files that another user may have put there.
 //!
 //! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
@@ -37,6 +38,7 @@ mod net;
 mod open;
 mod os;
 mod process;
+pub mod root;
 pub mod source;
 pub mod state;
 pub mod supervisor;

@@ -19,7 +19,7 @@ use nix::unistd::{AccessFlags, access, geteuid, getpid, getppid};
 use rustix::fs::{FlockOperation, flock};
 
 use crate::os::errno::refusal;
-use crate::{Linux, environment};
+use crate::{Linux, environment, root};
 
 /// The result of [`acquire`].
 pub enum RunLock {
@@ -57,6 +57,10 @@ pub fn run_directory() -> Option<String> {
 /// [`Cause::TimedOut`] if the lock is still held then; [`Cause::Stopped`] if this process is asked
 /// to stop while it waits.
 pub fn acquire(machine: &Linux, directory: Option<&str>, wait: Duration) -> Result<RunLock> {
+    // Each run with `--root` has a run directory of its own. They share the disk.
+    if root::is_entered() {
+        return wait_for(machine, File::open("/"), "/".to_owned(), wait);
+    }
     let Some(directory) = directory else {
         return Ok(RunLock::Unavailable("no run directory is known".to_owned()));
     };
@@ -69,7 +73,16 @@ pub fn acquire(machine: &Linux, directory: Option<&str>, wait: Duration) -> Resu
 /// # Errors
 /// As [`acquire`].
 pub fn acquire_file(machine: &Linux, path: String, wait: Duration) -> Result<RunLock> {
-    let mut file = match open(&path) {
+    wait_for(machine, open(&path), path, wait)
+}
+
+fn wait_for(
+    machine: &Linux,
+    file: std::io::Result<File>,
+    path: String,
+    wait: Duration,
+) -> Result<RunLock> {
+    let mut file = match file {
         Ok(file) => file,
         Err(error) => return Ok(RunLock::Unavailable(format!("open {path}: {error}"))),
     };

@@ -42,6 +42,15 @@ macro_rules! apply_command {
         }
 
         impl $name {
+            /// The directory of `--root`.
+            pub(super) fn root(&self) -> ccm_core::Result<Option<&str>> {
+                if self.root.is_some() && self.monitor_only {
+                    let text = "--root and --monitor-only cannot be used together";
+                    return Err(ccm_core::Error::invalid(text));
+                }
+                Ok(self.root.as_deref())
+            }
+
             fn request(&self) -> $crate::command::apply::Request {
                 $crate::command::apply::Request {
                     options: $crate::run::options::Options {

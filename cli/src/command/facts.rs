@@ -16,6 +16,9 @@ pub(crate) struct Facts {
     /// print YAML in place of JSON
     #[argh(switch)]
     yaml: bool,
+    /// describe the system that is mounted at DIR, not the running one
+    #[argh(option, arg_name = "DIR")]
+    pub(super) root: Option<String>,
     /// a path, such as host.info.os
     #[argh(positional)]
     query: Option<String>,

@@ -24,6 +24,7 @@ use ccm_core::Result;
 use ccm_platform::environment::{CCM_CLIENT_CERT, CCM_CLIENT_KEY};
 
 use crate::console::logger::{Console, Level, Verbosity};
+use crate::run;
 
 /// Brings this machine to the state that a manifest describes.
 #[derive(FromArgs, ArgsInfo)]
@@ -55,6 +56,26 @@ enum Command {
     Status(status::Status),
 }
 
+impl Command {
+    /// The directory of `--root`.
+    fn root(&self) -> Result<Option<&str>> {
+        match self {
+            Self::Apply(apply) => apply.root(),
+            Self::Mesh(mesh) => mesh.root(),
+            Self::Ensure(ensure) => Ok(ensure.root.as_deref()),
+            Self::Facts(facts) => Ok(facts.root.as_deref()),
+            Self::Status(status) => Ok(status.root.as_deref()),
+            Self::Agent(_)
+            | Self::Bundle(_)
+            | Self::Check(_)
+            | Self::Hiera(_)
+            | Self::Session(_) => Ok(None),
+            #[cfg(feature = "nats")]
+            Self::Registration(_) => Ok(None),
+        }
+    }
+}
+
 impl Ccm {
     /// The lowest levels that the two logs show.
     pub(crate) fn verbosity(&self) -> Verbosity {
@@ -74,6 +95,11 @@ impl Ccm {
     /// # Errors
     /// If nothing could be run.
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        if let Some(directory) = self.command.root()?
+            && let Some(code) = run::root::enter(directory, console)?
+        {
+            return Ok(code);
+        }
         if !matches!(&self.command, Command::Agent(agent) if agent.is_worker()) {
             warn_of_half_identity(console);
         }

@@ -15,7 +15,7 @@ use ccm_core::value::Value;
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result};
 use ccm_platform::bundle::{Seal, Trust};
-use ccm_platform::{Linux, state, trusted};
+use ccm_platform::{Linux, root, state, trusted};
 
 use super::environment;
 use crate::console::logger::Console;
@@ -40,7 +40,7 @@ impl Guard {
     pub(crate) fn new(key: Option<String>, allow_rollback: bool) -> Result<Self> {
         let mut required = key.is_some();
         for directory in trusted::directories() {
-            required |= policy(&directory)?;
+            required |= root::outside(|| policy(&directory))?;
         }
         Ok(Self {
             trust: Trust { required, key },

@@ -7,6 +7,7 @@ use ccm_core::span::Source;
 use ccm_core::value::{Map, Text, Value, json, merge};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
+use ccm_platform::root::outside;
 use ccm_platform::source::{self, dotenv};
 use ccm_platform::{Linux, facts};
 
@@ -20,8 +21,8 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
     let known = options.gathered.clone();
     let mut facts = known.unwrap_or_else(|| gathered(console));
     if let Some(file) = &options.facts {
-        let given = read(console, file, || map(file, host))?;
-        if source::is_private(file) {
+        let given = read(console, file, || outside(|| map(file, host)))?;
+        if outside(|| Ok(source::is_private(file)))? {
             console.private.add(&given);
         }
         facts = merge::deep_maps(facts, given);

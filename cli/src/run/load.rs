@@ -10,7 +10,7 @@ use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Kept;
 use ccm_platform::unpack::Unpacked;
-use ccm_platform::{Linux, source};
+use ccm_platform::{Linux, root, source};
 
 use super::environment::absolute;
 use super::guard::Guard;
@@ -63,13 +63,17 @@ impl Loader {
                 .iter()
                 .any(|tree| below(&folder(tree)));
         let trust = self.guard.trust(in_bundle);
-        let loaded = read(console, &reference, || {
-            source::load(host, &reference, &trust)
-        })?;
+        // Only the manifest of the command line has no directory above it.
+        let load = if directory.is_empty() {
+            source::load_named
+        } else {
+            source::load
+        };
+        let loaded = read(console, &reference, || load(host, &reference, &trust))?;
         let identity = if has_scheme(&reference) {
             reference
         } else {
-            absolute(&reference)?
+            root::outside(|| absolute(&reference))?
         };
         if let Some(seal) = &loaded.seal {
             self.guard.check_machine(seal)?;

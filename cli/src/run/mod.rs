@@ -9,6 +9,7 @@ mod lock;
 pub(crate) mod options;
 pub(crate) mod register;
 pub(crate) mod report;
+pub(crate) mod root;
 mod table;
 pub(crate) mod trace;
 
@@ -22,6 +23,7 @@ use ccm_core::manifest::{Document, Inputs, Manifest, Unknown};
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::RunLock;
+use ccm_platform::root::outside;
 use ccm_platform::{Linux, state, trusted};
 
 use self::load::Loader;
@@ -94,8 +96,10 @@ impl<'a> Setup<'a> {
     fn run(&self, identity: &str) -> Result<Run> {
         let options = &self.options;
         let facts = inputs::facts(options, &self.host, self.console)?;
-        let environ = inputs::environ(options.read_env, self.console)?;
-        let overlay = inputs::overlay(&options.hiera, &facts, &environ, &self.host, self.console)?;
+        let environ = outside(|| inputs::environ(options.read_env, self.console))?;
+        let data = &options.hiera;
+        let overlay =
+            outside(|| inputs::overlay(data, &facts, &environ, &self.host, self.console))?;
         for warning in overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
         }
@@ -208,7 +212,8 @@ impl<'a> Setup<'a> {
         let session = match store {
             None => Session::memory(&self.host),
             Some(path) => {
-                let (session, warnings) = Session::open(path, &self.host)?;
+                let path = ccm_platform::root::share_session(path)?;
+                let (session, warnings) = Session::open(&path, &self.host)?;
                 session.check_writable(&mut self.host)?;
                 for warning in &warnings {
                     problem::warn(self.console, warning);
@@ -218,7 +223,7 @@ impl<'a> Setup<'a> {
         };
         let loaded = Loaded {
             source: Source::internal(manifest),
-            directory: String::new(),
+            directory: ccm_platform::root::share_directory("")?,
             unpacked: false,
             identity: String::new(),
             digest: None,
@@ -308,6 +313,9 @@ impl<'a> Setup<'a> {
         engine::apply(plan, run, &mut stage);
         let summary = session.finish(&self.host);
         if run.mode.changes() {
+            if self.host.is_offline() && summary.changed + summary.failed > 0 {
+                root::request_labels(&mut self.host, console);
+            }
             // Without a state directory, the next run only downloads more.
             let _stored = self.host.remember_servers();
             if let Err(error) = state::keep_over_upgrades(&mut self.host) {

@@ -110,6 +110,9 @@ macro_rules! run_command {
             /// the NATS context (NATS_CONTEXT, or CCM)
             #[argh(option, arg_name = "NAME")]
             context: Option<String>,
+            /// work on the system that is mounted at DIR, not on the running one
+            #[argh(option, arg_name = "DIR")]
+            pub(super) root: Option<String>,
             $($own)*
         }
 

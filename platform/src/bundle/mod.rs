@@ -66,6 +66,10 @@ impl Trust {
     /// # Errors
     /// If a key cannot be read or is not valid, or if another user can have written it.
     pub fn keys(&self, machine: &Linux) -> Result<Vec<PublicKey>> {
+        crate::root::outside(|| self.read_keys(machine))
+    }
+
+    fn read_keys(&self, machine: &Linux) -> Result<Vec<PublicKey>> {
         let named = |path: &str, text: &str| {
             PublicKey::parse(text).map_err(|error| error.doing(path.to_owned()))
         };

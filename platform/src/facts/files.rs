@@ -17,7 +17,7 @@ use nix::sys::stat::Mode;
 
 use crate::open::open_directory;
 use crate::os::errno::{fault, is_missing};
-use crate::{environment, trusted};
+use crate::{environment, root, trusted};
 
 /// Maximum size of a file of facts in bytes.
 const LARGEST: u64 = 16 << 20;
@@ -27,7 +27,7 @@ const LARGEST: u64 = 16 << 20;
 pub fn directories() -> Vec<String> {
     let user = environment::base(environment::XDG_CONFIG_HOME, ".config");
     std::iter::once("/etc".to_owned())
-        .chain(user)
+        .chain(user.filter(|_| !root::is_entered()))
         .map(|base| format!("{base}/choria/ccm"))
         .collect()
 }

@@ -5,6 +5,7 @@ use nix::sys::sysinfo::sysinfo;
 use nix::sys::utsname::uname;
 
 use super::{Roots, int, map, packages, platform, record, text, virtualization};
+use crate::root;
 
 pub(super) const INFO: &[Member] = &[
     Member::new("Hostname", "hostname"),
@@ -44,6 +45,9 @@ fn info(roots: &Roots) -> Value {
     let uptime = uptime(roots);
     let distribution = platform::detect(roots);
     let packages = packages::detect(roots, &distribution.family);
+    let installed = root::is_entered()
+        .then(|| packages::kernel_arch(roots))
+        .flatten();
     let mut members = vec![
         ("bootTime", int(boot_time(roots, guest.system, uptime))),
         ("hostId", host_id(roots).into()),
@@ -53,7 +57,7 @@ fn info(roots: &Roots) -> Value {
         ),
         (
             "kernelArch",
-            said(kernel.as_ref().map(|kernel| kernel.machine())),
+            installed.map_or_else(|| said(kernel.as_ref().map(|it| it.machine())), Value::from),
         ),
         (
             "kernelVersion",
@@ -124,10 +128,14 @@ fn processes(roots: &Roots) -> u64 {
 fn host_id(roots: &Roots) -> String {
     let plain =
         |text: String| Some(text.trim().to_ascii_lowercase()).filter(|text| !text.is_empty());
+    let installation = || roots.etc("machine-id").and_then(|id| dashed(id.trim()));
+    if root::is_entered() {
+        return installation().unwrap_or_default();
+    }
     roots
         .sys("class/dmi/id/product_uuid")
         .and_then(plain)
-        .or_else(|| roots.etc("machine-id").and_then(|id| dashed(id.trim())))
+        .or_else(installation)
         .or_else(|| text(&format!("{}/sys/kernel/random/boot_id", roots.proc)).and_then(plain))
         .unwrap_or_default()
 }

@@ -14,7 +14,7 @@ use ccm_core::value::{Int, Map, Member, Shape, Value};
 use nix::libc::{O_NOCTTY, O_NONBLOCK};
 
 use crate::environment::{self, Variable};
-use crate::read_up_to;
+use crate::{read_up_to, root};
 
 mod cpu;
 mod described;
@@ -98,11 +98,28 @@ pub fn gather(options: &Options<'_>) -> Map {
             Family::Host => host::facts(&roots, wanted),
             Family::Memory => memory::facts(&roots, wanted),
             Family::Network => network::facts(wanted),
-            Family::Partition => partition::facts(&roots, wanted, until),
+            Family::Partition => root::partitions()
+                .filter(|_| wanted)
+                .unwrap_or_else(|| partition::facts(&roots, wanted, until)),
         };
         (family.key().into(), facts)
     };
-    Map::from_entries(Family::ALL.into_iter().map(family).collect())
+    let mut facts = Map::from_entries(Family::ALL.into_iter().map(family).collect());
+    if root::is_entered() {
+        facts.insert("offline", true);
+    }
+    facts
+}
+
+/// The facts about mounted file systems.
+pub(crate) fn partitions() -> Value {
+    let until = Instant::now() + Options::default().deadline;
+    partition::facts(&Roots::from_environment(), true, until)
+}
+
+/// The processor that the installed programs are for.
+pub(crate) fn processor() -> Option<&'static str> {
+    packages::kernel_arch(&Roots::from_environment())
 }
 
 /// Explains why facts are missing on a machine without /proc. The others come from system calls and
@@ -142,6 +159,8 @@ impl Roots {
         let tree = |variable: Variable, usual: &str| {
             variable
                 .value()
+                // The variables name paths of the running machine.
+                .filter(|_| !root::is_entered())
                 .unwrap_or_else(|| usual.to_owned())
                 .trim_end_matches('/')
                 .to_owned()

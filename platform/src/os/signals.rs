@@ -73,7 +73,7 @@ pub(crate) enum Woken {
 }
 
 /// Signals that ask this process to stop.
-const STOPPING: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
+pub(crate) const STOPPING: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
 
 /// All signals that this process blocks, and that a command must not inherit as blocked. CHLD is
 /// read from a descriptor where commands run. XFSZ would end this process in the middle of a write,
@@ -191,6 +191,8 @@ impl Signals {
         };
         loop {
             match descriptor.read_signal() {
+                // With `--root`, process 1 sends each signal once: see `root::start`.
+                Ok(Some(info)) if info.ssi_pid == 0 && crate::root::is_entered() => {}
                 Ok(Some(info)) => {
                     let stop = if info.ssi_signo == Signal::SIGINT as u32 {
                         Stop::Interrupt

@@ -36,7 +36,7 @@ fn running() -> MutexGuard<'static, Vec<Pid>> {
 
 /// Makes the kernel keep the exit status of children. It does not if CHLD is ignored, which a
 /// program inherits from the one that started it. Any signal handler changes that.
-fn remember_children() {
+pub(crate) fn remember_children() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
         let _refused = signal_hook::flag::register(Signal::SIGCHLD as i32, Arc::default());

@@ -17,7 +17,9 @@ use nix::sys::signal::Signal;
 use nix::unistd::{AccessFlags, access};
 
 use crate::os::errno::refusal;
-use crate::{Linux, environment};
+use crate::root::resolver::Cover;
+use crate::{Linux, environment, root};
+pub(crate) use family::remember_children;
 pub(crate) use tail::Sink;
 use watch::{End, Watch};
 
@@ -45,9 +47,14 @@ impl Processes for Linux {
         nix::unistd::sethostname(name).is_ok()
     }
 
+    fn is_offline(&self) -> bool {
+        root::is_entered()
+    }
+
     fn is_in_chroot(&self) -> bool {
         let identity = |path| nix::sys::stat::stat(path).map(|stat| (stat.st_dev, stat.st_ino));
-        matches!(["/", "/proc/1/root"].map(identity), [Ok(own), Ok(init)] if own != init)
+        self.is_offline()
+            || matches!(["/", "/proc/1/root"].map(identity), [Ok(own), Ok(init)] if own != init)
     }
 
     fn proxy_variables(&self) -> Vec<String> {
@@ -83,6 +90,8 @@ impl Linux {
         let Some(program) = find(shown, command.search.as_deref()) else {
             return Err(missing(command));
         };
+        // Only package managers must not be interrupted.
+        let _name_servers = command.uninterruptible.then(Cover::put);
         let started = start::start(&program, command)?;
         // Any command may have added a user.
         self.accounts.doubt();
@@ -112,6 +121,18 @@ impl Linux {
             )),
         }
     }
+}
+
+/// A command that starts this program, also after its file was replaced by a new version.
+pub(crate) fn this_program() -> std::process::Command {
+    const SELF: &str = "/proc/self/exe";
+    let own = std::env::args_os().next().unwrap_or_else(|| "ccm".into());
+    let mut command = match std::fs::metadata(SELF) {
+        Ok(_) => std::process::Command::new(SELF),
+        Err(_) => std::process::Command::new(&own),
+    };
+    std::os::unix::process::CommandExt::arg0(&mut command, own);
+    command
 }
 
 fn finished(shown: &str, status: ExitStatus, output: Output) -> Result<Output> {
@@ -178,8 +199,9 @@ fn find(program: &str, search: Option<&str>) -> Option<String> {
         return (!program.starts_with('/') || is_executable(program)).then(|| program.to_owned());
     }
     let own = match search {
-        None => environment::PATH.value(),
-        Some(_) => None,
+        // The variable describes the running machine.
+        None if !root::is_entered() => environment::PATH.value(),
+        _ => None,
     };
     let folders = search
         .or(own.as_deref())

@@ -24,7 +24,7 @@ use super::family::Family;
 use super::identity::Identity;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::signals::BLOCKED;
-use crate::read_up_to;
+use crate::{facts, read_up_to, root};
 
 /// A running command, with the ends of its pipes that belong to this process.
 pub(super) struct Started {
@@ -131,6 +131,15 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
             format!("no such file in {directory}, the working directory"),
         ),
         (Ok(meta), _) if meta.is_dir() => refuse(Cause::IsDirectory, "is a directory".to_owned()),
+        (Ok(_), Errno::ENOEXEC) if root::is_entered() && is_program(&path) => refuse(
+            Cause::Other,
+            format!(
+                "cannot run on {}, since this system is for {}: install qemu-user-static on the \
+                 running machine",
+                std::env::consts::ARCH,
+                facts::processor().unwrap_or("another processor")
+            ),
+        ),
         (Ok(_), Errno::ENOENT) => refuse(Cause::NotFound, interpreter(&path)),
         (Ok(_), Errno::ENOEXEC) => refuse(
             Cause::Other,
@@ -140,14 +149,26 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
     }
 }
 
+/// The first bytes of a file; none if it cannot be read.
+fn head(path: &std::path::Path) -> Vec<u8> {
+    let mut head = Vec::new();
+    let _is_empty = std::fs::File::open(path).map(|mut file| read_up_to(256, &mut file, &mut head));
+    head
+}
+
+/// Whether a file is a compiled program, or a script that names its interpreter.
+fn is_program(path: &std::path::Path) -> bool {
+    let head = head(path);
+    head.starts_with(b"\x7fELF") || head.starts_with(b"#!")
+}
+
 /// Explains why a program that exists "cannot be found": the interpreter of a script or the loader
 /// of a program is missing.
 fn interpreter(path: &std::path::Path) -> String {
-    let mut head = Vec::new();
-    let read = std::fs::File::open(path).and_then(|mut file| read_up_to(256, &mut file, &mut head));
+    let head = head(path);
     let line = head.split(|byte| *byte == b'\n').next().unwrap_or_default();
     match line.strip_prefix(b"#!") {
-        Some(line) if read.is_ok() => {
+        Some(line) => {
             let line = String::from_utf8_lossy(line);
             let name = line.split_whitespace().next().unwrap_or_default();
             let hint = if line.ends_with('\r') {
@@ -157,7 +178,7 @@ fn interpreter(path: &std::path::Path) -> String {
             };
             format!("its interpreter {name} is missing{hint}")
         }
-        _ => "its loader is missing: it was built for another system".to_owned(),
+        None => "its loader is missing: it was built for another system".to_owned(),
     }
 }
 

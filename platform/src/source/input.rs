@@ -66,7 +66,7 @@ impl<'a> Input<'a> {
             #[cfg(feature = "http")]
             Address::Http(url) => {
                 let (name, file_name) = (url.to_string(), url.file_name().to_owned());
-                let started = crate::net::http::download(url, known)?;
+                let started = crate::root::outside(|| crate::net::http::download(url, known))?;
                 Ok(Self::of_download(
                     machine,
                     started,
@@ -137,7 +137,7 @@ impl<'a> Input<'a> {
         known: Option<String>,
     ) -> ccm_core::Result<Self> {
         let (name, file_name) = (item.to_string(), item.name().to_owned());
-        let started = machine.nats.download(item, known)?;
+        let started = crate::root::outside(|| machine.nats.download(item, known))?;
         Ok(Self::of_download(
             machine, started, name, file_name, PATIENCE,
         ))

@@ -17,7 +17,7 @@ use ccm_core::{Error, Result};
 use crate::bundle::{self, Seal, Trust};
 use crate::os::errno::is_missing;
 use crate::unpack::{BLOCK, Compression, Limits, Unpacked, unpack};
-use crate::{Linux, read_up_to, trusted};
+use crate::{Linux, read_up_to, root, trusted};
 
 mod address;
 pub(crate) mod copy;
@@ -77,6 +77,20 @@ pub const LARGEST: u64 = 32 << 20;
 pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
     let mut input = Input::open(machine, source).map_err(explain_directory)?;
     load_input(machine, &mut input, trust)
+}
+
+/// As [`load`], for a source that the user has named on the command line. With `--root` a path is
+/// one of the running machine.
+///
+/// # Errors
+/// As [`load`].
+pub fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
+    let mut input = root::outside(|| Input::open(machine, source).map_err(explain_directory))?;
+    let mut loaded = load_input(machine, &mut input, trust)?;
+    if loaded.unpacked.is_none() {
+        loaded.folder = root::share_directory(&loaded.folder)?;
+    }
+    Ok(loaded)
 }
 
 fn load_input(machine: &Linux, input: &mut Input<'_>, trust: &Trust) -> Result<Loaded> {

@@ -19,7 +19,7 @@ use rustix::fs::{FlockOperation, flock, syncfs};
 
 use crate::files::remove_directory;
 use crate::os::errno::io_fault;
-use crate::{Linux, environment};
+use crate::{Linux, environment, root};
 
 /// The state directory, unless it is in RAM. Files that a reboot may lose are always here.
 #[must_use]
@@ -94,7 +94,9 @@ fn is_writable(directory: &str) -> bool {
 fn is_lost_at_boot(path: &str) -> Option<bool> {
     let real = nearest_existing(path)?;
     let magic = statfs(&real).ok()?.filesystem_type().0 as u64 & 0xffff_ffff;
-    Some(real.starts_with("/tmp") || matches!(magic, TMPFS | RAMFS))
+    // An image may be built in RAM.
+    let is_ram = matches!(magic, TMPFS | RAMFS) && !root::is_entered();
+    Some(real.starts_with("/tmp") || is_ram)
 }
 
 /// The real path of a file, or of its nearest parent that exists. A symlink is followed even if its

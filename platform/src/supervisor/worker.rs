@@ -4,7 +4,7 @@
 use std::io::{ErrorKind, Read, Write};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::process::CommandExt;
-use std::process::{Child, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdout, Stdio};
 use std::time::{Duration, Instant};
 
 use ccm_core::{Error, Result};
@@ -13,6 +13,7 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 
 use crate::os::errno::{fault, io_fault};
+use crate::process::this_program;
 
 /// The number of a worker. No two workers of a process have the same.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,22 +56,13 @@ pub(super) struct Worker {
 /// The largest task and the largest result.
 const LARGEST: usize = 1 << 20;
 
-/// This program, also after its file was replaced by a new version.
-const SELF: &str = "/proc/self/exe";
-
 impl Worker {
     pub(super) fn start(id: WorkerId, task: &Task<'_>) -> Result<Self> {
         if task.input.len() > LARGEST {
             return Err(Error::limit("the task of a worker is larger than 1 MiB"));
         }
-        let own = std::env::args_os().next().unwrap_or_else(|| "ccm".into());
-        let program = match std::fs::metadata(SELF) {
-            Ok(_) => SELF.into(),
-            Err(_) => own.clone(),
-        };
-        let mut command = Command::new(program);
+        let mut command = this_program();
         command
-            .arg0(own)
             .args(task.arguments)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

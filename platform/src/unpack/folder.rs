@@ -16,10 +16,10 @@ use nix::sys::stat::Mode;
 use nix::unistd::geteuid;
 use rustix::fs::{FlockOperation, flock};
 
-use crate::environment;
 use crate::files::remove_directory;
 use crate::open::is_trusted;
 use crate::os::errno::{io_fault, refusal};
+use crate::{environment, root};
 
 /// A folder that only this user can enter. Dropping it removes it with everything in it.
 #[derive(Debug)]
@@ -144,7 +144,8 @@ fn lock(path: &Path) -> Result<File, Errno> {
 
 /// Directories for temporary files. A rescue system may lack some of them.
 fn places() -> impl Iterator<Item = String> {
-    let chosen = environment::TMPDIR.path();
+    let chosen = root::scratch().map(str::to_owned);
+    let chosen = chosen.or_else(|| environment::TMPDIR.path());
     let usual = ["/tmp", "/run", "/dev/shm", "/var/tmp", "/"];
     chosen.into_iter().chain(usual.map(str::to_owned))
 }

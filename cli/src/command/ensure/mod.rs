@@ -15,7 +15,7 @@ use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::yaml::{self, Node};
 use ccm_core::{Error, Result};
-use ccm_platform::environment;
+use ccm_platform::{environment, root};
 
 use crate::console::logger::Console;
 use crate::run::Setup;
@@ -175,7 +175,7 @@ impl Ensure {
                     return Err(exclusive(flag, "--content-file"));
                 }
             }
-            to.insert("content", text(file, host)?);
+            to.insert("content", root::outside(|| text(file, host))?);
         }
         if let Some(text) = flags.value("values") {
             let source = Source::private("--values", text);
@@ -185,7 +185,9 @@ impl Ensure {
         }
         if let Some(source) = flags.value("source")
             && let Some(path) = address::local_path(source)?
-            && host.stat_target(&path)?.is_none()
+            && host
+                .stat_target(&path::resolve(&root::share_directory("")?, &path))?
+                .is_none()
         {
             let text = format!("--source: {source} does not exist");
             return Err(Error::invalid(text));

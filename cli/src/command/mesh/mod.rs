@@ -11,7 +11,7 @@ use ccm_core::span::Source;
 use ccm_core::text::nearest::hint;
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
-use ccm_platform::Linux;
+use ccm_platform::{Linux, root};
 
 use super::apply::apply_command;
 use crate::console::logger::{Console, Level};
@@ -121,6 +121,14 @@ apply_command! {
 }
 
 impl Mesh {
+    /// The directory of `--root`.
+    pub(super) fn root(&self) -> Result<Option<&str>> {
+        match &self.command {
+            Command::Apply(apply) => apply.root(),
+            _ => Ok(None),
+        }
+    }
+
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         match self.command {
             Command::Check(check) => check.run(console),
@@ -234,8 +242,8 @@ impl Apply {
             Some(node) => node,
             None => host_name()?,
         };
-        let files = MeshFiles::find(self.mesh, self.modules, host, console)?;
-        let Some(mesh) = files.read(host, console)? else {
+        let files = root::outside(|| MeshFiles::find(self.mesh, self.modules, host, console))?;
+        let Some(mesh) = root::outside(|| files.read(host, console))? else {
             return Ok(exit::FAILURE);
         };
         let composition = mesh.compose(&node, &mesh.network())?;
@@ -250,7 +258,7 @@ impl Apply {
             loader.guard.unsigned(&format!("mesh:{node}"))?;
             Ok(Loaded {
                 source: Source::new(format!("mesh:{node}"), text),
-                directory: path::parent(&files.record),
+                directory: root::share_directory(&path::parent(&files.record))?,
                 unpacked: false,
                 identity: format!("mesh:{node}"),
                 digest: None,

@@ -58,6 +58,15 @@ pub struct State {
     needs_kernel: bool,
 }
 
+/// The name that a system gives itself at boot; `None` if it has none, or that cannot be read.
+#[must_use]
+pub fn at_boot(host: &dyn Host) -> Option<String> {
+    let in_file = host.read(STORED, 4096).ok().map(|bytes| name_in(&bytes));
+    let in_uci =
+        || uci::system_option("hostname", &crate::resource::Known::default(), host).ok()?;
+    in_file.filter(|name| !name.is_empty()).or_else(in_uci)
+}
+
 impl Resource for Hostname {
     const NAME: &'static str = "hostname";
     type Provider = Offer;

@@ -27,7 +27,7 @@ pub(super) fn detect(roots: &Roots, family: &str) -> Packages {
     let release = os_release(roots);
     let codename = codename(roots, &release).unwrap_or_default();
     let base = value(&release, "UBUNTU_CODENAME").or_else(|| value(&release, "DEBIAN_CODENAME"));
-    let [go, debian, rpm, alpine] = names(roots).unwrap_or_default();
+    let [go, debian, rpm, alpine, _] = names(roots).unwrap_or_default();
     let arch = stated_arch(roots, &release, family).unwrap_or_else(|| {
         match (family, rpm) {
             ("debian", _) => debian,
@@ -83,9 +83,14 @@ fn stated_arch(roots: &Roots, release: &OsRelease, family: &str) -> Option<Strin
     }
 }
 
-/// The names that Go, Debian, RPM and Alpine have for the architecture in the ELF header of the
+/// The architecture of the installed programs as a kernel for them names it.
+pub(super) fn kernel_arch(roots: &Roots) -> Option<&'static str> {
+    names(roots).map(|[.., kernel]| kernel)
+}
+
+/// The names that Go, Debian, RPM, Alpine and the kernel have for the architecture in the ELF header of the
 /// shell.
-fn names(roots: &Roots) -> Option<[&'static str; 4]> {
+fn names(roots: &Roots) -> Option<[&'static str; 5]> {
     let mut header = [0; 40];
     roots.open("/bin/sh")?.read_exact(&mut header).ok()?;
     if !header.starts_with(b"\x7fELF") {
@@ -101,22 +106,22 @@ fn names(roots: &Roots) -> Option<[&'static str; 4]> {
     // EF_ARM_ABI_FLOAT_HARD in `e_flags`.
     let is_hard_float = header[37] & 0x04 != 0;
     let names = match (machine, is_64, is_little) {
-        (3, ..) => "386 i386 i686 x86",
-        (8, false, false) => "mips mips mips mips",
-        (8, false, true) => "mipsle mipsel mipsel mipsel",
-        (8, true, false) => "mips64 mips64 mips64 mips64",
-        (8, true, true) => "mips64le mips64el mips64el mips64el",
-        (20, ..) => "ppc powerpc ppc ppc",
-        (21, _, false) => "ppc64 ppc64 ppc64 ppc64",
-        (21, _, true) => "ppc64le ppc64el ppc64le ppc64le",
-        (22, true, _) => "s390x s390x s390x s390x",
-        (40, _, true) if is_hard_float => "arm armhf armv7hl armhf",
-        (40, _, true) => "arm armel armv5tel armel",
-        (62, true, _) => "amd64 amd64 x86_64 x86_64",
-        (62, false, _) => "amd64 x32 x86_64 x86_64",
-        (183, true, true) => "arm64 arm64 aarch64 aarch64",
-        (243, true, _) => "riscv64 riscv64 riscv64 riscv64",
-        (258, true, _) => "loong64 loong64 loongarch64 loongarch64",
+        (3, ..) => "386 i386 i686 x86 i686",
+        (8, false, false) => "mips mips mips mips mips",
+        (8, false, true) => "mipsle mipsel mipsel mipsel mips",
+        (8, true, false) => "mips64 mips64 mips64 mips64 mips64",
+        (8, true, true) => "mips64le mips64el mips64el mips64el mips64",
+        (20, ..) => "ppc powerpc ppc ppc ppc",
+        (21, _, false) => "ppc64 ppc64 ppc64 ppc64 ppc64",
+        (21, _, true) => "ppc64le ppc64el ppc64le ppc64le ppc64le",
+        (22, true, _) => "s390x s390x s390x s390x s390x",
+        (40, _, true) if is_hard_float => "arm armhf armv7hl armhf armv7l",
+        (40, _, true) => "arm armel armv5tel armel armv5tel",
+        (62, true, _) => "amd64 amd64 x86_64 x86_64 x86_64",
+        (62, false, _) => "amd64 x32 x86_64 x86_64 x86_64",
+        (183, true, true) => "arm64 arm64 aarch64 aarch64 aarch64",
+        (243, true, _) => "riscv64 riscv64 riscv64 riscv64 riscv64",
+        (258, true, _) => "loong64 loong64 loongarch64 loongarch64 loongarch64",
         _ => return None,
     };
     let mut names = names.split(' ');

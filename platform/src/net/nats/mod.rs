@@ -132,9 +132,11 @@ impl Nats {
     /// Uses the connection.
     fn with_client<T>(&self, act: impl FnOnce(&mut Client) -> Result<T>) -> Result<T> {
         let mut client = self.client.lock().unwrap_or_else(PoisonError::into_inner);
-        act(match &mut *client {
-            Some(client) => client,
-            none => none.insert(context::client(&self.settings)?),
+        crate::root::outside(|| {
+            act(match &mut *client {
+                Some(client) => client,
+                none => none.insert(context::client(&self.settings)?),
+            })
         })
     }
 

@@ -1,0 +1,171 @@
+//! `--root DIR`: works on a system that is not running, in a chroot with private namespaces.
+//!
+//! The kernel resolves every path, so no other module needs to know of DIR, and a forgotten place
+//! cannot write to the running machine. This protects against mistakes, not against a hostile disk:
+//! its programs run as root.
+//!
+//! `start` has the processes, `mounts` what the run sees, and `resolver` the name servers of package
+//! managers. [`outside`] reads what belongs to the running machine.
+
+use std::os::fd::OwnedFd;
+use std::sync::OnceLock;
+
+use ccm_core::Result;
+use ccm_core::value::Value;
+use nix::fcntl::{OFlag, open};
+use nix::sched::{CloneFlags, unshare};
+use nix::sys::stat::Mode;
+use nix::unistd::{chroot, fchdir, sethostname};
+use rustix::thread::{
+    CapabilitySet, capabilities, remove_capability_from_bounding_set, set_capabilities,
+};
+
+use crate::os::errno::{fault, io_fault};
+use crate::{Linux, facts};
+
+mod mounts;
+pub(crate) mod resolver;
+mod start;
+
+pub use mounts::{share_directory, share_session};
+pub use start::serve_as_first_process;
+
+/// What the run knows of the running machine.
+struct Entered {
+    /// Its root and working directory.
+    outer: Position,
+    /// Its facts about file systems, from before the mounts of the run.
+    partitions: Value,
+    /// A directory in RAM that ends with the run.
+    scratch: Option<&'static str>,
+}
+
+static ENTERED: OnceLock<Entered> = OnceLock::new();
+
+/// Makes a directory the root of this call. It starts this program again, and returns the exit code
+/// of that second process, in which it returns `None`. Call it before other threads start.
+///
+/// # Errors
+/// If the directory is not another system, or the kernel refuses the namespaces. Nothing has been
+/// written then.
+pub fn enter(directory: &str) -> Result<Option<u8>> {
+    if !start::is_the_run() {
+        return start::run(directory).map(Some);
+    }
+    let partitions = facts::partitions();
+    let name_servers = std::fs::read(resolver::FILE).ok();
+    mounts::make_private()?;
+    let outer = Position::here().map_err(|errno| fault("open", "/", errno))?;
+    let scratch = mounts::enter(directory, &outer)?;
+    if let (Some(scratch), Some(name_servers)) = (scratch, name_servers) {
+        resolver::prepare(scratch, &name_servers)?;
+    }
+    let name = ccm_core::resource::hostname::at_boot(&Linux::new());
+    // A name that the kernel refuses would not be set at boot either.
+    sethostname(name.as_deref().unwrap_or("localhost"))
+        .or_else(|_| sethostname("localhost"))
+        .map_err(|errno| fault("set", "the host name", errno))?;
+    drop_capabilities().map_err(|errno| io_fault("drop", "capabilities", &errno.into()))?;
+    ENTERED.get_or_init(|| Entered {
+        outer,
+        partitions,
+        scratch,
+    });
+    Ok(None)
+}
+
+/// Whether this process works on a system that is not running.
+#[must_use]
+pub fn is_entered() -> bool {
+    ENTERED.get().is_some()
+}
+
+/// The facts about the file systems of the running machine; `None` without [`enter`].
+pub(crate) fn partitions() -> Option<Value> {
+    Some(ENTERED.get()?.partitions.clone())
+}
+
+/// The directory for temporary files, which must not stay on the disk if the run is killed.
+pub(crate) fn scratch() -> Option<&'static str> {
+    ENTERED.get()?.scratch
+}
+
+/// Calls a function with the root and the working directory of the running machine. Other threads
+/// stay where they are, and so do threads that the function starts.
+///
+/// # Errors
+/// That of the function, or if the kernel refuses the move.
+pub fn outside<T>(act: impl FnOnce() -> Result<T>) -> Result<T> {
+    let back = leave()?;
+    let result = act();
+    come_back(back);
+    result
+}
+
+/// Returns where this thread was.
+fn leave() -> Result<Option<Position>> {
+    let Some(entered) = ENTERED.get() else {
+        return Ok(None);
+    };
+    let failed = |errno| fault("return to", "the running machine", errno);
+    let here = Position::here().map_err(failed)?;
+    let left = entered.outer.go();
+    if left.is_err() {
+        come_back(Some(here));
+        return left.map(|()| None).map_err(failed);
+    }
+    Ok(Some(here))
+}
+
+fn come_back(back: Option<Position>) {
+    // No error handling may run here: it could write to the running machine.
+    if back.is_some_and(|back| back.go().is_err()) {
+        std::process::abort();
+    }
+}
+
+/// A root directory and a working directory.
+struct Position {
+    root: OwnedFd,
+    directory: OwnedFd,
+}
+
+impl Position {
+    fn here() -> nix::Result<Self> {
+        let flags = OFlag::O_PATH | OFlag::O_DIRECTORY | OFlag::O_CLOEXEC;
+        Ok(Self {
+            root: open("/", flags, Mode::empty())?,
+            directory: open(".", flags, Mode::empty())?,
+        })
+    }
+
+    /// Moves only this thread.
+    fn go(&self) -> nix::Result<()> {
+        unshare(CloneFlags::CLONE_FS)?;
+        fchdir(&self.root)?;
+        chroot(".")?;
+        fchdir(&self.directory)
+    }
+}
+
+/// Network, kernel and clock are those of the running machine, so commands must not change them.
+fn drop_capabilities() -> rustix::io::Result<()> {
+    let dropped = [
+        CapabilitySet::NET_ADMIN,
+        CapabilitySet::SYS_MODULE,
+        CapabilitySet::SYS_TIME,
+        CapabilitySet::SYS_BOOT,
+    ];
+    let mut sets = capabilities(None)?;
+    for capability in dropped {
+        remove_capability_from_bounding_set(capability)?;
+        for set in [
+            &mut sets.effective,
+            &mut sets.permitted,
+            &mut sets.inheritable,
+        ] {
+            set.remove(capability);
+        }
+    }
+    set_capabilities(None, sets)
+}

@@ -1,0 +1,186 @@
+//! What a run with `--root` sees: the disk, with its own `/proc` and `/run`, and read-only views of
+//! the running machine.
+//!
+//! Everything is mounted after `chroot`, so that a symlink on the disk cannot redirect a mount. A
+//! source on the running machine is then named relative to its root, as the working directory.
+
+use std::fs;
+use std::path::Path;
+
+use ccm_core::text::mount_table::Entry;
+use ccm_core::text::path;
+use ccm_core::{Error, Result};
+use nix::errno::Errno;
+use nix::mount::{MntFlags, MsFlags, mount, umount2};
+use nix::sched::{CloneFlags, unshare};
+use nix::unistd::{chdir, chroot, fchdir};
+
+use super::start::refused;
+use super::{ENTERED, Position, outside, resolver};
+use crate::os::errno::{fault, io_fault};
+
+/// The directories of the disk that are covered. Missing ones are created for the run.
+pub(super) const POINTS: [&str; 4] = ["proc", "sys", "dev", "run"];
+
+/// Files below /proc that change the running kernel.
+const OF_THE_KERNEL: [&str; 4] = ["/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus"];
+
+const NONE: Option<&str> = None;
+
+/// Gives this process mounts of its own.
+pub(super) fn make_private() -> Result<()> {
+    unshare(CloneFlags::CLONE_NEWNS).map_err(refused)?;
+    mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_PRIVATE, NONE).map_err(refused)
+}
+
+/// Makes a directory the root. Returns a directory in RAM, if the disk has a place for one.
+pub(super) fn enter(directory: &str, outer: &Position) -> Result<Option<&'static str>> {
+    let root = real(directory)?;
+    let (has_dev, has_sys) = (exists("/dev/null"), exists("/sys/kernel"));
+    // Programs expect the root to be a mount point.
+    bind(&root, &root)?;
+    chroot(&*root).map_err(|errno| fault("enter", directory, errno))?;
+    fchdir(&outer.root).map_err(|errno| fault("enter", "/", errno))?;
+    // The usual chroot by hand has the file of the running machine here.
+    let _is_no_mount = umount2(resolver::FILE, MntFlags::MNT_DETACH);
+    if new("proc", "/proc", NONE)? {
+        for path in OF_THE_KERNEL.into_iter().filter(|path| exists(path)) {
+            bind_read_only(path, path)?;
+        }
+    }
+    // An initramfs may have neither. Devices can be written on a read-only mount.
+    for (point, is_mounted, kind) in [("/dev", has_dev, "devtmpfs"), ("/sys", has_sys, "sysfs")] {
+        if is_mounted && exists(point) {
+            bind_read_only(&point[1..], point)?;
+        } else if new(kind, point, NONE).unwrap_or(false) {
+            make_read_only(point)?;
+        }
+    }
+    // Without these only some programs fail.
+    let _is_refused = new(
+        "devpts",
+        "/dev/pts",
+        Some("newinstance,ptmxmode=0666,mode=620"),
+    );
+    let _is_refused = new("tmpfs", "/dev/shm", Some("mode=1777"));
+    chdir("/").map_err(|errno| fault("enter", directory, errno))?;
+    if new("tmpfs", "/run", Some("mode=755"))? {
+        // `/var/lock` leads here.
+        fs::create_dir("/run/lock").map_err(|error| io_fault("create", "/run/lock", &error))?;
+        return Ok(Some("/run"));
+    }
+    Ok(new("tmpfs", "/tmp", Some("mode=1777"))?.then_some("/tmp"))
+}
+
+/// The path under which a run sees a directory of the running machine, read-only. Without `--root`
+/// that is the path itself.
+///
+/// # Errors
+/// If the directory does not exist, or the disk has no place to mount it.
+pub fn share_directory(directory: &str) -> Result<String> {
+    // The whole tree, since a manifest may name `../common`.
+    share(directory, "ccm-outer", |real, place| {
+        if !exists(place) {
+            bind_from_outer(".", place)?;
+            make_read_only(place)?;
+        }
+        Ok(path::join(&[place, real]))
+    })
+}
+
+/// As [`share_directory`] for the directory of a session, which can be written.
+///
+/// # Errors
+/// As [`share_directory`].
+pub fn share_session(directory: &str) -> Result<String> {
+    share(directory, "ccm-session", |real, place| {
+        bind_from_outer(&format!(".{real}"), place).map(|()| place.to_owned())
+    })
+}
+
+fn share(
+    directory: &str,
+    name: &str,
+    mount: impl FnOnce(&str, &str) -> Result<String>,
+) -> Result<String> {
+    let Some(entered) = ENTERED.get() else {
+        return Ok(directory.to_owned());
+    };
+    let scratch = entered.scratch.ok_or_else(|| {
+        Error::invalid("--root needs /run or /tmp on a read-only disk, to mount the manifest there")
+    })?;
+    let real = outside(|| real(if directory.is_empty() { "." } else { directory }))?;
+    mount(&real, &format!("{scratch}/{name}"))
+}
+
+/// Mounts a path that is relative to the root of the running machine on a new directory.
+fn bind_from_outer(source: &str, place: &str) -> Result<()> {
+    fs::create_dir(place).map_err(|error| io_fault("create", place, &error))?;
+    let outer = ENTERED.get().map(|entered| &entered.outer.root);
+    let moved = outer.map_or(Err(Errno::EINVAL), fchdir);
+    let bound = moved.map_err(refused).and_then(|()| bind(source, place));
+    chdir("/").map_err(refused).and(bound)
+}
+
+fn real(directory: &str) -> Result<String> {
+    let real = fs::canonicalize(directory).map_err(|error| io_fault("open", directory, &error))?;
+    let real = real.into_os_string().into_string();
+    real.map_err(|_| Error::invalid(format!("the path of {directory} is not UTF-8")))
+}
+
+fn exists(path: &str) -> bool {
+    Path::new(path).exists()
+}
+
+/// Mounts a new file system. False if the mount point is missing.
+fn new(kind: &str, point: &str, options: Option<&str>) -> Result<bool> {
+    match mount(Some(kind), point, Some(kind), MsFlags::MS_NOSUID, options) {
+        Ok(()) => Ok(true),
+        Err(Errno::ENOENT) => Ok(false),
+        Err(errno) => Err(refused(errno).doing(format!("mounting {point}"))),
+    }
+}
+
+/// Mounts a path with all mounts below it in a second place.
+fn bind(source: &str, point: &str) -> Result<()> {
+    let flags = MsFlags::MS_BIND | MsFlags::MS_REC;
+    mount(Some(source), point, NONE, flags, NONE).map_err(|errno| fault("mount", point, errno))
+}
+
+pub(super) fn bind_read_only(source: &str, point: &str) -> Result<()> {
+    bind(source, point)?;
+    make_read_only(point)
+}
+
+/// Makes a mount read-only, and those below it. One of these that is covered by another mount, or
+/// that even root may not enter, stays as it is.
+fn make_read_only(point: &str) -> Result<()> {
+    let point = real(point)?;
+    let table = fs::read("/proc/self/mounts").unwrap_or_default();
+    let mut top = String::new();
+    for entry in String::from_utf8_lossy(&table)
+        .lines()
+        .filter_map(Entry::parse)
+    {
+        match entry.point.strip_prefix(&point) {
+            Some("") => top = entry.options,
+            Some(below) if below.starts_with('/') => drop(remount(&entry.point, &entry.options)),
+            _ => {}
+        }
+    }
+    remount(&point, &top)
+}
+
+/// In a user namespace a mount must keep its restrictions.
+fn remount(point: &str, options: &str) -> Result<()> {
+    let mut flags = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
+    for option in options.split(',') {
+        flags |= match option {
+            "nosuid" => MsFlags::MS_NOSUID,
+            "nodev" => MsFlags::MS_NODEV,
+            "noexec" => MsFlags::MS_NOEXEC,
+            _ => MsFlags::empty(),
+        };
+    }
+    mount(NONE, point, NONE, flags, NONE).map_err(|errno| fault("protect", point, errno))
+}

@@ -1,0 +1,79 @@
+//! The name servers of the running machine, for the package manager of a disk.
+//!
+//! A file that a mount covers cannot be replaced, so the disk's `resolv.conf` is covered only while a
+//! package manager runs.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ccm_core::Result;
+use nix::mount::{MntFlags, umount2};
+
+use super::mounts::bind_read_only;
+use crate::os::errno::io_fault;
+
+pub(super) const FILE: &str = "/etc/resolv.conf";
+
+/// The name of the copy in the directory in RAM.
+const COPY: &str = "ccm-resolv.conf";
+
+/// Maximum number of symlinks that lead to the file.
+const LINKS: usize = 8;
+
+/// Stores the file of the running machine. If that of the disk is a link into the directory in RAM,
+/// the copy is there for the whole run.
+pub(super) fn prepare(scratch: &str, content: &[u8]) -> Result<()> {
+    let linked = Some(target()).filter(|target| target.starts_with(scratch));
+    let copy = linked.unwrap_or_else(|| Path::new(scratch).join(COPY));
+    fs::create_dir_all(copy.parent().unwrap_or(&copy))
+        .and_then(|()| fs::write(&copy, content))
+        .map_err(|error| io_fault("write", copy.to_string_lossy(), &error))
+}
+
+/// The path that the file leads to, which may not exist.
+fn target() -> PathBuf {
+    let mut path = PathBuf::from(FILE);
+    for _ in 0..LINKS {
+        let Ok(target) = fs::read_link(&path) else {
+            break;
+        };
+        path.set_file_name(target);
+        // The directory may be a link too, as `/var/run` is.
+        let real = path.ancestors().find_map(|above| {
+            let rest = path.strip_prefix(above).ok().filter(|_| above != path)?;
+            Some(fs::canonicalize(above).ok()?.join(rest))
+        });
+        path = real.unwrap_or(path);
+    }
+    path
+}
+
+/// The copy while it covers the file of the disk.
+pub(crate) struct Cover {
+    path: String,
+    is_created: bool,
+}
+
+impl Cover {
+    /// `None` without `--root`, and if there is nothing to cover or no way to do it. The package
+    /// manager then reports the names that it cannot resolve.
+    pub(crate) fn put() -> Option<Self> {
+        let copy = format!("{}/{COPY}", super::scratch()?);
+        fs::metadata(&copy).ok()?;
+        let path = target().into_os_string().into_string().ok()?;
+        let cover = Self {
+            is_created: fs::File::create_new(&path).is_ok(),
+            path,
+        };
+        bind_read_only(&copy, &cover.path).ok().map(|()| cover)
+    }
+}
+
+impl Drop for Cover {
+    fn drop(&mut self) {
+        let _was_not_mounted = umount2(&*self.path, MntFlags::MNT_DETACH);
+        if self.is_created {
+            let _is_gone = fs::remove_file(&self.path);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The three processes of a call with `--root`.
+//!
+//! The one that the user started creates the namespaces, and waits. It cannot do the work, since a
+//! process cannot start threads after it has created a PID namespace. Its two children are in that
+//! namespace:
+//!
+//! - Process 1 stays outside of DIR, so that `ischroot` and `systemctl` see a chroot. It ends when
+//!   its pipe from the parent closes. The kernel then ends every daemon and drops every mount.
+//! - Process 2 is the run.
+//!
+//! A signal to the process group reaches both the parent and the run, and a second signal means "at
+//! once". So the run heeds only those that the parent passes on through process 1.
+
+use std::fs::{self, DirBuilder};
+use std::io::Write;
+use std::os::fd::AsFd;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Stdio};
+
+use ccm_core::{Error, Result};
+use nix::errno::Errno;
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::sched::{CloneFlags, unshare};
+use nix::sys::signal::{SigSet, Signal, kill};
+use nix::sys::signalfd::{SfdFlags, SignalFd};
+use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
+use nix::unistd::{Pid, getpid};
+
+use super::mounts::POINTS;
+use crate::os::errno::{fault, io_fault};
+use crate::os::signals::STOPPING;
+use crate::process::{remember_children, this_program};
+
+/// The names under which the two children are started, and their ids.
+const FIRST: (&str, i32) = ("ccm-root-init", 1);
+const RUN: (&str, i32) = ("ccm-root", 2);
+
+fn is((name, id): (&str, i32)) -> bool {
+    std::env::args_os().next().is_some_and(|own| own == name) && getpid().as_raw() == id
+}
+
+pub(super) fn is_the_run() -> bool {
+    is(RUN)
+}
+
+/// Starts the two children, and returns the exit code of the run.
+pub(super) fn run(directory: &str) -> Result<u8> {
+    let root = require_system(directory)?;
+    let namespaces = CloneFlags::CLONE_NEWNS
+        | CloneFlags::CLONE_NEWPID
+        | CloneFlags::CLONE_NEWUTS
+        | CloneFlags::CLONE_NEWIPC;
+    unshare(namespaces).map_err(refused)?;
+    remember_children();
+    let missing = POINTS.iter().map(|name| root.join(name));
+    let missing: Vec<PathBuf> = missing
+        .filter(|point| point.symlink_metadata().is_err())
+        .collect();
+    let started = |error| io_fault("start", "ccm for --root", &error);
+    let mut first = this_program();
+    first.arg0(FIRST.0).args(&missing).stdin(Stdio::piped());
+    // A group of its own: it cleans up also if that of the caller is killed.
+    let mut first = first.process_group(0).spawn().map_err(started)?;
+    for point in &missing {
+        // A read-only disk has to do without.
+        let _is_read_only = DirBuilder::new().mode(0o755).create(point);
+    }
+    let arguments = std::env::args_os().skip(1);
+    let run = this_program().arg0(RUN.0).args(arguments).spawn();
+    let code = run.and_then(|run| follow(run, &mut first));
+    // This closes its pipe.
+    let _has_ended = first.wait();
+    code.map_err(started)
+}
+
+/// The real path of a directory that holds another system.
+fn require_system(directory: &str) -> Result<PathBuf> {
+    let wrong = |text: &str| Err(Error::invalid(format!("--root {directory}: {text}")));
+    if directory.is_empty() {
+        return Err(Error::invalid("--root must name a directory"));
+    }
+    let root = fs::canonicalize(directory)
+        .map_err(|error| io_fault("open", directory, &error).doing("--root"))?;
+    let identity = |path: &Path| path.metadata().ok().map(|it| (it.dev(), it.ino()));
+    if identity(&root) == identity(Path::new("/")) {
+        return wrong("this is the running system; leave --root out to configure it");
+    }
+    match root.join("etc").symlink_metadata() {
+        Ok(etc) if etc.is_dir() || etc.is_symlink() => Ok(root),
+        _ => wrong("it has no directory etc; is the root file system mounted there?"),
+    }
+}
+
+/// The error of a kernel that does not let this process have namespaces or mounts.
+pub(super) fn refused(errno: Errno) -> Error {
+    Error::invalid(format!(
+        "--root needs private namespaces and mounts, and the kernel refuses them ({}): run ccm \
+         with sudo, or in a privileged container. `unshare -r` is enough if root owns all files of \
+         the manifest. Otherwise copy ccm into the directory, and run it with chroot",
+        errno.desc()
+    ))
+}
+
+/// Passes signals on until the run has ended. Returns its exit code, as a shell would.
+fn follow(mut run: Child, first: &mut Child) -> std::io::Result<u8> {
+    let signals: SigSet = STOPPING.into_iter().chain([Signal::SIGCHLD]).collect();
+    signals.thread_block()?;
+    loop {
+        if let Some(status) = run.try_wait()? {
+            let code = status.code().or(status.signal().map(|number| 128 + number));
+            return Ok(code.unwrap_or(1) as u8);
+        }
+        let signal = signals.wait()?;
+        if let Some(pipe) = first.stdin.as_mut().filter(|_| signal != Signal::SIGCHLD) {
+            let _has_ended = pipe.write_all(&[signal as u8]);
+        }
+    }
+}
+
+/// Does the work of process 1, if this process was started as that. Returns whether it was.
+#[must_use]
+pub fn serve_as_first_process() -> bool {
+    if !is(FIRST) {
+        return false;
+    }
+    let _ends_all_the_same = serve();
+    let _none_is_left = kill(Pid::from_raw(-1), Signal::SIGKILL);
+    for point in std::env::args_os().skip(1) {
+        let _is_in_use = fs::remove_dir(point);
+    }
+    true
+}
+
+/// Collects orphans and sends the signals from the pipe to the run, until the pipe ends.
+fn serve() -> Result<()> {
+    let failed = |errno| fault("wait for", "the run", errno);
+    let children = SigSet::from(Signal::SIGCHLD);
+    children.thread_block().map_err(failed)?;
+    let children = SignalFd::with_flags(&children, SfdFlags::SFD_NONBLOCK).map_err(failed)?;
+    let pipe = std::io::stdin();
+    loop {
+        let readable = |descriptor| PollFd::new(descriptor, PollFlags::POLLIN);
+        let mut watched = [readable(pipe.as_fd()), readable(children.as_fd())];
+        match poll(&mut watched, PollTimeout::NONE) {
+            Err(Errno::EINTR) => continue,
+            polled => polled.map_err(failed)?,
+        };
+        while let Ok(Some(_)) = children.read_signal() {}
+        let ended = || waitpid(None, Some(WaitPidFlag::WNOHANG));
+        while ended().is_ok_and(|status| status != WaitStatus::StillAlive) {}
+        if watched[0].any().unwrap_or(true) {
+            let mut number = [0];
+            if nix::unistd::read(&pipe, &mut number).map_err(failed)? == 0 {
+                return Ok(());
+            }
+            let signal = Signal::try_from(i32::from(number[0])).map_err(failed)?;
+            let _has_ended = kill(Pid::from_raw(RUN.1), signal);
+        }
+    }
+}
