@@ -109,6 +109,10 @@ const NEEDS: &[(&str, Source)] = &[
         "qemu-system-x86_64",
         ByHand("apt-get install qemu-system-x86"),
     ),
+    (
+        "rc-update",
+        ByHand("apt-get install openrc, in a container"),
+    ),
     ("uci", ByHand("build it from the source of OpenWrt")),
 ];
 
