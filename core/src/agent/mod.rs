@@ -9,10 +9,11 @@
 //!   good ones stay in use until new ones are complete.
 //! - Everything that can fail again and again has a [`Backoff`].
 //!
-//! [`config`] reads the configuration file.
+//! [`config`] reads the configuration file. [`fleet`] is the status that a machine reports.
 
 pub mod backoff;
 pub mod config;
+pub mod fleet;
 mod source;
 #[cfg(test)]
 mod tests;
