@@ -25,6 +25,8 @@ pub struct Signals {
     descriptor: Option<SignalFd>,
     first: Cell<Option<Stop>>,
     count: Cell<u32>,
+    /// With `--root`, the signals that came directly and not through process 1: see `root::start`.
+    from_outside: Cell<u32>,
     /// Shows that this process is alive while it waits.
     ticker: OnceCell<Ticker>,
     /// How much of a download has arrived.
@@ -129,7 +131,7 @@ impl Signals {
     /// How many signals have asked this process to stop. The second one means "at once".
     pub(crate) fn count(&self) -> u32 {
         self.collect();
-        self.count.get()
+        self.count.get().max(self.from_outside.get())
     }
 
     /// A check that other threads can make: whether a signal has arrived that [`Signals::stop`] has
@@ -191,8 +193,6 @@ impl Signals {
         };
         loop {
             match descriptor.read_signal() {
-                // With `--root`, process 1 sends each signal once: see `root::start`.
-                Ok(Some(info)) if info.ssi_pid == 0 && crate::root::is_entered() => {}
                 Ok(Some(info)) => {
                     let stop = if info.ssi_signo == Signal::SIGINT as u32 {
                         Stop::Interrupt
@@ -200,7 +200,12 @@ impl Signals {
                         Stop::Terminate
                     };
                     self.first.set(self.first.get().or(Some(stop)));
-                    self.count.set(self.count.get().saturating_add(1));
+                    let count = if info.ssi_pid == 0 && crate::root::is_entered() {
+                        &self.from_outside
+                    } else {
+                        &self.count
+                    };
+                    count.set(count.get().saturating_add(1));
                 }
                 Err(Errno::EINTR) => {}
                 Ok(None) | Err(_) => return,

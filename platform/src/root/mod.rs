@@ -4,8 +4,9 @@
 //! cannot write to the running machine. This protects against mistakes, not against a hostile disk:
 //! its programs run as root.
 //!
-//! `start` has the processes, `mounts` what the run sees, and `resolver` the name servers of package
-//! managers. [`outside`] reads what belongs to the running machine.
+//! `start` has the processes, `mounts` what the run sees, `points` the missing mount points, and
+//! `resolver` the name servers of package managers. [`outside`] reads what belongs to the running
+//! machine.
 
 use std::os::fd::OwnedFd;
 use std::sync::OnceLock;
@@ -24,6 +25,7 @@ use crate::os::errno::{fault, io_fault};
 use crate::{Linux, facts};
 
 mod mounts;
+mod points;
 pub(crate) mod resolver;
 mod start;
 

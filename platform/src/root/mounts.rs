@@ -19,9 +19,6 @@ use super::start::refused;
 use super::{ENTERED, Position, outside, resolver};
 use crate::os::errno::{fault, io_fault};
 
-/// The directories of the disk that are covered. Missing ones are created for the run.
-pub(super) const POINTS: [&str; 4] = ["proc", "sys", "dev", "run"];
-
 /// Files below /proc that change the running kernel.
 const OF_THE_KERNEL: [&str; 4] = ["/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus"];
 
@@ -36,22 +33,24 @@ pub(super) fn make_private() -> Result<()> {
 /// Makes a directory the root. Returns a directory in RAM, if the disk has a place for one.
 pub(super) fn enter(directory: &str, outer: &Position) -> Result<Option<&'static str>> {
     let root = real(directory)?;
-    let (has_dev, has_sys) = (exists("/dev/null"), exists("/sys/kernel"));
+    // In an initramfs, `/dev` may be a symlink to where it was moved: the new root.
+    let mounted = |point, sign| real(point).ok().filter(|_| exists(sign));
+    let (dev, sys) = (mounted("/dev", "/dev/null"), mounted("/sys", "/sys/kernel"));
     // Programs expect the root to be a mount point.
     bind(&root, &root)?;
     chroot(&*root).map_err(|errno| fault("enter", directory, errno))?;
     fchdir(&outer.root).map_err(|errno| fault("enter", "/", errno))?;
     // The usual chroot by hand has the file of the running machine here.
-    let _is_no_mount = umount2(resolver::FILE, MntFlags::MNT_DETACH);
+    while umount2(resolver::FILE, MntFlags::MNT_DETACH).is_ok() {}
     if new("proc", "/proc", NONE)? {
         for path in OF_THE_KERNEL.into_iter().filter(|path| exists(path)) {
             bind_read_only(path, path)?;
         }
     }
     // An initramfs may have neither. Devices can be written on a read-only mount.
-    for (point, is_mounted, kind) in [("/dev", has_dev, "devtmpfs"), ("/sys", has_sys, "sysfs")] {
-        if is_mounted && exists(point) {
-            bind_read_only(&point[1..], point)?;
+    for (point, source, kind) in [("/dev", dev, "devtmpfs"), ("/sys", sys, "sysfs")] {
+        if let Some(source) = source.filter(|_| exists(point)) {
+            bind_read_only(&format!(".{source}"), point)?;
         } else if new(kind, point, NONE).unwrap_or(false) {
             make_read_only(point)?;
         }
@@ -64,12 +63,26 @@ pub(super) fn enter(directory: &str, outer: &Position) -> Result<Option<&'static
     );
     let _is_refused = new("tmpfs", "/dev/shm", Some("mode=1777"));
     chdir("/").map_err(|errno| fault("enter", directory, errno))?;
-    if new("tmpfs", "/run", Some("mode=755"))? {
-        // `/var/lock` leads here.
-        fs::create_dir("/run/lock").map_err(|error| io_fault("create", "/run/lock", &error))?;
+    // As on OpenWrt, whose `/tmp` is always in RAM. Its programs need `/var/lock` and `/var/run`.
+    let var_is_tmp = real("/var").is_ok_and(|var| var == "/tmp");
+    let has_tmp = var_is_tmp && new_in_ram("/tmp", "mode=1777", &["lock", "run"])?;
+    // `/var/lock` leads to `/run/lock`.
+    if new_in_ram("/run", "mode=755", &["lock"])? {
         return Ok(Some("/run"));
     }
-    Ok(new("tmpfs", "/tmp", Some("mode=1777"))?.then_some("/tmp"))
+    Ok((has_tmp || new_in_ram("/tmp", "mode=1777", &[])?).then_some("/tmp"))
+}
+
+/// Mounts a tmpfs with some empty directories. False if the mount point is missing.
+fn new_in_ram(point: &str, options: &str, directories: &[&str]) -> Result<bool> {
+    if !new("tmpfs", point, Some(options))? {
+        return Ok(false);
+    }
+    for name in directories {
+        let path = format!("{point}/{name}");
+        fs::create_dir(&path).map_err(|error| io_fault("create", &path, &error))?;
+    }
+    Ok(true)
 }
 
 /// The path under which a run sees a directory of the running machine, read-only. Without `--root`

@@ -4,12 +4,14 @@
 //! package manager runs.
 
 use std::fs;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use ccm_core::Result;
 use nix::mount::{MntFlags, umount2};
 
 use super::mounts::bind_read_only;
+use super::points::FILE_MODE;
 use crate::os::errno::io_fault;
 
 pub(super) const FILE: &str = "/etc/resolv.conf";
@@ -61,8 +63,10 @@ impl Cover {
         let copy = format!("{}/{COPY}", super::scratch()?);
         fs::metadata(&copy).ok()?;
         let path = target().into_os_string().into_string().ok()?;
+        let mut new = fs::File::options();
+        new.write(true).create_new(true).mode(FILE_MODE);
         let cover = Self {
-            is_created: fs::File::create_new(&path).is_ok(),
+            is_created: new.open(&path).is_ok(),
             path,
         };
         bind_read_only(&copy, &cover.path).ok().map(|()| cover)

@@ -8,13 +8,14 @@
 //!   its pipe from the parent closes. The kernel then ends every daemon and drops every mount.
 //! - Process 2 is the run.
 //!
-//! A signal to the process group reaches both the parent and the run, and a second signal means "at
-//! once". So the run heeds only those that the parent passes on through process 1.
+//! The parent passes signals on through process 1. One to the process group also reaches the run
+//! directly, and the kernel may merge the two. Since a second signal means "at once", the run counts
+//! both ways separately, and takes the larger number.
 
-use std::fs::{self, DirBuilder};
-use std::io::Write;
+use std::fs;
+use std::io::{Read, Write};
 use std::os::fd::AsFd;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::os::unix::fs::MetadataExt;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
@@ -28,7 +29,7 @@ use nix::sys::signalfd::{SfdFlags, SignalFd};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, getpid};
 
-use super::mounts::POINTS;
+use super::points::Points;
 use crate::os::errno::{fault, io_fault};
 use crate::os::signals::STOPPING;
 use crate::process::{remember_children, this_program};
@@ -54,18 +55,15 @@ pub(super) fn run(directory: &str) -> Result<u8> {
         | CloneFlags::CLONE_NEWIPC;
     unshare(namespaces).map_err(refused)?;
     remember_children();
-    let missing = POINTS.iter().map(|name| root.join(name));
-    let missing: Vec<PathBuf> = missing
-        .filter(|point| point.symlink_metadata().is_err())
-        .collect();
     let started = |error| io_fault("start", "ccm for --root", &error);
     let mut first = this_program();
-    first.arg0(FIRST.0).args(&missing).stdin(Stdio::piped());
+    first.arg0(FIRST.0).arg(root);
+    first.stdin(Stdio::piped()).stdout(Stdio::piped());
     // A group of its own: it cleans up also if that of the caller is killed.
     let mut first = first.process_group(0).spawn().map_err(started)?;
-    for point in &missing {
-        // A read-only disk has to do without.
-        let _is_read_only = DirBuilder::new().mode(0o755).create(point);
+    if let Some(mut pipe) = first.stdout.take() {
+        // The mount points are there.
+        pipe.read_exact(&mut [0]).map_err(started)?;
     }
     let arguments = std::env::args_os().skip(1);
     let run = this_program().arg0(RUN.0).args(arguments).spawn();
@@ -125,11 +123,12 @@ pub fn serve_as_first_process() -> bool {
     if !is(FIRST) {
         return false;
     }
+    let root = PathBuf::from(std::env::args_os().nth(1).unwrap_or_default());
+    let points = Points::create(&root);
+    let _parent_has_ended = nix::unistd::write(std::io::stdout(), b"\n");
     let _ends_all_the_same = serve();
     let _none_is_left = kill(Pid::from_raw(-1), Signal::SIGKILL);
-    for point in std::env::args_os().skip(1) {
-        let _is_in_use = fs::remove_dir(point);
-    }
+    points.remove();
     true
 }
 
