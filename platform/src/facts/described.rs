@@ -98,6 +98,7 @@ pub const FACTS: &[(&str, &str)] = &[
     ("network.interfaces[].hardwareAddr", "MAC address"),
     ("network.interfaces[].flags", "such as `up`, `loopback` and `multicast`"),
     ("network.interfaces[].addrs[].addr", "an address with its prefix, such as `10.7.0.1/24`"),
+    ("offline", "`true` with `--root`, and missing without it: `lookup('facts.offline', false)`"),
     ("partition.partitions[].device", "device of a mounted file system"),
     ("partition.partitions[].mountpoint", "where it is mounted"),
     ("partition.partitions[].fstype", "type, such as `ext4`"),

@@ -152,6 +152,7 @@ fn every_fact_is_described() {
     };
     let unknown: Vec<_> = found.iter().filter(|path| !is_described(path)).collect();
     assert!(unknown.is_empty(), "describe them in FACTS: {unknown:?}");
+    assert!(found.insert("offline".to_owned()), "it is only for --root");
     let is_found = |path: &str| {
         let mut lists = path.match_indices("[]").map(|(at, _)| &path[..at]);
         found.contains(path) || lists.any(|list| found.contains(list))
