@@ -5,6 +5,7 @@
 //! source on the running machine is then named relative to its root, as the working directory.
 
 use std::fs;
+use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 use ccm_core::text::mount_table::Entry;
@@ -47,6 +48,8 @@ pub(super) fn enter(directory: &str, outer: &Position) -> Result<Option<&'static
             bind_read_only(path, path)?;
         }
     }
+    // A user namespace cannot remove a mount that it has inherited.
+    let _is_no_mount = make_read_only(resolver::FILE);
     // An initramfs may have neither. Devices can be written on a read-only mount.
     for (point, source, kind) in [("/dev", dev, "devtmpfs"), ("/sys", sys, "sysfs")] {
         if let Some(source) = source.filter(|_| exists(point)) {
@@ -66,8 +69,8 @@ pub(super) fn enter(directory: &str, outer: &Position) -> Result<Option<&'static
     // As on OpenWrt, whose `/tmp` is always in RAM. Its programs need `/var/lock` and `/var/run`.
     let var_is_tmp = real("/var").is_ok_and(|var| var == "/tmp");
     let has_tmp = var_is_tmp && new_in_ram("/tmp", "mode=1777", &["lock", "run"])?;
-    // `/var/lock` leads to `/run/lock`.
-    if new_in_ram("/run", "mode=755", &["lock"])? {
+    // `/var/lock` leads to `/run/lock`. Debian's `sshd -t` refuses every file without `/run/sshd`.
+    if new_in_ram("/run", "mode=755", &["lock", "sshd"])? {
         return Ok(Some("/run"));
     }
     Ok((has_tmp || new_in_ram("/tmp", "mode=1777", &[])?).then_some("/tmp"))
@@ -80,7 +83,8 @@ fn new_in_ram(point: &str, options: &str, directories: &[&str]) -> Result<bool> 
     }
     for name in directories {
         let path = format!("{point}/{name}");
-        fs::create_dir(&path).map_err(|error| io_fault("create", &path, &error))?;
+        let created = fs::DirBuilder::new().mode(0o755).create(&path);
+        created.map_err(|error| io_fault("create", &path, &error))?;
     }
     Ok(true)
 }
