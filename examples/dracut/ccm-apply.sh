@@ -6,5 +6,5 @@ ccm_site=/etc/ccm/early.yaml
 [ -e /etc/ccm/early.ccm ] && ccm_site=/etc/ccm/early.ccm
 
 mount -o remount,rw "$NEWROOT"
-ccm apply --no-report --fact "root=$NEWROOT" "$ccm_site" || echo "ccm: $ccm_site was not applied as a whole" >&2
+ccm apply --no-report --root "$NEWROOT" "$ccm_site" || echo "ccm: $ccm_site was not applied as a whole" >&2
 mount -o remount,ro "$NEWROOT"

@@ -1,9 +1,9 @@
-# What the examples for initramfs-tools, dracut and mkinitcpio apply before the system starts. The fact `root` says where
-# its file system is mounted. A signed bundle, early.ccm, may take the place of this file.
+# What the examples for initramfs-tools, dracut and mkinitcpio apply before the system starts. They use `--root`, so paths
+# are those of that system. A signed bundle, early.ccm, may take the place of this file.
 ccm:
   resources:
     - file:
-        - "{{ Facts.root }}/etc/motd":
+        - /etc/motd:
             ensure: present
             content: "Prepared by ccm before the system started.\n"
             owner: "0"

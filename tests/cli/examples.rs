@@ -142,6 +142,7 @@ fn every_script_has_a_valid_syntax() {
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn initramfs_tools_carries_ccm_and_applies_the_site() {
     let folder = machine();
     let functions = folder.file(
@@ -175,6 +176,7 @@ fn a_boot_continues_if_the_site_fails() {
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn dracut_carries_ccm_and_applies_the_site() {
     let folder = machine();
     let (host, initramfs) = (folder.path("host"), folder.path("initramfs"));
@@ -204,6 +206,7 @@ fn dracut_carries_ccm_and_applies_the_site() {
 }
 
 #[test]
+#[ignore = "needs mounts"]
 fn mkinitcpio_carries_ccm_and_applies_the_site() {
     let folder = machine();
     let (host, initramfs) = (folder.path("host"), folder.path("initramfs"));

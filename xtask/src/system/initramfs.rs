@@ -5,16 +5,17 @@
 //! initramfs and ran before the disk was used.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
 
+use super::packages;
 use super::vm::{Guest, PC, folder, init, kernel};
+use crate::Outcome;
 use crate::support::flags::choose;
 use crate::support::{left_out, shell};
-use crate::{Outcome, dist};
 
 /// A tool that builds an initramfs.
 struct Tool {
@@ -58,6 +59,8 @@ const NOT_ALLOWED: i32 = 77;
 pub struct Flags {
     #[argh(option)]
     only: Vec<String>,
+    #[argh(option)]
+    ccm: Option<PathBuf>,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -67,7 +70,7 @@ pub fn run(flags: Flags) -> Outcome {
     }
     let folder = folder(PC)?;
     let kernel = kernel(&folder, PC)?;
-    let ccm = dist::build(dist::target(PC.triple)?, &dist::WHOLE)?;
+    let ccm = shell::ccm(Some(flags.ccm.map_or_else(packages::build, Ok)?))?;
     let disk = disk(&folder)?;
     let (mut passed, mut failed, mut skipped) = (0, 0, 0);
     for tool in tools {
@@ -139,7 +142,7 @@ fn made(tool: &Tool, ccm: &Path, kernel: &Path, image: &Path) -> Result<bool> {
 }
 
 /// Creates a disk with an init, and a file for `ccm` to replace.
-fn disk(folder: &Path) -> Result<std::path::PathBuf> {
+fn disk(folder: &Path) -> Result<PathBuf> {
     let (root, disk) = (folder.join("disk"), folder.join("disk.img"));
     for name in ["dev", "proc", "sys", "run", "tmp", "etc", "sbin"] {
         fs::create_dir_all(root.join(name))?;
