@@ -98,6 +98,18 @@ static void off(void) {
     reboot(RB_POWER_OFF);
 }
 
+/* Applies a manifest to the disk, with no other file system mounted. */
+static void repair(void) {
+    char *apply[] = {"/ccm", "apply", "--detailed-exitcodes", "--root", "/sysroot", "/repair.yaml", NULL};
+    /* The kernel may still be looking for the disk. */
+    for (int tries = 600; tries > 0 && mount("/dev/disk", "/sysroot", "ext4", 0, NULL) != 0; tries--)
+        usleep(100000);
+    run("first", apply);
+    run("second", apply);
+    printf("== unmounted: %s\n", umount("/sysroot") == 0 ? "yes" : strerror(errno));
+    off();
+}
+
 int main(int argc, char *argv[]) {
     if (getpid() != 1)
         return service(argc > 1 ? argv[1] : "");
@@ -109,6 +121,8 @@ int main(int argc, char *argv[]) {
     const char *now = getenv("CASE");
     const char *test = now ? now : "plain";
     printf("== case %s\n", test);
+    if (strcmp(test, "repair") == 0)
+        repair();
     if (strcmp(test, "noproc") != 0) {
         mount("proc", "/proc", "proc", 0, NULL);
         mount("sysfs", "/sys", "sysfs", 0, NULL);

@@ -52,12 +52,14 @@ const USAGE: &str = "usage: cargo xtask TASK
   powercut [--ccm BIN] [--quick] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
   vm [--only CASE]…        boots virtual machines that contain nothing but ccm
-  initramfs [--only TOOL]…
+  initramfs [--only TOOL]… [--ccm BIN]
                            builds an initramfs with initramfs-tools and dracut, and boots it
   inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
                            services and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
+  rescue [--only TRIAL]… [--ccm BIN]
+                           --root on real systems: trees that are then booted, a broken disk, a tree for ARM
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [TARGET…]
@@ -112,6 +114,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "reboot" => system::reboot::run(flags::read(rest)?),
         "reference" => flags::none(rest).and_then(|()| docs::reference::run()),
         "release" => dist::release::run(flags::read(rest)?),
+        "rescue" => system::rescue::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
         "test" => test::run(flags::read(rest)?),
         "vectors" => vectors::run(flags::read(rest)?),

@@ -10,7 +10,7 @@ pub mod fleet;
 pub mod linear;
 mod network;
 mod packages;
-mod site;
+pub mod site;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -28,7 +28,9 @@ const ROUNDS: usize = 7;
 /// Converged runs on each machine.
 const REPEATS: usize = 5;
 /// Debian with SysV init.
-const SYSTEM: [&str; 2] = ["--variant=apt", "--include=sysvinit-core,cron"];
+pub const SYSTEM: [&str; 2] = ["--variant=apt", "--include=sysvinit-core,cron"];
+/// Succeeds when that system has booted.
+pub const READY: &str = "runlevel | grep -q 2 && ! pidof -x rc";
 /// The file that both programs write last.
 const LAST_CHANGE: &str = "etc/cron.d/backup";
 /// What both programs must write in the same way.
@@ -114,7 +116,7 @@ fn median(figures: &mut [Figure]) -> Figure {
 }
 
 /// Creates a package for each name in the data of the example.
-fn repository(ccm: &Path, folder: &Path) -> Outcome {
+pub fn repository(ccm: &Path, folder: &Path) -> Outcome {
     let manifest = shell::root().join("examples/site/manifest.yaml");
     let data = shell::output(Command::new(ccm).args(["hiera", "parse"]).arg(manifest))?;
     let data: Value = serde_json::from_str(&data)?;
@@ -227,6 +229,14 @@ const INITTAB: &str = "id:2:initdefault:\nl2:2:wait:/etc/init.d/rc 2\n";
 
 /// A fresh machine with the example, the packages and `ccm`.
 fn boot(system: &Path, ccm: &Path, root: &Path) -> Result<Machine> {
+    prepare(system, ccm, root)?;
+    // Fresh data that is still on its way to the disk would slow down the program that is measured.
+    nix::unistd::sync();
+    Machine::boot(root, READY)
+}
+
+/// The files of such a machine. The [`repository`] must be beside `root`.
+pub fn prepare(system: &Path, ccm: &Path, root: &Path) -> Outcome {
     machine::unpack(system, root)?;
     let example = shell::root().join("examples/site");
     let packages = root.with_file_name("packages");
@@ -236,10 +246,7 @@ fn boot(system: &Path, ccm: &Path, root: &Path) -> Result<Machine> {
     fs::copy(ccm, root.join("site/ccm"))?;
     let source = "deb [trusted=yes] file:/packages ./\n";
     write(&root.join("etc/apt/sources.list"), source, 0o644)?;
-    write(&root.join("etc/inittab"), INITTAB, 0o644)?;
-    // Fresh data that is still on its way to the disk would slow down the program that is measured.
-    nix::unistd::sync();
-    Machine::boot(root, "runlevel | grep -q 2 && ! pidof -x rc")
+    write(&root.join("etc/inittab"), INITTAB, 0o644)
 }
 
 fn words(line: &str) -> Vec<&str> {

@@ -99,6 +99,10 @@ const NEEDS: &[(&str, Source)] = &[
         "mkinitramfs",
         ByHand("apt-get install initramfs-tools-core"),
     ),
+    (
+        "no-binfmt",
+        ByHand("turn off the handler for aarch64 in /proc/sys/fs/binfmt_misc"),
+    ),
     ("opkg", ByHand("build it from the source of OpenWrt")),
     ("qemu-system-arm", ByHand("apt-get install qemu-system-arm")),
     (

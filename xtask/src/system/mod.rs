@@ -5,4 +5,5 @@ pub mod initramfs;
 pub mod inits;
 pub mod packages;
 pub mod reboot;
+pub mod rescue;
 pub mod vm;

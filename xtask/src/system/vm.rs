@@ -422,7 +422,7 @@ pub fn init(folder: &Path, machine: &Machine) -> Result<PathBuf> {
 }
 
 /// Adds a member to a cpio archive in the format that the kernel reads.
-fn newc(
+pub fn newc(
     out: &mut Vec<u8>,
     inode: &mut u32,
     name: &str,

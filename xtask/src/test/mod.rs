@@ -12,7 +12,7 @@ use anyhow::ensure;
 use crate::bench::{fleet, linear};
 use crate::support::flags::{choose, read};
 use crate::support::left_out;
-use crate::system::{initramfs, inits, packages, reboot, vm};
+use crate::system::{initramfs, inits, packages, reboot, rescue, vm};
 use crate::{Outcome, cases, compat, powercut, scenarios};
 
 #[derive(argh::FromArgs)]
@@ -52,6 +52,7 @@ const SYSTEM: &[Part] = &[
     ("packages", &["root", ZIG], || packages::run(read(&[])?)),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
+    ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
 ];
