@@ -67,6 +67,12 @@ fn health_checks_do_what_their_page_says() {
     follow("docs/checks.md");
 }
 
+#[test]
+#[ignore = "needs mounts"]
+fn a_rescue_does_what_its_page_says() {
+    follow("docs/rescue.md");
+}
+
 /// Runs a page and compares it. Its readers wait for a second here and there, which may not be
 /// enough for a machine that is busy with other tests: so a page has three attempts.
 fn follow(page: &str) {
