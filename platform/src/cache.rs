@@ -22,6 +22,8 @@ use crate::source::Loaded;
 use crate::trusted;
 use crate::unpack::{Unpacked, discard};
 
+mod notes;
+
 /// The directory with everything from other machines.
 #[derive(Debug, Clone)]
 pub struct Cache(PathBuf);
@@ -204,11 +206,7 @@ impl Cache {
         {
             return Ok(false);
         }
-        let (path, new) = (self.0.join(data_name(source)), self.0.join(".data.new"));
-        write(&new, text)
-            .and_then(|()| File::open(&new)?.sync_all())
-            .and_then(|()| fs::rename(&new, &path))
-            .map_err(|error| io_fault("store", path.to_string_lossy(), &error))?;
+        self.set_note(&data_name(source), Some(text))?;
         Ok(true)
     }
 

@@ -13,6 +13,8 @@ use ccm_core::value::{Map, Value};
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Counter,
+    /// A whole number that describes the present.
+    Gauge,
     /// Seconds. It has two series, `_sum` and `_count`.
     Summary,
 }
@@ -22,7 +24,7 @@ const PREFIX: &str = "choria_ccm_";
 
 /// All metrics. Those without labels exist from the start.
 const METRICS: &[(&str, Kind, &str)] = {
-    use Kind::{Counter, Summary};
+    use Kind::{Counter, Gauge, Summary};
     &[
         (
             "agent_apply_duration_seconds",
@@ -68,6 +70,26 @@ const METRICS: &[(&str, Kind, &str)] = {
             "agent_manifest_fetch_total",
             Counter,
             "Attempts to fetch a manifest",
+        ),
+        (
+            "agent_manifest_last_success_timestamp_seconds",
+            Gauge,
+            "When the newest revision was last applied without a failure",
+        ),
+        (
+            "agent_manifest_revision_info",
+            Gauge,
+            "The SHA-256 of the revision in use",
+        ),
+        (
+            "agent_manifest_state",
+            Gauge,
+            "1 for the state of a manifest, 0 for the other states",
+        ),
+        (
+            "agent_report_error_total",
+            Counter,
+            "Failed attempts to report the status",
         ),
         (
             "facts_gather_duration_seconds",
@@ -165,6 +187,11 @@ impl Metrics {
         self.add(series(name, labels), 1, 0.0);
     }
 
+    /// Adds a gauge. Gauges are collected anew for each request.
+    pub(super) fn gauge(&mut self, name: &str, labels: &[(&str, &str)], value: u64) {
+        self.add(series(name, labels), value, 0.0);
+    }
+
     /// Adds a time.
     pub(super) fn time(&mut self, name: &str, labels: &[(&str, &str)], time: Duration) {
         self.add(series(name, labels), 1, time.as_secs_f64());
@@ -219,13 +246,14 @@ impl Metrics {
             }
             let word = match kind {
                 Kind::Counter => "counter",
+                Kind::Gauge => "gauge",
                 Kind::Summary => "summary",
             };
             text += &format!("# HELP {PREFIX}{name} {help}\n# TYPE {PREFIX}{name} {word}\n");
             for (series, (count, sum)) in series {
                 let labels = &series[name.len()..];
                 text += &match kind {
-                    Kind::Counter => format!("{PREFIX}{name}{labels} {count}\n"),
+                    Kind::Counter | Kind::Gauge => format!("{PREFIX}{name}{labels} {count}\n"),
                     Kind::Summary => format!(
                         "{PREFIX}{name}_sum{labels} {sum}\n{PREFIX}{name}_count{labels} {count}\n"
                     ),

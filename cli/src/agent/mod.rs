@@ -9,6 +9,8 @@
 //!    └───── report ─────┘  counts, samples for metrics, facts
 //! ```
 
+mod control;
+mod fetch;
 mod metrics;
 mod observer;
 mod order;
@@ -25,16 +27,21 @@ use ccm_core::text::address::{has_scheme, is_remote};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
+use ccm_platform::cache::Cache;
 use ccm_platform::lock::{self, RunLock};
 use ccm_platform::supervisor::Supervisor;
 use ccm_platform::{Linux, cache, source, state, trusted};
 
+pub(crate) use control::{pause, resume, run_now};
 pub(crate) use order::Settings;
+pub(crate) use view::status;
 pub(crate) use work::work;
 
 use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::environment::absolute;
+use crate::run::fleet::Recipient;
+use crate::run::guard::Guard;
 use crate::run::{inputs, register};
 use service::{End, Service};
 
@@ -50,7 +57,7 @@ pub(crate) fn run(mut settings: Settings, console: &Console) -> Result<u8> {
     if let Err(error) = state::leave_ram() {
         console.diagnose(Level::Warn, &problem_line(&error), &[]);
     }
-    settings.state = trusted::state();
+    choose_state(&mut settings, console)?;
     let (config, _) = settings.config()?;
     let mut supervisor = Supervisor::new()?;
     let mut next = (settings, config, sources);
@@ -75,6 +82,8 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
         .external_data_url
         .as_deref()
         .map_or(Ok(()), source::check_address)?;
+    let url = config.external_data_url.as_deref();
+    Guard::new(None, false)?.check_data(url.unwrap_or_default())?;
     sources
         .iter()
         .try_for_each(|it| source::check_address(it))?;
@@ -88,9 +97,31 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
     Ok(exit::SUCCESS)
 }
 
-/// Prints what the agent does.
-pub(crate) fn status(settings: &Settings, as_json: bool, console: &Console) -> Result<u8> {
-    view::status(settings, as_json, console)
+/// Chooses the directory of the default cache. On a read-only disk it is a copy in the run
+/// directory.
+fn choose_state(settings: &mut Settings, console: &Console) -> Result<()> {
+    settings.state = trusted::state();
+    let (usual, _) = settings.config()?;
+    let cache = Cache::at(&usual.cache_dir);
+    let in_ram = Settings {
+        state: run_file(settings, "state"),
+        ..settings.clone()
+    };
+    let (config, _) = in_ram.config()?;
+    if config.cache_dir != usual.cache_dir && cache.is_read_only() {
+        let text = format!(
+            "{} is read-only: the cache is {} until the next boot",
+            usual.cache_dir, config.cache_dir
+        );
+        match cache.copy_to(&config.cache_dir) {
+            Ok(()) => {
+                console.diagnose(Level::Warn, &text, &[]);
+                *settings = in_ram;
+            }
+            Err(error) => console.diagnose(Level::Warn, &problem_line(&error), &[]),
+        }
+    }
+    Ok(())
 }
 
 /// The configuration, and its manifests with all expressions evaluated.
@@ -102,6 +133,14 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
     if config.registration.is_some() {
         register::check(&Linux::new().with_nats_context(work::context(&config)))
             .map_err(|error| error.doing("registration"))?;
+    }
+    if let Some(bucket) = &config.report {
+        Recipient::in_bucket(bucket, None).map_err(|error| error.doing("report"))?;
+    }
+    // A refusal is the error of each fetch and run, so that the status shows it.
+    let url = config.external_data_url.as_deref().unwrap_or_default();
+    if let Ok(Some(warning)) = Guard::new(None, false).and_then(|guard| guard.check_data(url)) {
+        console.diagnose(Level::Warn, &problem_line(&warning), &[]);
     }
     let is_template = |text: &str| text.contains("{{") || text.contains("${");
     let facts = if config.manifests.iter().any(|text| is_template(text)) {
@@ -167,4 +206,9 @@ fn run_file(settings: &Settings, extension: &str) -> Option<String> {
 /// An error on one line, with its position.
 fn problem_line(error: &Error) -> String {
     hide_credentials(&error.to_string()).into_owned()
+}
+
+/// As [`problem_line`], without the values of private data.
+fn private_line(error: &Error, console: &Console) -> String {
+    hide_credentials(&console.private.message(error)).into_owned()
 }

@@ -19,15 +19,9 @@ pub(super) struct Recorder<'a> {
     pub(super) metrics: Metrics,
     /// Whether a health check was critical.
     pub(super) critical: bool,
-    /// The first resources that failed, each with its reason.
-    pub(super) failures: Vec<Value>,
     /// The resources with registrations that the last run did not bring to their state.
     pub(super) unready: Vec<Value>,
 }
-
-/// Maximum number of failures in the status, and of characters in each. The log has the rest.
-const MAX_FAILURES: usize = 10;
-const MAX_REASON: usize = 500;
 
 impl Observer for Recorder<'_> {
     fn begin(&mut self, resource: &Planned) {
@@ -43,9 +37,6 @@ impl Observer for Recorder<'_> {
         if !event.health_only || !event.health.is_empty() || event.outcome.failed {
             self.log(event, within);
             self.measure(event);
-        }
-        if event.outcome.failed && self.failures.len() < MAX_FAILURES {
-            self.failures.push(failure(event).into());
         }
         if is_unready(event) {
             self.unready.push(key(event));
@@ -148,18 +139,6 @@ fn is_unready(event: &Event) -> bool {
 /// The name by which a later worker recognises a resource.
 fn key(event: &Event) -> Value {
     format!("{}#{}", event.kind.name, event.name).into()
-}
-
-/// A failed resource with its errors and the output of its checks, on one line.
-fn failure(event: &Event) -> String {
-    let mut text = format!("{}: {}", event.title(), event.errors.join(", "));
-    for checked in event.health.iter().filter(|it| it.status != Health::Ok) {
-        if !text.contains(&checked.output) {
-            text += &format!("; {}", checked.output);
-        }
-    }
-    let line = hide_credentials(&text).replace(char::is_control, " ");
-    line.chars().take(MAX_REASON).collect()
 }
 
 /// The counter for the outcome of a resource.

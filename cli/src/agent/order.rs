@@ -12,6 +12,7 @@ use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::{Linux, environment, source, state};
 
+use super::fetch::Seen;
 use crate::console::logger::Level;
 
 /// The configuration as it was read, and the flags that win over it. Workers get all of it, so that
@@ -74,14 +75,17 @@ pub(super) enum Job {
     FetchData,
     /// Report new revisions of the objects whose sources are given, one a line.
     Watch,
+    /// Report the status of this machine. The source is the encoded status.
+    Report,
 }
 
-const JOBS: [(Job, &str); 5] = [
+const JOBS: [(Job, &str); 6] = [
     (Job::Apply, "apply"),
     (Job::Check, "check"),
     (Job::Fetch, "fetch"),
     (Job::FetchData, "fetch data"),
     (Job::Watch, "watch"),
+    (Job::Report, "report"),
 ];
 
 /// The input of a worker.
@@ -92,6 +96,8 @@ pub(super) struct Order {
     pub(super) settings: Settings,
     /// For health checks: the resources that they must not register.
     pub(super) unready: Vec<Value>,
+    /// For a fetch: what the server had the last time.
+    pub(super) seen: Option<Seen>,
     /// The facts as JSON. Without them the worker gathers them and reports them.
     pub(super) facts: Option<String>,
 }
@@ -110,6 +116,9 @@ impl Order {
         }
         if let Some(state) = &self.settings.state {
             map.insert("state", &**state);
+        }
+        if let Some(seen) = &self.seen {
+            map.insert("seen", seen.to_map());
         }
         if let Some(level) = self.settings.level {
             map.insert("level", level.name());
@@ -135,6 +144,7 @@ impl Order {
                 state: member("state"),
             },
             unready: unready.unwrap_or_default().to_vec(),
+            seen: Seen::read(&map),
             facts,
         })
     }
@@ -176,6 +186,7 @@ mod tests {
                 state: Some("/etc/ccm-state".into()),
             },
             unready: vec!["service#web".into()],
+            seen: Some(Seen::default()),
             facts: Some("{\"a\":1}".into()),
         };
         let read = Order::decode(&order.encode().unwrap()).unwrap();
@@ -188,6 +199,7 @@ mod tests {
             (read.settings.context, read.settings.level),
             (order.settings.context, order.settings.level)
         );
+        assert_eq!(read.seen, order.seen);
         assert_eq!(read.settings.state, order.settings.state);
         assert_eq!((read.unready, read.facts), (order.unready, order.facts));
         assert!(Order::decode("{}").is_err() && Order::decode("").is_err());

@@ -5,6 +5,7 @@ use ccm_core::engine::Summary;
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 
+use super::fetch::Seen;
 use super::order::{decode, encode};
 use super::problem_line;
 
@@ -15,6 +16,10 @@ pub(super) struct Report {
     pub(super) error: Option<String>,
     /// The result of a fetch that has worked.
     pub(super) fetched: Option<Fetched>,
+    /// What the server of a fetched manifest has.
+    pub(super) seen: Option<Seen>,
+    /// The digest of the manifest that was applied.
+    pub(super) applied: Option<String>,
     /// Why a newer version of the manifest is not used.
     pub(super) refused: Option<String>,
     pub(super) counts: Counts,
@@ -35,10 +40,10 @@ pub(super) struct Report {
 /// The number of resources of a run, by outcome.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Counts {
-    resources: u64,
+    pub(super) resources: u64,
     pub(super) changed: u64,
     pub(super) failed: u64,
-    skipped: u64,
+    pub(super) skipped: u64,
     stable: u64,
     refreshed: u64,
 }
@@ -58,6 +63,8 @@ impl Report {
         for (key, value) in [
             ("error", self.error.map(Value::from)),
             ("fetched", fetched.map(|(_, word)| Value::from(*word))),
+            ("seen", self.seen.map(|seen| Value::Map(seen.to_map()))),
+            ("applied", self.applied.map(Value::from)),
             ("refused", self.refused.map(Value::from)),
             ("checks", self.has_checks.map(Value::from)),
             ("samples", self.samples.map(Value::Map)),
@@ -83,6 +90,8 @@ impl Report {
         Ok(Self {
             error: text("error").map(str::to_owned),
             fetched: fetched.map(|(outcome, _)| *outcome),
+            seen: Seen::read(&map),
+            applied: text("applied").map(str::to_owned),
             refused: text("refused").map(str::to_owned),
             counts: Counts::read(&map),
             failures: list("failures").to_vec(),
@@ -163,7 +172,17 @@ mod tests {
             stable: 4,
             refreshed: 5,
         };
+        let mut seen = Seen {
+            refusal: Some("e".into()),
+            is_final: true,
+            ..Seen::default()
+        };
+        seen.revision.version = Some("f".into());
+        seen.revision.digest = Some("g".into());
+        seen.revision.is_renamed = true;
         let full = Report {
+            seen: Some(seen),
+            applied: Some("h".into()),
             error: Some("a".into()),
             fetched: Some(Fetched::Gone),
             refused: Some("b".into()),

@@ -1,13 +1,16 @@
 //! What `ccm agent status` shows. The agent describes itself as JSON on a socket file; this makes
 //! text of it.
 
+use ccm_core::agent::fleet::State;
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::supervisor;
 
+use super::fetch::Seen;
 use super::order::Settings;
+use super::report::Counts;
 use super::socket;
 use crate::console::logger::Console;
 use crate::exit;
@@ -15,24 +18,79 @@ use crate::exit;
 /// The path of the answer on the socket.
 pub(super) const PATH: &str = "/status";
 
-/// Prints the state of the agent with this configuration.
-pub(super) fn status(settings: &Settings, as_json: bool, console: &Console) -> Result<u8> {
+/// The exit code for a status that is not good, as for a run in which a resource has failed.
+const NOT_GOOD: u8 = 4;
+
+/// All states of a manifest.
+pub(super) const STATES: [&str; 6] = [
+    "waiting",
+    "good",
+    "failed",
+    "critical",
+    "unhealthy",
+    "paused",
+];
+
+/// Prints the state of the agent with this configuration. With `judge`, the exit code says whether
+/// all is good.
+pub(crate) fn status(
+    settings: &Settings,
+    as_json: bool,
+    judge: bool,
+    console: &Console,
+) -> Result<u8> {
+    let state = ask(settings)?.ok_or_else(|| no_agent(settings))?;
+    print(&state, as_json, console)?;
+    Ok(if judge {
+        exit_code(&state)
+    } else {
+        exit::SUCCESS
+    })
+}
+
+/// The status of the agent with this configuration; `None` if none runs.
+pub(super) fn ask(settings: &Settings) -> Result<Option<Value>> {
     settings.config()?;
     let socket = socket(settings).ok_or_else(|| Error::invalid("no run directory is known"))?;
-    let Some(text) = supervisor::ask(&socket, PATH)? else {
-        return Err(Error::invalid(format!(
-            "no agent runs with the configuration {}",
-            settings.name
-        )));
-    };
-    let state = json::parse(&text)?;
+    let text = supervisor::ask(&socket, PATH)?;
+    text.as_deref().map(json::parse).transpose()
+}
+
+pub(super) fn no_agent(settings: &Settings) -> Error {
+    let name = &settings.name;
+    Error::invalid(format!("no agent runs with the configuration {name}"))
+}
+
+pub(super) fn print(state: &Value, as_json: bool, console: &Console) -> Result<()> {
     let text = if as_json {
-        json::to_string(&state, JsonStyle::PRETTY)? + "\n"
+        json::to_string(state, JsonStyle::PRETTY)? + "\n"
     } else {
-        describe(&state)
+        describe(state)
     };
     console.out.text(&text);
-    Ok(exit::SUCCESS)
+    Ok(())
+}
+
+/// The manifests of a status.
+pub(super) fn manifests(state: &Value) -> &[Value] {
+    let list = state.as_map().and_then(|map| map.get("manifests"));
+    list.and_then(Value::as_list).unwrap_or_default()
+}
+
+/// Success if all manifests are good, and everything could be fetched.
+pub(super) fn exit_code(state: &Value) -> u8 {
+    let is_good = |manifest: &Map| {
+        shown(manifest, "state") == "good" && manifest.get("fetch_error").is_none()
+    };
+    let mut manifests = manifests(state).iter().filter_map(Value::as_map);
+    let has_data = state
+        .as_map()
+        .is_some_and(|it| it.get("data_error").is_none());
+    if has_data && manifests.all(is_good) {
+        exit::SUCCESS
+    } else {
+        NOT_GOOD
+    }
 }
 
 /// The state of a manifest, as far as the agent knows it.
@@ -58,18 +116,44 @@ pub(super) struct View {
     pub(super) unready: Vec<Value>,
     /// The version of its server.
     pub(super) revision: Option<String>,
+    /// What its server had at the last fetch.
+    pub(super) seen: Option<Seen>,
+    /// The digest of the newest version in the cache.
+    pub(super) stored: Option<String>,
+    /// What `stored` was when the last run that has ended was started.
+    pub(super) tried: Option<String>,
+    /// The digest of the version of the last run.
+    pub(super) applied: Option<String>,
+    /// The counts of the last run.
+    pub(super) counts: Counts,
+    /// When a run of the newest version last ended without a failure.
+    pub(super) succeeded: Option<Timestamp>,
+    /// `ccm agent run` waits for a run that has not been started yet.
+    pub(super) is_requested: bool,
 }
 
 impl View {
-    pub(super) fn to_value(&self, source: &str, next: Option<Timestamp>) -> Value {
+    /// `is_awaited` is whether `ccm agent run` waits for the present run.
+    pub(super) fn to_value(
+        &self,
+        source: &str,
+        next: Option<Timestamp>,
+        is_paused: bool,
+        is_awaited: bool,
+    ) -> Value {
         let mut map = Map::new();
         map.insert("source", source);
-        map.insert("state", self.state());
+        map.insert("state", self.state(is_paused));
+        if self.is_requested || is_awaited {
+            map.insert("requested", true);
+        }
         let texts = [
             ("running", self.running.map(str::to_owned)),
             ("error", self.error.clone()),
             ("fetch_error", self.fetch_error.clone()),
-            ("refused", self.refused.clone()),
+            ("refused", self.refusal().map(str::to_owned)),
+            ("digest", self.applied.clone()),
+            ("last_success", self.succeeded.map(time)),
             ("revision", self.revision.clone()),
             ("next_run", next.map(time)),
             ("checked", self.critical.map(|(_, at)| time(at))),
@@ -91,8 +175,10 @@ impl View {
     }
 
     /// One word for how it is.
-    fn state(&self) -> &'static str {
-        if self.error.is_some() || self.refused.is_some() || !self.failures.is_empty() {
+    pub(super) fn state(&self, is_paused: bool) -> &'static str {
+        if is_paused {
+            "paused"
+        } else if self.error.is_some() || self.refusal().is_some() || !self.failures.is_empty() {
             "failed"
         } else if self.critical.is_some_and(|(critical, _)| critical) {
             "critical"
@@ -102,6 +188,43 @@ impl View {
             "good"
         } else {
             "waiting"
+        }
+    }
+
+    /// Why the version on the server is not in the cache.
+    fn not_stored(&self) -> Option<&str> {
+        self.seen.as_ref()?.refusal.as_deref()
+    }
+
+    /// Why the version on the server is not used.
+    pub(super) fn refusal(&self) -> Option<&str> {
+        self.not_stored().or(self.refused.as_deref())
+    }
+
+    /// The digest of the newest version that this machine has seen.
+    pub(super) fn newest(&self) -> Option<String> {
+        match &self.seen {
+            Some(seen) => seen.revision.digest.clone(),
+            None => self.stored.clone().or_else(|| self.applied.clone()),
+        }
+    }
+
+    /// The state of the newest version for the fleet, and the reason. The outcome of an older
+    /// version does not count: a roll-out would take it for that of the new one.
+    pub(super) fn verdict(&self) -> (State, Option<&str>) {
+        let has_run = self.tried == self.stored;
+        let failure = self.failures.first().and_then(Value::as_text);
+        let failure = self.error.as_deref().or(failure).filter(|_| has_run);
+        let problems = [
+            (State::Refused, self.not_stored()),
+            (State::Refused, self.refused.as_deref().filter(|_| has_run)),
+            (State::Failed, failure),
+            (State::Failed, self.fetch_error.as_deref()),
+        ];
+        match problems.into_iter().find(|(_, reason)| reason.is_some()) {
+            Some(problem) => problem,
+            None if has_run && self.last.is_some() => (State::Good, None),
+            None => (State::Waiting, None),
         }
     }
 }
@@ -123,11 +246,16 @@ fn describe(state: &Value) -> String {
     if map.get("noop") == Some(&Value::Bool(true)) {
         text += "Dry runs only: nothing is changed\n";
     }
-    if let Some(error) = map.get("data_error") {
-        text += &format!("External data not fetched: {error}\n");
+    for (label, key) in [
+        ("Paused", "paused"),
+        ("External data not fetched", "data_error"),
+        ("Status not reported", "report_error"),
+    ] {
+        if let Some(reason) = map.get(key) {
+            text += &format!("{label}: {reason}\n");
+        }
     }
-    let manifests = map.get("manifests").and_then(Value::as_list);
-    for manifest in manifests.unwrap_or_default() {
+    for manifest in manifests(state) {
         let map = manifest.as_map().unwrap_or(&empty);
         text += &format!("\n{}\n", shown(map, "source"));
         let mut line = |label: &str, value: String| {

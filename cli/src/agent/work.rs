@@ -2,25 +2,23 @@
 
 use std::time::{Duration, Instant};
 
+use ccm_core::Result;
+use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
-use ccm_core::agent::{Config, Fetched};
-use ccm_core::manifest::{Document, Unknown};
-use ccm_core::span::Source;
 use ccm_core::value::{Map, Value};
-use ccm_core::{Error, Result, hiera, yaml};
 use ccm_platform::cache::{Cache, Kept};
 use ccm_platform::facts::transfer;
-use ccm_platform::source::{self, Remote};
-use ccm_platform::{Linux, supervisor};
+use ccm_platform::{Linux, source, supervisor};
 
 use super::metrics::Metrics;
 use super::observer::Recorder;
 use super::order::{Job, Order};
 use super::report::{Counts, Report};
-use super::{is_remote, problem_line};
+use super::{fetch, is_remote, private_line};
 use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::Setup;
+use crate::run::fleet::{self, Recipient};
 use crate::run::guard::Guard;
 use crate::run::inputs;
 use crate::run::load::Loader;
@@ -46,13 +44,18 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
     }
     let report = match order.job {
         Job::Watch => {
-            watch(&order, &config, &console)?;
-            Report::default()
+            fetch::watch(&order, &config, &console)?;
+            Ok(Report::default())
         }
-        Job::Fetch => fetched(fetch(&order, &config)),
-        Job::FetchData => fetched(fetch_data(&order, &config, &console)),
-        Job::Apply | Job::Check => apply(&order, &config, &console).unwrap_or_else(Report::failed),
+        Job::Fetch => fetch::manifest(&order, &config),
+        Job::FetchData => fetch::data(&order, &config, &console),
+        Job::Apply | Job::Check => apply(&order, &config, &console),
+        Job::Report => report(&order, &config),
     };
+    let report = report.unwrap_or_else(|error| Report {
+        error: Some(private_line(&error, &console)),
+        ..Report::default()
+    });
     console.out.text(&report.encode()?);
     Ok(exit::SUCCESS)
 }
@@ -68,75 +71,15 @@ pub(super) fn log(console: &Console, config: &Config, level: Option<Level>) -> C
     console.only_log(level.unwrap_or(configured), config.log_format)
 }
 
-fn fetched(outcome: Result<Fetched>) -> Report {
-    outcome.map_or_else(Report::failed, |outcome| Report {
-        fetched: Some(outcome),
-        ..Report::default()
-    })
-}
-
-/// Fetches a manifest into the cache, if its server has a new version. The agent has made the cache
-/// the directory for temporary files, so that a complete version only needs another name.
-fn fetch(order: &Order, config: &Config) -> Result<Fetched> {
+/// Puts the status of this machine on the server.
+fn report(order: &Order, config: &Config) -> Result<Report> {
     supervisor::end_with_parent();
-    let host = Linux::new().with_nats_context(context(config));
-    let cache = Cache::open(&config.cache_dir)?;
-    ccm_platform::unpack::remove_abandoned();
-    let known = cache.newest(&order.source).and_then(|kept| kept.version);
-    let guard = Guard::new(None, false)?;
-    let loaded = match source::load_newer(&host, &order.source, known, &guard.trust(false))? {
-        Remote::Unchanged => return Ok(Fetched::Unchanged),
-        Remote::Gone => return Ok(Fetched::Gone),
-        Remote::New(loaded, version) => (loaded, version),
-    };
-    let (loaded, version) = loaded;
-    // What cannot work does not replace what does.
-    if let Some(seal) = &loaded.seal {
-        guard.check_machine(seal)?;
-        guard.check_version(&seal.name, seal.version)?;
-    }
-    Document::read(&Source::new(&*loaded.name, &*loaded.text), Unknown::Warn)?;
-    if cache.keep(&order.source, *loaded, version)? {
-        Ok(Fetched::New)
-    } else {
-        Ok(Fetched::Unchanged)
-    }
-}
-
-fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<Fetched> {
-    supervisor::end_with_parent();
-    let host = Linux::new().with_nats_context(context(config));
-    let loaded = source::load_data(&host, &order.source)?;
-    let source = source::data_source(&loaded.name, &loaded.text);
-    let cache = Cache::open(&config.cache_dir)?;
-    match cache.data(&order.source) {
-        Ok(Some(known)) if known == source.text() => return Ok(Fetched::Unchanged),
-        Ok(Some(_)) => require_working(&source, &host, console)?,
-        _ => drop(hiera::Document::read(&source)?),
-    }
-    cache.keep_data(&order.source, source.text())?;
-    Ok(Fetched::New)
-}
-
-/// Refuses new data that cannot be resolved, or that is something else, such as the error of a
-/// server.
-fn require_working(source: &Source, host: &Linux, console: &Console) -> Result<()> {
-    let document = yaml::read(source, &yaml::Limits::default())?;
-    let has = |section| {
-        document
-            .root()
-            .get(section)
-            .and_then(yaml::Node::entries)
-            .is_some()
-    };
-    if !has("data") && !has("overrides") {
-        return Err(Error::invalid(format!(
-            "{} has neither data nor overrides",
-            source.name()
-        )));
-    }
-    let environ = inputs::environ(false, console)?;
-    inputs::resolve(source, &inputs::gathered(console).into(), &environ, host).map(drop)
+    let recipient = Recipient::in_bucket(config.report.as_deref().unwrap_or_default(), None)?;
+    recipient.send(
+        &Linux::new().with_nats_context(context(config)),
+        &order.source,
+    )?;
+    Ok(Report::default())
 }
 
 /// The NATS context that the user named.
@@ -170,6 +113,8 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     };
     let mut setup = Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP);
     let loader = Loader::new(Guard::new(None, false)?);
+    let url = config.external_data_url.as_deref();
+    loader.guard.check_data(url.unwrap_or_default())?;
     let began = Instant::now();
     let (loaded, refused) = if is_remote(&order.source) {
         let (kept, refused) = last_good(order, config, &setup, console)?;
@@ -186,7 +131,6 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         manifest: &order.source,
         metrics,
         critical: false,
-        failures: Vec::new(),
         unready: order.unready.clone(),
     };
     let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
@@ -197,7 +141,13 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     Ok(Report {
         refused,
         counts: Counts::of(&summary),
-        failures: recorder.failures,
+        applied: Some(fleet::revision(&loaded)),
+        failures: recorder
+            .reporter
+            .failures
+            .into_iter()
+            .map(Value::from)
+            .collect(),
         unready: recorder.unready,
         has_checks: Some(has_checks),
         critical: recorder.critical,
@@ -254,7 +204,7 @@ fn last_good(
         if order.job == Job::Check {
             return false;
         }
-        refused = plan(new).err().as_ref().map(problem_line);
+        refused = plan(new).err().map(|error| private_line(&error, console));
         refused.is_none()
     })?;
     if let Some(error) = &refused {
@@ -266,31 +216,4 @@ fn last_good(
         );
     }
     Ok((kept, refused))
-}
-
-/// Writes a line for each object that has changed, with its number, and an empty one for each new
-/// connection.
-#[cfg(feature = "nats")]
-fn watch(order: &Order, config: &Config, console: &Console) -> Result<()> {
-    supervisor::end_with_parent();
-    let sources: Vec<String> = order.source.lines().map(str::to_owned).collect();
-    let cache = Cache::at(&config.cache_dir);
-    let known = |source: &str| cache.newest(source)?.version;
-    source::watch_objects(context(config), &sources, &known, &mut |news| {
-        let line = match news {
-            source::News::Connected => "\n".to_owned(),
-            source::News::Changed(number) => format!("{number}\n"),
-        };
-        console.out.text(&line);
-        console.out.flush();
-        true
-    })
-}
-
-#[cfg(not(feature = "nats"))]
-fn watch(order: &Order, _: &Config, _: &Console) -> Result<()> {
-    let source = ccm_core::text::secret::hide_credentials(&order.source);
-    Err(Error::invalid(format!(
-        "{source}: this edition of ccm has no NATS"
-    )))
 }

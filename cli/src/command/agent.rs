@@ -21,12 +21,16 @@ pub(crate) struct Agent {
     /// the NATS context (NATS_CONTEXT, nats_context in the configuration, or CCM)
     #[argh(option, arg_name = "NAME")]
     context: Option<String>,
-    /// with `status`: print JSON
+    /// with `status` and `run`: print JSON
     #[argh(switch)]
     json: bool,
-    /// status: show what the running agent does
+    /// with `status`: end with 4 unless all manifests are good
+    #[argh(switch)]
+    exit_code: bool,
+    /// status: show what the running agent does; run: apply everything now; pause REASON: apply
+    /// nothing until resume
     #[argh(positional)]
-    action: Option<String>,
+    action: Vec<String>,
 }
 
 /// The configuration that is used if none is named.
@@ -35,13 +39,17 @@ const CONFIG: &str = "/etc/choria/ccm/agent.yaml";
 impl Agent {
     /// Whether an agent has started this process: see [`crate::agent`].
     pub(crate) fn is_worker(&self) -> bool {
-        self.action.as_deref() == Some("work")
+        self.action == ["work"]
     }
 
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
-        let action = self.action.as_deref();
+        let mut words = self.action.iter().map(String::as_str);
+        let action = words.next();
         if self.is_worker() {
             return agent::work(console);
+        }
+        if let Some(word) = self.action.get(1).filter(|_| action != Some("pause")) {
+            return Err(Error::invalid(format!("unexpected argument {word:?}")));
         }
         let file = self.config.as_deref().unwrap_or(CONFIG);
         let context = self.context.or_else(|| environment::NATS_CONTEXT.value());
@@ -52,10 +60,13 @@ impl Agent {
         match action {
             None if self.check => agent::check(&settings, console),
             None => agent::run(settings, console),
-            Some("status") => agent::status(&settings, self.json, console),
+            Some("status") => agent::status(&settings, self.json, self.exit_code, console),
+            Some("run") => agent::run_now(&settings, self.json, console),
+            Some("pause") => agent::pause(settings, &words.collect::<Vec<_>>().join(" "), console),
+            Some("resume") => agent::resume(settings, console),
             Some(other) => Err(Error::invalid(format!(
-                "unknown action {other}{}: `ccm agent` and `ccm agent status` exist",
-                hint(other, ["status"])
+                "unknown action {other}{}: the actions are status, run, pause and resume",
+                hint(other, ["status", "run", "pause", "resume"])
             ))),
         }
     }

@@ -5,8 +5,10 @@ use ccm_core::{Error, Result, yaml};
 use ccm_platform::environment;
 
 use crate::console::logger::Console;
+use crate::console::problem;
 use crate::exit;
 use crate::run::Setup;
+use crate::run::fleet::{self, Recipient};
 use crate::run::guard::Guard;
 use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
@@ -62,6 +64,7 @@ macro_rules! apply_command {
                     hiera: self.hiera.clone(),
                     render: self.render,
                     report: !self.no_report,
+                    report_to: None,
                 }
             }
         }
@@ -84,6 +87,10 @@ apply_command! {
         /// the name of this machine, for bundles that are for one machine (default: its host name)
         #[argh(option, arg_name = "NAME")]
         node: Option<String>,
+        /// put the status of this machine into a bucket for `ccm mesh status`, such as
+        /// kv://FLEET_STATUS
+        #[argh(option, arg_name = "BUCKET")]
+        report_to: Option<String>,
         /// the manifest
         #[argh(positional)]
         manifest: String,
@@ -98,11 +105,22 @@ pub(super) struct Request {
     pub(super) render: bool,
     /// Print a summary.
     pub(super) report: bool,
+    /// Where the status of this machine is put afterwards.
+    pub(super) report_to: Option<Recipient>,
 }
 
 impl Apply {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
-        let request = self.request();
+        let mut request = self.request();
+        if let Some(address) = &self.report_to {
+            if self.render || self.monitor_only || self.root.is_some() {
+                return Err(Error::invalid(
+                    "--report-to cannot be used with --render, --monitor-only or --root",
+                ));
+            }
+            let recipient = Recipient::new(address, self.node.as_deref());
+            request.report_to = Some(recipient.map_err(|error| error.doing("--report-to"))?);
+        }
         let guard = Guard::new(self.key, self.allow_rollback)?.on_node(self.node);
         request.run(guard, console, |setup, loader| {
             loader.load(setup.host(), console, "", &self.manifest)
@@ -124,19 +142,34 @@ impl Request {
             ));
         }
         let hiera = self.hiera.or_else(|| environment::CCM_HIERA_DATA.value());
+        let admitted = guard.check_data(hiera.as_deref().unwrap_or_default());
+        let noop = self.options.noop;
         let options = Options {
             hiera: hiera.map_or(Data::None, Data::Required),
             ..self.options
         };
         let mut setup = Setup::new(options, console)?;
         let loader = Loader::new(guard);
-        let result = load(&setup, &loader).and_then(|loaded| {
+        let mut revision = None;
+        let result = admitted.and_then(|warning| {
+            if let Some(warning) = &warning {
+                problem::warn(console, warning);
+            }
+            let loaded = load(&setup, &loader)?;
+            revision = self.report_to.is_some().then(|| fleet::revision(&loaded));
             if self.render {
                 render(&setup.render(&loaded)?, console)
             } else {
                 setup.apply(&loaded, &loader, self.report)
             }
         });
+        if let Some(recipient) = &self.report_to {
+            let outcome = result.as_ref().map(|_| &setup.outcome);
+            let status = fleet::status(revision, outcome, noop, console);
+            if let Err(error) = recipient.send(setup.host(), &status.encode()) {
+                problem::warn(console, &error.doing("the status is not reported"));
+            }
+        }
         setup.end(result)
     }
 }

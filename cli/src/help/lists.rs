@@ -59,7 +59,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/etc/choria/ccm/policy.yaml",
-        "`require_signature: true` refuses everything but signed bundles",
+        "`require_signature: true` refuses everything but signed bundles; `unsigned_data: refuse` refuses external data from servers",
     ),
     (
         ".env",
@@ -129,7 +129,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/run/ccm.lock",
-        "keeps two runs apart; without `/run`, this file and the next two are in `/var/run`",
+        "keeps two runs apart; without `/run`, this file and those of the agent are in `/var/run`",
     ),
     (
         "/run/ccm-agent-*.lock",
@@ -138,6 +138,14 @@ const FILES: &[(&str, &str)] = &[
     (
         "/run/ccm-agent-*.sock",
         "where the agent answers `ccm agent status`",
+    ),
+    (
+        "/run/ccm-agent-*.run",
+        "where the agent answers `ccm agent run`",
+    ),
+    (
+        "/run/ccm-agent-*.state/",
+        "the cache of the agent, if the state directory is read-only",
     ),
 ];
 
@@ -193,7 +201,7 @@ fn configuration() -> String {
          The keys of resources are on the pages of their [types](README.md).\n\n\
          ## The agent\n\n`/etc/choria/ccm/agent.yaml`, or the file of `--config`. [agent.md](../agent.md) explains how the \
          keys work together.\n\n{head}{agent}\n\
-         ## Signatures\n\n`/etc/choria/ccm/policy.yaml` has one key, `require_signature`: [bundles.md](../bundles.md).\n\n\
+         ## Signatures\n\n`/etc/choria/ccm/policy.yaml` has the keys `require_signature` ([bundles.md](../bundles.md)) and `unsigned_data` ([agent.md](../agent.md#signatures)).\n\n\
          ## NATS\n\n[nats.md](../nats.md) has the keys of a context.\n"
     )
 }

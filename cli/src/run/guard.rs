@@ -11,6 +11,8 @@ use std::cell::RefCell;
 
 use ccm_core::error::{Cause, Kind};
 use ccm_core::span::Source;
+use ccm_core::text::address::is_remote;
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result};
@@ -25,6 +27,7 @@ use crate::console::problem;
 #[derive(Default)]
 pub(crate) struct Guard {
     trust: Trust,
+    policy: Policy,
     allow_rollback: bool,
     /// The name of this machine, if it is not its host name.
     node: Option<String>,
@@ -35,15 +38,24 @@ pub(crate) struct Guard {
     loaded: RefCell<Vec<(String, String, u64)>>,
 }
 
+/// The keys of `policy.yaml`; `None` for one that is not set.
+#[derive(Default, Clone, Copy)]
+struct Policy {
+    require_signature: Option<bool>,
+    refuse_unsigned_data: Option<bool>,
+}
+
 impl Guard {
     /// Reads the policy. Both the policy and a key on the command line can require signatures.
     pub(crate) fn new(key: Option<String>, allow_rollback: bool) -> Result<Self> {
-        let mut required = key.is_some();
+        let mut policy = Policy::default();
         for directory in trusted::directories() {
-            required |= root::outside(|| policy(&directory))?;
+            policy = root::outside(|| policy.with_file_in(&directory))?;
         }
+        let required = key.is_some() || policy.require_signature == Some(true);
         Ok(Self {
             trust: Trust { required, key },
+            policy,
             allow_rollback,
             ..Self::default()
         })
@@ -83,6 +95,29 @@ impl Guard {
             )))
         } else {
             Ok(())
+        }
+    }
+
+    /// Whether the policy says `require_signature: false`. Only then may a source that was signed
+    /// become unsigned.
+    pub(crate) fn allows_unsigned(&self) -> bool {
+        self.policy.require_signature == Some(false)
+    }
+
+    /// Refuses data from a server if the policy says so: data is never signed, and can decide what
+    /// a signed manifest does. Returns a warning if the policy requires signatures and is silent
+    /// about data.
+    pub(crate) fn check_data(&self, source: &str) -> Result<Option<Error>> {
+        let name = hide_credentials(source);
+        match self.policy.refuse_unsigned_data {
+            _ if !is_remote(source) => Ok(None),
+            Some(true) => Err(Error::invalid(format!(
+                "{name} is refused: policy.yaml says `unsigned_data: refuse`; put the data into the bundle, or into a file of this machine"
+            ))),
+            None if self.trust.required => Ok(Some(Error::invalid(format!(
+                "{name} is not signed, and overrides the data of signed bundles: set `unsigned_data` to `refuse` or `allow` in policy.yaml"
+            )))),
+            Some(false) | None => Ok(None),
         }
     }
 
@@ -166,28 +201,36 @@ fn is_called(host: &str, name: &str) -> bool {
         .any(|own| own.eq_ignore_ascii_case(name))
 }
 
-/// Whether the policy in a configuration directory requires signatures.
-fn policy(directory: &str) -> Result<bool> {
-    let Some(text) = trusted::text(directory, "policy.yaml", POLICY)? else {
-        return Ok(false);
-    };
-    let source = Source::new(format!("{directory}/policy.yaml"), text);
-    let value = yaml::read(&source, &Limits::default())?.root().to_value();
-    let wrong = || {
-        Error::invalid(format!(
-            "{} may only contain `require_signature: true` or `require_signature: false`",
-            source.name()
-        ))
-    };
-    match value {
-        Value::Null => Ok(false),
-        Value::Map(map) => map
-            .iter()
-            .try_fold(false, |_, (key, value)| match (&**key, value) {
-                ("require_signature", Value::Bool(required)) => Ok(*required),
-                _ => Err(wrong()),
-            }),
-        _ => Err(wrong()),
+impl Policy {
+    /// This policy together with that of a configuration directory. The stricter setting wins.
+    fn with_file_in(mut self, directory: &str) -> Result<Self> {
+        let Some(text) = trusted::text(directory, "policy.yaml", POLICY)? else {
+            return Ok(self);
+        };
+        let source = Source::new(format!("{directory}/policy.yaml"), text);
+        let document = yaml::read(&source, &Limits::default())?;
+        let root = document.root();
+        let wrong = |site| {
+            let text = format!(
+                "{} may only contain `require_signature: true` or `require_signature: false`, and `unsigned_data: refuse` or `unsigned_data: allow`",
+                source.name()
+            );
+            Error::invalid(text).at(site)
+        };
+        if root.entries().is_none() && !root.is_null() {
+            return Err(wrong(root.site(&document)));
+        }
+        for entry in root.entries().unwrap_or_default() {
+            let (setting, is_strict) = match (&*entry.key, entry.value.to_value()) {
+                ("require_signature", Value::Bool(it)) => (&mut self.require_signature, it),
+                ("unsigned_data", Value::Text(word)) if matches!(&*word, "refuse" | "allow") => {
+                    (&mut self.refuse_unsigned_data, &*word == "refuse")
+                }
+                _ => return Err(wrong(entry.site(&document))),
+            };
+            *setting = (*setting).max(Some(is_strict));
+        }
+        Ok(self)
     }
 }
 

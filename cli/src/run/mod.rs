@@ -2,6 +2,7 @@
 //! use it.
 
 pub(crate) mod environment;
+pub(crate) mod fleet;
 pub(crate) mod guard;
 pub(crate) mod inputs;
 pub(crate) mod load;
@@ -39,6 +40,8 @@ pub(crate) struct Setup<'a> {
     options: Options,
     console: &'a Console,
     host: Linux,
+    /// How [`Setup::apply`] has ended.
+    pub(crate) outcome: fleet::Outcome,
 }
 
 impl<'a> Setup<'a> {
@@ -67,6 +70,7 @@ impl<'a> Setup<'a> {
             options,
             console,
             host,
+            outcome: fleet::Outcome::default(),
         })
     }
 
@@ -180,6 +184,7 @@ impl<'a> Setup<'a> {
         if has_summary {
             reporter.summarise(&summary, stop.is_some());
         }
+        self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
         Ok(summary.exit_code(self.options.detailed, stop))
     }
 

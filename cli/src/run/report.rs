@@ -18,6 +18,8 @@ pub(crate) struct Reporter<'a> {
     /// For each resource that has begun, how many resources of its child manifest were stable.
     stable: Vec<u64>,
     table: Table<'a>,
+    /// The first resources that failed, each with its reason.
+    pub(crate) failures: Vec<String>,
 }
 
 impl<'a> Reporter<'a> {
@@ -26,6 +28,7 @@ impl<'a> Reporter<'a> {
             console,
             stable: Vec::new(),
             table: Table::new(console),
+            failures: Vec::new(),
         }
     }
 
@@ -78,6 +81,7 @@ impl<'a> Reporter<'a> {
 
     /// Ends the resource that has begun last.
     pub(crate) fn end(&mut self, event: &Event) {
+        super::fleet::note_failure(&mut self.failures, event);
         self.console.activity.end();
         self.stable.pop();
         if let Some(stable) = self.stable.last_mut() {

@@ -48,6 +48,8 @@ pub struct Config {
     pub registration_stream: Text,
     /// Change nothing, and log what would change.
     pub noop: bool,
+    /// The key-value bucket for the status of this machine, without `kv://`.
+    pub report: Option<Text>,
 }
 
 /// Declares an enum whose values are words of the configuration.
@@ -273,12 +275,22 @@ pub const KEYS: &[Key] = &[
         name: "noop",
         default: "false",
         about: "change nothing, and log what would change",
-        read: |config, key, node| match node.to_value() {
-            Value::Bool(noop) => {
-                config.noop = noop;
-                Ok(())
-            }
-            _ => Err(wrong(key, "true or false", node)),
+        read: |config, key, node| {
+            config.noop = switch(key, node)?;
+            Ok(())
+        },
+    },
+    Key {
+        name: "report",
+        default: "off",
+        about: "where the status of this machine is put for `ccm mesh status`, such as `kv://FLEET_STATUS`",
+        read: |config, key, node| {
+            let address = optional(key, node)?;
+            let bucket = address.as_deref().map(report_bucket).transpose();
+            config.report = bucket
+                .map_err(|reason| format!("{key}: {reason}"))?
+                .map(Text::from);
+            Ok(())
         },
     },
 ];
@@ -346,7 +358,28 @@ impl Config {
             registration: None,
             registration_stream: "REGISTRATION".into(),
             noop: false,
+            report: None,
         }
+    }
+}
+
+/// The bucket in an address for reports, such as `kv://FLEET_STATUS`.
+///
+/// # Errors
+/// What is expected, if the address is of another form.
+pub fn report_bucket(address: &str) -> core::result::Result<&str, &'static str> {
+    let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || "-_".contains(letter);
+    let bucket = address.strip_prefix("kv://");
+    let bucket = bucket.map(|bucket| bucket.trim_end_matches('/'));
+    bucket
+        .filter(|bucket| !bucket.is_empty() && bucket.chars().all(is_allowed))
+        .ok_or("expected kv://BUCKET, such as kv://FLEET_STATUS; the key is the host name")
+}
+
+fn switch(key: &str, node: &Node) -> core::result::Result<bool, String> {
+    match node.to_value() {
+        Value::Bool(is_on) => Ok(is_on),
+        _ => Err(wrong(key, "true or false", node)),
     }
 }
 
@@ -410,7 +443,7 @@ mod tests {
              manifests: [/a.yaml, 'obj://mesh/x', /a.yaml]\nexternal_data_url: kv://CFG/data\n\
              cache_dir: /var/cache/ccm\nmonitor_port: 9100\nmonitor_listen: '::'\nlog_level: warn\n\
              log_format: json\nnats_context: SITE\nregistration: jetstream\n\
-             registration_stream: REG\nnoop: true\nx-note: free\n",
+             registration_stream: REG\nnoop: true\nreport: kv://F_STATUS\nx-note: free\n",
         )
         .unwrap();
         let expected = Config {
@@ -428,6 +461,7 @@ mod tests {
             registration: Some(Registration::Jetstream),
             registration_stream: "REG".into(),
             noop: true,
+            report: Some("F_STATUS".into()),
         };
         assert_eq!(config, expected);
     }
@@ -485,6 +519,7 @@ mod tests {
         assert!(refusal("log_level: loud").contains("one of: debug, info, warn, error"));
         assert!(refusal("cache_dir: ''").contains("cache_dir must be set"));
         assert!(refusal("monitor_port: 70000").contains("65535"));
+        assert!(refusal("report: kv://A/key").contains("expected kv://BUCKET"));
         assert!(refusal("noop: 'yes'").contains("true or false"));
     }
 

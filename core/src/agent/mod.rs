@@ -14,6 +14,7 @@
 pub mod backoff;
 pub mod config;
 pub mod fleet;
+mod requests;
 mod source;
 #[cfg(test)]
 mod tests;
@@ -163,6 +164,8 @@ pub struct Agent {
     now: Duration,
     random: u64,
     stopped: bool,
+    /// No run is started.
+    paused: bool,
 }
 
 #[derive(Debug)]
@@ -181,6 +184,8 @@ struct Manifest {
     check: Option<Duration>,
     changes: Backoff,
     repairs: Backoff,
+    /// The waits before the run at the start is repeated; `None` once another run was started.
+    restarts: Option<Backoff>,
 }
 
 /// Maximum number of fetches at a time: more than one, so that a silent server does not delay
@@ -218,6 +223,7 @@ impl Agent {
             check: None,
             changes: Backoff::new(CHANGES),
             repairs: Backoff::new(REPAIRS),
+            restarts: Some(Backoff::new(REPAIRS)),
         };
         let mut agent = Self {
             manifests: manifests.iter().map(manifest).collect(),
@@ -229,6 +235,7 @@ impl Agent {
             now,
             random: timing.seed,
             stopped: false,
+            paused: false,
             timing,
         };
         agent.round = now + timing.interval + agent.splay();
@@ -295,7 +302,17 @@ impl Agent {
         };
         match &mut manifest.source {
             Some(source) => source.announced(now),
-            None => manifest.want(Reason::Change, now),
+            None => self.changed(number),
+        }
+    }
+
+    /// Makes a run of a changed manifest due. It may need data that was stored just before it.
+    fn changed(&mut self, number: usize) {
+        if let Some(manifest) = self.manifests.get_mut(number) {
+            manifest.want(Reason::Change, self.now);
+        }
+        if let Some(data) = &mut self.data {
+            data.outdate(self.now);
         }
     }
 
@@ -308,6 +325,11 @@ impl Agent {
                 if let Some(data) = &mut self.data {
                     data.ended(fetched, None, now, draw);
                 }
+                if fetched == Fetched::New {
+                    for manifest in &mut self.manifests {
+                        manifest.want(Reason::Change, now);
+                    }
+                }
             }
             Target::Manifest(number) => {
                 let Some(manifest) = self.manifests.get_mut(number) else {
@@ -318,7 +340,7 @@ impl Agent {
                     source.ended(fetched, poll, now, draw);
                 }
                 if fetched == Fetched::New {
-                    manifest.want(Reason::Change, now);
+                    self.changed(number);
                 }
             }
         }
@@ -455,7 +477,7 @@ impl Agent {
     /// When a run that is due can start: when its manifest and the external data are there, and no
     /// newer ones are about to come.
     fn may_run(&self, manifest: &Manifest) -> Option<Duration> {
-        let (_, due) = manifest.due?;
+        let (_, due) = manifest.due.filter(|_| !self.paused)?;
         [manifest.source.as_ref(), self.data.as_ref()]
             .into_iter()
             .flatten()
@@ -522,6 +544,7 @@ impl Manifest {
         self.began = Some(now);
         self.is_running = true;
         self.check = None;
+        self.restarts = self.restarts.filter(|_| reason == Reason::Start);
         match reason {
             Reason::Start | Reason::Schedule => {}
             Reason::Change => self.changes.failed(0),

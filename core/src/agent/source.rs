@@ -16,6 +16,8 @@ pub(super) struct Source {
     pub(super) awaited: Option<Duration>,
     /// When the version in use was the latest, as far as is known.
     confirmed: Option<Duration>,
+    /// Attempts that were started before this time do not confirm the version in use.
+    outdated: Duration,
     /// When the last attempt was started.
     began: Option<Duration>,
     is_fetching: bool,
@@ -37,6 +39,7 @@ impl Source {
             is_there,
             awaited: Some(now + PATIENCE),
             confirmed: None,
+            outdated: Duration::ZERO,
             began: None,
             is_fetching: false,
             again: false,
@@ -62,6 +65,17 @@ impl Source {
         } else {
             self.due = Some(self.soon(now));
         }
+    }
+
+    /// The server may have a new version by now, which the next run needs.
+    pub(super) fn outdate(&mut self, now: Duration) {
+        self.outdated = now;
+    }
+
+    /// A user asks for the latest version: runs wait for it, also during a back-off.
+    pub(super) fn demand(&mut self, now: Duration) {
+        self.announced(now);
+        self.awaited = Some(now + PATIENCE);
     }
 
     /// Now, or when enough time has passed since the last attempt.
@@ -119,7 +133,8 @@ impl Source {
     pub(super) fn is_old(&self, now: Duration) -> bool {
         let is_old = self
             .confirmed
-            .is_none_or(|confirmed| now >= confirmed + FRESH);
+            .is_none_or(|confirmed| now >= confirmed + FRESH)
+            || self.began.is_some_and(|began| began < self.outdated);
         is_old && self.awaited.is_none() && !self.is_fetching && self.failures.wait().is_zero()
     }
 }

@@ -449,3 +449,83 @@ fn a_silent_server_does_not_delay_another_one() {
     let (_, first) = started(&[(Origin::Polled, true); 2], None);
     assert_eq!(first, [0, 1].map(Target::Manifest).map(Action::Fetch));
 }
+
+/// An agent whose announced manifest has run once with external data.
+fn with_data() -> Agent {
+    let timing = Timing {
+        interval: 300 * SECOND,
+        splay: Duration::ZERO,
+        checks: None,
+        seed: 1,
+    };
+    let manifests = [(Origin::Announced, true)];
+    let mut agent = Agent::new(timing, &manifests, Some(true), Duration::ZERO);
+    agent.handle(Event::Time, Duration::ZERO);
+    for target in [Target::Data, Target::Manifest(0)] {
+        agent.handle(Event::Fetched(target, Fetched::Unchanged), SECOND);
+    }
+    agent.handle(DONE, 2 * SECOND);
+    agent
+}
+
+#[test]
+fn a_new_manifest_waits_for_new_data_and_runs_again_if_that_comes_late() {
+    let mut agent = with_data();
+    agent.handle(Event::Announced(0), 20 * SECOND);
+    let new = |target| Event::Fetched(target, Fetched::New);
+    agent.handle(new(Target::Manifest(0)), 21 * SECOND);
+    let fetch = [Action::Fetch(Target::Data)];
+    assert_eq!(agent.handle(Event::Time, 22 * SECOND), fetch);
+    let failed = Event::Fetched(Target::Data, Fetched::Failed);
+    let run = [apply(Reason::Change, false)];
+    assert_eq!(agent.handle(failed, 23 * SECOND), run);
+    assert_eq!(agent.handle(DONE, 25 * SECOND), fetch);
+    agent.handle(new(Target::Data), 26 * SECOND);
+    assert_eq!(agent.handle(Event::Time, 27 * SECOND), run);
+}
+
+#[test]
+fn a_failed_run_at_the_start_is_repeated_a_few_times() {
+    let (mut agent, _) = single(Origin::Local, true, None);
+    let mut now = Duration::ZERO;
+    let mut starts = Vec::new();
+    for _ in 0..6 {
+        agent.run_failed(0, now);
+        agent.handle(DONE, now);
+        now = agent.wake().unwrap();
+        assert_eq!(agent.handle(Event::Time, now).len(), 1);
+        starts.push(now.as_secs());
+    }
+    assert_eq!(starts, [10, 30, 70, 150, 300, 600]);
+}
+
+#[test]
+fn a_paused_agent_checks_health_and_runs_when_it_is_resumed() {
+    let (mut agent, _) = single(Origin::Local, true, Some(100 * SECOND));
+    agent.pause(true);
+    agent.handle(DONE, SECOND);
+    assert_eq!(agent.handle(Event::Announced(0), 50 * SECOND), []);
+    assert_eq!(agent.wake(), Some(101 * SECOND));
+    assert_eq!(agent.handle(Event::Time, 101 * SECOND), [Action::Check(0)]);
+    let critical = Event::Checked {
+        manifest: 0,
+        critical: true,
+    };
+    assert_eq!(agent.handle(critical, 102 * SECOND), []);
+    agent.pause(false);
+    let resumed = agent.handle(Event::Time, 103 * SECOND);
+    assert_eq!(resumed, [apply(Reason::Change, false)]);
+}
+
+#[test]
+fn a_run_on_request_fetches_everything_first() {
+    let mut agent = with_data();
+    agent.run_all(5 * SECOND);
+    let targets = [Target::Data, Target::Manifest(0)];
+    let fetches = agent.handle(Event::Time, 5 * SECOND);
+    assert_eq!(fetches, targets.map(Action::Fetch));
+    let [data, manifest] = targets.map(|target| Event::Fetched(target, Fetched::Unchanged));
+    assert_eq!(agent.handle(data, 6 * SECOND), []);
+    let run = agent.handle(manifest, 6 * SECOND);
+    assert_eq!(run, [apply(Reason::Schedule, false)]);
+}

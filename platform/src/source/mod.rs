@@ -30,7 +30,7 @@ use address::Address;
 pub use address::check_address;
 use input::{Input, Summed};
 pub use private::{data_source, is_private};
-pub use remote::{Remote, load_newer};
+pub use remote::{Offer, Remote, Revision, answers, load_changed, load_newer};
 
 #[cfg(feature = "nats")]
 pub use crate::net::nats::{News, watch_objects};
@@ -96,6 +96,16 @@ pub fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded
 fn load_input(machine: &Linux, input: &mut Input<'_>, trust: &Trust) -> Result<Loaded> {
     let mut head = Vec::with_capacity(BLOCK);
     read_up_to(BLOCK as u64, input, &mut head).map_err(|error| input.fault(&error))?;
+    load_rest(machine, input, head, trust)
+}
+
+/// Loads a manifest of which at least the first block has been read already.
+fn load_rest(
+    machine: &Linux,
+    input: &mut Input<'_>,
+    head: Vec<u8>,
+    trust: &Trust,
+) -> Result<Loaded> {
     if let Some((_, kind)) = UNSUPPORTED
         .iter()
         .find(|(start, _)| head.starts_with(start))

@@ -1,13 +1,18 @@
 //! Manifests from servers that are asked again and again: only a new version is transferred.
 
+use std::io::{Cursor, Read};
+use std::time::Duration;
+
 use ccm_core::Result;
+use ccm_core::agent::fleet::revision;
 
 use super::address::Address;
-use super::input::Input;
-use super::{Loaded, load_input};
-use crate::Linux;
+use super::input::{Input, Summed};
+use super::{Loaded, load_input, load_rest};
 use crate::bundle::Trust;
 use crate::os::errno::is_missing;
+use crate::unpack::Limits;
+use crate::{Linux, read_up_to};
 
 /// The answer of a server.
 #[derive(Debug)]
@@ -40,5 +45,139 @@ pub fn load_newer(
         Ok(loaded) => Ok(Remote::New(Box::new(loaded), input.answer.version.take())),
         Err(error) if is_missing(&error) => Ok(Remote::Gone),
         Err(error) => Err(error),
+    }
+}
+
+/// Identifies the content of a source.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Revision {
+    /// The name that the server gives it.
+    pub version: Option<String>,
+    /// The SHA-256 of its bytes, in lower-case hex.
+    pub digest: Option<String>,
+    /// The server has sent the same bytes under another version, so a new version means little.
+    pub is_renamed: bool,
+}
+
+/// What a server has.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Offer {
+    /// Its revision.
+    pub revision: Revision,
+    /// The manifest, or why it cannot be loaded although it has arrived. `None` if it is the known
+    /// one.
+    pub content: Option<Result<Loaded>>,
+}
+
+/// A source up to this size is compared in memory before it is unpacked.
+const IN_MEMORY: u64 = 2 << 20;
+
+/// Loads a manifest, as [`super::load`] does, unless it is the known one. Nothing is written then,
+/// also if the server sends all of it again. Returns `None` if the server has none.
+///
+/// # Errors
+/// If the transfer fails.
+pub fn load_changed(
+    machine: &Linux,
+    source: &str,
+    known: &Revision,
+    trust: &Trust,
+) -> Result<Option<Offer>> {
+    match offer(machine, source, known, trust) {
+        Err(error) if is_missing(&error) => Ok(None),
+        offer => offer.map(Some),
+    }
+}
+
+fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Result<Offer> {
+    let mut input = Input::open_later(machine, Address::parse(source)?, known.version.clone())?;
+    let mut head = Vec::new();
+    read_up_to(IN_MEMORY, &mut input, &mut head).map_err(|error| input.fault(&error))?;
+    let same = |version: Option<String>| Offer {
+        revision: Revision {
+            is_renamed: known.is_renamed || version != known.version,
+            version,
+            digest: known.digest.clone(),
+        },
+        content: None,
+    };
+    if input.answer.is_unchanged {
+        return Ok(same(known.version.clone()));
+    }
+    let limit = Limits::default().bytes;
+    let mut digest = ((head.len() as u64) < IN_MEMORY).then(|| revision(&head));
+    let is_in_doubt = known.digest.is_some() && (known.version.is_none() || known.is_renamed);
+    if digest.is_none() && is_in_doubt {
+        // It is too large to keep, so it is downloaded a second time if it has changed.
+        let sum = Summed::new(Cursor::new(head).chain(&mut input)).finish(limit);
+        return if Some(sum.map_err(|error| input.fault(&error))?) == known.digest {
+            Ok(same(input.answer.version.take()))
+        } else {
+            offer(machine, source, &Revision::default(), trust)
+        };
+    }
+    if digest.is_some() && digest == known.digest {
+        return Ok(same(input.answer.version.take()));
+    }
+    let content = match load_rest(machine, &mut input, head, trust) {
+        Ok(loaded) => {
+            let sum = || revision(loaded.text.as_bytes());
+            digest = Some(loaded.digest.clone().unwrap_or_else(sum));
+            Ok(loaded)
+        }
+        Err(error) if digest.is_some() => Err(error),
+        Err(error) => {
+            // Only a complete transfer has a version. Then the fault is in the content.
+            let _judged_below =
+                Summed::new(Cursor::new(Vec::new()).chain(&mut input)).finish(limit);
+            if input.answer.version.is_none() {
+                return Err(error);
+            }
+            Err(error)
+        }
+    };
+    let version = input.answer.version.take();
+    if digest.is_some() && digest == known.digest {
+        return Ok(same(version));
+    }
+    Ok(Offer {
+        revision: Revision {
+            version,
+            digest,
+            is_renamed: false,
+        },
+        content: Some(content),
+    })
+}
+
+/// Whether the server of a source answers on a new connection, whatever it says about the source.
+#[cfg_attr(not(feature = "tls"), allow(unused_variables))]
+pub fn answers(machine: &Linux, source: &str, timeout: Duration) -> bool {
+    match Address::parse(source) {
+        #[cfg(feature = "http")]
+        Ok(Address::Http(_)) => {
+            use ccm_core::host::{HttpRequest, Probes};
+            let request = HttpRequest {
+                method: "HEAD",
+                address: source,
+                headers: Vec::new(),
+                login: None,
+                body: "",
+                follow: true,
+                timeout,
+                proxy: None,
+                insecure: false,
+                authorities: None,
+                identity: None,
+            };
+            // These come from a proxy that cannot reach the server.
+            let answer = machine.request(&request);
+            answer.is_ok_and(|answer| !matches!(answer.status, 502..=504))
+        }
+        #[cfg(feature = "nats")]
+        Ok(Address::Nats(item)) => machine.nats.answers(&item, timeout),
+        Ok(Address::Path(_)) | Err(_) => false,
     }
 }

@@ -141,12 +141,17 @@ fn copy_state() -> io::Result<()> {
 
 fn copy_names(names: &[OsString]) -> io::Result<()> {
     DirBuilder::new().mode(0o700).create(UNFINISHED)?;
+    copy_trees(Path::new(USUAL), names, Path::new(UNFINISHED))?;
+    syncfs(File::open(UNFINISHED)?)?;
+    fs::rename(UNFINISHED, IN_ETC)?;
+    File::open("/etc")?.sync_all()
+}
+
+/// Copies entries of a directory into another one, with everything below them.
+pub(crate) fn copy_trees(source: &Path, names: &[OsString], target: &Path) -> io::Result<()> {
     let mut left: Vec<PathBuf> = names.iter().map(PathBuf::from).collect();
     while let Some(name) = left.pop() {
-        let (from, to) = (
-            Path::new(USUAL).join(&name),
-            Path::new(UNFINISHED).join(&name),
-        );
+        let (from, to) = (source.join(&name), target.join(&name));
         let found = fs::symlink_metadata(&from)?;
         if found.is_symlink() {
             symlink(fs::read_link(from)?, &to)?;
@@ -164,9 +169,7 @@ fn copy_names(names: &[OsString]) -> io::Result<()> {
         // A file of another user must not become a trusted one.
         std::os::unix::fs::lchown(to, Some(found.uid()), Some(found.gid()))?;
     }
-    syncfs(File::open(UNFINISHED)?)?;
-    fs::rename(UNFINISHED, IN_ETC)?;
-    File::open("/etc")?.sync_all()
+    Ok(())
 }
 
 const USUAL: &str = "/var/lib/ccm";

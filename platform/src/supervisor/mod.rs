@@ -201,3 +201,10 @@ pub fn end_with_parent() {
 
 /// How long a worker may take that only speaks with servers.
 pub const TRANSFER: Duration = Duration::from_secs(600);
+
+/// The host name of the running machine. Unlike the facts, it costs one system call.
+#[must_use]
+pub fn host_name() -> String {
+    let name = nix::sys::utsname::uname().map(|it| it.nodename().to_string_lossy().into_owned());
+    name.unwrap_or_default()
+}

@@ -1,5 +1,5 @@
 //! The process that runs all the time: it starts workers when `ccm_core::agent` says so.
-//! [`reports`] takes their results.
+//! [`reports`] takes their results, [`requests`] answers others, and [`fleet`] reports the status.
 
 use std::time::{Duration, Instant};
 
@@ -9,21 +9,22 @@ use ccm_core::text::Timestamp;
 use ccm_core::text::address;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::duration;
-use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, Value};
 use ccm_platform::cache::Cache;
 use ccm_platform::supervisor::{
-    Asked, Listener, Occurrence, Supervisor, TRANSFER, Task, WorkerId, notify,
+    Listener, Occurrence, Supervisor, TRANSFER, Task, WorkerId, notify,
 };
-use ccm_platform::{now, process_id, random_number};
+use ccm_platform::{now, random_number};
 
+use super::fetch::Seen;
 use super::metrics::Metrics;
 use super::order::{Job, Order, Settings};
 use super::view::{self, View};
-use super::{is_remote, prepare, problem_line, socket};
+use super::{control, is_remote, prepare, problem_line, run_file, socket};
 use crate::console::logger::{Console, Level, Pairs};
 
+mod fleet;
 mod reports;
+mod requests;
 
 /// The agent with one configuration.
 pub(super) struct Service<'a> {
@@ -43,6 +44,9 @@ pub(super) struct Service<'a> {
     facts: Option<String>,
     /// Why the last attempt to fetch the external data failed.
     data_error: Option<String>,
+    /// Why the agent is paused.
+    paused: Option<String>,
+    reporting: fleet::Reporting,
     metrics: Metrics,
     ending: Option<Ending>,
 }
@@ -52,6 +56,13 @@ struct Manifest {
     /// The source without a password, for logs and metrics.
     name: String,
     view: View,
+    /// The digest of the newest version in the cache when the present run was started.
+    trying: Option<String>,
+    /// `ccm agent run` waits for the present run.
+    is_awaited: bool,
+    /// Until then, a version that was refused is not downloaded again.
+    retry_at: Option<Instant>,
+    refusals: Backoff,
 }
 
 /// A worker and what it does.
@@ -67,6 +78,7 @@ enum Work {
     Apply(usize, Reason),
     Check(usize),
     Watch,
+    Report,
 }
 
 /// When the worker that watches objects is started again after it has failed.
@@ -99,6 +111,9 @@ const LAST_STEP: Duration = Duration::from_millis(4300);
 const KILLED: Duration = Duration::from_millis(300);
 /// The waits before objects are watched again.
 const WATCH: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));
+/// The waits before a refused version is downloaded again. A key, the disk or a proxy may have been
+/// repaired meanwhile.
+const REFUSALS: (Duration, Duration) = (Duration::from_secs(20), Duration::from_secs(6 * 3600));
 
 impl<'a> Service<'a> {
     pub(super) fn new(
@@ -128,6 +143,7 @@ impl<'a> Service<'a> {
             checks: config.health_check_interval,
             seed: random_number(),
         };
+        let manifest = |source| Manifest::new(source, &cache);
         let began = Instant::now();
         Self {
             agent: Agent::new(
@@ -141,7 +157,7 @@ impl<'a> Service<'a> {
                 due: Some(began),
                 failures: Backoff::new(WATCH),
             },
-            manifests: sources.into_iter().map(Manifest::new).collect(),
+            manifests: sources.into_iter().map(manifest).collect(),
             settings,
             config,
             console,
@@ -151,6 +167,8 @@ impl<'a> Service<'a> {
             workers: Vec::new(),
             facts: None,
             data_error: None,
+            paused: None,
+            reporting: fleet::Reporting::new(),
             metrics: Metrics::with_zeros(),
             ending: None,
         }
@@ -161,6 +179,7 @@ impl<'a> Service<'a> {
         self.announce();
         self.listen();
         self.watch_files();
+        self.read_pause();
         notify::send("READY=1");
         let watchdog = notify::watchdog().map(|time| time / 2);
         let mut alive = watchdog.map(|_| Instant::now());
@@ -174,6 +193,7 @@ impl<'a> Service<'a> {
                 alive = watchdog.map(|time| Instant::now() + time);
             }
             self.watch_objects();
+            self.report();
             let occurrence = self.supervisor.next(self.next_time(alive))?;
             self.occurred(occurrence);
         }
@@ -205,10 +225,11 @@ impl<'a> Service<'a> {
         self.supervisor.listen(Vec::new());
         let port = self.config.monitor_port;
         let status = socket(&self.settings).map(|file| Listener::file(&file, view::PATH));
+        let run = run_file(&self.settings, "run").map(|file| Listener::file(&file, control::RUN));
         let address = self.config.monitor_listen;
         let metrics = (port > 0).then(|| Listener::tcp(address, port, "/metrics"));
         let mut listeners = Vec::new();
-        for listener in [status, metrics].into_iter().flatten() {
+        for listener in [run, status, metrics].into_iter().flatten() {
             match listener {
                 Ok(listener) => listeners.push(listener),
                 Err(error) => self.log(Level::Error, &problem_line(&error), &[]),
@@ -265,8 +286,8 @@ impl<'a> Service<'a> {
         let ending = self.ending.as_ref();
         let deadline = ending.and_then(|ending| ending.deadline);
         let times = match ending {
-            Some(_) => [deadline, alive, None],
-            None => [agent, watcher, alive],
+            Some(_) => [deadline, alive, None, None],
+            None => [agent, watcher, alive, self.reporting.next()],
         };
         times.into_iter().flatten().min()
     }
@@ -315,8 +336,11 @@ impl<'a> Service<'a> {
                 if gather {
                     self.facts = None;
                 }
-                let Manifest { source, name, view } = &mut self.manifests[manifest];
-                view.running = Some("apply");
+                let applied = &mut self.manifests[manifest];
+                applied.trying.clone_from(&applied.view.stored);
+                applied.is_awaited = std::mem::take(&mut applied.view.is_requested);
+                applied.view.running = Some("apply");
+                let Manifest { source, name, .. } = applied;
                 if reason == Reason::Repair {
                     let labels = [("manifest", &**name)];
                     self.metrics
@@ -343,7 +367,15 @@ impl<'a> Service<'a> {
             settings: self.settings.clone(),
             unready: match work {
                 Work::Check(manifest) => self.manifests[manifest].view.unready.clone(),
-                Work::Fetch(_) | Work::Apply(..) | Work::Watch => Vec::new(),
+                Work::Fetch(_) | Work::Apply(..) | Work::Watch | Work::Report => Vec::new(),
+            },
+            seen: match work {
+                Work::Fetch(Target::Manifest(manifest)) => self.manifests[manifest].known(),
+                Work::Fetch(Target::Data)
+                | Work::Apply(..)
+                | Work::Check(_)
+                | Work::Watch
+                | Work::Report => None,
             },
             facts: self.facts.clone().filter(|_| is_run),
         };
@@ -352,7 +384,7 @@ impl<'a> Service<'a> {
                 arguments: &["agent", "work"],
                 input: &input,
                 temporary: is_fetch.then_some(&*self.config.cache_dir),
-                limit: is_fetch.then_some(TRANSFER),
+                limit: (is_fetch || work == Work::Report).then_some(TRANSFER),
                 by_line: work == Work::Watch,
             })
         });
@@ -431,7 +463,7 @@ impl<'a> Service<'a> {
         self.handle(Event::Stop);
         for worker in &self.workers {
             match worker.work {
-                Work::Fetch(_) | Work::Watch => self.supervisor.kill(worker.id),
+                Work::Fetch(_) | Work::Watch | Work::Report => self.supervisor.kill(worker.id),
                 Work::Apply(..) | Work::Check(_) if patience.is_some() => {
                     self.supervisor.end(worker.id);
                 }
@@ -462,50 +494,44 @@ impl<'a> Service<'a> {
         ending.has_killed = true;
         ending.deadline = Some(now + KILLED);
     }
-
-    fn answer(&self, asked: Asked) {
-        let text = if asked.path == view::PATH {
-            self.state()
-        } else {
-            self.metrics.text()
-        };
-        asked.answer(text);
-    }
-
-    /// What `ccm agent status` shows.
-    fn state(&self) -> String {
-        let mut map = Map::new();
-        map.insert("process", u64::from(process_id()));
-        map.insert("started", view::time(self.started));
-        map.insert("version", env!("CARGO_PKG_VERSION"));
-        map.insert("config", &*self.settings.name);
-        map.insert("noop", self.config.noop);
-        if let Some(error) = &self.data_error {
-            map.insert("data_error", &**error);
-        }
-        let elapsed = self.began.elapsed();
-        let now = now();
-        let manifests = self.manifests.iter().enumerate().map(|(number, manifest)| {
-            let next = self.agent.next_run_of(number).map(|next| {
-                let left = next.saturating_sub(elapsed).as_secs();
-                let seconds = now
-                    .seconds
-                    .saturating_add(i64::try_from(left).unwrap_or(i64::MAX));
-                Timestamp { seconds, nanos: 0 }
-            });
-            manifest.view.to_value(&manifest.name, next)
-        });
-        map.insert("manifests", Value::list(manifests.collect()));
-        json::to_string(&map, JsonStyle::COMPACT).unwrap_or_default()
-    }
 }
 
 impl Manifest {
-    fn new(source: String) -> Self {
+    fn new(source: String, cache: &Cache) -> Self {
         Self {
             name: hide_credentials(&source).into_owned(),
+            view: View {
+                stored: cache.newest(&source).map(|kept| kept.digest),
+                applied: cache.current(&source).map(|kept| kept.digest),
+                ..View::default()
+            },
             source,
-            view: View::default(),
+            trying: None,
+            is_awaited: false,
+            retry_at: None,
+            refusals: Backoff::new(REFUSALS),
         }
+    }
+
+    /// What the next fetch need not download again.
+    fn known(&self) -> Option<Seen> {
+        let is_waiting = self.retry_at.is_some_and(|time| Instant::now() < time);
+        let is_known = |seen: &Seen| seen.refusal.is_none() || seen.is_final || is_waiting;
+        self.view.seen.clone().filter(is_known)
+    }
+
+    /// Notes what a fetch has found on the server. `began` is the start of that fetch.
+    fn saw(&mut self, seen: &Seen, began: Instant) {
+        if self.view.seen.as_ref() != Some(seen) {
+            self.refusals.succeeded();
+            self.retry_at = None;
+        }
+        if seen.refusal.is_none() {
+            self.view.stored.clone_from(&seen.revision.digest);
+        } else if self.retry_at.is_none_or(|time| time <= began) {
+            self.refusals.failed(random_number());
+            self.retry_at = Instant::now().checked_add(self.refusals.wait());
+        }
+        self.view.seen = Some(seen.clone());
     }
 }

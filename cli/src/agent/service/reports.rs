@@ -42,6 +42,7 @@ impl Service<'_> {
         }
         match work {
             Work::Watch => self.watcher_ended(&report),
+            Work::Report => self.reported(report.error),
             Work::Fetch(target) => self.fetched(target, began, &report),
             Work::Apply(manifest, reason) => self.applied(manifest, reason, began, report),
             Work::Check(manifest) => self.checked(manifest, began, &report),
@@ -115,15 +116,55 @@ impl Service<'_> {
                 Some(error)
             }
         };
-        match target {
-            Target::Manifest(number) => self.manifests[number].view.fetch_error = error,
-            Target::Data => self.data_error = error,
+        let is_refused = report.seen.as_ref().is_some_and(|it| it.refusal.is_some());
+        let has_failed = error.is_some();
+        let had_failed = match target {
+            Target::Manifest(number) => {
+                let manifest = &mut self.manifests[number];
+                let had_failed = manifest.view.fetch_error.is_some();
+                if let Some(seen) = &report.seen {
+                    manifest.saw(seen, began);
+                }
+                // Without any version, no run will come.
+                manifest.view.is_requested &= manifest.view.stored.is_some();
+                manifest.view.fetch_error = error;
+                had_failed
+            }
+            Target::Data => self.data_fetched(error),
+        };
+        // A new version is reported after its run.
+        if has_failed || (had_failed && outcome != Fetched::New) {
+            self.report_soon();
         }
+        // The server works, so it is asked no more often than if it had nothing.
+        let outcome = if is_refused { Fetched::Gone } else { outcome };
         self.handle(Event::Fetched(target, outcome));
     }
 
+    /// Notes the error of a fetch of the external data. Returns whether the fetch before had one.
+    fn data_fetched(&mut self, error: Option<String>) -> bool {
+        let url = self.config.external_data_url.as_deref().unwrap_or_default();
+        if error.is_some() && !matches!(Cache::at(&self.config.cache_dir).data(url), Ok(Some(_))) {
+            // Without any data, no run will come.
+            for manifest in &mut self.manifests {
+                manifest.view.is_requested = false;
+            }
+        }
+        std::mem::replace(&mut self.data_error, error).is_some()
+    }
+
     fn applied(&mut self, manifest: usize, reason: Reason, began: Instant, report: Report) {
-        let Manifest { source, name, view } = &mut self.manifests[manifest];
+        let applied = &mut self.manifests[manifest];
+        applied.view.tried = applied.trying.take();
+        let is_requested = std::mem::take(&mut applied.is_awaited);
+        let reason = if is_requested {
+            "request"
+        } else {
+            reason.name()
+        };
+        let Manifest {
+            source, name, view, ..
+        } = applied;
         let time = began.elapsed();
         let labels = [("manifest", &**name)];
         self.metrics
@@ -137,10 +178,7 @@ impl Service<'_> {
         view.revision = kept
             .flatten()
             .map(|kept| kept.version.unwrap_or(kept.digest));
-        let mut pairs = vec![
-            ("manifest", name.clone()),
-            ("reason", reason.name().to_owned()),
-        ];
+        let mut pairs = vec![("manifest", name.clone()), ("reason", reason.to_owned())];
         let (level, text) = match &view.error {
             Some(error) => {
                 pairs.push(("error", error.clone()));
@@ -151,7 +189,7 @@ impl Service<'_> {
                 pairs.extend(counts.named().map(|(key, count)| (key, count.to_string())));
                 let mut last = counts.to_map();
                 last.insert("time", view::time(now()));
-                last.insert("reason", reason.name());
+                last.insert("reason", reason);
                 last.insert("duration", shown(time));
                 let level = match (counts.failed, counts.changed) {
                     (0, 0) => Level::Info,
@@ -159,6 +197,8 @@ impl Service<'_> {
                     _ => Level::Error,
                 };
                 view.last = Some(last);
+                view.counts = counts;
+                view.applied = report.applied;
                 view.unready = report.unready;
                 (level, "Applied the manifest")
             }
@@ -166,6 +206,12 @@ impl Service<'_> {
         pairs.extend(self.config.noop.then(|| ("noop", "true".to_owned())));
         pairs.push(("duration", shown(time)));
         self.console.diagnose(level, text, &pairs);
+        if view.error.is_some() || !view.failures.is_empty() {
+            self.agent.run_failed(manifest, self.began.elapsed());
+        } else if view.refusal().is_none() && !self.config.noop {
+            view.succeeded = Some(now());
+        }
+        self.report_soon();
         let checks = report.has_checks;
         self.handle(Event::Applied { manifest, checks });
     }

@@ -16,6 +16,7 @@ use super::tls;
 use crate::os::errno::refusal;
 use crate::source::Answer;
 
+mod agent;
 mod context;
 mod objects;
 pub mod registry;

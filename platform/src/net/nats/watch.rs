@@ -51,13 +51,16 @@ pub fn watch_objects(
             subscriptions.push(subscribed.map_err(refused)?);
         }
     }
+    let mut seen = vec![None; sources.len()];
     loop {
         let missed = missed(&mut client, sources, known)?;
         let news = missed.into_iter().map(News::Changed);
         if !std::iter::once(News::Connected).chain(news).all(&mut *each) {
             return Ok(());
         }
-        match report(&mut client, &subscriptions, each) {
+        // A leaf node that has lost its uplink keeps this connection, and loses announcements.
+        let mut unannounced = |client: &mut Client| unannounced(client, sources, known, &mut seen);
+        match report(&mut client, &subscriptions, &mut unannounced, each) {
             Ok(()) => return Ok(()),
             Err(NatsError::Refused(text)) => return Err(refused(NatsError::Refused(text))),
             Err(_) => connect(&mut client).map_err(refused)?,
@@ -97,18 +100,41 @@ fn missed(
     Ok(missed)
 }
 
+/// The indexes of the objects that have a revision which is neither on this machine nor in `seen`,
+/// the revisions of the last call.
+fn unannounced(
+    client: &mut Client,
+    sources: &[String],
+    known: &dyn Fn(&str) -> Option<String>,
+    seen: &mut [Option<String>],
+) -> Vec<usize> {
+    let mut changed = Vec::new();
+    for (index, (source, seen)) in sources.iter().zip(seen).enumerate() {
+        if let Ok(Some(Item::Object(bucket, name))) = Item::parse(source)
+            && let Ok(Some(latest)) = client.object_info(&bucket, &name, Deadline::after(ANSWER))
+        {
+            let latest = Some(latest.digest);
+            if latest != *seen && latest != known(source) {
+                changed.push(index);
+            }
+            *seen = latest;
+        }
+    }
+    changed
+}
+
 /// Reports news until the connection is lost.
 fn report(
     client: &mut Client,
     subscriptions: &[Subscription],
+    unannounced: &mut dyn FnMut(&mut Client) -> Vec<usize>,
     each: &mut dyn FnMut(News) -> bool,
 ) -> std::result::Result<(), NatsError> {
-    const LONG: Duration = Duration::from_secs(24 * 3600);
     loop {
-        let Some((first, _)) = client.next_of_any(subscriptions, Deadline::after(LONG))? else {
-            continue;
+        let mut news = match client.next_of_any(subscriptions, Deadline::after(PING))? {
+            Some((first, _)) => vec![first],
+            None => unannounced(client),
         };
-        let mut news = vec![first];
         let settled = Deadline::after(SETTLE);
         while let Some((next, _)) = client.next_of_any(subscriptions, settled)? {
             news.push(next);

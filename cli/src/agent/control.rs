@@ -1,0 +1,104 @@
+//! `ccm agent pause`, `resume` and `run`.
+//!
+//! A pause is a file in the cache, so it outlasts the agent and a reboot. The agent reads that file
+//! whenever it is asked for its status. A run is requested on a socket of its own.
+
+use std::time::Duration;
+
+use ccm_core::agent::fleet::printable;
+use ccm_core::value::Value;
+use ccm_core::{Error, Result};
+use ccm_platform::cache::Cache;
+use ccm_platform::supervisor;
+
+use super::order::Settings;
+use super::{choose_state, run_file, view};
+use crate::console::logger::Console;
+use crate::exit;
+
+/// The path of the request for a run on its socket.
+pub(super) const RUN: &str = "/run";
+/// The file in the cache with the reason of a pause.
+const PAUSED: &str = "paused";
+/// The time between two questions while a run is awaited.
+const POLL: Duration = Duration::from_millis(200);
+
+/// Keeps the agent from applying manifests until [`resume`].
+pub(crate) fn pause(settings: Settings, reason: &str, console: &Console) -> Result<u8> {
+    let reason = printable(reason);
+    if reason.is_empty() {
+        return Err(Error::invalid(
+            "a reason is required, as in: ccm agent pause \"testing a new modem\"",
+        ));
+    }
+    let state = store(settings, Some(&reason), console)?;
+    let has = |name| state.as_ref().is_some_and(|state| member(state, name));
+    let is_busy = state.as_ref().is_some_and(|state| any(state, "running"));
+    console.out.text(match &state {
+        None => "Paused. No agent runs now; it will start paused.\n",
+        Some(_) if !has("paused") => {
+            let text = "the running agent has not paused: restart it";
+            return Err(Error::invalid(text));
+        }
+        Some(_) if is_busy => "Paused. The work that has begun is finished first.\n",
+        Some(_) => "Paused. `ccm agent resume` ends the pause.\n",
+    });
+    Ok(exit::SUCCESS)
+}
+
+/// Ends a pause.
+pub(crate) fn resume(settings: Settings, console: &Console) -> Result<u8> {
+    store(settings, None, console)?;
+    console.out.text("The agent is not paused any more.\n");
+    Ok(exit::SUCCESS)
+}
+
+/// Stores the reason of a pause, or removes it. Returns the status of the agent, if one runs.
+fn store(mut settings: Settings, reason: Option<&str>, console: &Console) -> Result<Option<Value>> {
+    choose_state(&mut settings, console)?;
+    // A running agent keeps the cache that it has started with.
+    let running = view::ask(&settings)?;
+    let used = running.as_ref().and_then(Value::as_map);
+    let used = used.and_then(|state| state.get("cache_dir")?.as_text());
+    let (config, _) = settings.config()?;
+    Cache::open(used.unwrap_or(&config.cache_dir))?.set_note(PAUSED, reason)?;
+    view::ask(&settings)
+}
+
+/// Why the agent with this cache is paused; `None` if it is not.
+pub(super) fn reason_of_pause(cache: &Cache) -> Result<Option<String>> {
+    Ok(cache.note(PAUSED)?.as_deref().map(printable))
+}
+
+/// Makes the agent fetch and apply all manifests, waits for that, and prints its status.
+pub(crate) fn run_now(settings: &Settings, as_json: bool, console: &Console) -> Result<u8> {
+    let mut is_requested = false;
+    loop {
+        let state = view::ask(settings)?.ok_or_else(|| view::no_agent(settings))?;
+        if let Some(reason) = state.as_map().and_then(|state| state.get("paused")) {
+            return Err(Error::invalid(format!(
+                "the agent is paused ({reason}): `ccm agent resume` ends that"
+            )));
+        }
+        if !is_requested {
+            let socket = run_file(settings, "run").unwrap_or_default();
+            supervisor::ask(&socket, RUN)?
+                .ok_or_else(|| Error::invalid("the running agent takes no requests: restart it"))?;
+            is_requested = true;
+        } else if !any(&state, "requested") {
+            view::print(&state, as_json, console)?;
+            return Ok(view::exit_code(&state));
+        }
+        std::thread::sleep(POLL);
+    }
+}
+
+fn member(value: &Value, name: &str) -> bool {
+    value.as_map().is_some_and(|map| map.get(name).is_some())
+}
+
+/// Whether a manifest in a status has a member.
+fn any(state: &Value, name: &str) -> bool {
+    let manifests = view::manifests(state);
+    manifests.iter().any(|manifest| member(manifest, name))
+}

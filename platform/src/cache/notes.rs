@@ -1,0 +1,75 @@
+//! Single files in the cache, and a copy of a cache that cannot be written.
+
+use std::ffi::OsString;
+use std::fs::{self, File};
+use std::io::ErrorKind;
+use std::path::Path;
+
+use ccm_core::Result;
+use nix::errno::Errno;
+use nix::unistd::{AccessFlags, access};
+
+use super::{Cache, lock, write};
+use crate::os::errno::io_fault;
+use crate::{source, state, trusted};
+
+impl Cache {
+    /// The text of a file in the cache; `None` if it does not exist.
+    ///
+    /// # Errors
+    /// If another user can have written it, or it cannot be read.
+    pub fn note(&self, name: &str) -> Result<Option<String>> {
+        trusted::text(&self.0.to_string_lossy(), name, source::LARGEST)
+    }
+
+    /// Replaces a file in the cache, or removes it. The change is on the disk afterwards.
+    ///
+    /// # Errors
+    /// If it cannot be stored. The file stays as it is then.
+    pub fn set_note(&self, name: &str, text: Option<&str>) -> Result<()> {
+        let (path, new) = (self.0.join(name), self.0.join(".data.new"));
+        let change = || {
+            let directory = File::open(&self.0)?;
+            let _lock = lock(&directory);
+            match text {
+                Some(text) => {
+                    write(&new, text)?;
+                    File::open(&new)?.sync_all()?;
+                    fs::rename(&new, &path)?;
+                }
+                None => fs::remove_file(&path)?,
+            }
+            directory.sync_all()
+        };
+        match change() {
+            Err(error) if text.is_none() && error.kind() == ErrorKind::NotFound => Ok(()),
+            done => done.map_err(|error| io_fault("store", path.to_string_lossy(), &error)),
+        }
+    }
+
+    /// Whether the cache is, or would be, on a read-only file system.
+    #[must_use]
+    pub fn is_read_only(&self) -> bool {
+        let nearest = self.0.ancestors().find(|path| path.exists());
+        nearest.is_some_and(|path| access(path, AccessFlags::W_OK) == Err(Errno::EROFS))
+    }
+
+    /// Creates a cache in a directory, with a copy of this one. An existing one stays as it is.
+    ///
+    /// # Errors
+    /// If it cannot be created.
+    pub fn copy_to(&self, directory: &str) -> Result<()> {
+        if Path::new(directory).exists() {
+            return Ok(());
+        }
+        // The copy appears as a whole.
+        let unfinished = format!("{directory}.new");
+        let _missing = crate::files::remove_directory(&unfinished, true, false);
+        let copy = Self::open(&unfinished)?;
+        let entries = fs::read_dir(&self.0).into_iter().flatten().flatten();
+        let names: Vec<OsString> = entries.map(|entry| entry.file_name()).collect();
+        state::place::copy_trees(&self.0, &names, &copy.0)
+            .and_then(|()| fs::rename(&copy.0, directory))
+            .map_err(|error| io_fault("create", directory, &error))
+    }
+}
