@@ -43,13 +43,13 @@ enum Command {
     Watch(Watch),
 }
 
-/// Creates the stream of the registry, or changes its settings.
+/// Creates the stream of the registry, or changes the settings that are given.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "init")]
 struct Init {
     /// the number of servers that keep a copy, 1 to 5 (1)
-    #[argh(option, default = "1", from_str_fn(whole_number), arg_name = "N")]
-    replicas: u8,
+    #[argh(option, from_str_fn(whole_number), arg_name = "N")]
+    replicas: Option<u8>,
     /// how long an entry without a lifetime of its own is kept (1m)
     #[argh(option, arg_name = "DURATION")]
     max_age: Option<String>,
@@ -168,24 +168,29 @@ impl Registration {
 
 impl Init {
     fn run(self, host: &Linux, console: &Console) -> Result<()> {
-        if !(1..=5).contains(&self.replicas) {
+        if self.replicas.is_some_and(|count| !(1..=5).contains(&count)) {
             return Err(Error::invalid("replicas must be between 1 and 5"));
         }
-        let max_age = self.max_age.as_deref().unwrap_or("1m");
-        let nanos = duration::parse_extended(max_age)
-            .map_err(|fault| Error::invalid(format!("--max-age {max_age}: {fault}")))?;
-        let nanos = u64::try_from(nanos)
-            .map_err(|_| Error::invalid(format!("--max-age {max_age} is negative")))?;
+        let max_age = self.max_age.as_deref().map(age).transpose()?;
         let registry = host.registry();
-        let subjects = registry.init(self.replicas, Duration::from_nanos(nanos))?;
+        let (subjects, replicas) = registry.set_up(self.replicas, max_age)?;
         let pairs = [
             ("stream", registry.stream().to_owned()),
             ("subjects", format!("[{}]", subjects.join(" "))),
-            ("replicas", self.replicas.to_string()),
+            ("replicas", replicas.to_string()),
         ];
         console.user(Level::Info, "Registration stream ready", &pairs);
         Ok(())
     }
+}
+
+/// Reads the value of `--max-age`.
+fn age(text: &str) -> Result<Duration> {
+    let nanos = duration::parse_extended(text)
+        .map_err(|fault| Error::invalid(format!("--max-age {text}: {fault}")))?;
+    u64::try_from(nanos)
+        .map(Duration::from_nanos)
+        .map_err(|_| Error::invalid(format!("--max-age {text} is negative")))
 }
 
 impl Create {

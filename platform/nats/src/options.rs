@@ -16,8 +16,8 @@ use crate::queue::QueueLimits;
 /// The configuration of a client.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Servers to try in this order. Those that a server announces are not used: the certificate
-    /// is checked against the configured name only.
+    /// Servers to try in this order. After a lost connection, those that its cluster has announced
+    /// come next. Their certificate is checked against the configured name.
     pub servers: Vec<ServerAddress>,
     /// The name shown in the list of connections of the server.
     pub name: String,

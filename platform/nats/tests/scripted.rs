@@ -10,7 +10,7 @@ use ccm_nats::{Client, Error};
 use crate::support::script::{self, Peer, Request};
 use crate::support::{PATIENCE, Test, load, soon};
 
-const CREATED: &str = r#"{"num_pending":3,"delivered":{"stream_seq":0}}"#;
+const CREATED: &str = r#"{"name":"C","num_pending":3,"delivered":{"stream_seq":0}}"#;
 const STREAM: &str = r#"{"config":{},"state":{"messages":9,"bytes":9,"last_seq":9}}"#;
 
 /// Delivers a message with these sequence numbers of stream and consumer.
@@ -195,5 +195,58 @@ fn endless_answers_to_one_request_are_limited() -> Test {
     })?;
     let result = client.last_messages("S", "a.>", soon());
     assert!(matches!(result, Err(Error::Reply(_) | Error::Overflow(_))));
+    Ok(())
+}
+
+#[test]
+fn a_consumer_that_was_given_to_a_dead_server_is_created_again() -> Test {
+    let names = Arc::new(Mutex::new(Vec::new()));
+    let asked = Arc::clone(&names);
+    let mut client = script::client(move |peer, request| {
+        let mut asked = asked.lock().unwrap();
+        if request.subject.contains(".CONSUMER.CREATE.") {
+            asked.push(request.subject.clone());
+            match asked.len() {
+                1 => Ok(()),
+                2 => peer.send(
+                    &request.reply,
+                    "",
+                    r#"{"error":{"code":503,"err_code":10008}}"#,
+                ),
+                _ => peer.send(&request.reply, "", CREATED),
+            }
+        } else if request.subject.ends_with(".MSG.NEXT.S.C") {
+            deliver(peer, request, [1, 1])
+        } else {
+            Ok(())
+        }
+    })?;
+    read(&mut client, &["message 1"])?;
+    let names = names.lock().unwrap();
+    assert_ne!(names[0], names[1]);
+    Ok(())
+}
+
+#[test]
+fn an_announced_server_takes_over_with_the_credentials_of_the_configured_one() -> Test {
+    let (sender, logins) = std::sync::mpsc::channel();
+    let other = script::serve(move |stream| {
+        let mut peer = Peer::greet(stream)?;
+        let _ = sender.send(peer.next_line()?);
+        peer.next().map(drop)
+    })?;
+    let greeting = format!(r#"INFO {{"connect_urls":["{}"]}}"#, other.servers[0]);
+    let listener = std::net::TcpListener::bind("127.0.0.1:0")?;
+    let url = format!("nats://me:secret@{}", listener.local_addr()?);
+    std::thread::spawn(move || {
+        let mut peer = Peer::greet(listener.accept()?.0)?;
+        peer.raw(format!("{greeting}\r\n").as_bytes())?;
+        // The login and its PING.
+        peer.next_line().and_then(|_| peer.next_line())
+    });
+    let mut client = Client::new(ccm_nats::Options::new(&url)?);
+    assert!(client.flush(soon()).is_err());
+    client.flush(soon())?;
+    assert!(logins.recv()?.contains(r#""pass":"secret""#));
     Ok(())
 }

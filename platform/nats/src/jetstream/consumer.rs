@@ -58,6 +58,8 @@ struct Remote {
     epoch: u64,
     /// The number of messages delivered by it.
     delivered: u64,
+    /// When the last of them was stored, in nanoseconds since 1970.
+    time: u64,
     /// The number of messages requested that have not arrived.
     requested: u32,
     /// The time spent waiting since it was last heard of.
@@ -150,6 +152,11 @@ impl Consumer {
         Ok(self.pending)
     }
 
+    /// When the message that was just returned was stored, in nanoseconds since 1970.
+    pub(super) fn time(&self) -> u64 {
+        self.remote.as_ref().map_or(0, |remote| remote.time)
+    }
+
     /// Removes the consumer from the server. The request is sent with the next command of the
     /// client. Without this call the server removes the consumer after a minute.
     pub fn release(&mut self, client: &mut Client) {
@@ -202,16 +209,18 @@ impl Consumer {
             self.last = None;
             self.start = Start::LastPerSubject;
         }
-        let name = random::name();
         let inbox = client.new_inbox();
         // Subscribed first: messages may arrive before the answer to the request.
         let subscription = client.subscribe(&inbox, deadline)?;
         let epoch = client.epoch();
-        let created: Created = match client.api(
-            &format!("CONSUMER.CREATE.{}.{name}.{}", self.stream, self.filter),
-            &self.config(&name),
-            deadline,
-        ) {
+        let prefix = client.api_subject("CONSUMER.CREATE");
+        // Each attempt has a new name, so that the cluster chooses a server again.
+        let answer = client.api_with(deadline, &mut || {
+            let name = random::name();
+            let subject = format!("{prefix}.{}.{name}.{}", self.stream, self.filter);
+            (subject, json::write(&self.config(&name)))
+        });
+        let created = match answer.and_then(|answer| Created::read(&answer)) {
             Ok(created) => created,
             Err(error) => {
                 client.unsubscribe(subscription);
@@ -227,11 +236,12 @@ impl Consumer {
             self.created = created.created;
         }
         Ok(Remote {
-            path: format!("{}.{name}", self.stream),
+            path: format!("{}.{}", self.stream, created.name),
             inbox,
             subscription,
             epoch,
             delivered: 0,
+            time: 0,
             requested: 0,
             silence: Duration::ZERO,
         })
@@ -291,8 +301,7 @@ impl Remote {
         }
         let start = Instant::now();
         let patience = (heartbeat * PATIENCE).saturating_sub(self.silence);
-        let wait = deadline.min(Deadline::after(patience));
-        match client.next_of_epoch(&self.subscription, self.epoch, wait)? {
+        match client.next_unless_silent(&self.subscription, self.epoch, patience, deadline)? {
             Some(message) => {
                 self.silence = Duration::ZERO;
                 Ok(self.accept(message))
@@ -329,7 +338,8 @@ impl Remote {
     }
 
     fn accept(&mut self, message: Message) -> Delivery {
-        match message.headers.code() {
+        // A stored message has a position, whatever its publisher has written into its headers.
+        match message.headers.code().filter(|_| message.reply.is_none()) {
             Some(100) => return Delivery::Status,
             // The request expired. This many of its messages will not come.
             Some(408) => {
@@ -348,6 +358,7 @@ impl Remote {
             return Delivery::Broken;
         };
         self.delivered += 1;
+        self.time = position.time;
         self.requested = self.requested.saturating_sub(1);
         Delivery::Message(StreamMessage {
             subject: message.subject,
@@ -364,6 +375,7 @@ impl Remote {
 struct Position {
     stream_sequence: u64,
     consumer_sequence: u64,
+    time: u64,
     pending: u64,
 }
 
@@ -377,6 +389,7 @@ impl Position {
         Some(Position {
             stream_sequence: number(3)?,
             consumer_sequence: number(4)?,
+            time: number(5)?,
             pending: number(6)?,
         })
     }
@@ -416,10 +429,19 @@ struct Pull {
 /// The answer to the creation of a consumer.
 #[derive(Deserialize)]
 struct Created {
+    name: String,
     #[serde(default)]
     created: String,
     num_pending: u64,
     delivered: Delivered,
+}
+
+impl Created {
+    fn read(answer: &[u8]) -> Result<Self> {
+        let created: Self = json::read(answer)?;
+        subject::check_name(&created.name)?;
+        Ok(created)
+    }
 }
 
 /// The position before the first message.
@@ -437,6 +459,7 @@ mod tests {
         let expected = Some(Position {
             stream_sequence: 7,
             consumer_sequence: 3,
+            time: 1_700_000_000,
             pending: 2,
         });
         let short = "$JS.ACK.S.C.1.7.3.1700000000.2";

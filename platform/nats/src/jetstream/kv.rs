@@ -3,7 +3,7 @@
 use super::{StreamConfig, StreamMessage};
 use crate::client::Client;
 use crate::deadline::Deadline;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::protocol::{Headers, Invalid, subject};
 
 /// A revision of a key.
@@ -40,7 +40,16 @@ impl Client {
         deadline: Deadline,
     ) -> Result<Option<Entry>> {
         let subject = subject_of(bucket, key)?;
-        let message = self.last_message(&format!("KV_{bucket}"), &subject, deadline)?;
+        let stream = format!("KV_{bucket}");
+        let mut message = self.last_message(&stream, &subject, deadline)?;
+        if message.is_none() {
+            // A mirror keeps the subjects of its origin, whose name may be another one.
+            message = match self.last_message(&stream, &format!("$KV.*.{key}"), deadline) {
+                // A user who may read only certain keys.
+                Err(Error::Refused(_)) => None,
+                result => result?,
+            };
+        }
         let entry = message.map(Entry::from_message);
         Ok(entry.filter(|entry| entry.value.is_some()))
     }
@@ -48,7 +57,7 @@ impl Client {
     /// Sets the value of a key and returns its revision.
     ///
     /// # Errors
-    /// As [`Client::publish_with_ack`].
+    /// As [`Client::publish_until_stored`].
     pub fn put_key(
         &mut self,
         bucket: &str,
@@ -61,7 +70,7 @@ impl Client {
             // The server of another domain receives keys through the subjects of its API.
             subject = self.api_subject(&subject);
         }
-        let ack = self.publish_with_ack(&subject, &Headers::new(), value, deadline)?;
+        let ack = self.publish_until_stored(&subject, &Headers::new(), value, deadline)?;
         Ok(ack.seq)
     }
 }

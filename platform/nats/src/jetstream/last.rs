@@ -1,6 +1,10 @@
 //! The last messages of subjects: the current state that a stream describes.
+//!
+//! More than 1,024 subjects are read by a consumer. A direct get with `batch` could read them too,
+//! but nats-server 2.12.1 deadlocks the stream if a message arrives while it answers one.
 
-use std::ops::ControlFlow;
+use std::collections::BTreeSet;
+use std::time::Duration;
 
 use base64ct::{Base64, Encoding};
 use serde::{Deserialize, Serialize};
@@ -11,6 +15,15 @@ use crate::deadline::Deadline;
 use crate::error::{Error, Result};
 use crate::json;
 use crate::protocol::{Headers, Message, subject};
+
+/// The number of messages that a consumer asks for at a time.
+const BATCH: u32 = 2048;
+/// The messages of one reading may be this many times as large as the queue of a subscription.
+const QUEUES: usize = 8;
+/// An answer of several messages that pauses for this long is lost, with the server that sent it.
+const SILENCE: Duration = Duration::from_secs(3);
+/// The header with the time at which a message was stored.
+const TIME: &str = "Nats-Time-Stamp";
 
 impl Client {
     /// The last message of a subject; `None` if it has none.
@@ -26,24 +39,28 @@ impl Client {
         subject::check_name(stream)?;
         let target = self.api_subject(&format!("DIRECT.GET.{stream}.{subject}"));
         let reply = self.repeat(deadline, |client| {
-            client.request(&target, &Headers::new(), b"", deadline)
-        });
-        match reply {
-            Ok(message) => match StreamMessage::from_direct(message) {
-                Err(Error::Status(404, _)) => Ok(None),
+            match client.insist_on(&target, &Headers::new(), b"", deadline) {
+                Err(Error::NoResponders(_)) => Ok(None),
                 result => result.map(Some),
-            },
+            }
+        });
+        match reply?.map(StreamMessage::from_direct) {
+            Some(Err(Error::Status(404, _))) => Ok(None),
+            Some(result) => result.map(Some),
             // Direct reads are disabled, or the stream does not exist. The API reports which.
-            Err(Error::NoResponders(_)) => self.last_message_by_api(stream, subject, deadline),
-            Err(error) => Err(error),
+            None => self.last_message_by_api(stream, subject, deadline),
         }
     }
 
-    /// The last message of every subject that matches the filter, oldest first.
+    /// The last message of every subject that matches the filter, oldest first. Each subject comes
+    /// once, also if it gets a new message meanwhile.
+    /// The header `Nats-Time-Stamp` says when the server has stored it.
+    ///
+    /// The deadline moves for a large stream: each mebibyte that arrives renews the time.
     ///
     /// # Errors
-    /// When the stream does not exist, or the messages are larger than the queue of a subscription
-    /// may be.
+    /// When the stream does not exist, or the messages are more than eight times as large as the
+    /// queue of a subscription may be.
     pub fn last_messages(
         &mut self,
         stream: &str,
@@ -51,17 +68,14 @@ impl Client {
         deadline: Deadline,
     ) -> Result<Vec<StreamMessage>> {
         subject::check_name(stream)?;
-        let result = self.repeat(deadline, |client| {
-            client.last_messages_by_request(stream, filter, deadline)
-        });
-        match result {
-            // Direct reads are disabled, the server is too old for this request, there are more
-            // than the 1,024 messages that one answer may have, or one expired meanwhile.
-            Err(Error::NoResponders(_) | Error::Status(..)) => {
-                self.last_messages_by_consumer(stream, filter, deadline)
-            }
-            result => result,
+        let mut found = Found::new(self, deadline);
+        let is_complete = self.repeat(deadline, |client| {
+            client.read_by_request(stream, filter, &mut found)
+        })?;
+        if !is_complete {
+            self.read_by_consumer(stream, filter, &mut found)?;
         }
+        Ok(found.last_of_each_subject())
     }
 
     fn last_message_by_api(
@@ -88,14 +102,9 @@ impl Client {
         }
     }
 
-    /// One request with many answers. A status ends them: 204 after the last message, 404 if there
-    /// is none.
-    fn last_messages_by_request(
-        &mut self,
-        stream: &str,
-        filter: &str,
-        deadline: Deadline,
-    ) -> Result<Vec<StreamMessage>> {
+    /// One request with many answers. Returns false if direct reads are disabled, the server is too
+    /// old for this request, there are too many subjects, or a message has expired meanwhile.
+    fn read_by_request(&mut self, stream: &str, filter: &str, found: &mut Found) -> Result<bool> {
         #[derive(Serialize)]
         struct Query<'a> {
             multi_last: [&'a str; 1],
@@ -104,60 +113,97 @@ impl Client {
             multi_last: [filter],
         });
         let target = self.api_subject(&format!("DIRECT.GET.{stream}"));
-        let mut found = Found::new(self);
-        let mut end = Ok(());
-        self.request_many(&target, &Headers::new(), &query, deadline, |message| {
-            let is_complete = message.headers.get("Nats-Num-Pending") == Some("0");
-            let added = StreamMessage::from_direct(message).and_then(|message| found.add(message));
-            match added {
-                Ok(()) => return ControlFlow::Continue(()),
-                Err(Error::Status(204, _)) if is_complete => {}
-                Err(Error::Status(404, _)) if found.messages.is_empty() => {}
-                Err(error) => end = Err(error),
+        let inbox = self.new_request();
+        self.send(
+            &target,
+            Some(&inbox),
+            &Headers::new(),
+            &query,
+            found.deadline,
+        )?;
+        found.messages.clear();
+        loop {
+            let reply = match self.reply(&target, &inbox, Some(SILENCE), found.deadline) {
+                Err(Error::NoResponders(_)) => return Ok(false),
+                reply => reply?.ok_or(Error::Timeout("reading a stream"))?,
+            };
+            let is_complete = reply.headers.last("Nats-Num-Pending") == Some("0");
+            match StreamMessage::from_direct(reply) {
+                Ok(message) => found.add(message)?,
+                // A status ends the answers: 204 after the last message, 404 if there is none.
+                Err(Error::Status(204, _)) => return Ok(is_complete),
+                Err(Error::Status(code, text)) => return Ok(code == 404 && text == "No Results"),
+                Err(error) => return Err(error),
             }
-            ControlFlow::Break(())
-        })?;
-        end.map(|()| found.messages)
+        }
     }
 
-    fn last_messages_by_consumer(
-        &mut self,
-        stream: &str,
-        filter: &str,
-        deadline: Deadline,
-    ) -> Result<Vec<StreamMessage>> {
-        let mut consumer = Consumer::new(stream, filter, Start::LastPerSubject)?;
-        let mut found = Found::new(self);
-        while consumer.pending(self, deadline)? > 0 {
-            let message = consumer.next(self, deadline)?;
-            found.add(message.ok_or(Error::Timeout("reading a stream"))?)?;
+    /// Reads until no message is left. A subject that is renewed meanwhile moves to the end, so it
+    /// may come twice but is not missed.
+    fn read_by_consumer(&mut self, stream: &str, filter: &str, found: &mut Found) -> Result<()> {
+        let mut consumer = Consumer::new(stream, filter, Start::LastPerSubject)?.with_batch(BATCH);
+        found.messages.clear();
+        while consumer.pending(self, found.deadline)? > 0 {
+            match consumer.next(self, found.deadline.min(Deadline::after(SILENCE))) {
+                Ok(Some(mut message)) => {
+                    message.headers = message.headers.replaced(TIME, &rfc3339(consumer.time()))?;
+                    found.add(message)?;
+                }
+                Err(error) if !error.is_temporary() || found.deadline.has_passed() => {
+                    return Err(error);
+                }
+                _ if found.deadline.has_passed() => return Err(Error::Timeout("reading a stream")),
+                // Its server is gone, or the remaining messages have expired. A new one tells.
+                _ => consumer.release(self),
+            }
         }
         consumer.release(self);
-        Ok(found.messages)
+        Ok(())
     }
 }
 
-/// The messages of one answer, as many as a queue may have.
+/// The messages of one reading, and its limits.
 struct Found {
     messages: Vec<StreamMessage>,
-    bytes_left: usize,
+    bytes: usize,
+    most_bytes: usize,
+    deadline: Deadline,
+    /// The time for each mebibyte.
+    patience: Duration,
 }
 
 impl Found {
-    fn new(client: &Client) -> Self {
+    fn new(client: &Client, deadline: Deadline) -> Self {
         Found {
             messages: Vec::new(),
-            bytes_left: client.options().queue.bytes,
+            bytes: 0,
+            most_bytes: client.options().queue.bytes.saturating_mul(QUEUES),
+            deadline,
+            patience: deadline.remaining().unwrap_or_default(),
         }
     }
 
     fn add(&mut self, message: StreamMessage) -> Result<()> {
         let size = message.subject.len() + message.headers.size() + message.payload.len();
         // An empty message needs memory too.
-        let left = self.bytes_left.checked_sub(size.max(64));
-        self.bytes_left = left.ok_or(Error::Reply("more than the limit of a queue"))?;
+        let bytes = self.bytes.saturating_add(size.max(256));
+        if bytes > self.most_bytes {
+            return Err(Error::Reply("more messages than the client can hold"));
+        }
+        if bytes >> 20 > self.bytes >> 20 {
+            self.deadline = Deadline::after(self.patience);
+        }
+        self.bytes = bytes;
         self.messages.push(message);
         Ok(())
+    }
+
+    fn last_of_each_subject(mut self) -> Vec<StreamMessage> {
+        let mut seen = BTreeSet::new();
+        self.messages.reverse();
+        self.messages.retain(|it| seen.insert(it.subject.clone()));
+        self.messages.reverse();
+        self.messages
     }
 }
 
@@ -190,20 +236,59 @@ impl Stored {
 impl StreamMessage {
     /// Reads an answer to a direct get. A status is returned as an error.
     fn from_direct(message: Message) -> Result<Self> {
-        if let Some(status) = message.headers.status() {
-            return Err(Error::Status(status.code, status.text.to_owned()));
-        }
-        let number = |name| message.headers.get(name).and_then(|text| text.parse().ok());
-        let subject = message.headers.get("Nats-Subject");
+        let headers = &message.headers;
+        let number = |name| headers.last(name).and_then(|text| text.parse().ok());
+        let subject = headers.last("Nats-Subject");
         let (Some(subject), Some(sequence)) = (subject, number("Nats-Sequence")) else {
-            return Err(Error::Reply("a message without subject or sequence"));
+            return Err(match headers.status() {
+                Some(status) => Error::Status(status.code, status.text.to_owned()),
+                None => Error::Reply("a message without subject or sequence"),
+            });
         };
         Ok(StreamMessage {
             subject: subject.to_owned(),
             sequence,
             pending: number("Nats-Num-Pending").unwrap_or(0),
-            headers: message.headers,
+            headers: headers.replaced(TIME, headers.last(TIME).unwrap_or_default())?,
             payload: message.payload,
         })
+    }
+}
+
+/// A time in nanoseconds since 1970, as the server writes it.
+fn rfc3339(nanos: u64) -> String {
+    let (seconds, fraction) = (nanos / 1_000_000_000, nanos % 1_000_000_000);
+    let (mut year, mut month, mut day) = (1970, 1, seconds / 86_400);
+    loop {
+        let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
+        let length = match month {
+            2 => 28 + u64::from(is_leap),
+            4 | 6 | 9 | 11 => 30,
+            _ => 31,
+        };
+        if day < length {
+            break;
+        }
+        (year, month, day) = (year + month / 12, month % 12 + 1, day - length);
+    }
+    let (hour, minute, second) = (seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
+    let day = day + 1;
+    format!("{year}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{fraction:09}Z")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_written_as_dates() {
+        assert_eq!(rfc3339(5), "1970-01-01T00:00:00.000000005Z");
+        for (seconds, date) in [
+            (1_709_251_199, "2024-02-29T23:59:59"),
+            (1_735_689_599, "2024-12-31T23:59:59"),
+            (4_107_542_400, "2100-03-01T00:00:00"),
+        ] {
+            assert!(rfc3339(seconds * 1_000_000_000).starts_with(date), "{date}");
+        }
     }
 }

@@ -63,11 +63,30 @@ impl Headers {
 
     /// The first value of a field.
     pub fn get(&self, name: &str) -> Option<&str> {
+        self.values(name).next()
+    }
+
+    /// The last value of a field. The server adds its fields after those of the publisher.
+    pub(crate) fn last(&self, name: &str) -> Option<&str> {
+        self.values(name).last()
+    }
+
+    fn values<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> {
         let fields = self.lines.split("\r\n").skip(1);
         fields
             .filter_map(|line| line.split_once(':'))
-            .find(|(field, _)| *field == name)
+            .filter(move |(field, _)| *field == name)
             .map(|(_, value)| value.trim())
+    }
+
+    /// These headers with only this value for a field.
+    pub(crate) fn replaced(&self, name: &str, value: &str) -> Result<Self, Invalid> {
+        let is_other = |line: &&str| line.split_once(':').is_none_or(|(field, _)| field != name);
+        let mut lines = String::new();
+        for line in self.lines.split_terminator("\r\n").filter(is_other) {
+            lines.extend([line, "\r\n"]);
+        }
+        Headers { lines }.with(name, value)
     }
 
     /// The status, if the server sent one.

@@ -30,3 +30,34 @@ impl ServerInfo {
         serde_json::from_slice(text.as_bytes()).map_err(|_| Violation::InvalidInfo)
     }
 }
+
+/// What the greetings of one connection say about the cluster of the server.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Cluster {
+    /// Its name. A server that stands alone has none.
+    #[serde(rename = "cluster")]
+    pub(crate) name: String,
+    /// Hosts and ports of its servers.
+    pub(crate) connect_urls: Vec<String>,
+}
+
+/// The number of addresses that are kept.
+const ADDRESSES: usize = 32;
+
+impl Cluster {
+    /// Reads a greeting. Earlier addresses stay, after the new ones: a server that is being stopped
+    /// or cut off announces that the others are gone.
+    pub(super) fn update(&mut self, text: &[u8]) {
+        let Ok(mut new) = serde_json::from_slice::<Self>(text) else {
+            return;
+        };
+        new.connect_urls.truncate(ADDRESSES);
+        for url in self.connect_urls.drain(..) {
+            if new.connect_urls.len() < ADDRESSES && !new.connect_urls.contains(&url) {
+                new.connect_urls.push(url);
+            }
+        }
+        *self = new;
+    }
+}

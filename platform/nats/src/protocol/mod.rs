@@ -15,6 +15,7 @@ mod tests;
 use std::fmt;
 
 pub use headers::{Headers, Status};
+pub(crate) use info::Cluster;
 pub use info::ServerInfo;
 
 /// The largest things that a server may send.
@@ -139,6 +140,7 @@ pub struct Protocol {
     searched: usize,
     /// The message whose body is still arriving.
     head: Option<Head>,
+    pub(crate) cluster: Cluster,
 }
 
 /// The first line of a message.
@@ -183,7 +185,12 @@ impl Protocol {
             None => match self.line()? {
                 None => return Ok(None),
                 Some(line) => match parse_line(&line, &self.limits)? {
-                    Line::Event(event) => return Ok(Some(event)),
+                    Line::Event(event) => {
+                        if let Some(greeting) = line.strip_prefix(b"INFO") {
+                            self.cluster.update(greeting);
+                        }
+                        return Ok(Some(event));
+                    }
                     Line::Message(head) => head,
                 },
             },

@@ -67,7 +67,6 @@ impl Peer {
     }
 
     /// Sends these bytes, whatever they mean.
-    #[allow(dead_code, reason = "only `cargo xtask bench` sends such bytes")]
     pub(crate) fn raw(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.stream.get_mut().write_all(bytes)
     }

@@ -39,11 +39,11 @@ pub(super) fn client_with(
 
 /// Reads the context that the settings or the environment name.
 fn options(settings: &Settings) -> Result<Options> {
-    let variable = environment::NATS_CONTEXT.value();
+    let named = environment::NATS_CONTEXT.value();
     let name = settings
         .context
         .as_deref()
-        .or(variable.as_deref())
+        .or(named.as_deref())
         .unwrap_or(DEFAULT);
     let wrong = |error: &dyn std::fmt::Display| Error::invalid(format!("context {name}: {error}"));
     let path = path_of(name)?;
@@ -54,7 +54,7 @@ fn options(settings: &Settings) -> Result<Options> {
         _ => wrong(&format!("{path}: {error}")),
     })?;
     let context = Context::parse(&text).map_err(|error| wrong(&error))?;
-    let read = |path: &str| std::fs::read_to_string(expanded(path, environment::value));
+    let read = |path: &str| std::fs::read_to_string(expanded(path, variable));
     let mut options = context.options(read).map_err(|error| wrong(&error))?;
     options.name = "ccm".to_owned();
     options.is_cancelled = settings.stop.clone();
@@ -77,9 +77,8 @@ fn path_of(name: &str) -> Result<String> {
             "invalid context name {name}: use a name without / and .., or an absolute path"
         )));
     }
-    // Init systems start services without HOME, or with `/`.
     let given = base(environment::XDG_CONFIG_HOME, ".config");
-    let of_account = || Some(Linux::new().home(geteuid().as_raw())? + "/.config");
+    let of_account = || Some(variable("HOME")? + "/.config");
     let base = given.clone().filter(|base| path::clean(base) != "/.config").or_else(of_account).or(given).ok_or_else(|| {
         Error::invalid(format!(
             "context {name}: neither XDG_CONFIG_HOME nor HOME is set; name the file by its absolute path"
@@ -88,9 +87,20 @@ fn path_of(name: &str) -> Result<String> {
     Ok(format!("{base}/nats/context/{name}.json"))
 }
 
+/// The value of a variable. Init systems start services without `HOME`, or with `/`: it is the home
+/// of the account then.
+fn variable(name: &str) -> Option<String> {
+    let value = environment::value(name);
+    let is_missing = value.as_deref().is_none_or(|home| matches!(home, "" | "/"));
+    if name == "HOME" && is_missing {
+        return Linux::new().home(geteuid().as_raw()).or(value);
+    }
+    value
+}
+
 /// Sets up TLS. Its files are read only if a connection needs them.
 fn secure(context: &Context, options: &mut Options) {
-    let file = |path: &str| (!path.is_empty()).then(|| expanded(path, environment::value));
+    let file = |path: &str| (!path.is_empty()).then(|| expanded(path, variable));
     let own = file(&context.cert).zip(file(&context.key));
     let mode = match (context.tls_first, context.ca.is_empty() && own.is_none()) {
         (true, _) => TlsMode::First,

@@ -57,6 +57,9 @@ pub(crate) enum Item {
 /// Longest time for an answer, with the connection that it may need.
 const ANSWER: Duration = Duration::from_secs(8);
 
+/// The same in a cluster. It takes up to 9 seconds to elect a leader, and may need a second try.
+const ELECTION: Duration = Duration::from_secs(25);
+
 /// The same after a request that got no answer.
 const AGAIN: Duration = Duration::from_secs(2);
 
@@ -123,8 +126,12 @@ impl Nats {
         request: impl FnOnce(&mut Client, Deadline) -> ccm_nats::Result<T>,
     ) -> ccm_nats::Result<T> {
         let was_silent = self.is_silent.load(Ordering::Relaxed);
-        let patience = if was_silent { AGAIN } else { ANSWER };
-        let result = request(client, Deadline::after(patience));
+        let deadline = if was_silent {
+            Ok(Deadline::after(AGAIN))
+        } else {
+            answer_deadline(client)
+        };
+        let result = deadline.and_then(|deadline| request(client, deadline));
         let is_silent = result.as_ref().is_err_and(NatsError::is_temporary);
         self.is_silent.store(is_silent, Ordering::Relaxed);
         result
@@ -212,6 +219,17 @@ impl Nats {
             ..Answer::default()
         })
     }
+}
+
+/// Connects, and returns the deadline for an answer.
+fn answer_deadline(client: &mut Client) -> ccm_nats::Result<Deadline> {
+    let deadline = Deadline::after(ANSWER);
+    client.connect(deadline)?;
+    Ok(if client.is_in_cluster() {
+        Deadline::after(ELECTION)
+    } else {
+        deadline
+    })
 }
 
 fn write(out: &mut dyn Write, bytes: &[u8]) -> Result<()> {

@@ -4,9 +4,9 @@ use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_nats::jetstream::object_stream;
-use ccm_nats::{Client, Deadline, Error as NatsError};
+use ccm_nats::{Client, Error as NatsError};
 
-use super::{ANSWER, PART, explain};
+use super::{PART, explain};
 use crate::Linux;
 
 /// The pause before an object is sent again.
@@ -19,7 +19,10 @@ impl Linux {
     /// If no server answers, or the object is damaged.
     pub fn object(&self, bucket: &str, name: &str) -> Result<Option<Vec<u8>>> {
         self.nats.with_client(|client| {
-            match client.object_info(bucket, name, Deadline::after(ANSWER)) {
+            match self
+                .nats
+                .ask(client, |client, end| client.object_info(bucket, name, end))
+            {
                 Ok(None) => return Ok(None),
                 Err(error) if is_missing(&error) => return Ok(None),
                 Err(error) => return Err(explain(&error, bucket)),
@@ -43,7 +46,7 @@ impl Linux {
             let start = Instant::now();
             loop {
                 match client.put_object(bucket, name, &mut { content }, PART) {
-                    Err(error) if error.is_temporary() && start.elapsed() < PART => {
+                    Err(error) if error.is_temporary() && start.elapsed() < PART * 2 => {
                         std::thread::sleep(PAUSE);
                     }
                     result => return result,
@@ -52,8 +55,11 @@ impl Linux {
         };
         let result = self.nats.with_client(|client| {
             let stored = match put(client) {
-                Err(error) if is_missing(&error) => client
-                    .create_stream(&object_stream(bucket), Deadline::after(ANSWER))
+                Err(error) if is_missing(&error) => self
+                    .nats
+                    .ask(client, |client, end| {
+                        client.create_stream(&object_stream(bucket), end)
+                    })
                     .and_then(|_| put(client)),
                 result => result,
             };

@@ -4,11 +4,13 @@ use std::time::Duration;
 
 use ccm_core::host::Processes;
 use ccm_core::registration::{self, Change, Entry, Filter, subject};
+use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
-use ccm_nats::jetstream::{Consumer, Start, StreamConfig, StreamMessage};
+use ccm_nats::jetstream::{Consumer, Start, StreamMessage};
 use ccm_nats::{Client, Deadline, Error as NatsError, Headers};
 
-use super::ANSWER;
+use super::answer_deadline;
 use crate::Linux;
 
 /// The service registry on the server of this run.
@@ -25,6 +27,12 @@ pub enum Delivery {
 
 /// A lost connection, or a message that cannot be read: a watcher reports it and goes on.
 pub type Event = Result<Change>;
+
+/// How long a new stream keeps an entry.
+const MAX_AGE: Duration = Duration::from_secs(60);
+
+/// The pause before a message is sent again that no stream has answered.
+const PAUSE: Duration = Duration::from_millis(250);
 
 /// How long a removal stays visible for those who watch.
 const MARKER: &str = "1m0s";
@@ -58,18 +66,69 @@ impl Registry<'_> {
     /// # Errors
     /// If no server answers, or it refuses the settings.
     pub fn init(&self, replicas: u8, max_age: Duration) -> Result<Vec<String>> {
-        let config = StreamConfig {
-            num_replicas: replicas,
-            max_msgs_per_subject: 1,
-            max_age,
-            subject_delete_marker_ttl: max_age,
-            allow_msg_ttl: true,
-            allow_rollup_hdrs: true,
-            deny_delete: true,
-            ..StreamConfig::new(self.stream(), &[subject::ALL])
+        let (subjects, _) = self.set_up(Some(replicas), Some(max_age))?;
+        Ok(subjects)
+    }
+
+    /// As [`Registry::init`], but what is not given stays as it is, or has its default in a new
+    /// stream. Returns the subjects and the number of replicas.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses the settings.
+    pub fn set_up(
+        &self,
+        replicas: Option<u8>,
+        max_age: Option<Duration>,
+    ) -> Result<(Vec<String>, u8)> {
+        let known =
+            self.ask(
+                |client, deadline| match client.stream_info(self.stream(), deadline) {
+                    Err(NatsError::JetStream(error)) if error.is_missing_stream() => Ok(None),
+                    result => result.map(|info| Some(info.config)),
+                },
+            )?;
+        let (operation, mut config, max_age) = match &known {
+            Some(_) => ("UPDATE", self.settings()?, max_age),
+            None => ("CREATE", Map::new(), max_age.or(Some(MAX_AGE))),
         };
-        let info = self.ask(|client, deadline| client.update_stream(&config, deadline))?;
-        Ok(info.config.subjects)
+        let replicas = replicas.or(known.map(|it| it.num_replicas)).unwrap_or(1);
+        config.insert("name", self.stream());
+        config.insert("subjects", vec![Value::from(subject::ALL)]);
+        config.insert("num_replicas", u64::from(replicas));
+        config.insert("max_msgs_per_subject", 1_u64);
+        for switch in [
+            "allow_msg_ttl",
+            "allow_rollup_hdrs",
+            "allow_direct",
+            "deny_delete",
+        ] {
+            config.insert(switch, true);
+        }
+        if let Some(max_age) = max_age {
+            let nanos = u64::try_from(max_age.as_nanos()).unwrap_or(u64::MAX);
+            config.insert("max_age", nanos);
+            config.insert("subject_delete_marker_ttl", nanos);
+            // It must not be longer than the age. The server chooses one that fits.
+            config.remove("duplicate_window");
+        }
+        let body = json::to_string(&Value::Map(config), JsonStyle::COMPACT)?;
+        self.call(operation, &body)?;
+        Ok((vec![subject::ALL.to_owned()], replicas))
+    }
+
+    /// All settings of the stream. An update resets those that it leaves out, and the server has
+    /// more of them than the client knows.
+    fn settings(&self) -> Result<Map> {
+        let info = json::parse(&String::from_utf8_lossy(&self.call("INFO", "")?))?;
+        let config = info.as_map().and_then(|info| info.get("config")?.as_map());
+        let missing = || self.doing(Error::invalid("the server did not describe the stream"));
+        config.cloned().ok_or_else(missing)
+    }
+
+    /// Sends a request about the stream.
+    fn call(&self, operation: &str, body: &str) -> Result<Vec<u8>> {
+        let operation = format!("STREAM.{operation}.{}", self.stream());
+        self.ask(|client, deadline| client.api_json(&operation, body.as_bytes(), deadline))
     }
 
     /// Publishes an entry.
@@ -124,7 +183,12 @@ impl Registry<'_> {
     pub fn remove_if_known(&self, entry: &Entry) -> Result<bool> {
         let subject = entry.subject();
         self.ask(|client, deadline| {
-            if client.purge_stream(self.stream(), Some(&subject), deadline)? == 0 {
+            // A purge that is repeated finds nothing, although the first one has removed the entry.
+            let is_known = match client.last_message(self.stream(), &subject, deadline) {
+                Err(NatsError::Refused(_)) => false,
+                last => last?.is_some(),
+            };
+            if client.purge_stream(self.stream(), Some(&subject), deadline)? == 0 && !is_known {
                 return Ok(false);
             }
             // Those who watch do not notice a purge. They know this marker, since the server leaves
@@ -151,7 +215,7 @@ impl Registry<'_> {
                     .map_err(|error| explain(&error))?;
             let (mut answered, mut lost) = (false, false);
             while self.0.stop_requested().is_none() {
-                match consumer.next(client, Deadline::after(ANSWER)) {
+                match answer_deadline(client).and_then(|end| consumer.next(client, end)) {
                     Ok(message) => {
                         (answered, lost) = (true, false);
                         message.iter().map(read).for_each(&mut *each);
@@ -198,7 +262,9 @@ impl Registry<'_> {
                 format!("stream {stream} does not exist: {help}")
             }
             NatsError::NoResponders(subject) => {
-                format!("no stream keeps {subject}, {stream} does not exist: {help}")
+                format!(
+                    "no stream keeps {subject}: {stream} has no leader, or does not exist: {help}"
+                )
             }
             NatsError::JetStream(error) if error.err_code == OTHER_STREAM => {
                 format!("the registry is not in the stream {stream}: name it with --registration")
@@ -214,7 +280,7 @@ impl Registry<'_> {
 const OTHER_STREAM: u32 = 10060;
 
 /// Publishes a message until the stream has confirmed it. To store it twice changes nothing, since
-/// a subject has one message.
+/// a subject has one message. A stream that is just being started looks like one that is missing.
 fn store(
     client: &mut Client,
     subject: &str,
@@ -223,8 +289,10 @@ fn store(
     deadline: Deadline,
 ) -> ccm_nats::Result<()> {
     loop {
-        match client.publish_with_ack(subject, headers, body, deadline) {
-            Err(NatsError::ConnectionLost) if !deadline.has_passed() => {}
+        match client.publish_until_stored(subject, headers, body, deadline) {
+            Err(NatsError::NoResponders(_)) if deadline.remaining() > Some(PAUSE * 4) => {
+                std::thread::sleep(PAUSE);
+            }
             result => return result.map(drop),
         }
     }

@@ -283,7 +283,7 @@ fn object(
         let info = format!(r#"{{"name":"site","bucket":"SITES","nuid":"n",{description}}}"#);
         peer.send_with_headers(&request.reply, head, &info)
     } else if request.subject.contains(".CONSUMER.CREATE.") {
-        let created = r#"{"num_pending":9,"delivered":{"stream_seq":0}}"#;
+        let created = r#"{"name":"C","num_pending":9,"delivered":{"stream_seq":0}}"#;
         peer.send(&request.reply, "", created)
     } else if request.subject.contains(".MSG.NEXT.") {
         let chunk = "#".repeat(size);

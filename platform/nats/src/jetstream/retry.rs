@@ -1,0 +1,87 @@
+//! Requests that may be carried out twice, and are repeated until a cluster answers them.
+//!
+//! While a cluster elects a leader, a request gets "no responders", an error, or no answer at all.
+//! For some minutes after a crash it also gives new consumers to the server that is gone.
+
+use std::time::Duration;
+
+use crate::backoff::Backoff;
+use crate::client::Client;
+use crate::deadline::Deadline;
+use crate::error::{Error, Result};
+use crate::protocol::{Headers, Message};
+
+/// The silence after which a request is sent again. It grows by the same time after every fourth
+/// attempt, to spare a server that is only busy.
+const SILENCE: Duration = Duration::from_secs(1);
+
+impl Client {
+    /// Repeats an operation after a lost connection, and while a cluster has no leader.
+    pub(super) fn repeat<T>(
+        &mut self,
+        deadline: Deadline,
+        mut operation: impl FnMut(&mut Self) -> Result<T>,
+    ) -> Result<T> {
+        let mut backoff = Backoff::default();
+        let mut earlier = None;
+        loop {
+            let error = match (operation(self), earlier) {
+                // The last attempt has little time. What the server said before tells more.
+                (Err(Error::Timeout(_)), Some(error)) => error,
+                (Err(error), _) => error,
+                (result, _) => return result,
+            };
+            earlier = Some(self.recover(error, &mut backoff, deadline)?);
+        }
+    }
+
+    /// Waits for the next attempt. The error is returned as `Err` if there is to be none.
+    fn recover(&self, error: Error, backoff: &mut Backoff, deadline: Deadline) -> Result<Error> {
+        let may_pass = match &error {
+            Error::ConnectionLost | Error::Timeout(_) => true,
+            Error::NoResponders(_) | Error::NoJetStream => self.is_in_cluster(),
+            Error::JetStream(error) => error.is_passing(),
+            _ => false,
+        };
+        // The waits stay short: an election takes only seconds.
+        backoff.failed_up_to(SILENCE / 2);
+        if may_pass && self.pause(backoff, deadline)? {
+            Ok(error)
+        } else {
+            Err(error)
+        }
+    }
+
+    /// Sends a request again and again while the server is silent, and returns the first reply to
+    /// any of them. `request` returns the subject and the body for each attempt.
+    pub(super) fn insist(
+        &mut self,
+        headers: &Headers,
+        deadline: Deadline,
+        request: &mut dyn FnMut() -> (String, Vec<u8>),
+    ) -> Result<Message> {
+        let inbox = self.new_request();
+        let mut attempts = 0;
+        loop {
+            let (subject, body) = request();
+            self.send(&subject, Some(&inbox), headers, &body, deadline)?;
+            let silence = SILENCE * (1 + attempts / 4);
+            if let Some(reply) = self.reply(&subject, &inbox, Some(silence), deadline)? {
+                return Ok(reply);
+            }
+            attempts += 1;
+        }
+    }
+
+    /// As [`Client::insist`], with the same request for each attempt.
+    pub(super) fn insist_on(
+        &mut self,
+        subject: &str,
+        headers: &Headers,
+        body: &[u8],
+        deadline: Deadline,
+    ) -> Result<Message> {
+        let mut request = || (subject.to_owned(), body.to_vec());
+        self.insist(headers, deadline, &mut request)
+    }
+}
