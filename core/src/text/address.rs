@@ -8,6 +8,10 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 
+/// The directory of a manifest that came from a server as a single text. No files are beside it,
+/// and those of the working directory must not be taken for them.
+pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
+
 /// The scheme of an address as it is written; `None` for a path.
 #[must_use]
 pub fn scheme(source: &str) -> Option<&str> {

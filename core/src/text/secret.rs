@@ -284,7 +284,8 @@ fn user_info(address: &str) -> usize {
     // `user:pa/ss@host`: what looks like a port is the beginning of a password with a slash in it.
     let port = host.split_once(':').map_or("", |(_, port)| port);
     let is_port = port.bytes().all(|digit| digit.is_ascii_digit());
-    if is_port || host.starts_with('[') {
+    let has_hash = !port.is_empty() && word[host.len()..].starts_with('#');
+    if (is_port && !has_hash) || host.starts_with('[') {
         0
     } else {
         word.rfind('@').unwrap_or(0)

@@ -11,3 +11,5 @@ pub(crate) mod nats;
 pub(crate) mod probes;
 #[cfg(feature = "tls")]
 pub mod tls;
+#[cfg(feature = "tls")]
+mod verifier;

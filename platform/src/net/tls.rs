@@ -7,15 +7,15 @@ use std::sync::Arc;
 use ccm_core::host::Timestamp;
 use ccm_core::{Error, Result};
 use rustls::client::ClientConfig;
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::crypto::CryptoProvider;
 use rustls::crypto::ring::kx_group;
-use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::time_provider::TimeProvider;
-use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use rustls::{CertificateError, RootCertStore};
 
+use super::verifier::{Trusted, Verifier, is_of_authority};
 use crate::os::clock;
 use crate::{environment, state};
 
@@ -58,10 +58,11 @@ impl Files {
     /// # Errors
     /// If a file cannot be read, or holds no certificate or key.
     pub fn config(&self) -> Result<Arc<ClientConfig>> {
+        let roots = Arc::new(self.roots()?);
         let builder = ClientConfig::builder_with_details(provider(), Arc::new(BestTime))
             .with_safe_default_protocol_versions()
             .map_err(|error| Error::invalid(format!("TLS: {error}")))?
-            .with_root_certificates(self.roots()?);
+            .with_root_certificates(Arc::clone(&roots));
         let mut config = match &self.identity {
             None => builder.with_no_client_auth(),
             Some((certificate, key)) => {
@@ -69,10 +70,19 @@ impl Files {
                 builder.with_client_cert_resolver(Arc::new(identity))
             }
         };
-        if self.unverified {
-            let any = Arc::new(AnyCertificate(provider()));
-            config.dangerous().set_certificate_verifier(any);
-        }
+        let trusted = match &self.authorities {
+            _ if self.unverified => None,
+            Some(path) => Some(Trusted {
+                roots,
+                certificates: certificates(path)?,
+            }),
+            None => return Ok(Arc::new(config)),
+        };
+        let verifier = Arc::new(Verifier {
+            algorithms: provider().signature_verification_algorithms,
+            trusted,
+        });
+        config.dangerous().set_certificate_verifier(verifier);
         Ok(Arc::new(config))
     }
 
@@ -103,47 +113,6 @@ fn provider() -> Arc<CryptoProvider> {
         kx_groups: vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1],
         ..rustls::crypto::ring::default_provider()
     })
-}
-
-/// Accepts every certificate. The server must still have its key.
-#[derive(Debug)]
-struct AnyCertificate(Arc<CryptoProvider>);
-
-impl ServerCertVerifier for AnyCertificate {
-    fn verify_server_cert(
-        &self,
-        _end_entity: &CertificateDer<'_>,
-        _intermediates: &[CertificateDer<'_>],
-        _server_name: &ServerName<'_>,
-        _ocsp_response: &[u8],
-        _now: UnixTime,
-    ) -> Result<ServerCertVerified, rustls::Error> {
-        Ok(ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        verify_tls12_signature(message, certificate, signature, algorithms)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        verify_tls13_signature(message, certificate, signature, algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.signature_verification_algorithms.supported_schemes()
-    }
 }
 
 /// The certificate of this client with its key. Only the server judges the certificate: rustls
@@ -276,9 +245,10 @@ fn flaw(reason: &CertificateError) -> String {
         CertificateError::NotValidForNameContext { expected, .. } => {
             format!("is not valid for name {}", expected.to_str())
         }
-        // `openssl req -x509` makes such certificates. rustls has no variant for this error.
-        CertificateError::Other(other) if other.to_string() == "CaUsedAsEndEntity" => {
-            "is that of an authority; give the server one with basicConstraints=CA:FALSE".to_owned()
+        _ if is_of_authority(reason) => {
+            "is that of an authority; name its file in SSL_CERT_FILE, or give the server one with \
+             basicConstraints=CA:FALSE"
+                .to_owned()
         }
         CertificateError::UnsupportedSignatureAlgorithmContext { .. }
         | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => {

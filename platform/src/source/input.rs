@@ -154,7 +154,7 @@ impl<'a> Input<'a> {
         Self {
             name,
             file_name,
-            folder: ".".to_owned(),
+            folder: ccm_core::text::address::NO_DIRECTORY.to_owned(),
             machine,
             answer: Answer::default(),
             file,

@@ -87,7 +87,7 @@ pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
 pub fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
     let mut input = root::outside(|| Input::open(machine, source).map_err(explain_directory))?;
     let mut loaded = load_input(machine, &mut input, trust)?;
-    if loaded.unpacked.is_none() {
+    if loaded.unpacked.is_none() && loaded.folder != ccm_core::text::address::NO_DIRECTORY {
         loaded.folder = root::share_directory(&loaded.folder)?;
     }
     Ok(loaded)

@@ -7,7 +7,7 @@ use super::super::support::Folder;
 use super::server::{file, serve};
 
 /// Applies a manifest that copies an address to `out`.
-fn copy(folder: &Folder, address: &str, flags: &[&str]) -> Ended {
+pub(super) fn copy(folder: &Folder, address: &str, flags: &[&str]) -> Ended {
     copy_with(folder, &format!("source: '{address}'"), flags)
 }
 

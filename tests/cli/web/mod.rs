@@ -7,6 +7,7 @@ use std::sync::mpsc::{Receiver, channel};
 use super::call::{Ended, ccm};
 use super::support::Folder;
 
+mod answers;
 mod copies;
 pub(super) mod server;
 mod tls;

@@ -202,3 +202,46 @@ fn a_redirect_cannot_turn_off_the_encryption() {
     let address = authority.serve_with(VALID, false, redirect);
     refused(&authority.parse(&address, &[TRUSTED]), "not encrypted");
 }
+
+#[test]
+fn a_certificate_that_signs_itself_is_trusted_if_it_is_named() {
+    let authority = Authority::new();
+    let serve = |name: &str, years: [i32; 2]| {
+        let mut params = CertificateParams::new(vec![name.to_owned()]).unwrap();
+        // As `openssl req -x509` does.
+        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        [params.not_before, params.not_after] = years.map(|year| date_time_ymd(year, 1, 1));
+        let key = KeyPair::generate().unwrap();
+        let certificate = params.self_signed(&key).unwrap();
+        authority.folder.file("own.pem", certificate.pem());
+        let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
+        let config = ServerConfig::builder_with_provider(provider())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(vec![certificate.der().clone()], key)
+            .unwrap();
+        let (port, _requests) = serve(Some(Arc::new(config)), file("data: {a: 1}\n"));
+        format!("https://localhost:{port}/site.yaml")
+    };
+    let parse = |address: &str| authority.parse(address, &[("SSL_CERT_FILE", "own.pem")]);
+    let address = serve("localhost", VALID);
+    let read = parse(&address);
+    assert!(read.stdout.contains("\"a\": 1"), "{}", read.stderr);
+    refused(&authority.parse(&address, &[TRUSTED]), "SSL_CERT_FILE");
+    refused(&parse(&serve("other", VALID)), "not valid for name");
+    refused(&parse(&address), "SSL_CERT_FILE");
+    refused(&parse(&serve("localhost", [2000, 2001])), "expired");
+}
+
+#[test]
+fn a_file_without_authorities_matters_only_for_tls() {
+    let authority = Authority::new();
+    authority.folder.file("empty.pem", "");
+    let empty = [("SSL_CERT_FILE", "empty.pem")];
+    let (port, _requests) = serve(None, file("data: {a: 1}\n"));
+    let read = authority.parse(&format!("http://127.0.0.1:{port}/site.yaml"), &empty);
+    assert!(read.stdout.contains("\"a\": 1"), "{}", read.stderr);
+    let secure = authority.parse(&authority.serve(VALID, false), &empty);
+    refused(&secure, "empty.pem holds no certificate");
+}

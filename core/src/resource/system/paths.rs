@@ -57,7 +57,14 @@ fn awaited_user(path: &str) -> Option<&str> {
 /// A source as the host needs it: the path of a local one, or the address of a remote one.
 pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
     if !source.is_empty() && !address::has_scheme(source) {
-        return Ok(env.locate(source).into());
+        let located = env.locate(source);
+        if located.starts_with(address::NO_DIRECTORY) {
+            return Err(Error::invalid(format!(
+                "{source} is relative, and the manifest came from a server without its files: \
+                 give an address, or serve the folder as a tarball"
+            )));
+        }
+        return Ok(located.into());
     }
     Ok(address::local_path(source)?
         .as_deref()

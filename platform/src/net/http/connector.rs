@@ -12,8 +12,9 @@ use ureq::unversioned::transport::{
     TransportAdapter,
 };
 
-/// Wraps a connection in TLS if the address begins with `https`.
-pub(super) struct TlsConnector(pub(super) Arc<ClientConfig>);
+/// Wraps a connection in TLS if the address begins with `https`. An error in the settings matters
+/// only then.
+pub(super) struct TlsConnector(pub(super) Result<Arc<ClientConfig>, String>);
 
 impl<In: Transport> Connector<In> for TlsConnector {
     type Out = Either<In, TlsTransport>;
@@ -32,7 +33,8 @@ impl<In: Transport> Connector<In> for TlsConnector {
         let host = details.uri.host().unwrap_or_default();
         let name = ServerName::try_from(host.trim_matches(['[', ']']).to_owned())
             .map_err(|_| Error::Tls("the host name is not valid"))?;
-        let mut connection = ClientConnection::new(self.0.clone(), name).map_err(other)?;
+        let settings = self.0.clone().map_err(|text| Error::Other(text.into()))?;
+        let mut connection = ClientConnection::new(settings, name).map_err(other)?;
         let mut socket = TransportAdapter::new(transport.boxed(), details.current_time.clone());
         socket.set_timeout(details.timeout);
         connection.complete_io(&mut socket)?;

@@ -19,8 +19,11 @@ use super::download::{Download, Pipe};
 use super::tls;
 use crate::os::errno::refusal;
 use crate::source::Answer;
+use crate::unpack::Compression;
 
 mod connector;
+mod forward;
+mod headers;
 mod names;
 mod proxy;
 mod reason;
@@ -51,12 +54,19 @@ const LIMITS: Limits = Limits {
 const REDIRECTS: usize = 20;
 
 /// Pauses before a request is repeated. They start again whenever new data has arrived.
-const PAUSES: [Duration; 4] = [
+const PAUSES: [Duration; 7] = [
     Duration::from_millis(250),
     Duration::from_millis(500),
     Duration::from_secs(1),
     Duration::from_secs(2),
+    Duration::from_secs(4),
+    Duration::from_secs(4),
+    Duration::from_secs(8),
 ];
+
+/// So many of the [`PAUSES`] are used before any data has arrived. The others are for a server that
+/// is restarted during a download.
+const FIRST_PAUSES: usize = 4;
 
 /// Longer than [`LIMITS`] allow a download to be without data.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
@@ -65,13 +75,13 @@ pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
 /// nothing is sent.
 ///
 /// # Errors
-/// If the TLS settings are wrong, or no thread can be started.
+/// If no thread can be started.
 pub(crate) fn download(url: Url, known: Option<String>) -> Result<(File, Download)> {
     start(url, known, LIMITS)
 }
 
 fn start(url: Url, known: Option<String>, limits: Limits) -> Result<(File, Download)> {
-    let agent = agent(limits, &tls::Files::from_environment())?;
+    let agent = agent(limits, &tls::Files::from_environment());
     Download::start(move |out| {
         let transfer = Transfer {
             agent: &agent,
@@ -83,12 +93,14 @@ fn start(url: Url, known: Option<String>, limits: Limits) -> Result<(File, Downl
             answer: Answer::default(),
             sums: Default::default(),
             missing: None,
+            coding: None,
+            pause: Duration::ZERO,
         };
         transfer.run()
     })
 }
 
-fn agent(limits: Limits, files: &tls::Files) -> Result<Agent> {
+fn agent(limits: Limits, files: &tls::Files) -> Agent {
     let config = Agent::config_builder()
         .http_status_as_error(false)
         .redirect_auth_headers(RedirectAuthHeaders::SameHost)
@@ -96,6 +108,8 @@ fn agent(limits: Limits, files: &tls::Files) -> Result<Agent> {
         .max_redirects_will_error(false)
         // Each request has its own: see `proxy`.
         .proxy(None)
+        // One request for each connection: see `names`.
+        .max_idle_connections(0)
         // Archives are used as they are, and a download continues at a byte of the file.
         .accept_encoding("identity")
         .user_agent(concat!("ccm/", env!("CARGO_PKG_VERSION")))
@@ -104,17 +118,14 @@ fn agent(limits: Limits, files: &tls::Files) -> Result<Agent> {
         .timeout_recv_response(Some(limits.answer))
         .timeout_per_read(Some(limits.answer))
         .build();
-    let tls = connector::TlsConnector(files.config()?);
+    let tls = connector::TlsConnector(files.config().map_err(|error| error.to_string()));
     let connector =
-        ().chain(ConnectProxyConnector::default())
+        ().chain(forward::ForwardConnector)
+            .chain(ConnectProxyConnector::default())
             .chain(TcpConnector::default())
             .chain(tls)
             .chain(names::NamesConnector);
-    Ok(Agent::with_parts(
-        config,
-        connector,
-        DefaultResolver::default(),
-    ))
+    Agent::with_parts(config, connector, DefaultResolver::default())
 }
 
 /// The state of one download over all of its connections.
@@ -133,6 +144,10 @@ struct Transfer<'a> {
     sums: [Sha256; 2],
     /// The status with which the server says that it has no such file.
     missing: Option<StatusCode>,
+    /// What the server has compressed the file with. `done` counts decompressed bytes.
+    coding: Option<Compression>,
+    /// The pause that the server has asked for.
+    pause: Duration,
 }
 
 /// What a request asks for.
@@ -156,7 +171,7 @@ fn missing(url: &Url, status: StatusCode) -> Error {
 
 impl Transfer<'_> {
     fn run(mut self) -> Result<Answer> {
-        let mut pauses = PAUSES.iter();
+        let mut pauses = PAUSES[..FIRST_PAUSES].iter();
         let mut last_data = Instant::now();
         loop {
             let before = self.done;
@@ -167,9 +182,11 @@ impl Transfer<'_> {
                 pauses = PAUSES.iter();
                 last_data = Instant::now();
             }
-            let may_repeat = failure.is_temporary && last_data.elapsed() < self.limits.retry;
+            let asked = std::mem::take(&mut self.pause);
+            let is_in_time = last_data.elapsed().saturating_add(asked) < self.limits.retry;
+            let may_repeat = failure.is_temporary && is_in_time;
             match pauses.next().filter(|_| may_repeat) {
-                Some(pause) => std::thread::sleep(*pause),
+                Some(pause) => std::thread::sleep(asked.max(*pause)),
                 None => {
                     return Err(match self.missing {
                         Some(status) => missing(self.url, status),
@@ -189,12 +206,26 @@ impl Transfer<'_> {
         }
         self.answer.has_certificate = response.get_uri().scheme() == Some(&Scheme::HTTPS);
         let skipped = self.check(&response)?;
+        let is_part = response.status() == StatusCode::PARTIAL_CONTENT;
+        let size = headers::whole_size(&response).filter(|_| is_part);
         let mut body = response.into_body().into_reader();
-        self.pass(&mut body, skipped)
+        match self.coding.filter(|_| !self.answer.is_unchanged) {
+            Some(coding) => self.pass(&mut coding.decoder(&mut body), skipped)?,
+            None => self.pass(&mut body, skipped)?,
+        }
+        // A server may send less than the rest that it was asked for.
+        match size {
+            Some(size) if self.done < size => Err(Failure {
+                is_temporary: true,
+                ..self.refused("it sent only a part of the file")
+            }),
+            _ => Ok(()),
+        }
     }
 
     /// Whether "not modified" is the answer for a file that was replaced by an older one. Some
-    /// servers leave the date out of that answer, and must be asked for it.
+    /// servers leave the date out of that answer, and must be asked for it. If they do not tell,
+    /// only the content does.
     fn hides_older_file(&self, response: &Response<Body>) -> bool {
         let known = self.known.as_deref().filter(|it| !it.starts_with('"'));
         let (Some(known), StatusCode::NOT_MODIFIED) = (known, response.status()) else {
@@ -203,7 +234,7 @@ impl Transfer<'_> {
         let differs =
             |response: &Response<Body>| Some(response.headers().get("Last-Modified")? != known);
         let ask = || differs(&self.request(Wanted::Headers).ok()?);
-        differs(response).or_else(ask).unwrap_or(false)
+        differs(response).or_else(ask).unwrap_or(true)
     }
 
     /// Sends a request, and follows redirects. `ureq` would send all headers to any host, but they
@@ -214,7 +245,7 @@ impl Transfer<'_> {
             let url = redirected.as_ref().unwrap_or(self.url);
             let response = self.request_from(url, wanted)?;
             match location(&response) {
-                Some(location) => redirected = Some(self.redirected(url, location)?),
+                Some(location) => redirected = Some(self.redirected(url, &location)?),
                 None => return Ok(response),
             }
         }
@@ -238,8 +269,8 @@ impl Transfer<'_> {
         }
         if self.done > 0 {
             // Without a version, the rest could be that of another file. Then all of it comes
-            // again.
-            if let Some(version) = &self.answer.version {
+            // again, and so does a compressed one.
+            if let (Some(version), None) = (&self.answer.version, self.coding) {
                 request = request
                     .header("Range", format!("bytes={}-", self.done))
                     .header("If-Range", version);
@@ -276,12 +307,7 @@ impl Transfer<'_> {
     /// Looks at the answer. Returns how many bytes of it were received before.
     fn check(&mut self, response: &Response<Body>) -> std::result::Result<u64, Failure> {
         let status = response.status();
-        let header = |name: &str| {
-            response
-                .headers()
-                .get(name)
-                .and_then(|value| value.to_str().ok())
-        };
+        let header = |name: &str| headers::text(response, name);
         // A file that has just been written may change again within the same second.
         let date = header("Last-Modified").filter(|date| Some(*date) != header("Date"));
         let version = header("ETag")
@@ -291,9 +317,18 @@ impl Transfer<'_> {
         let is_same = version.is_some() && version == self.answer.version;
         let is_missing = matches!(status, StatusCode::NOT_FOUND | StatusCode::GONE);
         self.missing = is_missing.then_some(status);
+        self.pause = headers::retry_after(response).unwrap_or_default();
+        if status.is_success() {
+            self.coding = headers::coding(response, self.url).map_err(|name| {
+                self.refused(&format!(
+                    "it sent the file compressed with {name}, which was not asked for"
+                ))
+            })?;
+        }
+        let is_plain = self.coding.is_none();
         match status {
             StatusCode::OK if self.done == 0 => {
-                if let Some(size) = response.body().content_length() {
+                if let Some(size) = response.body().content_length().filter(|_| is_plain) {
                     self.out.expect(size);
                 }
                 self.answer.version = version;
@@ -303,7 +338,7 @@ impl Transfer<'_> {
                 self.answer.is_unchanged = true;
                 Ok(0)
             }
-            StatusCode::PARTIAL_CONTENT if self.done > 0 => self.check_rest(&header),
+            StatusCode::PARTIAL_CONTENT if self.done > 0 && is_plain => self.check_rest(&header),
             StatusCode::OK if is_same => Ok(self.done),
             // Then the bytes that come again are compared.
             StatusCode::OK if self.answer.version.is_none() => {
@@ -344,6 +379,8 @@ impl Transfer<'_> {
         let mut buffer = vec![0; 64 << 10];
         loop {
             let count = match body.read(&mut buffer) {
+                // It is shorter than what came before.
+                Ok(0) if skipped > 0 => return Err(self.has_changed()),
                 Ok(0) => return Ok(()),
                 Ok(count) => count,
                 Err(error) => return Err(self.failure(&error.into())),
@@ -390,11 +427,11 @@ impl Transfer<'_> {
 }
 
 /// Where an answer redirects to.
-fn location(response: &Response<Body>) -> Option<&str> {
+fn location(response: &Response<Body>) -> Option<String> {
     let status = response.status();
     let is_redirect = status.is_redirection() && status != StatusCode::NOT_MODIFIED;
     let location = response.headers().get("Location").filter(|_| is_redirect);
-    location.and_then(|location| location.to_str().ok())
+    location.map(|location| url::encoded(location.as_bytes()))
 }
 
 /// The header that a version came from.

@@ -1,51 +1,73 @@
 //! Sends the names of headers in their usual case: `If-None-Match`, not `if-none-match`. The case
 //! has no meaning in HTTP, but some servers and the scripts behind them compare names with it.
+//!
+//! Only the head of the first request is changed, so a connection must not be used again.
 
 use ureq::Error;
 use ureq::unversioned::transport::{Buffers, ConnectionDetails, Connector, NextTimeout, Transport};
+
+use super::forward::Forward;
 
 /// Wraps the connections of other connectors.
 #[derive(Debug)]
 pub(super) struct NamesConnector;
 
-/// A connection over which only requests without a body are sent.
+/// A connection for one request.
 #[derive(Debug)]
-pub(super) struct Names<T>(T);
+pub(super) struct Names<T> {
+    inner: T,
+    /// Whether the head was sent. What follows is the body.
+    has_head: bool,
+    /// What is still to be added for a proxy.
+    forward: Option<Forward>,
+}
 
 impl<In: Transport> Connector<In> for NamesConnector {
     type Out = Names<In>;
 
     fn connect(
         &self,
-        _: &ConnectionDetails<'_>,
+        details: &ConnectionDetails<'_>,
         chained: Option<In>,
     ) -> Result<Option<Names<In>>, Error> {
-        Ok(chained.map(Names))
+        Ok(chained.map(|inner| Names {
+            inner,
+            has_head: false,
+            forward: Forward::of(details),
+        }))
     }
 }
 
 impl<T: Transport> Transport for Names<T> {
     fn buffers(&mut self) -> &mut dyn Buffers {
-        self.0.buffers()
+        self.inner.buffers()
     }
 
-    fn transmit_output(&mut self, amount: usize, timeout: NextTimeout) -> Result<(), Error> {
-        if let Some(head) = self.0.buffers().output().get_mut(..amount) {
-            capitalize(head);
+    fn transmit_output(&mut self, mut amount: usize, timeout: NextTimeout) -> Result<(), Error> {
+        let output = self.inner.buffers().output();
+        if let Some(sent) = output.get_mut(..amount).filter(|_| !self.has_head) {
+            let end = sent.windows(4).position(|bytes| bytes == b"\r\n\r\n");
+            self.has_head = end.is_some();
+            capitalize(&mut sent[..end.unwrap_or(amount)]);
+            if let Some(head) = self.forward.take().and_then(|it| it.rewrite(sent)) {
+                amount = head.len();
+                let room = output.get_mut(..amount).ok_or(Error::ConnectionFailed)?;
+                room.copy_from_slice(&head);
+            }
         }
-        self.0.transmit_output(amount, timeout)
+        self.inner.transmit_output(amount, timeout)
     }
 
     fn await_input(&mut self, timeout: NextTimeout) -> Result<bool, Error> {
-        self.0.await_input(timeout)
+        self.inner.await_input(timeout)
     }
 
     fn is_open(&mut self) -> bool {
-        self.0.is_open()
+        self.inner.is_open()
     }
 
     fn is_tls(&self) -> bool {
-        self.0.is_tls()
+        self.inner.is_tls()
     }
 }
 

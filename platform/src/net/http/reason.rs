@@ -22,6 +22,7 @@ pub(super) fn of(error: &Error) -> String {
         Error::Io(error) => error.to_string(),
         Error::Protocol(error) => format!("the answer is not valid HTTP: {error}"),
         Error::ConnectProxyFailed(reason) => format!("the proxy did not connect to it: {reason}"),
+        Error::Other(error) => error.to_string(),
         error => error.to_string(),
     }
 }

@@ -29,7 +29,7 @@ struct Query {
 /// Prepares a request. The returned function sends it and waits for the answer.
 ///
 /// # Errors
-/// If the address, the method or the TLS settings are wrong.
+/// If the address or the method is wrong.
 pub(crate) fn prepare(
     request: &HttpRequest<'_>,
 ) -> Result<impl FnOnce() -> IoResult<HttpAnswer> + Send + use<>> {
@@ -41,7 +41,7 @@ pub(crate) fn prepare(
     if let Some((certificate, key)) = request.identity {
         files.identity = Some((certificate.into(), key.into()));
     }
-    let agent = super::agent(super::LIMITS, &files)?;
+    let agent = super::agent(super::LIMITS, &files);
     let url = Url::parse(request.address)?.ok_or_else(|| {
         let text = format!(
             "{} does not begin with http:// or https://",
@@ -82,7 +82,7 @@ impl Query {
             let answer = self.send(agent, time.saturating_sub(start.elapsed()))?;
             match location(&answer).filter(|_| redirects > 0) {
                 Some(location) => {
-                    let next = self.url.redirected(location).map_err(IoError::other)?;
+                    let next = self.url.redirected(&location).map_err(IoError::other)?;
                     self.url = next.ok_or_else(|| {
                         IoError::other("it redirects to an address that is not supported")
                     })?;

@@ -21,7 +21,7 @@ impl Url {
     /// Splits an address; `None` if it is neither `http` nor `https`.
     ///
     /// # Errors
-    /// If the address names no host.
+    /// If the address names no host, or a wrong port.
     pub(crate) fn parse(text: &str) -> Result<Option<Self>> {
         let Some((scheme, rest)) = text.split_once("://") else {
             return Ok(None);
@@ -39,6 +39,15 @@ impl Url {
                 "{scheme}:// must be followed by a host name"
             )));
         }
+        // The address is not shown: what looks like its host can be the start of a password.
+        let port = host.rsplit_once(':').map_or("", |(_, port)| port);
+        let is_port = port.ends_with(']') || port.bytes().all(|digit| digit.is_ascii_digit());
+        if !is_port || (path.starts_with('#') && path.contains('@')) {
+            return Err(Error::invalid(format!(
+                "{scheme}:// must be followed by a host name and may have a port; in a password, \
+                 write # as %23, / as %2F and ? as %3F"
+            )));
+        }
         let authorization = user.map(|user| {
             let (name, password) = user.split_once(':').unwrap_or((user, ""));
             let mut pair = percent_decoded(name);
@@ -49,7 +58,7 @@ impl Url {
         // The fragment is not sent.
         let path = path.split('#').next().unwrap_or(path);
         Ok(Some(Self {
-            address: format!("{scheme}://{host}{path}"),
+            address: format!("{scheme}://{host}{}", encoded(path.as_bytes())),
             authorization,
             headers: Vec::new(),
         }))
@@ -103,6 +112,8 @@ impl Url {
         let Some(mut next) = Self::parse(&address)? else {
             return Ok(None);
         };
+        let (next_scheme, next_host, next_path) = next.parts();
+        next.address = format!("{next_scheme}://{next_host}{}", without_dots(next_path));
         let (next_scheme, next_host, _) = next.parts();
         if next_host.eq_ignore_ascii_case(host) && (next.is_secure() || next_scheme == scheme) {
             next.authorization = next.authorization.or_else(|| self.authorization.clone());
@@ -133,6 +144,36 @@ impl Url {
         let path = self.address.split('?').next().unwrap_or(&self.address);
         path.rsplit('/').next().unwrap_or(path)
     }
+}
+
+/// Writes the bytes that cannot be part of an address as `%20`, as browsers do.
+pub(super) fn encoded(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for &byte in bytes {
+        if byte.is_ascii_graphic() && !b"<>`".contains(&byte) {
+            text.push(char::from(byte));
+        } else {
+            text += &format!("%{byte:02X}");
+        }
+    }
+    text
+}
+
+/// Resolves `.` and `..` in a path, as RFC 3986 asks. Its query stays.
+fn without_dots(path: &str) -> String {
+    let (path, query) = path.split_at(path.find('?').unwrap_or(path.len()));
+    let mut kept = String::new();
+    for segment in path.split('/').skip(1) {
+        match segment {
+            "." => {}
+            ".." => kept.truncate(kept.rfind('/').unwrap_or(0)),
+            _ => kept.extend(["/", segment]),
+        }
+    }
+    if path.ends_with("/.") || path.ends_with("/..") {
+        kept.push('/');
+    }
+    kept + query
 }
 
 /// The address, `REDACTED` in place of its credentials.
@@ -169,6 +210,8 @@ mod tests {
             ("x?u=http://y", "https://host/a/x?u=http://y", true),
             ("https://HOST/x", "https://HOST/x", true),
             ("?d", "https://host/a/b?d", true),
+            ("../x/./y/..?z=/..", "https://host/x/?z=/..", true),
+            ("/../a b//ä%20", "https://host/a%20b//%C3%A4%20", true),
             ("//other/x", "https://other/x", false),
             ("https://[::1]:444/x", "https://[::1]:444/x", false),
             ("https://host.evil/x", "https://host.evil/x", false),
@@ -182,6 +225,15 @@ mod tests {
             assert!(if is_kept { has_all } else { has_none }, "{location}");
         }
         assert!(url.redirected("ftp://host/x").unwrap().is_none());
+    }
+
+    #[test]
+    fn a_password_that_is_not_encoded_is_refused_and_not_shown() {
+        for password in ["can#ary", "1234#ary", "can/ary", "can?ary", "x@can#ary"] {
+            let error = Url::parse(&format!("http://me:{password}@host/a")).err();
+            let text = error.unwrap().to_string();
+            assert!(text.contains("%23") && !text.contains("me:"), "{text}");
+        }
     }
 
     #[test]

@@ -1,0 +1,78 @@
+//! The two cases in which a certificate is accepted without an authority that has signed it.
+
+use std::sync::Arc;
+
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::server::ParsedCertificate;
+use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+
+/// Checks the certificate of a server. The server must always have its key.
+#[derive(Debug)]
+pub(super) struct Verifier {
+    pub(super) algorithms: WebPkiSupportedAlgorithms,
+    /// `None` accepts every certificate.
+    pub(super) trusted: Option<Trusted>,
+}
+
+/// A file of authorities that the user has named.
+#[derive(Debug)]
+pub(super) struct Trusted {
+    pub(super) roots: Arc<RootCertStore>,
+    /// A server may use one of these itself: `openssl req -x509` marks its certificates as those of
+    /// authorities.
+    pub(super) certificates: Vec<CertificateDer<'static>>,
+}
+
+/// Whether a server has used the certificate of an authority. rustls has no variant for this error,
+/// and reports it only for a certificate whose dates are right.
+pub(super) fn is_of_authority(reason: &CertificateError) -> bool {
+    matches!(reason, CertificateError::Other(other) if other.to_string() == "CaUsedAsEndEntity")
+}
+
+impl ServerCertVerifier for Verifier {
+    fn verify_server_cert(
+        &self,
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        server_name: &ServerName<'_>,
+        _ocsp_response: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        let Some(trusted) = &self.trusted else {
+            return Ok(ServerCertVerified::assertion());
+        };
+        let parsed = ParsedCertificate::try_from(end_entity)?;
+        let (roots, all) = (&trusted.roots, self.algorithms.all);
+        match verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, all) {
+            Err(Error::InvalidCertificate(reason))
+                if is_of_authority(&reason) && trusted.certificates.contains(end_entity) => {}
+            result => result?,
+        }
+        verify_server_name(&parsed, server_name).map(|()| ServerCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls12_signature(message, certificate, signature, &self.algorithms)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls13_signature(message, certificate, signature, &self.algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
+}
