@@ -48,6 +48,9 @@ pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
     follow(runner.arg("-f").args([files, ccm, folder]), true)
 }
 
+/// The folders that only `--system` runs.
+const SLOW: [&str; 2] = ["cluster", "upgrade"];
+
 /// The scripts that the flags choose.
 fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
     let mut cases = Vec::new();
@@ -61,7 +64,8 @@ fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
     if flags.paths.is_empty() {
         let folder = shell::root().join("tests/cases");
         cases = shell::files(&folder, "sh")?;
-        cases.retain(|case| flags.system || !case.starts_with(folder.join("upgrade")));
+        let is_slow = |case: &PathBuf| SLOW.iter().any(|name| case.starts_with(folder.join(name)));
+        cases.retain(|case| flags.system || !is_slow(case));
     }
     ensure!(!cases.is_empty(), "no case was found");
     Ok(cases)
