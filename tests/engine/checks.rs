@@ -62,7 +62,7 @@ fn what_a_check_says_is_its_exit_code() {
         assert_eq!((summary.failed, summary.checks[status as usize]), (1, 1));
         assert!(
             told.notes.contains(&format!(
-                "health check status {:?} (m.yaml:1:75)",
+                "health check status {:?} (m.yaml:1:76)",
                 status.name()
             )),
             "{:?}",
