@@ -32,6 +32,7 @@ fn shown(folder: &Folder, flags: &[&str], variables: &[(&str, &str)], columns: u
         Some((counts, _)) if is_summary(line) => format!("{counts}\n"),
         _ => format!("{line}\n"),
     };
+    let text = text.replace(&folder.path(""), "DIR/");
     text.lines().map(timeless).collect()
 }
 
@@ -52,13 +53,13 @@ fn a_terminal_shows_what_differed_and_one_line_of_summary() {
     let folder = drifted();
     assert_eq!(
         shown(&folder, &["--noop"], &UTF8, 80),
-        "would change  file#a (alias)  mode 0644 → 0600\n\
+        "would change  file#a (alias)  DIR/a: mode 0644 → 0600\n\
          would change  exec#reload     run because file#a would change\n\
          Dry run: 2 would change, 1 unchanged\n"
     );
     assert_eq!(
         shown(&folder, &[], &UTF8, 80),
-        "changed  file#a (alias)  mode 0644 → 0600\n\
+        "changed  file#a (alias)  DIR/a: mode 0644 → 0600\n\
          changed  exec#reload     ran because file#a changed\n\
          Done: 2 changed, 1 unchanged\n"
     );
@@ -83,7 +84,7 @@ fn a_serial_console_gets_neither_colours_nor_utf8() {
     ] {
         let text = shown(&folder, &["--noop"], variables, 0);
         assert!(
-            text.starts_with("would change  file#a (alias)  mode 0644 -> 0600\n"),
+            text.starts_with("would change  file#a (alias)  DIR/a: mode 0644 -> 0600\n"),
             "{text}"
         );
         assert!(text.is_ascii() && !text.contains('\x1b'), "{text:?}");
@@ -150,6 +151,29 @@ fn lines_fit_the_width_and_break_between_words() {
 }
 
 #[test]
+fn a_long_path_starts_beside_its_outcome_and_is_indented_evenly() {
+    let path = "/no-such-folder/of/a/site/with/a/rather/long/name/index.html";
+    let file = format!("file: {{name: {path}, ensure: present, parents: true}}");
+    let text = shown(&site(&[&file]), &["--noop"], &UTF8, 50);
+    let lines = "would change  file#/no-such-folder/of/a/site/\n                \
+                 with/a/rather/long/name/\n                index.html  create\n";
+    assert!(text.starts_with(lines), "{text}");
+}
+
+#[test]
+fn no_caret_is_beyond_a_line_that_was_redacted() {
+    let folder = site(&["uci: {name: f.a, options: {mtu: 1, key: [[a-long-and-secret-key]]}}"]);
+    let text = shown(&folder, &[], &UTF8, 200);
+    let piped = ended(user(&folder, &["check", "m.yaml"]).output().unwrap()).stdout;
+    for text in [text, piped] {
+        let mut lines = text.lines().filter(|line| line.contains(" |  "));
+        let (line, marks) = (lines.next().unwrap(), lines.next().unwrap());
+        assert!(line.ends_with("{mtu: 1, key: REDACTED"), "{text}");
+        assert_eq!(line.len(), marks.len(), "{text}");
+    }
+}
+
+#[test]
 fn the_caret_is_under_the_mistake_at_any_width() {
     let long = "日本語\te\u{301} ".repeat(30);
     let url = "https://ann:hunter2-hunter2-hunter2@example.net/";
@@ -209,8 +233,9 @@ fn format_chooses_in_a_pipe_and_on_a_terminal() {
     );
     assert!(shown(&folder, &["--noop", "--format=log"], &UTF8, 80).contains(" WARN  file#a"));
     let report = piped(&["apply", "m.yaml", "--noop", "--format=report"]).stdout;
+    let report = report.replace(&folder.path(""), "DIR/");
     assert!(
-        report.starts_with("would change  file#a (alias)  mode 0644 -> 0600\n"),
+        report.starts_with("would change  file#a (alias)  DIR/a: mode 0644 -> 0600\n"),
         "{report}"
     );
     let ensure = ["ensure", "exec", "/bin/true", "--format=report"];

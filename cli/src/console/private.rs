@@ -1,10 +1,10 @@
-//! The values of private data, which errors and warnings must not show.
+//! The values of private data, which errors, warnings and diffs must not show.
 
 use std::cell::RefCell;
 
 use ccm_core::Error;
 use ccm_core::text::secret::Secrets;
-use ccm_core::value::{Map, Value, show};
+use ccm_core::value::{Map, Value, json, show};
 
 /// The values of all private data that this call has read.
 #[derive(Default)]
@@ -48,9 +48,13 @@ fn collect(value: &Value, texts: &mut Vec<String>) {
         Value::Map(map) => map.iter().for_each(|(_, value)| collect(value, texts)),
         Value::List(items) => items.iter().for_each(|item| collect(item, texts)),
         Value::Text(text) => {
-            // Some messages have a text in quotes, with escapes.
-            let quoted = format!("{text:?}");
-            texts.extend([text.to_string(), quoted[1..quoted.len() - 1].to_owned()]);
+            // Some messages and diffs have a text in quotes, with escapes.
+            let mut in_json = String::new();
+            json::quote(&mut in_json, text, false);
+            for quoted in [format!("{text:?}"), in_json] {
+                texts.push(quoted[1..quoted.len() - 1].to_owned());
+            }
+            texts.push(text.to_string());
         }
         Value::Int(_) | Value::Float(_) => texts.push(show::text(value).to_string()),
         Value::Null | Value::Bool(_) => {}

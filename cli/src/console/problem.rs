@@ -1,7 +1,7 @@
 //! Errors for people: what is wrong, where, and the line itself.
 //!
 //! ```text
-//! ccm: error: resolving field command: unknown name Facst (1:1)
+//! ccm: error: resolving field command: unknown name Facst (site.yaml:12:18)
 //!   site.yaml:12:18 |  command: "{{ Facst.port }}"
 //!                   |            ^^^^^
 //! ```
@@ -41,7 +41,7 @@ pub(crate) fn list(console: &Console, start: &str, error: &Error) {
 pub(crate) fn list_briefly(console: &Console, start: &str, error: &Error) {
     print(
         console,
-        &[start, &line(error, &console.private), "\n"].concat(),
+        &[start, &console.private.message(error), "\n"].concat(),
     );
 }
 
@@ -65,7 +65,7 @@ pub(crate) fn report(console: &Console, level: Level, error: &Error) {
     let text = if console.out.is_read_by_people() {
         text(error, &console.private, console.out.error_screen)
     } else {
-        line(error, &console.private)
+        console.private.message(error)
     };
     console.diagnose(level, &text, &[]);
 }
@@ -77,17 +77,6 @@ fn text(error: &Error, private: &Private, screen: Option<Screen>) -> String {
         snippet(&mut text, &site, screen);
     }
     text
-}
-
-/// The error and its position in a file, without lines of that file.
-fn line(error: &Error, private: &Private) -> String {
-    let is_in_expression = |site: &Site| site.source.name().is_empty();
-    match places(error).first() {
-        Some(site) if error.sites().first().is_some_and(is_in_expression) => {
-            format!("{} at {site}", private.message(error))
-        }
-        _ => private.message(error),
-    }
 }
 
 /// The positions of an error in files. Where an expression is wrong, this is the position within
@@ -145,7 +134,10 @@ pub(crate) fn snippet(text: &mut String, site: &Site, screen: Option<Screen>) {
         .unwrap_or("")
         .chars()
         .count();
-    let marks = meant.clamp(1, WIDTH.saturating_sub(column - from).max(1));
+    let marks = meant.clamp(
+        1,
+        shown.chars().count().saturating_sub(column - from).max(1),
+    );
     if let Some(screen) = screen {
         let byte = |letters| {
             shown

@@ -50,23 +50,20 @@ impl Screen {
     }
 
     /// The plain text, with each long line broken between words and continued at this column. Only
-    /// a word that is wider than the screen is broken: after a slash, if it has one.
+    /// a word that is too wide for a continued line is broken: after a slash or dot, if it has one.
     pub(crate) fn wrap(self, text: &str, indent: usize) -> String {
+        let indent = indent.min(self.columns / 2);
         let mut wrapped = String::new();
         for line in self.plain(text).lines() {
             let (mut rest, mut start) = (line, 0);
-            while let Some(end) = self.end_of_line(rest, start) {
+            while let Some(end) = self.end_of_line(rest, start, indent) {
                 let done = rest[..end].trim_end();
                 wrapped.push_str(done);
                 rest = rest[end..].trim_start();
                 if rest.is_empty() {
                     break;
                 }
-                // A long word starts further left, if it fits then.
-                let word = &rest[..fitting(rest, self.columns + 1)];
-                let word = width(word.split(' ').next().unwrap_or(word));
-                let spare = self.columns.checked_sub(word);
-                start = spare.map_or(indent, |spare| spare.min(indent));
+                start = indent;
                 wrapped.push_str(if done.is_empty() { "" } else { "\n" });
                 wrapped.push_str(&" ".repeat(start));
             }
@@ -77,13 +74,26 @@ impl Screen {
     }
 
     /// Where a text that starts at a column must be broken; `None` if it fits.
-    fn end_of_line(self, text: &str, start: usize) -> Option<usize> {
+    fn end_of_line(self, text: &str, start: usize, indent: usize) -> Option<usize> {
         let end = fitting(text, self.columns - start);
         if text[end..].starts_with(' ') {
             return Some(end);
         }
-        let after = |mark| text[..end].rfind(mark).map(|at| at + 1);
-        (end < text.len()).then(|| after(' ').or_else(|| after('/')).unwrap_or(end))
+        if end == text.len() {
+            return None;
+        }
+        let word = text[..end].rfind(' ').map_or(0, |at| at + 1);
+        let room = &text[word..word + fitting(&text[word..], self.columns - indent)];
+        let after = &text[word + room.len()..];
+        if word > 0 && (room.contains(' ') || after.is_empty() || after.starts_with(' ')) {
+            return Some(word);
+        }
+        let part = |mark| text[word..end].rfind(mark).filter(|at| *at > 0);
+        Some(match part('/').or_else(|| part('.')) {
+            Some(at) => word + at + 1,
+            None if start + width(&text[..word]) > indent => word,
+            None => end,
+        })
     }
 }
 
@@ -165,9 +175,14 @@ mod tests {
     }
 
     #[test]
-    fn a_long_word_moves_left_and_a_longer_one_is_broken_after_a_slash() {
-        assert_eq!(NARROW.wrap("a /etc/passwd", 4), "a\n /etc/passwd\n");
-        assert_eq!(NARROW.wrap("    /etc/passwd", 4), " /etc/passwd\n");
+    fn a_long_word_is_broken_after_a_slash_and_keeps_the_indentation() {
+        assert_eq!(NARROW.wrap("a /etc/passwd", 4), "a /etc/\n    passwd\n");
+        assert_eq!(NARROW.wrap("    /etc/passwd", 4), "    /etc/\n    passwd\n");
+        assert_eq!(NARROW.wrap("ok abcdefghijk", 4), "ok abcdefghi\n    jk\n");
+        assert_eq!(
+            NARROW.wrap("one two /etc/ssh", 4),
+            "one two\n    /etc/ssh\n"
+        );
         assert_eq!(NARROW.wrap("/etc/ssh/config", 2), "/etc/ssh/\n  config\n");
         assert_eq!(NARROW.wrap("abcdefghijklmn", 2), "abcdefghijkl\n  mn\n");
     }

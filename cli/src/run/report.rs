@@ -152,7 +152,7 @@ impl Observer for Reporter<'_> {
         match note {
             // The event of the resource says how it ended.
             Note::CheckFailed { .. } | Note::Child { .. } if !is_log => {}
-            Note::Diff(text) if is_report => self.table.keep_diff(text),
+            Note::Diff(text) if is_report => self.table.keep_diff(&self.console.private.hide(text)),
             Note::Terminating { within } if is_report => self.table.terminate(*within),
             Note::CheckFailed {
                 kind,
@@ -177,7 +177,7 @@ impl Observer for Reporter<'_> {
                 self.console
                     .user(Level::Warn, "Health check failed", &pairs);
             }
-            Note::Diff(text) => self.console.diff(text),
+            Note::Diff(text) => self.console.diff(&self.console.private.hide(text)),
             Note::Terminating { within } => {
                 let within = within.map(|name| ("manifest", name.to_owned()));
                 self.console.user(

@@ -81,7 +81,12 @@ impl<'a> Table<'a> {
         let start = name_column(event.noop);
         let name = screen.plain(&event.title().replace('\n', "\\n"));
         let mut line = format!("{word:start$}{name}");
-        let details = details(event);
+        let mut details = details(event);
+        // The title has only the alias.
+        if event.alias.is_some() && event.name.starts_with('/') && event.kind.name != "exec" {
+            let colon = if details.is_empty() { "" } else { ": " };
+            details = [&event.name.replace('\n', "\\n"), colon, &details].concat();
+        }
         if !details.is_empty() {
             let gap = self.column.unwrap_or(0).saturating_sub(width(&line));
             line += &" ".repeat(gap.max(GAP));

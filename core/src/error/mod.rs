@@ -257,27 +257,36 @@ impl Error {
 }
 
 impl Error {
-    /// Writes the contexts, outermost first, then what is wrong, then the innermost position in
-    /// brackets, then the position in the file, if it is given. Hints and output come last.
-    pub(crate) fn write(&self, f: &mut dyn fmt::Write, in_file: Option<&Site>) -> fmt::Result {
+    /// The innermost position in a file. It is the position of an expression if the error is in
+    /// one.
+    pub(crate) fn place(&self) -> Option<Site> {
+        let mut expression = None;
+        for site in self.sites() {
+            if !site.source.name().is_empty() {
+                return Some(expression.map_or_else(|| site.clone(), |inner| site.narrowed(inner)));
+            }
+            expression = Some(site);
+        }
+        None
+    }
+}
+
+/// The contexts, outermost first, then what is wrong, then the position in brackets. Hints and the
+/// output of a failed command come last.
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for context in self.0.doing.iter().rev() {
             write!(f, "{context}: ")?;
         }
         write!(f, "{}", self.0.kind)?;
-        if let Some(site) = self.0.sites.first() {
-            write!(f, " ({site})")?;
-        }
-        if let Some(site) = in_file {
-            write!(f, " at {site}")?;
+        // In a template of several lines, the place in the file may only be that of its start.
+        let is_below = |site: &Site| site.source.name().is_empty() && site.position().line > 1;
+        match (self.0.sites.first(), &self.place()) {
+            (Some(inner), Some(site)) if is_below(inner) => write!(f, " ({inner}) at {site}")?,
+            (_, Some(site)) | (Some(site), None) => write!(f, " ({site})")?,
+            (None, None) => {}
         }
         f.write_str(&self.0.output)
-    }
-}
-
-/// One line, or more if a command has failed. See `Error::write`.
-impl fmt::Display for Error {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write(f, None)
     }
 }
 

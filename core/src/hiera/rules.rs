@@ -46,7 +46,7 @@ pub enum Reason {
     Required,
     /// `@validate`: this expression is false.
     False(String),
-    /// `@validate`: this expression failed with this error.
+    /// `@validate`: this expression failed with this error, which has the place of the rule.
     Undecided(String, String),
 }
 
@@ -58,7 +58,7 @@ impl Failure {
             Reason::Required => format!("key {key:?} is required but has no value ({site})"),
             Reason::False(rule) => format!("key {key:?} failed validation {rule:?} ({site})"),
             Reason::Undecided(rule, why) => {
-                format!("key {key:?} validation {rule:?} failed: {why} ({site})")
+                format!("key {key:?} validation {rule:?} failed: {why}")
             }
         })
     }
@@ -122,7 +122,7 @@ impl Rule {
                     let _reported_later = fuel.step(FAULT);
                     reasons.push(Reason::Undecided(
                         self.validation.clone(),
-                        format!("{fault}"),
+                        format!("{}", fault.moved_to(self.site.clone())),
                     ));
                 }
             }

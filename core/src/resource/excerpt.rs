@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::TYPES;
 use super::property::Mode;
+use super::system::uci;
 use crate::span::Site;
 
 /// Parts of keys in data whose values are secrets.
@@ -34,17 +35,52 @@ pub fn secret_from(site: &Site) -> Option<usize> {
     let is_filled = |line: &&str| !line.trim().is_empty();
     let mut depth = depth_of(line);
     let mut next = line;
+    let mut is_option = false;
     for parent in above.lines().rev().filter(is_filled) {
         if depth_of(parent) < depth {
+            let is_nearest = depth == depth_of(line);
             depth = depth_of(parent);
-            if secret_value(parent, next, above, below).is_some() {
+            if is_nearest && parent.trim() == "options:" {
+                is_option = true;
+            } else if secret_value(parent, next, above, below).is_some() {
                 return Some(line.len() - line.trim_start().len());
             }
         }
         next = parent;
     }
     let next = below.lines().find(is_filled).unwrap_or("");
-    secret_value(line, next, above, below)
+    let from = if is_option {
+        line.len() - line.trim_start().len()
+    } else {
+        secret_value(line, next, above, below)?
+    };
+    if is_option || line[..from].ends_with("options:") {
+        return secret_option(line, from);
+    }
+    Some(from)
+}
+
+/// The byte from which on the options of a `uci` in a line are not known to be harmless.
+fn secret_option(line: &str, mut at: usize) -> Option<usize> {
+    let mut option = "";
+    for part in line[at..].split_inclusive(',') {
+        let (start, value) = match part.split_once(": ") {
+            Some((name, value)) => {
+                option = name.trim_start_matches([' ', '{']);
+                if option.contains([' ', ':', '"', '\'']) {
+                    return Some(at);
+                }
+                (at + name.len() + 1, value)
+            }
+            None => (at, part),
+        };
+        let value = value.trim_matches([' ', ',', '[', ']', '{', '}', '"', '\'']);
+        if value.contains([' ', ':']) || !value.is_empty() && uci::shown(option, value) != value {
+            return Some(start);
+        }
+        at += part.len();
+    }
+    None
 }
 
 /// The text before the line of a site, the line, and the text after it.
@@ -204,6 +240,19 @@ mod tests {
             ),
             ("- name: x\n  line: canary ^\n", "  line:"),
             ("- line:\n    canary ^\n", "    "),
+            (
+                "a: {options: {a^_mtu: 9, proto: a,b}}",
+                "a: {options: {a^_mtu: 9, proto: a,b}}",
+            ),
+            (
+                "options: {a^_mtu: 9, key: a,b}",
+                "options: {a^_mtu: 9, key:",
+            ),
+            ("options: {a^_mtu: 9, key:canary}", "options: {a^_mtu: 9,"),
+            ("options: {a^_mtu: 9 key: canary}", "options: {a^_mtu:"),
+            ("options:\n  proto: ^tcp\n", "  proto: ^tcp"),
+            ("options:\n  key: ^canary\n", "  key:"),
+            ("options:\n  key: |\n    name: ^canary\n", "    "),
             ("data:\n  mysql_password: x\n  port: ^y\n", "  port: ^y"),
             (
                 "overrides:\n  environment:prod:\n    port: ^y\n",

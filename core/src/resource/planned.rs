@@ -201,7 +201,11 @@ impl Planned {
         };
         read().map_err(|error: Error| {
             let secrets = written_secrets(kind, [Some(body), defaults]);
-            let error = error.reworded(|text| secrets.hide(text).into_owned());
+            // An error about `values` or `options` has no value, but may have an example of one.
+            let error = match error.property() {
+                Some("values" | "options") => error,
+                _ => error.reworded(|text| secrets.hide(text).into_owned()),
+            };
             let name = name
                 .map(|name| &**name)
                 .or_else(|| body.get("name")?.text());

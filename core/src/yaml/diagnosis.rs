@@ -106,11 +106,10 @@ impl<'t> Scene<'t> {
         Some((text.into(), self.rest_of_line(quote)))
     }
 
-    /// A no-break space in the line of the error, or in the text that has run on into that line.
+    /// A no-break space in the line of the error, or in the last text before it.
     fn odd_space(&self) -> Option<Explanation> {
-        let first = self
-            .first_of_several_lines()
-            .map(|first| first.start as usize);
+        let plain = self.last.filter(|it| it.kind == Kind::Scalar(Style::Plain));
+        let first = plain.map(|plain| plain.start as usize);
         first.into_iter().chain([self.fault.at]).find_map(|at| {
             let start = self.line_start(at);
             let (at, text) = odd_space(self.text.get(start..)?.lines().next()?)?;

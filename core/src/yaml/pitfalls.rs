@@ -32,7 +32,10 @@ pub(crate) fn is_changed_number(node: &Node) -> bool {
 pub(crate) fn odd_space(line: &str) -> Option<(usize, String)> {
     let indentation = line.len() - line.trim_start_matches([' ', '-']).len();
     let after_colon = line.find(':').map(|colon| colon + 1);
-    [Some(indentation), after_colon]
+    // After `key: `, it is a value that cannot be seen.
+    let is_alone = |at: &usize| line.get(*at..).is_some_and(|rest| rest.trim().is_empty());
+    let after_blank = line.find(": ").map(|colon| colon + 2).filter(is_alone);
+    [Some(indentation), after_colon, after_blank]
         .into_iter()
         .flatten()
         .find_map(|at| {
