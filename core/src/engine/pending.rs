@@ -15,7 +15,8 @@
 //!
 //! The subscriptions in a child manifest are only known when that has been read. Until then, its
 //! `apply` counts as a subscriber of everything. What a `*` matches is only known at the turn of
-//! the subscriber. Until then, every change is kept.
+//! the subscriber. Until then, every change is kept. A `*` also follows the changes of resources that
+//! have left the manifest since, such as an entry of `each`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -47,6 +48,10 @@ pub(super) struct Pending {
     written: NameMap<Changes>,
     /// What earlier runs have left, by manifest, without what this run has made up for.
     left: NameMap<Changes>,
+    /// The resources that the manifests of this run have, if an earlier run has left something.
+    planned: NameMap<()>,
+    /// The resources that have left the manifest, and whose changes a `*` follows.
+    gone: NameMap<()>,
     /// What this run has changed, with the subscribers that had their turn after that.
     changed: BTreeMap<Text, BTreeSet<Text>>,
     /// The names in `changed` that the latest change has added.
@@ -169,7 +174,24 @@ impl Pending {
             let mut found = self.left.iter().filter_map(|(_, changes)| changes.get(&of));
             found.any(|due| due.has(&id))
         };
-        followed.iter().map(name).any(is_due)
+        let gone = self.gone_for(&resource.common);
+        followed.iter().map(name).chain(gone).any(is_due)
+    }
+
+    /// The changes of earlier runs that a `*` of a subscriber matches, and whose resources the
+    /// manifest no longer has.
+    fn gone_for(&self, subscriber: &Common) -> Vec<Text> {
+        let Some(changes) = self.left.get(&self.manifest) else {
+            return Vec::new();
+        };
+        let mut gone = Vec::new();
+        for pattern in subscriber.subscribe.iter().map(Reference::as_str) {
+            if wildcard::is_in(pattern) {
+                let found = wildcard::matching(changes, pattern);
+                gone.extend(found.filter(|it| self.planned.get(it).is_none()).cloned());
+            }
+        }
+        gone
     }
 
     /// The changes of earlier runs that match a reference with `*`.
@@ -193,12 +215,21 @@ impl Pending {
         for to in followed {
             self.subscribers.or_default(&name(to)).push(id.clone());
         }
+        for gone in self.gone_for(&resource.common) {
+            self.subscribers.or_default(&gone).push(id.clone());
+            self.gone.insert(gone, ());
+        }
     }
 
     /// Reads the subscriptions of a manifest that is about to run.
     pub(super) fn enter(&mut self, plan: &Plan, run: &Run) {
         if self.directory.is_none() {
             return;
+        }
+        for resource in plan.resources.iter().filter(|_| !self.left.is_empty()) {
+            for name in names(resource.kind, &resource.common) {
+                self.planned.insert(name, ());
+            }
         }
         let mut subscribers: NameMap<Vec<Text>> = NameMap::default();
         let (mut unread, mut wildcards) = (Vec::new(), Vec::new());
@@ -316,7 +347,8 @@ impl Pending {
         }
         let id = Text::from(resource.id());
         let mut is_first = false;
-        for of in followed.iter().map(name) {
+        let gone = self.gone_for(&resource.common);
+        for of in followed.iter().map(name).chain(gone) {
             if let Some(done) = self.changed.get_mut(&of) {
                 is_first |= done.insert(id.clone());
             }
@@ -334,7 +366,7 @@ impl Pending {
     }
 
     /// Writes down what is still due. After a run that got to the last resource, what the manifest
-    /// no longer contains is forgotten.
+    /// no longer contains is forgotten, unless a `*` follows it.
     ///
     /// # Errors
     /// When a file cannot be written.
@@ -364,7 +396,7 @@ impl Pending {
             .any(|(of, found)| met(of).is_none() && found.iter().any(has_failed));
         let changes = changes
             .iter()
-            .filter(|(of, _)| !is_complete || met(of).is_some());
+            .filter(|(of, _)| !is_complete || met(of).is_some() || self.gone.get(of).is_some());
         let rest = changes
             .filter_map(|(of, due)| Some((of.clone(), self.rest(of, due.clone(), is_lost, met)?)));
         let rest = rest.collect();
