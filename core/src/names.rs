@@ -60,6 +60,22 @@ pub trait Functions {
     fn now(&self) -> Option<(i64, u32)> {
         None
     }
+
+    /// Called when a template prints an expression that has no value, such as `Data.nmae`.
+    ///
+    /// # Errors
+    /// If that counts as a mistake. The caller adds the position.
+    fn check_printed(&self, _expression: &str) -> Result<()> {
+        Ok(())
+    }
+
+    /// Called when a template takes a text as a condition.
+    ///
+    /// # Errors
+    /// As [`Functions::check_printed`].
+    fn check_condition(&self, _text: &[u8]) -> Result<()> {
+        Ok(())
+    }
 }
 
 /// The name of a function and the number of its arguments.

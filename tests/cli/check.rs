@@ -237,3 +237,131 @@ fn an_input_that_cannot_be_read_is_a_mistake_in_json_too() {
     let result = check(&site(&["exec: {name: a}"]), &["--facts", "none.json"]);
     assert_found(&result["mistakes"], &["none.json"]);
 }
+
+/// The mistakes of resources with some data and files.
+fn mistakes(data: &str, files: &[(&str, &str)], resources: &[&str]) -> Value {
+    let folder = Folder::new();
+    folder.file("m.yaml", format!("{}data: {data}\n", manifest(resources)));
+    std::fs::create_dir(folder.path("go")).unwrap();
+    for (name, text) in files {
+        folder.file(name, text);
+    }
+    check(&folder, &[])["mistakes"].take()
+}
+
+#[test]
+fn a_template_file_that_prints_a_missing_value_is_a_mistake() {
+    let files = [
+        ("a.templ", "x\ny {{ Data.nmae }}\n"),
+        (
+            "b.jet",
+            "[[ if Data.port ]][[ Data.port ]][[ end ]]\n[[ Data.nmae ]]",
+        ),
+    ];
+    let resources = [
+        r#"file: {name: /a, ensure: present, content: "{{ template('a.templ') }}"}"#,
+        r#"file: {name: /b, ensure: present, content: "{{ template('b.jet') }}"}"#,
+    ];
+    let found = mistakes("{name: n}", &files, &resources);
+    assert_found(&found, &["a.templ:2:6", "b.jet:2:4"]);
+    assert_found(&found, &["did you mean Data.name?"; 2]);
+}
+
+#[test]
+fn no_and_off_in_data_are_a_mistake_only_in_a_condition() {
+    let files = [
+        (
+            "a.jet",
+            "[[ Data.php.x ]][[ if Data.php.x == `Off` ]][[ end ]]",
+        ),
+        ("b.jet", "[[ if Data.php.x ]]on[[ end ]]"),
+        ("go/c", "{{ if .Data.php.x }}on{{ end }}"),
+    ];
+    let resources = [
+        r#"file: {name: /p, ensure: present, into: ini, values: {PHP: "{{ Data.php }}"}}"#,
+        r#"file: {name: /a, ensure: present, content: "{{ template('a.jet') }}"}"#,
+        r#"file: {name: /b, ensure: present, content: "{{ template('b.jet') }}"}"#,
+        "scaffold: {name: /c, ensure: present, source: go, engine: go}",
+    ];
+    let found = mistakes("{php: {x: Off}}", &files, &resources);
+    assert_found(&found, &["b.jet:1:7", "c:1:7"]);
+    assert_found(&found, &["write false"; 2]);
+}
+
+#[test]
+fn resources_that_undo_each_other_in_a_file_are_a_mistake() {
+    let ini = |values| format!("into: ini, values: {values}");
+    let json = |values| format!("into: json, values: {values}");
+    let block = |content| format!("into: block, content: {content}");
+    let cases: [(String, String, &[&str]); 9] = [
+        (block("a"), block("b"), &["give this one an alias"]),
+        (block("a"), block("b, alias: b"), &[]),
+        (
+            ini("{s: {a: 1}}"),
+            ini("{s: {a: 2}}"),
+            &["gives s.a another"],
+        ),
+        (ini("{s: {a: 1}}"), ini("{s: {a: '1'}, a: 2}"), &[]),
+        (ini("{Environment: A=1}"), ini("{Environment: B=1}"), &[]),
+        (
+            json("{s: {a: 1}}"),
+            json("{s: {a: null}}"),
+            &["gives s.a another"],
+        ),
+        (json("{a: 1}"), json("{a: 2}, control: {if: 'false'}"), &[]),
+        ("content: a".into(), ini("{b: 2}"), &["the whole content"]),
+        ("content: a, replace: false".into(), ini("{b: 2}"), &[]),
+    ];
+    for (first, second, found) in cases {
+        let file = |rest| format!("file: {{name: /x, ensure: present, {rest}}}");
+        assert_found(&mistakes("{}", &[], &[&file(first), &file(second)]), found);
+    }
+}
+
+#[test]
+fn an_empty_each_is_checked_as_far_as_it_needs_no_entry() {
+    let resources = [
+        r#"file: {each: [], name: "/{{ Item }}", ensure: presnt, source: nofile}"#,
+        r#"file: {each: [], name: "/{{ Item }}", ensure: present, content: "{{ uper(Item) }}"}"#,
+        r#"file: {each: [], name: "{{ Item.a.b + 1 }}", ensure: "{{ Item.e }}", source: m.yaml, control: {if: "Key > 1"}}"#,
+    ];
+    let found = mistakes("{}", &[], &resources);
+    assert_found(&found, &["found presnt", "nofile does not", "name uper"]);
+}
+
+#[test]
+fn a_member_of_control_that_no_entry_has_is_a_mistake() {
+    for (condition, found) in [
+        ("Item.prot == 1", &["did you mean Item.port?"][..]),
+        ("Item.port == 1", &[]),
+        ("Item.tls != nil", &[]),
+        ("Item.prot ?? false", &[]),
+    ] {
+        let file = format!(
+            "file: {{each: [{{a: 1}}, {{port: 1}}], name: '/{{{{ Key }}}}', ensure: absent, \
+             control: {{if: '{condition}'}}}}"
+        );
+        assert_found(&mistakes("{}", &[], &[&file]), found);
+    }
+}
+
+#[test]
+fn habits_that_do_something_else_are_mistakes() {
+    let resources = [
+        "file: {name: /a, ensure: present, content: a, validate: test -f %s}",
+        "file: {name: /b, ensure: present, content: a, validate: date -r % +%%s}",
+        "uci: {name: f.a, ensure: absent, options: {ip: null}}",
+        "uci: {name: f.b, ensure: '{{ Data.state }}', options: {ip: 1}}",
+    ];
+    let found = mistakes("{state: absent}", &[], &resources);
+    assert_found(&found, &["write %", "the whole section"]);
+}
+
+#[test]
+fn a_no_break_space_is_named_wherever_the_parser_stops() {
+    for text in ["a:\u{a0}1 # c\nb: 2\n", "a: \u{a0}\n  b: 2\n"] {
+        let folder = Folder::new();
+        folder.file("m.yaml", text);
+        assert_found(&check(&folder, &[])["mistakes"], &["no-break space"]);
+    }
+}

@@ -224,3 +224,51 @@ fn a_star_sees_the_resources_of_an_earlier_child_manifest() {
     );
     assert_eq!(told.lines[3], "exec#reload refreshed");
 }
+
+#[test]
+fn a_missed_refresh_stays_due_when_its_entry_leaves_the_list() {
+    let reload = RELOAD.replace("/bin/reload", "/bin/again");
+    let (one, none) = ("sites: [{name: a, text: one}]", "sites: []");
+    for rest in [one, none] {
+        let mut host = machine().with_command("/bin/again", Reply::exits(0));
+        let last = |data, host: &mut Memory| {
+            let mut told = run(&manifest(data, &[SITES, &reload]), host);
+            told.lines.pop().unwrap()
+        };
+        assert_eq!(last(one, &mut host), "exec#reload refreshed");
+        host.now_answers("/bin/again", Reply::exits(1));
+        for data in [TWO, rest, rest] {
+            assert_eq!(last(data, &mut host), "exec#reload failed");
+        }
+        host.now_answers("/bin/again", Reply::exits(0));
+        assert_eq!(last(rest, &mut host), "exec#reload refreshed");
+        assert!(host.list(STATE).unwrap().is_empty());
+        assert_eq!(last(rest, &mut host), "exec#reload stable");
+    }
+}
+
+#[test]
+fn a_map_in_a_name_is_an_error_with_each_and_else_a_warning() {
+    let error = refusal(&manifest(TWO, &[&SITES.replace("Item.name", "Item")]));
+    assert!(
+        error.contains("gives a map where text is needed"),
+        "{error}"
+    );
+    let file = r#"file: {name: "/etc/{{ [1] }}", ensure: absent}"#;
+    let case = Case::new(&[("m.yaml", &manifest("", &[file]))]);
+    let host = machine();
+    let planned = case.plan(&Session::memory(&host), Mode::default(), &host);
+    let (plan, _) = planned.unwrap();
+    assert_eq!(plan.resources[0].id(), "file#/etc/[1]");
+    assert!(plan.warnings[0].to_string().contains("gives a list"));
+}
+
+#[test]
+fn a_name_that_control_was_to_guard_gets_the_hint_to_filter() {
+    let data = "sites: [{port: 1}, {name: b}]";
+    let file = r#"file: {each: "{{ Data.sites }}", name: "/etc/{{ Item.port }}", ensure: absent, control: {if: "Item.port != nil"}}"#;
+    let filter = "filter(Data.sites, .port != nil)";
+    assert!(refusal(&manifest(data, &[file])).contains(filter));
+    let filtered = manifest(data, &[&file.replace("Data.sites", filter)]);
+    assert_eq!(run(&filtered, &mut machine()).lines, ["file#/etc/1 stable"]);
+}

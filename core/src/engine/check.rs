@@ -16,6 +16,7 @@ use crate::host::Host;
 use crate::manifest::{Document, GivenLists, Items, Manifest, message};
 use crate::render::{Env, Known, Target, World, has_expression};
 use crate::resource::apply::Apply;
+use crate::resource::file::Overlaps;
 use crate::resource::property::read::Reading;
 use crate::resource::{Planned, offer};
 use crate::text::address::has_scheme;
@@ -41,7 +42,7 @@ pub struct Finding {
     pub is_mistake: bool,
     /// The machines that it concerns, counted from 0 in the order in which they were checked.
     pub machines: Vec<usize>,
-    /// A level of the hierarchy names a fact that is missing. That is fine if one machine has it.
+    /// A fact of the hierarchy or a member of `Item` is missing. That is fine if one machine has it.
     is_missing_fact: bool,
 }
 
@@ -63,6 +64,7 @@ impl Check {
             check: self,
             target: Rc::new(Target::new(has_sample_facts)),
             earlier: Earlier::default(),
+            overlaps: Overlaps::default(),
             host,
             load,
         };
@@ -122,6 +124,7 @@ struct Walk<'a> {
     check: &'a mut Check,
     target: Rc<Target>,
     earlier: Earlier,
+    overlaps: Overlaps,
     host: &'a dyn Host,
     load: &'a Load<'a>,
 }
@@ -198,6 +201,11 @@ impl Walk<'_> {
         for item in &items.list {
             let before = all.len();
             let error = each::read(item, &reading, &mut all).err();
+            let own = all.get(before..).filter(|_| error.is_none());
+            for unknown in each::unknown_members(own.unwrap_or_default(), env) {
+                // The entries of another machine may have the member.
+                self.check.add(unknown, true, true);
+            }
             results.push(Read {
                 count: all.len() - before,
                 error: error.map(|error| (error, !self.target.take_unknown())),
@@ -242,10 +250,15 @@ impl Walk<'_> {
         let provider = offer::require_known(&(resource.kind.offers)(), provider);
         self.step(resource, provider);
         // If the condition cannot be evaluated here, the resource may run.
-        if self.step(resource, step::is_managed(common, env)) == Some(false) {
+        let is_managed = self.step(resource, step::is_managed(common, env));
+        if is_managed == Some(false) {
             return;
         }
         let ready = self.step(resource, resource.resolve(env));
+        if let (Some(ready), Some(true)) = (&ready, is_managed) {
+            let added = self.overlaps.add(ready);
+            self.step(resource, added);
+        }
         self.step(resource, register::entries(common, env));
         for check in &common.health_checks {
             let read = health::read(check, &common.env(env));

@@ -1,5 +1,6 @@
 //! Reads the resources of one item of a manifest: one, or with `each` one for every entry.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
@@ -7,8 +8,9 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::manifest::Item;
-use crate::render::Entry;
-use crate::resource::property::read::{Block, Reading};
+use crate::render::{Entry, Env, Known};
+use crate::resource::property::common::Condition;
+use crate::resource::property::read::{Block, Reading, resolving};
 use crate::resource::{Planned, Type};
 use crate::value::{NameMap, Value};
 use crate::yaml::Node;
@@ -43,6 +45,17 @@ pub(super) fn read(item: &Item, reading: &Reading<'_>, all: &mut Vec<Planned>) -
         let text = format!("a manifest can have at most {MOST} resources, and each gives more");
         return Err(Error::limit(text).at(block.site("each")));
     }
+    if entries.is_empty() && reading.env.is_for_target() {
+        let entry = Arc::new(Entry::new(reading.env.world(), Value::Null, Value::Null));
+        let of_entry = reading.of_entry(&entry);
+        let name = item.name.as_deref().unwrap_or("");
+        if let Err(error) = of_entry.env.compile_text(name) {
+            reading.warn(context(error.at(site())));
+        }
+        block.with(&of_entry).warn_without_entry(kind);
+        let warnings = of_entry.take_warnings().into_iter();
+        warnings.for_each(|warning| reading.warn(context(warning)));
+    }
     let first = all.len();
     let mut warnings = Warnings::default();
     warnings.add(reading.take_warnings());
@@ -51,11 +64,63 @@ pub(super) fn read(item: &Item, reading: &Reading<'_>, all: &mut Vec<Planned>) -
         let of_entry = reading.of_entry(&entry);
         let resource = read(&of_entry);
         warnings.add(of_entry.take_warnings());
-        all.push(resource.map_err(|error| error.doing(context_of(&entry)))?);
+        let failed = |error| with_filter(error, &block).doing(context_of(&entry));
+        all.push(resource.map_err(failed)?);
     }
     warnings.add(same_names(all.get(first..).unwrap_or_default()));
     warnings.list.into_iter().for_each(|it| reading.warn(it));
     Ok(())
+}
+
+/// Explains why `control` does not protect an expression that fails while its entry is read.
+#[cold]
+fn with_filter(error: Error, block: &Block<'_>) -> Error {
+    let is_of_template = |context: &Cow<'_, str>| context.starts_with(&*resolving(""));
+    if block.node("control").is_none() || !error.contexts().iter().any(is_of_template) {
+        return error;
+    }
+    error.with_hint(
+        "this is evaluated before control: to leave entries out, write \
+         each: \"{{ filter(Data.sites, .port != nil) }}\"",
+    )
+}
+
+/// The members of `Item` that the `control` of these resources uses, and that no entry has.
+pub(super) fn unknown_members(resources: &[Planned], env: &Env<'_>) -> Vec<Error> {
+    let first = resources.first().map(|first| &*first.common);
+    let control = first.and_then(|first| first.entry.as_ref().and(first.control.as_ref()));
+    let conditions = control.iter().flat_map(|it| [&it.when, &it.unless]);
+    let mut errors = Vec::new();
+    for Condition { expression, site } in conditions.flatten() {
+        let is_of_path = |letter: char| letter.is_alphanumeric() || "._".contains(letter);
+        for path in expression.split(|letter| !is_of_path(letter)) {
+            if path.starts_with("Item.") {
+                let error = unknown_member(path, expression, resources, env);
+                errors.extend(error.map(|error| site.iter().cloned().fold(error, Error::at)));
+            }
+        }
+    }
+    errors
+}
+
+fn unknown_member(path: &str, condition: &str, all: &[Planned], env: &Env<'_>) -> Option<Error> {
+    let mut similar = None;
+    for resource in all {
+        match resource.common.env(env).known_path(path) {
+            Known::Fine => return None,
+            Known::Missing(nearest) => similar = similar.or(nearest),
+        }
+    }
+    // A condition may expect that the member is missing.
+    let hint = match similar {
+        _ if condition.contains("??") => return None,
+        None if condition.contains("nil") => return None,
+        Some(similar) => format!("did you mean {similar}? If not, "),
+        None => String::new(),
+    };
+    let text =
+        format!("control uses {path}, which no entry of each has; {hint}give a default with ??");
+    Some(Error::invalid(text))
 }
 
 /// Names an entry by its key. Its item may be a secret.

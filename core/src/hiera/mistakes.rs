@@ -48,17 +48,6 @@ fn in_yaml(node: &Node, is_private: bool) -> Option<String> {
     if is_changed_number(node) {
         return Some(CHANGED_NUMBER.into());
     }
-    let is_denial = |text: &str| {
-        ["no", "off"]
-            .iter()
-            .any(|word| text.eq_ignore_ascii_case(word))
-    };
-    if node.style() == Some(Style::Plain) && node.text().is_some_and(is_denial) {
-        return Some(
-            "no and off are text, which is true in a template's if: write false, or quote the text"
-                .into(),
-        );
-    }
     if node.style() == Some(Style::Plain)
         && let Some((_, mistake)) = odd_space(node.text()?)
     {

@@ -54,7 +54,7 @@ impl<'t> Runtime<'t> {
                 let base = self.eval(base)?;
                 self.slice(&base, from.as_deref(), to.as_deref(), expr.span)?
             }
-            ExprKind::Not(of) => Val::bool(!self.eval(of)?.is_true()),
+            ExprKind::Not(of) => Val::bool(!self.holds(of)?),
             ExprKind::Sign { negative, of } => match self.eval(of)? {
                 Val::Plain(Value::Float(number)) => {
                     Val::float(if *negative { -number } else { number })
@@ -68,7 +68,7 @@ impl<'t> Runtime<'t> {
             ExprKind::Binary(operator, left, right) => self.binary(*operator, left, right)?,
             ExprKind::Ternary(parts) => {
                 let [condition, then, otherwise] = &**parts;
-                let chosen = if self.eval(condition)?.is_true() {
+                let chosen = if self.holds(condition)? {
                     then
                 } else {
                     otherwise
@@ -326,12 +326,12 @@ impl<'t> Runtime<'t> {
 
     fn binary(&mut self, operator: Operator, left: &'t Expr, right: &'t Expr) -> Result<Val> {
         let (left_span, right_span) = (left.span, right.span);
-        let left = self.eval(left)?;
         match operator {
-            Operator::And => return Ok(Val::bool(left.is_true() && self.eval(right)?.is_true())),
-            Operator::Or => return Ok(Val::bool(left.is_true() || self.eval(right)?.is_true())),
+            Operator::And => return Ok(Val::bool(self.holds(left)? && self.holds(right)?)),
+            Operator::Or => return Ok(Val::bool(self.holds(left)? || self.holds(right)?)),
             _ => {}
         }
+        let left = self.eval(left)?;
         let right = self.eval(right)?;
         let site = |error: crate::Error| error.at(self.template.source.at(right_span));
         match operator {

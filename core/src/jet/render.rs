@@ -157,7 +157,7 @@ impl<'t> Runtime<'t> {
                     }
                     self.set(set)?;
                 }
-                let returned = if self.eval(condition)?.is_true() {
+                let returned = if self.holds(condition)? {
                     self.list(then)?
                 } else if let Some(otherwise) = otherwise {
                     self.list(otherwise)?
@@ -505,10 +505,26 @@ impl<'t> Runtime<'t> {
             };
             value = self.command(command, Some(piped))?;
         }
+        if matches!(value, Some(Val::Missing)) && rest.is_empty() {
+            let site = self.template.source.at(first.base.span);
+            let expression = site.span.of(site.source.text());
+            let checked = self.scope.functions.check_printed(expression);
+            checked.map_err(|error| error.at(site.clone()))?;
+        }
         if let Some(value) = value {
             self.out.value(&value)?;
         }
         Ok(())
+    }
+
+    /// Evaluates an expression as a condition.
+    pub(super) fn holds(&mut self, condition: &'t Expr) -> Result<bool> {
+        let value = self.eval(condition)?;
+        if let Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) = &value {
+            let checked = self.scope.functions.check_condition(text.as_bytes());
+            checked.map_err(|error| error.at(self.template.source.at(condition.span)))?;
+        }
+        Ok(value.is_true())
     }
 
     /// Evaluates a stage of a pipeline. Returns `None` if it has written its output itself.

@@ -184,4 +184,12 @@ impl Functions for FileTemplates<'_> {
     fn now(&self) -> Option<(i64, u32)> {
         self.offered.now()
     }
+
+    fn check_printed(&self, expression: &str) -> Result<()> {
+        self.offered.check_printed(expression)
+    }
+
+    fn check_condition(&self, text: &[u8]) -> Result<()> {
+        self.offered.check_condition(text)
+    }
 }

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Env, Missing, Pass, Printed, registrations};
+use super::{Env, Known, Missing, Pass, Printed, registrations};
 use crate::error::{Error, RenderFault, Result};
 use crate::host::FileKind;
 use crate::jet::{self, Delimiters};
@@ -69,6 +69,32 @@ impl Functions for Env<'_> {
         self.clock
             .map(|clock| clock.now())
             .map(|now| (now.seconds, now.nanos))
+    }
+
+    fn check_printed(&self, expression: &str) -> Result<()> {
+        // A name in lower case is a variable of the template.
+        let is_checked = self.is_for_target() && expression.starts_with(char::is_uppercase);
+        if !is_checked || matches!(self.known_path(expression), Known::Fine) {
+            return Ok(());
+        }
+        let hint = match self.nearest_to(expression) {
+            Some(path) => format!("did you mean {path}? If not, "),
+            None => String::new(),
+        };
+        Err(Error::invalid(format!(
+            "{expression} does not exist and prints nothing; {hint}put it inside of an if"
+        )))
+    }
+
+    fn check_condition(&self, text: &[u8]) -> Result<()> {
+        let is_denial = text.eq_ignore_ascii_case(b"no") || text.eq_ignore_ascii_case(b"off");
+        if is_denial && self.is_for_target() {
+            return Err(Error::invalid(
+                "no and off are text, which is true in a condition: write false in the data, or \
+                 compare the text",
+            ));
+        }
+        Ok(())
     }
 }
 
@@ -146,7 +172,13 @@ impl Env<'_> {
             return self.jet(&[Value::from(given)], fuel);
         }
         let _level = fuel.enter()?;
-        let pass = Pass::new(fuel, Printed::AsNil);
+        // A run prints null as the reference does.
+        let null = if self.is_for_target() {
+            Printed::Refused
+        } else {
+            Printed::AsNil
+        };
+        let pass = Pass::new(fuel, null);
         if !self.names_template(given, ".templ") {
             return self
                 .typed_with(given, &pass)
@@ -364,6 +396,14 @@ impl Functions for Offered<'_> {
 
     fn now(&self) -> Option<(i64, u32)> {
         self.env.now()
+    }
+
+    fn check_printed(&self, expression: &str) -> Result<()> {
+        self.env.check_printed(expression)
+    }
+
+    fn check_condition(&self, text: &[u8]) -> Result<()> {
+        self.env.check_condition(text)
     }
 }
 

@@ -493,6 +493,9 @@ impl<'a> Env<'a> {
             plain = expression.outer.end;
             match &value {
                 Value::Null => self.null_in_text(text, expression, pass)?,
+                Value::List(_) | Value::Map(_) if pass.null == Printed::OnlyScalars => {
+                    whole::as_text(&value)?;
+                }
                 Value::Text(text) => filled.matched |= !text.is_empty(),
                 _ => filled.matched = true,
             }
@@ -536,7 +539,7 @@ impl<'a> Env<'a> {
     /// Refuses a null that would be printed, or remembers it for a warning.
     fn null_in_text(&self, text: &str, expression: &scan::Found, pass: &Pass<'_>) -> Result<()> {
         let inner = text.get(expression.inner.clone()).unwrap_or("");
-        if pass.null == Printed::Refused {
+        if pass.null != Printed::AsNil {
             let fault = RenderFault::NilInText {
                 expression: inner.into(),
                 nearest: self.nearest_to(inner),
@@ -567,6 +570,8 @@ enum Printed {
     AsNil,
     /// Return an error.
     Refused,
+    /// Return an error, also for a list or a map.
+    OnlyScalars,
 }
 
 /// Settings for the evaluation of a text.

@@ -27,6 +27,11 @@ impl World {
 }
 
 impl Env<'_> {
+    /// As [`World::known_path`], also for the paths of `Item`.
+    pub(crate) fn known_path(&self, path: &str) -> Known {
+        known_in(self.variables(), path)
+    }
+
     /// The most similar existing path, if the given one does not exist.
     pub(super) fn nearest_to(&self, path: &str) -> Option<String> {
         match known_in(self.variables(), path) {

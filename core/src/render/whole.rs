@@ -4,8 +4,9 @@ use alloc::format;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{Env, expressions};
+use super::{Env, Pass, Printed, expressions};
 use crate::error::{Error, RenderFault, Result};
+use crate::names::Fuel;
 use crate::value::{Text, Value, show};
 
 /// The expression without its braces, if a text has nothing else but white space.
@@ -53,6 +54,15 @@ impl Env<'_> {
             .into()),
             value => Ok(padded(as_text(&value)?, text)),
         }
+    }
+
+    /// As [`Env::scalar_text`], but no expression may give a list or a map.
+    pub(crate) fn name_text(&self, text: &str) -> Result<Text> {
+        if whole_expression(text).is_some() {
+            return self.scalar_text(text);
+        }
+        let filled = self.filled(text, &Pass::new(&Fuel::new(), Printed::OnlyScalars))?;
+        Ok(filled.text.into())
     }
 
     /// The items that one item of a list stands for: all of a list, else one map or one text.

@@ -4,7 +4,7 @@ need strace
 echo 'build server' >/etc/secret-of-this-machine
 manifest <<'M'
 - exec: {name: touch /srv/ran, unless: "false", health_checks: [{command: touch /srv/ran}]}
-- file: {name: /srv/a, ensure: present, source: "http://127.0.0.1:9/a", validate: "touch /srv/ran %s"}
+- file: {name: /srv/a, ensure: present, source: "http://127.0.0.1:9/a", validate: "touch /srv/ran %"}
 - file: {name: /srv/b, ensure: present, content: "{{ file('/etc/secret-of-this-machine') }}"}
 - file: {name: ~nobody-here/c, ensure: present, source: /etc/secret-of-this-machine, owner: nobody-here}
 - file: {name: /srv/d, ensure: present, content: "{{ kvGet('CFG', 'motd') }}"}

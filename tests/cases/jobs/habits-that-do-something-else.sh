@@ -1,8 +1,6 @@
 # Manifests that are valid, but do not do what their authors expect from other tools.
 # Right: a dry run warns of each. A file whose lines end with CR alone is refused.
 warns() { applies --noop m.yaml; grep -q "$1" out.txt || fail "no warning: $1"; }
-echo '- group: [mail: {ensure: present}]' | manifest; echo 'data: {admin: no}' >>m.yaml
-warns 'write false'
 echo '- group: [staff: {ensure: absent, members: [bob]}]' | manifest
 warns 'the whole group'
 mkdir -p /etc/config; printf "config interface lan\nlist dns a\nlist dns b\n" >/etc/config/network

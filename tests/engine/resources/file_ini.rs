@@ -71,14 +71,10 @@ fn new_keys_and_sections_imitate_their_neighbours() {
 }
 
 #[test]
-fn the_last_line_of_a_key_counts_and_a_list_is_all_its_lines() {
+fn a_list_is_all_lines_of_a_key() {
     let file = "[s]\na=1\n[t]\na=2\n[s]\n# three\na=3\n";
     ini(&[
-        (
-            file,
-            "{s: {a: 9}}",
-            "[s]\na=1\n[t]\na=2\n[s]\n# three\na=9\n",
-        ),
+        (file, "{s: {a: 3}}", file),
         (file, "{s: {a: [3]}}", "[s]\n[t]\na=2\n[s]\n# three\na=3\n"),
         (
             file,
@@ -93,6 +89,83 @@ fn the_last_line_of_a_key_counts_and_a_list_is_all_its_lines() {
         (file, "{s: null}", "[t]\na=2\n# three\n"),
         ("a=x\n", "{a: ['', x]}", "a=\na=x\n"),
     ]);
+}
+
+#[track_caller]
+fn left_alone(path: &str, file: &str, values: &str) -> String {
+    let mut host = Memory::new().with_file(path, file);
+    let error = failure(&resource(path, "ini", values), &mut host);
+    assert_eq!(host.text(path), Some(file));
+    error
+}
+
+#[test]
+fn one_value_does_not_replace_one_of_several_lines() {
+    let sensors = "dtoverlay=w1,pin=4\ndtoverlay=w1,pin=17\n";
+    ini(&[(sensors, "{dtoverlay=w1: pin=4}", sensors)]);
+    for (file, values) in [
+        ("a=1\na=2\n", "{a: 1}"),
+        ("[s]\na=1\n[t]\n[s]\na=2\n", "{s: {a: 3}}"),
+        (sensors, "{dtoverlay=w1: pin=5}"),
+    ] {
+        let error = left_alone("/x", file, values);
+        assert!(error.contains("has 2 lines in /x"), "{error}");
+    }
+}
+
+#[test]
+fn a_key_that_adds_up_keeps_its_other_lines() {
+    let php = "extension=curl\nextension=gd.so\nx=1\n";
+    let with = |old, new| php.replace(old, new);
+    let rows: [(&str, &str, &str); 3] = [
+        (php, "{extension: curl}", php),
+        (php, "{extension: gd}", &with(".so", "")),
+        (php, "{extension: zip}", &with("x=", "extension=zip\nx=")),
+    ];
+    check("/etc/php.ini", "ini", &rows);
+    let unit = "Environment=A=1\nEnvironment=B=2 C=3\n";
+    ini(&[
+        (unit, "{Environment: A=1}", unit),
+        (unit, "{Environment: A=7}", &unit.replace('1', "7")),
+        (
+            unit,
+            "{Environment: B=7}",
+            &format!("{unit}Environment=B=7\n"),
+        ),
+        (
+            "gpio=12=op,dh\n",
+            "{gpio: '13=op'}",
+            "gpio=12=op,dh\ngpio=13=op\n",
+        ),
+        ("gpio=12=op,dh\n", "{gpio: '12=ip'}", "gpio=12=ip\n"),
+        ("Environment=a\n", "{Environment: b}", "Environment=b\n"),
+        ("extension=a\n", "{extension: b}", "extension=b\n"),
+    ]);
+}
+
+#[test]
+fn a_key_of_a_section_is_not_put_outside_of_it_by_mistake() {
+    for (path, file) in [
+        ("/php.ini", "[all]\na = 1\n"),
+        ("/php.ini", "[all]\n;a = 1\n"),
+        ("/config.txt", "[all]\na=1\n"),
+    ] {
+        let error = left_alone(path, file, "{a: 2}");
+        assert!(error.contains("is in [all]"), "{error}");
+    }
+    ini(&[
+        ("[s]\na=1\n", "{'': {a: 2}}", "a=2\n[s]\na=1\n"),
+        ("[s]\na=1\n", "{a: null}", "[s]\na=1\n"),
+    ]);
+    let pi = ("[pi4]\na=1\n", "{a: 2}", "a=2\n[pi4]\na=1\n");
+    check("/config.txt", "ini", &[pi]);
+}
+
+#[test]
+fn dash_and_underscore_are_the_same_in_the_keys_of_mysql() {
+    let row = ("a-b = 1\nc_d = 1\n", "{a_b: 2, c-d: null}", "a-b = 2\n");
+    check("/etc/my.cnf", "ini", &[row]);
+    ini(&[("a-b=1\n", "{a_b: 2}", "a-b=1\na_b=2\n")]);
 }
 
 #[test]
@@ -242,9 +315,8 @@ fn in_random_files_the_value_reads_back_and_nothing_else_changes() {
         let mut wanted: Vec<String> = list.iter().map(|it| (*it).into()).collect();
         let value = match (dice.roll(2), &list[..]) {
             (0, []) => "null".into(),
-            (0, [one, ..]) => {
-                wanted = old[..old.len().saturating_sub(1)].into();
-                wanted.push((*one).into());
+            (0, [one, ..]) if old.len() < 2 => {
+                wanted.truncate(1);
                 format!("{one:?}")
             }
             _ => format!("{list:?}"),

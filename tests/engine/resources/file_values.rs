@@ -167,3 +167,28 @@ fn a_new_block_goes_next_to_a_matching_line() {
         }
     }
 }
+
+#[test]
+fn only_a_written_null_removes_a_key() {
+    for text in [
+        resource("/x", "json", "{a:1}"),
+        resource("/x", "json", "{dns: 1.1.1.1,8.8.8.8}"),
+        resource("/x", "ini", "{s: {listen: a,b}}"),
+        resource("/x", "ini", "{a: }"),
+        "uci: {name: f.a, options: {proto: tcp,udp}}".into(),
+    ] {
+        let error = refusal(&text);
+        assert!(error.contains("quote a text that has a comma"), "{error}");
+    }
+    check(
+        "/x",
+        "ini",
+        &[("a=1\nb=1\nc=1\n", "{a: ~, b: null}", "c=1\n")],
+    );
+}
+
+#[test]
+fn the_example_in_an_error_is_not_taken_for_a_secret() {
+    let error = refusal(&resource("/x", "json", "{a: 0644}"));
+    assert!(error.contains("such as 0644"), "{error}");
+}

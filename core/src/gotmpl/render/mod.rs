@@ -303,6 +303,10 @@ impl<'a> Renderer<'a> {
         let mark = self.scopes.mark();
         for (condition, body) in &choice.branches {
             let value = self.pipeline(condition)?;
+            if let (Val::Text(text), false) = (&value, with) {
+                let checked = self.functions.check_condition(text.as_slice());
+                checked.map_err(|error| self.place(error, condition.span))?;
+            }
             if value.is_true() {
                 let then = if with {
                     Then::Restore {

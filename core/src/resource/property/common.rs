@@ -216,7 +216,7 @@ pub struct Control {
 }
 
 impl Control {
-    fn read(block: &Block<'_>) -> Result<Option<Self>> {
+    pub(super) fn read(block: &Block<'_>) -> Result<Option<Self>> {
         let layers = block.layers("control")?;
         let Some(own) = layers.first() else {
             return Ok(None);

@@ -38,6 +38,15 @@ impl PropertyType for Validate {
             let text = "validate needs % for the path of the new file, as in \"visudo -cf %\"";
             return Err(at.fault(text));
         }
+        let has_format = |word: &String| {
+            let word = with_path(word, "\0");
+            let mut rests = word.split("\0s").skip(1);
+            rests.any(|rest| !rest.starts_with(char::is_alphanumeric))
+        };
+        if words.iter().any(has_format) {
+            let text = "%s in validate is the path of the new file with an s after it: write %";
+            at.block().reading().warn(at.fault(text));
+        }
         Ok(Self { line, words })
     }
 

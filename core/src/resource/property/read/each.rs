@@ -3,12 +3,63 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::Block;
+use super::{Block, Reading};
 use crate::error::Result;
+use crate::render::has_expression;
+use crate::resource::property::{Schema, no_word};
+use crate::resource::{Control, Property, Type};
+use crate::text::address::has_scheme;
 use crate::value::Value;
 use crate::yaml::Node;
 
 impl Block<'_> {
+    /// The same properties, read in another way.
+    pub(crate) fn with<'r>(&'r self, reading: &'r Reading<'r>) -> Block<'r> {
+        Block { reading, ..*self }
+    }
+
+    /// Warns of the mistakes that show without an entry, since an empty `each` reads no resource:
+    /// expressions that do not compile, unknown words, and a source that is missing.
+    pub(crate) fn warn_without_entry(&self, kind: &Type) {
+        let has_templates = !matches!(self.flag("template"), Ok(Some(false)));
+        for Property { name, schema, .. } in kind.properties() {
+            let Some(at) = self.at(name) else {
+                continue;
+            };
+            let text = at.node().text();
+            let plain = text.filter(|text| matches!(has_expression(text), Ok(false)));
+            let result = match (*name, schema, plain) {
+                ("control", ..) if text.is_none() => Control::read(self).map(drop),
+                ("values", ..) if !has_templates => Ok(()),
+                (_, Schema::Words(words, None), Some(word)) if !words.contains(&word) => {
+                    Err(no_word(&at, word, *schema))
+                }
+                (_, Schema::Flag, Some(_)) => at.flag().map(drop),
+                ("source", _, Some(source)) => self.require_source(source),
+                _ => {
+                    self.warn_of_templates(name, at.node());
+                    Ok(())
+                }
+            };
+            if let Err(error) = result {
+                self.reading.warn(error);
+            }
+        }
+    }
+
+    /// Requires that a source beside the manifest exists.
+    fn require_source(&self, source: &str) -> Result<()> {
+        let env = &self.reading.env;
+        let is_beside = !has_scheme(source) && !source.starts_with(['/', '~']);
+        let is_removed = self.node("ensure").and_then(Node::text) == Some("absent");
+        match env.files().filter(|_| is_beside && !is_removed) {
+            Some(files) if files.stat_target(&env.locate(source))?.is_none() => {
+                Err(self.fault("source", format!("source {source} does not exist")))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// The keys and items of `each`; `None` if it is omitted. A map is ordered by key.
     pub(crate) fn entries_of_each(&self) -> Result<Option<Vec<(Value, Value)>>> {
         let from = self.integer("each_from")?;

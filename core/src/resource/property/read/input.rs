@@ -147,6 +147,24 @@ impl Input<'_> {
             .map(|entry| (&*entry.key, self.part(entry.value.clone()))))
     }
 
+    /// Refuses a map with a key that has no value at all. In braces, a comma in a value or a missing
+    /// blank gives such a key, and null would remove something. The key may be a part of a secret.
+    pub(crate) fn require_written_nulls(&self) -> Result<()> {
+        let mut entries = self.node.entries().into_iter().flatten();
+        let Some(entry) = entries.find(|it| it.value.is_null() && it.value.text() == Some(""))
+        else {
+            return Ok(());
+        };
+        let text = format!(
+            "a key in {} has nothing after it: quote a text that has a comma, put a blank after a \
+             colon, or write null to remove the key",
+            self.key
+        );
+        Err(Error::invalid(text)
+            .at(self.block.reading.site(entry.span))
+            .about(self.key))
+    }
+
     /// The items of a list. A list that an expression gives in the place of an item is spliced in.
     pub fn items(&self) -> Result<impl Iterator<Item = Input<'_>>> {
         Ok(self.list(false)?.into_iter())

@@ -205,8 +205,9 @@ impl<'a> Block<'a> {
     /// # Errors
     /// When an expression fails.
     pub fn key_text(&self, text: &Text, site: &Site) -> Result<Text> {
-        self.strict_text(text)
-            .map_err(|error| error.at(site.clone()).doing(resolving("name")))
+        self.evaluated("name", text, &|error| {
+            error.at(site.clone()).doing(resolving("name"))
+        })
     }
 
     /// Text, evaluated. Empty text counts as omitted.
@@ -395,8 +396,7 @@ impl<'a> Block<'a> {
             return Ok(text.clone());
         }
         self.warn_of_mistake(node);
-        self.strict_text(text)
-            .map_err(|error| self.failed(key, node, error))
+        self.evaluated(key, text, &|error| self.failed(key, node, error))
     }
 
     fn warn_of_mistake(&self, node: &Node) {
@@ -406,11 +406,23 @@ impl<'a> Block<'a> {
         }
     }
 
-    fn strict_text(&self, text: &Text) -> Result<Text> {
-        if has_expression(text)? {
-            self.reading.env.scalar_text(text)
-        } else {
-            Ok(text.clone())
+    /// Evaluates the text of a property. `placed` adds its position to an error.
+    fn evaluated(&self, key: &str, text: &Text, placed: &dyn Fn(Error) -> Error) -> Result<Text> {
+        let env = &self.reading.env;
+        if !has_expression(text).map_err(placed)? {
+            return Ok(text.clone());
+        }
+        if !matches!(key, "name" | "alias") {
+            return env.scalar_text(text).map_err(placed);
+        }
+        match env.name_text(text).map_err(placed) {
+            // Without `each`, a list or a map in a name is printed as the reference does it.
+            Err(warning) if self.reading.entry.is_none() => {
+                let name = env.scalar_text(text).map_err(placed)?;
+                self.reading.warn(warning);
+                Ok(name)
+            }
+            result => result,
         }
     }
 

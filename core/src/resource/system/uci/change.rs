@@ -86,7 +86,9 @@ impl Change<'_> {
                 let hint = match name {
                     Selector::Named(_) => ": a `uci` with `kind` makes it",
                     Selector::Numbered(..) => "",
-                    Selector::ByOption(..) => ": a `uci` for the section, with `options`, makes it",
+                    Selector::ByOption(..) | Selector::ByOptions(..) => {
+                        ": a `uci` for the section, with `options`, makes it"
+                    }
                 };
                 let text = format!("{missing} does not exist{hint}");
                 Err(Error::invalid(text).with_missing(&missing))
@@ -125,13 +127,15 @@ impl Change<'_> {
         }
         let head = match self.section {
             Selector::Named(name) => format!("config {kind} {}", quoted(name)),
-            Selector::Numbered(..) | Selector::ByOption(..) => format!("config {kind}"),
+            Selector::Numbered(..) | Selector::ByOption(..) | Selector::ByOptions(..) => {
+                format!("config {kind}")
+            }
         };
         lines::push(&mut new, &head);
-        if let Selector::ByOption(_, key, value) = self.section
-            && options.iter().all(|(option, _)| *option != key)
-        {
-            Setting::Option(value.into()).write(key, &mut new);
+        for (key, value) in &self.section.conditions() {
+            if options.iter().all(|(option, _)| option != key) {
+                Setting::Option((*value).into()).write(key, &mut new);
+            }
         }
         for (option, value) in options {
             value.write(option, &mut new);

@@ -7,6 +7,7 @@ use core::cell::OnceCell;
 use core::fmt;
 use core::slice::Iter;
 
+use super::conditions::terms;
 use crate::error::{Error, Result};
 use crate::value::{NameMap, Text};
 
@@ -50,6 +51,8 @@ pub(crate) enum Selector<'a> {
     Numbered(&'a str, i32),
     /// `@rule[name=Allow-Ping]`: a type, an option and its value.
     ByOption(&'a str, &'a str, &'a str),
+    /// `@forwarding[src=guest,dest=lan]`: a type, and the text between the outer brackets.
+    ByOptions(&'a str, &'a str),
 }
 
 impl Config {
@@ -112,6 +115,8 @@ impl Config {
         &'c self,
         selector: Selector<'_>,
     ) -> impl Iterator<Item = &'c Section> + use<'c> {
+        // The positions of the sections that meet each condition, in ascending order.
+        let mut met: Vec<&[usize]> = Vec::new();
         let found = match selector {
             Selector::Named(name) => self.by_name.get(name).map(core::slice::from_ref),
             Selector::Numbered(kind, number) => self.by_kind.get(kind).and_then(|all| {
@@ -119,14 +124,19 @@ impl Config {
                 let at = start.checked_add_signed(number as isize)?;
                 all.get(at..=at)
             }),
-            Selector::ByOption(..) => {
+            Selector::ByOption(kind, ..) | Selector::ByOptions(kind, _) => {
                 let index = self.by_option.get_or_init(|| self.index_options());
-                index.get(&format!("{selector}")).map(Vec::as_slice)
+                for (option, value) in selector.conditions() {
+                    let one = Selector::ByOption(kind, option, value);
+                    met.push(index.get(&format!("{one}")).map_or(&[], Vec::as_slice));
+                }
+                met.iter().copied().min_by_key(|all| all.len())
             }
         };
         found
             .into_iter()
             .flatten()
+            .filter(move |at| met.iter().all(|all| all.binary_search(at).is_ok()))
             .filter_map(|at| self.sections.get(*at))
     }
 
@@ -134,7 +144,8 @@ impl Config {
         let mut index = NameMap::<Vec<usize>>::default();
         for (at, section) in self.sections.iter().enumerate() {
             for option in section.options() {
-                for value in self.values(section, option) {
+                let values = self.values(section, option).into_iter();
+                for value in values.flat_map(|value| terms(option, value)) {
                     let selector = Selector::ByOption(&section.kind, option, value);
                     let found = index.or_default(&format!("{selector}"));
                     if found.last() != Some(&at) {
@@ -210,6 +221,7 @@ impl fmt::Display for Selector<'_> {
             Self::Named(name) => f.write_str(name),
             Self::Numbered(kind, number) => write!(f, "@{kind}[{number}]"),
             Self::ByOption(kind, option, value) => write!(f, "@{kind}[{option}={value}]"),
+            Self::ByOptions(kind, conditions) => write!(f, "@{kind}[{conditions}]"),
         }
     }
 }

@@ -20,10 +20,12 @@ use crate::host::Host;
 use crate::resource::Known;
 
 mod change;
+mod conditions;
 mod config;
 mod redact;
 
 pub(crate) use change::{Change, Setting, Wanted};
+pub(crate) use conditions::terms;
 pub(crate) use config::{Config, Selector};
 pub(crate) use redact::shown;
 

@@ -77,7 +77,8 @@ properties! {
         /// the directory to unpack it into
         #[flag("extract")]
         extract_parent: Option<Path>,
-        /// how many leading directories to remove from each name, as `tar --strip-components` does
+        /// how many leading directories to remove from each name, as `tar --strip-components` does.
+        /// After a change of it, the files that were unpacked before stay where they are
         strip: Option<i32>,
         /// accept symlinks that lead out of extract_parent; nothing is unpacked through them
         outside_links: bool = false,

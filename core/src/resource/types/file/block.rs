@@ -3,6 +3,7 @@
 //! The other values of `into` read and write the file in the same way, and are passed on from here.
 
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Ensure, File, Part, Position, settings};
@@ -32,14 +33,20 @@ pub(super) fn claim(wanted: &File, common: &Common, managed: &Managed) -> Result
     else {
         return Ok(());
     };
-    let (path, Region { id, comment, .. }) = (&common.name, region_of(wanted, common));
-    if managed.claim_block(&format!("{path}\n{comment}\n{id}"), &content.0) {
+    let path = &common.name;
+    if managed.claim_block(&marks(wanted, common), &content.0) {
         return Ok(());
     }
     let text = format!(
         "an earlier resource has a block with the same marks in {path}: give this one an alias"
     );
     Err(Error::invalid(text).about("into"))
+}
+
+/// What tells a region from all others.
+pub(super) fn marks(wanted: &File, common: &Common) -> String {
+    let Region { id, comment, .. } = region_of(wanted, common);
+    format!("{}\n{comment}\n{id}", common.name)
 }
 
 /// Compares the file with the wanted region. `found` is what is at the path.

@@ -38,6 +38,7 @@ mod json;
 mod keep;
 mod look;
 mod metadata;
+mod overlap;
 mod place;
 mod read;
 mod settings;
@@ -47,6 +48,7 @@ mod values;
 
 pub use crate::resource::property::Mode;
 pub use crate::resource::system::validate::Validate;
+pub(crate) use overlap::Overlaps;
 pub use source::Source;
 pub use values::Values;
 
@@ -238,6 +240,13 @@ impl Resource for File {
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
         difference(self, seen).map(|(action, _)| action)
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        if seen.content == Bytes::Same {
+            return Vec::new();
+        }
+        settings::cautions(self, &cx.common.name)
     }
 
     fn carry_out(

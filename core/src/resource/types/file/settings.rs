@@ -4,6 +4,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::values::{Setting, unreadable};
@@ -19,6 +20,26 @@ pub(super) struct Edit<'a> {
     pub(super) members: &'a [(Text, Setting)],
     /// Whether all named keys are removed, whatever their values are.
     pub(super) removes: bool,
+}
+
+impl<'a> Edit<'a> {
+    pub(super) fn of(wanted: &File, values: &'a Setting, path: &'a str) -> Result<Self> {
+        Ok(Self {
+            path,
+            members: values.members()?,
+            removes: wanted.ensure == Ensure::Absent,
+        })
+    }
+}
+
+/// Warnings about values that are about to be written.
+pub(super) fn cautions(wanted: &File, path: &str) -> Vec<String> {
+    match (&wanted.values, wanted.part) {
+        (Some(values), Some(Part::Ini)) => {
+            Edit::of(wanted, &values.0, path).map_or(Vec::new(), ini::comments)
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// Refuses values that the format cannot hold. Templates are skipped.
@@ -40,11 +61,7 @@ pub(super) fn put(
     path: &str,
     before: Option<&[u8]>,
 ) -> Result<Vec<u8>> {
-    let edit = Edit {
-        path,
-        members: values.members()?,
-        removes: wanted.ensure == Ensure::Absent,
-    };
+    let edit = Edit::of(wanted, values, path)?;
     let is_json = wanted.part == Some(Part::Json);
     let put = if is_json { json::put } else { ini::put };
     let missing: &[u8] = if is_json { b"{}\n" } else { b"" };

@@ -63,6 +63,7 @@ impl Setting {
         let node = at.node();
         let is_plain = is_plain || node.is_result();
         if let Some(entries) = node.entries() {
+            at.require_written_nulls()?;
             let site = at.site();
             let mut members = Vec::new();
             for (entry, (key, value)) in entries.iter().zip(at.entries()?) {

@@ -14,11 +14,14 @@ use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::text_file::Edits;
-use crate::resource::system::uci::{Change, Config, Selector, Setting, UciFile, Wanted, shown};
+use crate::resource::system::uci::{
+    Change, Config, Selector, Setting, UciFile, Wanted, shown, terms,
+};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
 };
 use crate::value::{NameMap, Text, Value};
+use crate::yaml::Node;
 
 mod cautions;
 mod delta;
@@ -51,6 +54,10 @@ properties! {
     /// - `@host[name=nas]`: the section of that type with that value in the option or list. The value
     ///   can have any character, and quotes around it. A missing section is made, except by a resource
     ///   for one option. If several match, `absent` removes them all, and anything else is an error.
+    ///   Options that are lists by nature, such as `network`, `device` and `proto`, also match by
+    ///   each of their words.
+    /// - `@forwarding[src=guest,dest=lan]` or `@forwarding[src=guest][dest=lan]`: the section that has
+    ///   all of these values. Each option occurs once. A value such as `'a,b=c'` needs its quotes.
     ///
     /// All `options` are set in one write, and the other options of the section stay. With
     /// `ccm ensure uci`, they are `--option NAME=VALUE` and `--list NAME=VALUE`.
@@ -97,7 +104,7 @@ impl Resource for Uci {
             let mut text =
                 format!("{name:?} must have the form file.section or file.section.option");
             if name.contains(['@', '[']) {
-                text += "; a section without a name is @type[0] or @type[option=value]";
+                text += "; a section without a name is @type[0] or @type[option=value], with each option once";
             }
             return Err(common.name_fault(text));
         };
@@ -111,15 +118,31 @@ impl Resource for Uci {
             return Err(common.name_fault(text));
         }
         if read.ensure == Ensure::Absent {
+            // A run warns only when it removes something. An expression may also give `present`.
+            let is_written = block.node("ensure").and_then(Node::text) == Some("absent");
+            let excess = excess(&path, common, read.only_values && !read.values.is_empty());
+            if let Some(text) = excess.filter(|_| is_written && block.reading().env.is_for_target())
+            {
+                block.reading().warn(block.fault("ensure", text));
+            }
             return Ok(());
         }
         let (name, kind) = match path.section {
             Selector::Named(name) => (name, None),
             Selector::Numbered(kind, _) => ("", Some(kind)),
-            Selector::ByOption(kind, option, _) => (option, Some(kind)),
+            Selector::ByOption(kind, ..) | Selector::ByOptions(kind, _) => ("", Some(kind)),
         };
         // OpenWrt refuses the whole file if it has such a name.
-        if name.contains('-') || path.option.is_some_and(|name| name.contains('-')) {
+        let options = path
+            .section
+            .conditions()
+            .into_iter()
+            .map(|(option, _)| option);
+        if options
+            .chain([name])
+            .chain(path.option)
+            .any(|it| it.contains('-'))
+        {
             return Err(common.name_fault("the name of a section or option cannot have a -: use _"));
         }
         if read.kind.as_deref().is_some_and(|kind| !is_name(kind)) {
@@ -155,10 +178,18 @@ impl Resource for Uci {
             return Err(Error::invalid("a value must be a single line").at(site));
         }
         let path = path_of(common)?;
-        if let Selector::ByOption(_, key, wanted) = path.section
+        let conditions = path.section.conditions();
+        let breaks = |(option, setting): &&(&str, Setting)| {
+            let statements = setting.statements();
+            let mut own = conditions.iter().filter(|(key, _)| key == option);
+            own.any(|(_, wanted)| {
+                let mut all = statements.iter().flat_map(|(_, it)| terms(option, it));
+                all.all(|it| it != *wanted)
+            })
+        };
+        if !conditions.is_empty()
             && let Wanted::Present { options, .. } = self.change(&path, &Config::default()).wanted
-            && let Some((_, setting)) = options.iter().find(|(option, _)| *option == key)
-            && setting.statements().iter().all(|(_, it)| *it != wanted)
+            && let Some((key, _)) = options.iter().find(breaks)
             && !self.merges(&path)
         {
             let text = format!(
@@ -203,14 +234,9 @@ impl Resource for Uci {
         if !self.merges(&path) {
             warnings.extend(cautions::contested(path.file, &change, cx.known));
         }
-        let removes = seen.is_wrong && self.ensure == Ensure::Absent;
-        if removes && self.only_values && !self.values.is_empty() {
-            let text =
-                "absent removes the whole list; with `only_values: false`, only these values";
-            warnings.push(text.into());
-        }
-        if removes && path.option.is_none() && cx.common.gives("options") {
-            warnings.push("absent removes the whole section; null removes one option".into());
+        if seen.is_wrong && self.ensure == Ensure::Absent {
+            let has_list = self.only_values && !self.values.is_empty();
+            warnings.extend(excess(&path, cx.common, has_list).map(String::from));
         }
         warnings
     }
@@ -267,6 +293,15 @@ impl Resource for Uci {
     }
 }
 
+/// A warning if `absent` removes more than the values or options that are given.
+fn excess(path: &Path<'_>, common: &Common, has_list: bool) -> Option<&'static str> {
+    if has_list {
+        return Some("absent removes the whole list; with `only_values: false`, only these values");
+    }
+    let has_options = path.option.is_none() && common.gives("options");
+    has_options.then_some("absent removes the whole section; null removes one option")
+}
+
 fn path_of(common: &Common) -> Result<Path<'_>> {
     Path::parse(&common.name).ok_or_else(|| Error::invalid("the name is not valid"))
 }
@@ -293,7 +328,7 @@ impl Uci {
                 kind: match section {
                     Selector::Named(_) => self.kind.as_deref(),
                     Selector::Numbered(..) => None,
-                    Selector::ByOption(kind, ..) => Some(kind),
+                    Selector::ByOption(kind, ..) | Selector::ByOptions(kind, _) => Some(kind),
                 },
                 options: self.options.settings(),
             },

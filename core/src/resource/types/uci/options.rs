@@ -132,6 +132,7 @@ impl PropertyType for Options {
     fn read(at: &Input<'_>) -> Result<Self> {
         let (mut entries, mut names) = (Vec::new(), NameMap::default());
         for layer in at.layers()? {
+            layer.require_written_nulls()?;
             for (name, value) in layer.entries()? {
                 if names.insert(name.into(), 0_usize).is_none() {
                     entries.push(Entry::read(name, &value)?);

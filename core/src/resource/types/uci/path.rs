@@ -1,6 +1,7 @@
 //! The name of a `uci` resource: a file, a section and perhaps an option.
 
 use crate::resource::system::uci::Selector;
+use crate::value::NameMap;
 
 /// The parts of `file.section.option`.
 pub(super) struct Path<'a> {
@@ -30,21 +31,20 @@ fn selector(text: &str) -> Option<Selector<'_>> {
         return is_name(text).then_some(Selector::Named(text));
     };
     let (kind, inner) = unnamed.strip_suffix(']')?.split_once('[')?;
-    let Some((option, value)) = inner.split_once('=') else {
+    if !inner.contains('=') {
         return is_name(kind).then_some(Selector::Numbered(kind, inner.parse().ok()?));
+    }
+    let several = Selector::ByOptions(kind, inner);
+    let conditions = several.conditions();
+    let mut options = NameMap::default();
+    let is_valid = |&(option, value): &(&str, &str)| {
+        let is_first = options.insert(option.into(), ()).is_none();
+        is_first && is_name(option) && !value.is_empty() && is_line(value)
     };
-    let value = unquoted(value);
-    let is_valid = is_name(kind) && is_name(option) && !value.is_empty() && is_line(value);
-    is_valid.then_some(Selector::ByOption(kind, option, value))
-}
-
-/// A value without the quotes that `uci show` puts around it.
-fn unquoted(value: &str) -> &str {
-    let inside = |quote: char| {
-        let inner = value.strip_prefix(quote)?.strip_suffix(quote)?;
-        (!inner.contains(quote)).then_some(inner)
-    };
-    inside('\'').or_else(|| inside('"')).unwrap_or(value)
+    (is_name(kind) && conditions.iter().all(is_valid)).then_some(match conditions[..] {
+        [(option, value)] => Selector::ByOption(kind, option, value),
+        _ => several,
+    })
 }
 
 /// Whether a text can name a file or a type of section.

@@ -8,22 +8,24 @@ use alloc::vec::Vec;
 
 use self::read::{Dialect, Item, Kind, Parts, header, separators, uncommented};
 use self::style::{Style, push_value};
-use self::wanted::{Key, Section, end_of_name};
+use self::wanted::{Key, Section, end_of_name, subject};
 use super::settings::{Edit, line_end};
 use crate::error::Result;
 use crate::text::lines;
 use crate::value::NameMap;
 
+mod doubts;
 mod read;
 mod style;
 mod wanted;
 
+pub(super) use doubts::{claims, comments};
 pub(super) use wanted::check;
 
 /// The file with the values.
 ///
 /// # Errors
-/// The file cannot be parsed.
+/// The file cannot be parsed, or it is not clear which of its lines is meant.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
     let dialect = Dialect::of(edit.path);
     let items = read::items(edit.path, file)?;
@@ -38,6 +40,7 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
     let mut sections = wanted::sections(edit, dialect);
     editor.find(&mut sections);
     for section in sections.values_mut().iter() {
+        editor.require_clear(section, edit.path)?;
         editor.change_section(section);
     }
     // New sections come last, after the new keys of the last section.
@@ -116,7 +119,7 @@ impl<'a> Editor<'a> {
         all.find_map(|separator| {
             let name = self
                 .dialect
-                .name(&line[Parts::of(line, separator, false).key]);
+                .key(&line[Parts::of(line, separator, false).key]);
             Some((*section.indices.get(&name)?, separator))
         })
     }
@@ -154,12 +157,8 @@ impl<'a> Editor<'a> {
 
     /// Gives a key its lines. A key that has none yet gets them before the item `place`.
     fn change_key(&mut self, key: &Key<'_>, style: &Style<'_>, place: usize) {
-        let skipped = if key.is_whole {
-            0
-        } else {
-            key.found.len().saturating_sub(1)
-        };
-        let (mut old, mut new) = (&key.found[skipped..], &key.values[..]);
+        let (mut old, mut new) = (self.own_lines(key), &key.values[..]);
+        let place = key.found.last().map_or(place, |(at, _)| at + 1);
         let mut place = old.first().map_or(place, |(at, _)| *at);
         // Equal lines at both ends stay, so that one value more or less changes one line.
         while let ([first, old_rest @ ..], [value, new_rest @ ..]) = (old, new)
@@ -188,6 +187,38 @@ impl<'a> Editor<'a> {
             let line = sibling.as_ref().unwrap_or(style).line(&key.name, *value);
             self.inserted[place].extend_from_slice(&line);
         }
+    }
+
+    /// The lines of a key that its values take the place of. Its other lines stay.
+    fn own_lines<'k>(&self, key: &'k Key<'_>) -> &'k [(usize, Option<usize>)] {
+        let Some(value) = key.values.first().filter(|_| !key.is_whole) else {
+            return &key.found;
+        };
+        let mut lines = key.found.iter();
+        let own = if let Some(added) = key.added(self.dialect) {
+            let wanted = subject(added.as_bytes());
+            let same = lines.rfind(|found| subject(self.value(**found)) == wanted);
+            same.filter(|found| self.has(**found, *value) || self.is_one_setting(**found))
+        } else if key.name.starts_with("dtoverlay=") {
+            // An overlay can be loaded several times, with different parameters.
+            let equal = lines.rfind(|found| self.has(**found, *value));
+            equal.or(key.found.last())
+        } else {
+            key.found.last()
+        };
+        own.map_or(&[], core::slice::from_ref)
+    }
+
+    /// The value in the first line of an entry.
+    fn value(&self, (at, separator): (usize, Option<usize>)) -> &'a [u8] {
+        let line = self.items[at].line;
+        &line[Parts::of(line, separator, self.dialect.has_inline_comments).value]
+    }
+
+    /// False for an entry such as `Environment=A=1 B=2`.
+    fn is_one_setting(&self, found: (usize, Option<usize>)) -> bool {
+        let after_two_signs = self.value(found).split(|byte| *byte == b'=').nth(2);
+        after_two_signs.is_none() && !self.items[found.0].is_continued
     }
 
     /// Whether an entry has a value. A key without a value means true.

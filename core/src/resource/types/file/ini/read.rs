@@ -17,6 +17,17 @@ pub(super) struct Dialect {
     /// Whether a comment can follow a value.
     pub(super) has_inline_comments: bool,
     ignores_case: bool,
+    pub(super) program: Program,
+}
+
+/// The programs that have rules of their own for keys and values.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Program {
+    Git,
+    MySql,
+    Php,
+    RaspberryPi,
+    Other,
 }
 
 /// A line of the file, with the lines that continue it.
@@ -54,12 +65,20 @@ impl Dialect {
         let name = path::name(file);
         let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
         let is_samba = name == "smb.conf";
+        let is_git = name.ends_with("gitconfig") || file.ends_with("git/config");
         Self {
+            program: match ending {
+                _ if is_git => Program::Git,
+                "cnf" if !name.contains("ssl") => Program::MySql,
+                "ini" if file.contains("php") => Program::Php,
+                _ if name == "config.txt" => Program::RaspberryPi,
+                _ => Program::Other,
+            },
             has_inline_comments: !(is_samba
                 || file.contains("/systemd/")
                 || file.contains("/NetworkManager/")
                 || WITHOUT_COMMENTS.split(' ').any(|known| known == ending)),
-            ignores_case: is_samba || name.ends_with("gitconfig") || file.ends_with("git/config"),
+            ignores_case: is_samba || is_git,
         }
     }
 
@@ -72,6 +91,29 @@ impl Dialect {
             name[..end].make_ascii_lowercase();
         }
         name
+    }
+
+    /// As [`Dialect::name`], for a key.
+    pub(super) fn key(self, key: &[u8]) -> String {
+        match self.program {
+            Program::MySql => self.name(key).replace('-', "_"),
+            Program::Git | Program::Php | Program::RaspberryPi | Program::Other => self.name(key),
+        }
+    }
+
+    /// Whether a part of a value is read as a comment. Some programs need no blank before the mark.
+    pub(super) fn has_comment(self, value: &str) -> bool {
+        let marks: &[char] = match self.program {
+            Program::Git => &['#', ';'],
+            Program::MySql => &['#'],
+            Program::Php => &[';'],
+            Program::RaspberryPi | Program::Other => {
+                return self.has_inline_comments && comment(value.as_bytes(), 0) < value.len();
+            }
+        };
+        let is_quote = |it: char| it == '"' || it == '\'' && self.program != Program::Git;
+        let mut unquoted = value.split(is_quote).step_by(2);
+        unquoted.any(|part| part.contains(marks))
     }
 }
 

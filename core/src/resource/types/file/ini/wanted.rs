@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::read::{Dialect, comment};
+use super::read::{Dialect, Program, comment};
 use crate::error::Result;
 use crate::resource::types::file::settings::Edit;
 use crate::resource::types::file::values::{Setting, fault};
@@ -32,6 +32,8 @@ pub(super) struct Key<'a> {
     pub(super) values: Vec<Option<&'a str>>,
     /// Whether the key has no other lines than these.
     pub(super) is_whole: bool,
+    /// Whether it is at the top level of `values`, where its section may have been forgotten.
+    pub(super) is_at_top: bool,
     /// The items of the file with this key, and the offsets of their separators.
     pub(super) found: Vec<(usize, Option<usize>)>,
     /// The last comment of the section that has this key, such as `#Storage=auto`.
@@ -47,6 +49,7 @@ pub(super) fn sections<'a>(edit: Edit<'a>, dialect: Dialect) -> NameMap<Section<
             Setting::Map(keys) => (&**name, &keys[..]),
             _ => ("", core::slice::from_ref(member)),
         };
+        let is_at_top = !matches!(setting, Setting::Map(_));
         if matches!(setting, Setting::Null) {
             sections
                 .or_default(&dialect.name(name.as_bytes()))
@@ -56,10 +59,11 @@ pub(super) fn sections<'a>(edit: Edit<'a>, dialect: Dialect) -> NameMap<Section<
         section.name = section_name;
         for (name, setting) in keys {
             let mut key = Key::new(name, setting);
+            key.is_at_top = is_at_top;
             if edit.removes {
                 (key.values, key.is_whole) = (Vec::new(), true);
             }
-            let name = dialect.name(key.name.as_bytes());
+            let name = dialect.key(key.name.as_bytes());
             section.indices.insert(name.into(), section.keys.len());
             section.keys.push(key);
         }
@@ -82,6 +86,7 @@ impl<'a> Key<'a> {
             name: name.clone(),
             values,
             is_whole,
+            is_at_top: false,
             found: Vec::new(),
             commented: None,
         };
@@ -95,6 +100,25 @@ impl<'a> Key<'a> {
         }
         key
     }
+
+    /// The value of a key that is not a list, and whose lines add up instead of replacing each
+    /// other: `extension=gd`, `Environment=A=1`.
+    pub(super) fn added(&self, dialect: Dialect) -> Option<&'a str> {
+        let value = (*self.values.first().filter(|_| !self.is_whole)?)?;
+        let adds_up = match &*self.name {
+            "Environment" | "gpio" | "dtparam" => value.contains('='),
+            "extension" | "zend_extension" => dialect.program == Program::Php,
+            _ => false,
+        };
+        adds_up.then_some(value)
+    }
+}
+
+/// What a value of a key that adds up is about: `A` for `"A=1"`, `gd` for `gd.so`.
+pub(super) fn subject(value: &[u8]) -> &[u8] {
+    let mut words = value.split(|byte| b"\"'=".contains(byte));
+    let word = words.find(|word| !word.is_empty()).unwrap_or_default();
+    word.strip_suffix(b".so").unwrap_or(word)
 }
 
 /// The offset after `dtparam=audio` or `dtoverlay=w1-gpio` in a line. A line with several
