@@ -16,6 +16,7 @@
 //! - [`trusted`] reads files that no user named: keys, the policy, `.env`. [`state`] keeps files
 //!   between runs.
 //! - [`root`] makes a mounted disk the root of a run.
+//! - [`journal`] saves what a run replaces; [`watcher`] waits for the confirmation of a trial.
 //! - `open` opens files that another user may have put there.
 //!
 //! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
@@ -44,12 +45,14 @@ pub mod state;
 pub mod supervisor;
 pub mod trusted;
 pub mod unpack;
+pub mod watcher;
 
 #[cfg(test)]
 #[path = "../../tests/support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]
 mod support;
 
+pub use files::journal;
 #[cfg(feature = "nats")]
 pub use net::nats::registry;
 #[cfg(feature = "tls")]
@@ -81,6 +84,8 @@ pub struct Linux {
     writes: u64,
     /// The time limit of guards and health checks that have none of their own.
     question_limit: Option<Duration>,
+    /// The time limit of other commands that have none of their own.
+    command_limit: Option<Duration>,
     /// How long a command may continue after this process was asked to stop.
     last_step: Duration,
     /// Where lines of streamed commands go.
@@ -88,6 +93,8 @@ pub struct Linux {
     /// Bytes read from files and pipes pass through here, so that a converged run allocates nothing
     /// for them.
     scratch: RefCell<Box<[u8]>>,
+    /// Saves files before they are changed.
+    journal: Option<Rc<journal::Writer>>,
     /// What servers have said in this run.
     servers: Rc<source::copy::Servers>,
     /// The NATS server of this run.
@@ -116,9 +123,11 @@ impl Linux {
             runs: 0,
             writes: 0,
             question_limit: None,
+            command_limit: None,
             last_step: Duration::ZERO,
             lines: None,
             scratch: RefCell::new(vec![0; Self::CHUNK].into_boxed_slice()),
+            journal: None,
             servers: Rc::default(),
             #[cfg(feature = "nats")]
             nats: std::sync::Arc::default(),
@@ -145,6 +154,13 @@ impl Linux {
     pub fn unattended(mut self, question_limit: Duration, last_step: Duration) -> Self {
         self.question_limit = Some(question_limit);
         self.last_step = last_step;
+        self
+    }
+
+    /// Gives each command without a time limit this one.
+    #[must_use]
+    pub fn with_command_limit(mut self, limit: Duration) -> Self {
+        (self.question_limit, self.command_limit) = (Some(limit), Some(limit));
         self
     }
 
@@ -201,6 +217,11 @@ impl Linux {
             self.nats = self.nats.changed(|settings| settings.stop = stop);
         }
         Ok(())
+    }
+
+    /// From now on HUP does not ask this process to stop. Call it after [`Linux::watch_signals`].
+    pub fn ignore_hangups(&self) {
+        self.signals.ignore_hangups();
     }
 
     /// Calls a function once a second while this process waits: for a command, a download, a lock.

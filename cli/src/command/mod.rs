@@ -10,14 +10,17 @@ mod agent;
 mod apply;
 mod bundle;
 mod check;
+mod confirm;
 pub(crate) mod ensure;
 mod facts;
 mod hiera;
+mod history;
 mod mesh;
 #[cfg(feature = "nats")]
 mod registration;
 mod session;
 mod status;
+mod undo;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::Result;
@@ -46,14 +49,17 @@ enum Command {
     Apply(apply::Apply),
     Bundle(bundle::Bundle),
     Check(check::Check),
+    Confirm(confirm::Confirm),
     Ensure(ensure::Ensure),
     Facts(facts::Facts),
     Hiera(hiera::Hiera),
+    History(history::History),
     Mesh(mesh::Mesh),
     #[cfg(feature = "nats")]
     Registration(registration::Registration),
     Session(session::Session),
     Status(status::Status),
+    Undo(undo::Undo),
 }
 
 impl Command {
@@ -65,7 +71,10 @@ impl Command {
             Self::Ensure(ensure) => Ok(ensure.root.as_deref()),
             Self::Facts(facts) => Ok(facts.root.as_deref()),
             Self::Status(status) => Ok(status.root.as_deref()),
+            Self::History(history) => Ok(history.root.as_deref()),
+            Self::Undo(undo) => Ok(undo.root.as_deref()),
             Self::Agent(_)
+            | Self::Confirm(_)
             | Self::Bundle(_)
             | Self::Check(_)
             | Self::Hiera(_)
@@ -108,14 +117,17 @@ impl Ccm {
             Command::Apply(apply) => apply.run(console),
             Command::Bundle(bundle) => bundle.run(console),
             Command::Check(check) => check.run(console),
+            Command::Confirm(confirm) => confirm.run(console),
             Command::Ensure(ensure) => ensure.run(console),
             Command::Facts(facts) => facts.run(console),
             Command::Hiera(hiera) => hiera.run(console),
+            Command::History(history) => history.run(console),
             Command::Mesh(mesh) => mesh.run(console),
             #[cfg(feature = "nats")]
             Command::Registration(registration) => registration.run(console),
             Command::Session(session) => session.run(console),
             Command::Status(status) => status.run(console),
+            Command::Undo(undo) => undo.run(console),
         }
     }
 }

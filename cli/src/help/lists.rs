@@ -62,6 +62,10 @@ const FILES: &[(&str, &str)] = &[
         "`require_signature: true` refuses everything but signed bundles; `unsigned_data: refuse` refuses external data from servers",
     ),
     (
+        "/etc/choria/ccm/undo.yaml",
+        "`always: true` gives every run a journal; `max_runs` (10) and `max_size` (16M) limit the journals",
+    ),
+    (
         ".env",
         "environment variables for templates, in the working directory",
     ),
@@ -85,6 +89,10 @@ const FILES: &[(&str, &str)] = &[
     (
         "/var/lib/ccm/downloads",
         "the versions of files that were copied from servers",
+    ),
+    (
+        "/var/lib/ccm/journal/",
+        "what `ccm undo` needs to take runs back, with the old content of files",
     ),
     (
         "/var/lib/ccm/pending",
@@ -126,6 +134,10 @@ const FILES: &[(&str, &str)] = &[
     (
         "/var/run/ccm-jobs/",
         "which services that leave no process were run or stopped since the boot",
+    ),
+    (
+        "/run/ccm-trial*",
+        "the progress of a trial for its watcher, and the result of one without changes",
     ),
     (
         "/run/ccm.lock",

@@ -14,7 +14,7 @@ use crate::console::logger::{Console, Level};
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Takes the run lock. Dry runs and runs that only check health need none.
-pub(super) fn take(options: &Options, host: &Linux, console: &Console) -> Result<Option<RunLock>> {
+pub(crate) fn take(options: &Options, host: &Linux, console: &Console) -> Result<Option<RunLock>> {
     if !options.changes() {
         return Ok(None);
     }

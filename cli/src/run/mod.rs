@@ -6,13 +6,14 @@ pub(crate) mod fleet;
 pub(crate) mod guard;
 pub(crate) mod inputs;
 pub(crate) mod load;
-mod lock;
+pub(crate) mod lock;
 pub(crate) mod options;
 pub(crate) mod register;
 pub(crate) mod report;
 pub(crate) mod root;
 mod table;
 pub(crate) mod trace;
+pub(crate) mod undo;
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -42,6 +43,12 @@ pub(crate) struct Setup<'a> {
     host: Linux,
     /// How [`Setup::apply`] has ended.
     pub(crate) outcome: fleet::Outcome,
+    /// Set while the run keeps a journal.
+    keeping: Option<undo::Keeping>,
+    /// The number of the run, if it has ended as a trial that waits for its confirmation.
+    pub(crate) trial: Option<u64>,
+    /// The number of the run, if it was undone at its end.
+    pub(crate) undone: Option<u64>,
 }
 
 impl<'a> Setup<'a> {
@@ -66,12 +73,16 @@ impl<'a> Setup<'a> {
         }
         host.watch_signals()?;
         console.follow(&host);
-        Ok(Self {
+        let setup = Self {
             options,
             console,
             host,
             outcome: fleet::Outcome::default(),
-        })
+            keeping: None,
+            trial: None,
+            undone: None,
+        };
+        setup.check_undo().map(|()| setup)
     }
 
     /// Returns the result of a call. After a signal, an error is shown, and the exit code is that
@@ -172,8 +183,8 @@ impl<'a> Setup<'a> {
         has_summary: bool,
     ) -> Result<u8> {
         self.leave_ram();
-        let session = self.session();
-        let (run, plan, _lock) = self.prepare(loaded, loader, &session)?;
+        let mut session = self.session();
+        let (run, plan, _lock) = self.prepare(loaded, loader, &mut session)?;
         let mut reporter = Reporter::new(self.console);
         reporter.open(loaded.source.name(), &plan, run.mode);
         let summary = self.perform(&plan, &run, loader, session, &mut reporter);
@@ -185,6 +196,7 @@ impl<'a> Setup<'a> {
             reporter.summarise(&summary, stop.is_some());
         }
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
+        self.end_undo(&summary);
         Ok(summary.exit_code(self.options.detailed, stop))
     }
 
@@ -214,7 +226,7 @@ impl<'a> Setup<'a> {
         observer: &mut dyn Observer,
     ) -> Result<u8> {
         self.leave_ram();
-        let session = match store {
+        let mut session = match store {
             None => Session::memory(&self.host),
             Some(path) => {
                 let path = ccm_platform::root::share_session(path)?;
@@ -234,8 +246,9 @@ impl<'a> Setup<'a> {
             digest: None,
         };
         let loader = Loader::default();
-        let (run, plan, _lock) = self.prepare(&loaded, &loader, &session)?;
+        let (run, plan, _lock) = self.prepare(&loaded, &loader, &mut session)?;
         let summary = self.perform(&plan, &run, &loader, session, observer);
+        self.end_undo(&summary);
         Ok(summary.exit_code(self.options.detailed, self.host.stop_requested()))
     }
 
@@ -247,12 +260,13 @@ impl<'a> Setup<'a> {
         loader: &Loader,
         observer: &mut dyn Observer,
     ) -> Result<(Summary, bool)> {
-        let session = self.session();
-        let (run, plan, _lock) = self.prepare(loaded, loader, &session)?;
+        let mut session = self.session();
+        let (run, plan, _lock) = self.prepare(loaded, loader, &mut session)?;
         let has_checks = plan.resources.iter().any(|resource| {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
         let summary = self.perform(&plan, &run, loader, session, observer);
+        self.end_undo(&summary);
         Ok((summary, has_checks))
     }
 
@@ -261,15 +275,18 @@ impl<'a> Setup<'a> {
         &mut self,
         loaded: &Loaded,
         loader: &Loader,
-        session: &Session,
+        session: &mut Session,
     ) -> Result<(Run, Plan, Option<RunLock>)> {
         let run = self.run(&loaded.identity)?;
         let plan = self.plan(loaded, &run, session)?;
         let lock = lock::take(&self.options, &self.host, self.console)?;
+        if self.options.changes()
+            && let Err(error) = self.host.recover()
+        {
+            problem::warn(self.console, &error);
+        }
+        self.begin_undo((&plan, &run), loader, session, lock.as_ref())?;
         if self.options.changes() {
-            if let Err(error) = self.host.recover() {
-                problem::warn(self.console, &error);
-            }
             loader
                 .guard
                 .record(&loaded.identity, &mut self.host, self.console)?;
@@ -286,6 +303,30 @@ impl<'a> Setup<'a> {
         mut session: Session,
         observer: &mut dyn Observer,
     ) -> Summary {
+        self.take_turns(plan, run, loader, &mut session, observer);
+        let summary = session.finish(&self.host);
+        if run.mode.changes() {
+            if self.host.is_offline() && summary.changed + summary.failed > 0 {
+                root::request_labels(&mut self.host, self.console);
+            }
+            // Without a state directory, the next run only downloads more.
+            let _stored = self.host.remember_servers();
+            if let Err(error) = state::keep_over_upgrades(&mut self.host) {
+                problem::warn(self.console, &error);
+            }
+        }
+        summary
+    }
+
+    /// Gives each resource its turn.
+    fn take_turns(
+        &mut self,
+        plan: &Plan,
+        run: &Run,
+        loader: &Loader,
+        session: &mut Session,
+        observer: &mut dyn Observer,
+    ) {
         let host = self.host.companion();
         let console = self.console;
         let load = |directory: &str, name: &str| loader.load(&host, console, directory, name);
@@ -309,24 +350,12 @@ impl<'a> Setup<'a> {
         };
         let mut stage = Stage {
             host: machine,
-            session: &mut session,
+            session,
             observer,
             load: &load,
             begin: &begin,
             register: &|entry| registrar.publish(entry),
         };
         engine::apply(plan, run, &mut stage);
-        let summary = session.finish(&self.host);
-        if run.mode.changes() {
-            if self.host.is_offline() && summary.changed + summary.failed > 0 {
-                root::request_labels(&mut self.host, console);
-            }
-            // Without a state directory, the next run only downloads more.
-            let _stored = self.host.remember_servers();
-            if let Err(error) = state::keep_over_upgrades(&mut self.host) {
-                problem::warn(self.console, &error);
-            }
-        }
-        summary
     }
 }

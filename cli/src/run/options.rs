@@ -3,6 +3,7 @@
 use ccm_core::value::Map;
 
 use super::register::Destination;
+use super::undo::Wish;
 use crate::console::logger::Format;
 
 /// The flags of a run.
@@ -33,6 +34,8 @@ pub(crate) struct Options {
     pub(crate) sync: bool,
     /// Use exit codes that differ between changed and unchanged.
     pub(crate) detailed: bool,
+    /// Whether and when the run is undone.
+    pub(crate) undo: Wish,
     /// The name of the NATS context.
     pub(crate) context: Option<String>,
     /// The stream of the service registry.
@@ -101,6 +104,18 @@ macro_rules! run_command {
             /// end with 0 unchanged, 2 changed, 4 failed, 6 changed and failed
             #[argh(switch)]
             detailed_exitcodes: bool,
+            /// keep a journal, so that `ccm undo` can take this run back
+            #[argh(switch)]
+            undoable: bool,
+            /// stop at the first failure or signal, and take this run back
+            #[argh(switch)]
+            undo_on_failure: bool,
+            /// the same, and take it back after this time unless `ccm confirm` keeps it
+            #[argh(option, arg_name = "DURATION")]
+            confirm_within: Option<$crate::run::undo::Time>,
+            /// with --confirm-within: also make changes that cannot be taken back
+            #[argh(switch)]
+            allow_irreversible: bool,
             /// how long to wait for another run to end (default: 60s)
             #[argh(option, arg_name = "DURATION")]
             lock_timeout: Option<String>,
@@ -133,6 +148,12 @@ macro_rules! run_command {
                     format: self.format,
                     sync: !self.no_sync,
                     detailed: self.detailed_exitcodes,
+                    undo: $crate::run::undo::Wish {
+                        undoable: self.undoable,
+                        on_failure: self.undo_on_failure,
+                        confirm_within: self.confirm_within.map(|time| time.0),
+                        allow_irreversible: self.allow_irreversible,
+                    },
                     context: self.context.clone(),
                     registration: None,
                     destination: None,

@@ -353,6 +353,10 @@ impl Files for Traced<'_> {
         self.host.is_same_inode(path, other)
     }
 
+    fn journal(&self) -> Option<std::rc::Rc<dyn ccm_core::host::Journal>> {
+        self.host.journal()
+    }
+
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.host.modeless(path)
     }

@@ -18,6 +18,8 @@
 //! `register` announces the services of resources that are in the wanted state. `ending` looks at
 //! started daemons once more, after the last resource.
 //!
+//! `undo` keeps the journal of a run, and takes the run back.
+//!
 //! `check` takes the same steps for another machine, as far as they need none.
 //!
 //! Four modules look beyond a single resource: `pending` keeps refreshes that are due for the next
@@ -47,6 +49,7 @@ pub mod session;
 mod step;
 pub mod summary;
 mod together;
+pub mod undo;
 mod wildcard;
 
 use alloc::string::String;
@@ -255,9 +258,15 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         } else {
             STOP
         };
+        if let Some(journal) = stage.host.journal() {
+            journal.end_turn();
+        }
         tally.count(&event);
         record(&event, run, stage);
         ending::note(&event, run, stage);
+        if event.outcome.failed && run.mode.changes() && stage.session.stops_at_failure() {
+            break;
+        }
         if event.outcome.failed && plan.fail_on_error && !run.mode.health_only {
             let within = run.within.as_deref();
             stage.observer.note(&Note::Terminating { within });
@@ -279,6 +288,7 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         known.expect(resource.kind.name, &resource.common.name);
     }
     together::declare(plan, stage);
+    undo::record::announce_subscribers(plan, run, stage);
     if run.within.is_none() && !run.mode.health_only {
         let loaded = stage.session.pending.load(run, &*stage.host);
         warn(loaded, stage);

@@ -135,6 +135,12 @@ impl Pending {
         }
     }
 
+    /// The same directory for another session.
+    pub(super) fn unread_copy(&self) -> Self {
+        let directory = self.directory.as_deref();
+        directory.map(Self::in_directory).unwrap_or_default()
+    }
+
     /// Reads what earlier runs have left.
     ///
     /// # Errors

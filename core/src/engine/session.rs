@@ -19,6 +19,8 @@ use super::id::EventId;
 use super::key::Key;
 use super::pending::Pending;
 use super::summary::Summary;
+use super::undo::Policy;
+use super::undo::record::Recorder;
 use super::{Run, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
@@ -60,6 +62,10 @@ pub struct Session {
     pub(super) private: Secrets,
     /// Whether the user was told that health checks and registrations are left out.
     pub(super) has_left_out: bool,
+    /// What the journal needs.
+    pub(super) recorder: Recorder,
+    /// Whether this session only looks for changes that cannot be undone.
+    pub(super) is_rehearsal: bool,
 }
 
 /// The latest event under a name.
@@ -103,6 +109,40 @@ impl Session {
     pub fn with_pending_refreshes(mut self, directory: &str) -> Self {
         self.pending = Pending::in_directory(directory);
         self
+    }
+
+    /// Describes each change to the journal of the host. A dry run says what cannot be undone.
+    pub fn keep_journal(&mut self, policy: Policy) {
+        self.recorder.policy = Some(policy);
+    }
+
+    pub(super) fn stops_at_failure(&self) -> bool {
+        self.recorder.policy.is_some_and(|it| it != Policy::Record)
+    }
+
+    /// A session for a dry run before the real one. It knows the same events, stores none, and runs
+    /// no health checks.
+    #[must_use]
+    pub fn rehearsal(&self) -> Self {
+        let mut session = Self {
+            unreadable: self.unreadable,
+            last: self.last,
+            notable: self.notable.clone(),
+            pending: self.pending.unread_copy(),
+            is_rehearsal: true,
+            ..Self::default()
+        };
+        for (key, past) in &self.latest {
+            session.latest.insert(key.clone(), *past);
+        }
+        session.recorder.policy = self.recorder.policy;
+        session
+    }
+
+    /// The changes so far that cannot be undone, each with its reason.
+    #[must_use]
+    pub fn irreversible(&self) -> &[String] {
+        &self.recorder.irreversible
     }
 
     /// Keeps the values of private data out of the errors of all further events.

@@ -4,9 +4,10 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::undo::Policy;
 use super::{Event, Plan, Run, Session, Stage, step, wildcard};
 use crate::host::Host;
-use crate::resource::{Common, Planned, Ready, Reference};
+use crate::resource::{Common, Planned, Ready, Reference, package};
 use crate::value::NameMap;
 
 /// Resources that were looked at together and are yet to have their turn.
@@ -69,7 +70,9 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     };
     let group = group(rest, stage.session, !stage.host.is_offline());
     prepared.left = group.len();
-    if group.len() < 2 || !run.mode.changes() {
+    // A trial refuses each of them at its turn.
+    let is_refused = stage.session.recorder.policy == Some(Policy::Trial);
+    if group.len() < 2 || !run.mode.changes() || is_refused {
         return prepared;
     }
     let env = plan.env(&*stage.host);
@@ -83,6 +86,11 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     let mut before = |common: &Common, host: &mut dyn Host| {
         prepared.changed.insert(common.name.clone(), ());
         if let Some(resource) = later.find(|ready| core::ptr::eq(&*ready.common, common)) {
+            if session.recorder.policy.is_some() {
+                let (recorder, undo) = (&mut session.recorder, package::irreversible());
+                let _repeated_at_its_turn =
+                    recorder.before_change(resource, undo, false, &session.private, host);
+            }
             let written = session.pending.before_change(resource, plan, host);
             saved = core::mem::replace(&mut saved, Ok(())).and(written);
         }

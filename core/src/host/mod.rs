@@ -6,11 +6,13 @@
 //!
 //! The platform crate implements the traits for Linux, [`memory::Memory`] for tests.
 
+mod journal;
 pub mod memory;
 mod probes;
 
 use alloc::boxed::Box;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -21,6 +23,7 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
+pub use journal::Journal;
 pub use probes::{DnsQuestion, HttpAnswer, HttpRequest, Probes};
 
 /// All traits together.
@@ -287,6 +290,11 @@ pub trait Files {
 
     /// Whether the file system of a path is known to store neither owners nor modes, as FAT.
     fn modeless(&self, path: &str) -> Option<Modeless>;
+
+    /// The journal of the current run, if the run can be undone.
+    fn journal(&self) -> Option<Rc<dyn Journal>> {
+        None
+    }
 }
 
 /// See [`Files::version`].

@@ -14,7 +14,7 @@ use core::fmt::{self, Debug};
 use super::property::Properties;
 use super::property::read::Block;
 use super::system::paths::at_new_home;
-use super::turn::{self, Ask, Taken};
+use super::turn::{self, Ask, Notes, Taken};
 use super::types::apply;
 use super::{
     Common, Context, Deltas, Details, Fields, Known, Occasion, Provider, Purpose, Reading,
@@ -105,7 +105,7 @@ pub(super) trait Acting: Any {
         of: &Common,
         why: Occasion,
         ask: Ask<'_>,
-        deltas: &mut Deltas,
+        notes: Notes<'_>,
         host: &mut dyn Host,
     ) -> Result<Taken>;
     fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
@@ -129,7 +129,7 @@ impl<R: Resource> Acting for R {
         common: &Common,
         occasion: Occasion,
         ask: Ask<'_>,
-        deltas: &mut Deltas,
+        notes: Notes<'_>,
         host: &mut dyn Host,
     ) -> Result<Taken> {
         let asked = common.provider.as_deref();
@@ -140,7 +140,7 @@ impl<R: Resource> Acting for R {
             occasion,
             known: ask.known,
         };
-        turn::take(self, cx, ask, deltas, host)
+        turn::take(self, cx, ask, notes, host)
     }
 
     fn look(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<Details> {
@@ -360,7 +360,11 @@ impl Ready {
     /// # Errors
     /// When the state cannot be read or the change fails.
     pub fn take(&self, occasion: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken> {
-        self.take_listing(occasion, ask, &mut Deltas::default(), host)
+        let notes = Notes {
+            deltas: &mut Deltas::default(),
+            journal: None,
+        };
+        self.take_listing(occasion, ask, notes, host)
     }
 
     /// As [`Ready::take`], and lists what differs.
@@ -368,10 +372,10 @@ impl Ready {
         &self,
         occasion: Occasion,
         ask: Ask<'_>,
-        deltas: &mut Deltas,
+        notes: Notes<'_>,
         host: &mut dyn Host,
     ) -> Result<Taken> {
-        self.own.take(&self.common, occasion, ask, deltas, host)
+        self.own.take(&self.common, occasion, ask, notes, host)
     }
 
     /// Reads the state.
@@ -390,16 +394,23 @@ impl Ready {
 /// When the type is unknown, the name is not valid or the state cannot be read.
 pub fn look(kind: &str, name: &str, host: &dyn Host) -> Result<Details> {
     let kind = Type::named(kind)?;
+    ready(kind, name, format!("{{ensure: {}}}", kind.least()), host)?.look(host)
+}
+
+/// A resource that is not from a manifest, with its properties as YAML.
+pub(super) fn ready(
+    kind: &'static Type,
+    name: &str,
+    text: String,
+    host: &dyn Host,
+) -> Result<Ready> {
     let world = World::new(Value::Null, Value::Null, Map::new());
     let env = Env::new(&world, host);
-    let text = format!("{{ensure: {}}}", kind.least());
     let source = Source::new("command line", text);
     let document = yaml::read(&source, &yaml::Limits::default())?;
     let reading = Reading::new(&source, env, true);
     let name = (Some(&name.into()), source.at(Span::point(0)));
-    Planned::read(kind, name, document.root(), None, &reading)?
-        .resolve(&env)?
-        .look(host)
+    Planned::read(kind, name, document.root(), None, &reading)?.resolve(&env)
 }
 
 /// The secrets in a resource that could not be read.

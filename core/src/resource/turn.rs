@@ -7,7 +7,7 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Context, Deltas, Details, Difference, Done, Known, Occasion, Resource};
+use super::{Context, Deltas, Details, Difference, Done, Known, Occasion, Resource, Undo};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -25,6 +25,16 @@ pub struct Ask<'a> {
     /// What was read for all resources at once.
     pub known: &'a Known,
 }
+
+/// What the engine collects about a change.
+pub(crate) struct Notes<'a> {
+    /// What differs.
+    pub(crate) deltas: &'a mut Deltas,
+    /// Is told how the change is undone, and returns a warning. An error prevents the change.
+    pub(crate) journal: Option<&'a mut Record<'a>>,
+}
+
+type Record<'a> = dyn FnMut(Undo, &dyn Host) -> Result<Option<String>> + 'a;
 
 /// The result of [`super::Ready::take`].
 #[derive(Debug)]
@@ -52,7 +62,7 @@ pub(super) fn take<R: Resource>(
     resource: &R,
     cx: Context<'_, R>,
     ask: Ask<'_>,
-    deltas: &mut Deltas,
+    notes: Notes<'_>,
     host: &mut dyn Host,
 ) -> Result<Taken> {
     let seen = resource.observe(&cx, host)?;
@@ -66,7 +76,7 @@ pub(super) fn take<R: Resource>(
         },
         occasion,
         ask,
-        deltas,
+        notes,
         host,
     )
 }
@@ -75,7 +85,7 @@ fn run(
     steps: &mut dyn Steps,
     occasion: Occasion,
     mut ask: Ask<'_>,
-    deltas: &mut Deltas,
+    Notes { deltas, journal }: Notes<'_>,
     host: &mut dyn Host,
 ) -> Result<Taken> {
     let remark = steps.remark();
@@ -87,6 +97,11 @@ fn run(
     let is_listed_later = decision.as_ref().map(|it| it.is_listed_later);
     if is_listed_later == Some(false) {
         steps.deltas(host, deltas);
+    }
+    if let Some(record) = journal.filter(|_| decision.is_some())
+        && let Some(warning) = record(steps.undo(host)?, host)?
+    {
+        (ask.tell)(&warning);
     }
     let (mut done, mut obstacle) = (Done::default(), None);
     if occasion.noop {
@@ -147,6 +162,7 @@ trait Steps {
     fn difference(&self, host: &dyn Host) -> Option<Difference>;
     fn deltas(&self, host: &dyn Host, deltas: &mut Deltas);
     fn foresee(&self, host: &dyn Host) -> Option<Error>;
+    fn undo(&self, host: &dyn Host) -> Result<Undo>;
     fn carry_out(&self, host: &mut dyn Host) -> Result<Done>;
     fn is_as_seen(&self, host: &dyn Host) -> bool;
     /// The later steps see the new state.
@@ -196,6 +212,13 @@ impl<R: Resource> Steps for Observed<'_, R> {
         self.resource
             .foresee(&self.cx, self.action.as_ref()?, host)
             .err()
+    }
+
+    fn undo(&self, host: &dyn Host) -> Result<Undo> {
+        match &self.action {
+            Some(action) => self.resource.undo(&self.cx, &self.seen, action, host),
+            None => Ok(Undo::default()),
+        }
     }
 
     fn carry_out(&self, host: &mut dyn Host) -> Result<Done> {

@@ -12,6 +12,7 @@
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
 //! - [`attributes`] sets owner, group, mode and extended attributes.
+//! - [`journal`] saves what is replaced, for an undo.
 //! - [`remove`] decides what may be removed, and removes it.
 //!
 //! `stat` and comparisons use plain paths, since they disclose no content.
@@ -20,10 +21,11 @@ use std::fs::{File, Permissions};
 use std::io::{ErrorKind, Read};
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::rc::Rc;
 
 use ccm_core::host::{
-    Archive, Attributes, Check, Content, FileKind, FileLock, FileVersion, Files, Modeless, Stat,
-    Timestamp, Unpack, UnpackOptions, Written,
+    Archive, Attributes, Check, Content, FileKind, FileLock, FileVersion, Files, Journal, Modeless,
+    Stat, Timestamp, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -39,6 +41,7 @@ use crate::{Linux, open, read_up_to, trusted};
 
 mod attributes;
 mod flock;
+pub mod journal;
 mod learned;
 pub(crate) mod mounts;
 mod overwrite;
@@ -49,6 +52,7 @@ mod target;
 mod temporary;
 mod unfinished;
 
+use replace::NewContent;
 use target::Target;
 
 pub(crate) use learned::Learned;
@@ -213,7 +217,8 @@ impl Files for Linux {
         self.writes += 1;
         self.accounts.doubt_after(path);
         let target = self.target(path)?;
-        replace::file(self, &target, content, attributes, check)
+        self.save(path)?;
+        replace::file(self, &target, NewContent::Given(content), attributes, check)
     }
 
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
@@ -247,7 +252,11 @@ impl Files for Linux {
         std::fs::write(&path, text)
             .and_then(|()| std::fs::set_permissions(&path, Permissions::from_mode(0o644)))
             .map_err(|error| io_fault("write", &*path, &error))?;
-        change(self, &path)?;
+        // The file is gone after this call, so nothing of it is saved.
+        let journal = self.journal.take();
+        let changed = change(self, &path);
+        self.journal = journal;
+        changed?;
         self.read(&path, MAX_KEPT)
     }
 
@@ -262,11 +271,13 @@ impl Files for Linux {
     fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool> {
         self.reach(path)?;
         let target = Target::of(path)?;
+        self.save_attributes(path)?;
         self.learned.set_in_place(&target, attributes, self.sync)
     }
 
     fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {
         self.reach(path)?;
+        self.save(path)?;
         replace::directory(self, &self.target(path)?, attributes)
     }
 
@@ -277,26 +288,35 @@ impl Files for Linux {
         fill: &Check<'_>,
     ) -> Result<()> {
         self.reach(path)?;
+        self.save(path)?;
         staging::directory(self, path, attributes, fill)
     }
 
     fn replace_link_by_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {
         self.reach(path)?;
+        self.save(path)?;
         replace::link_by_directory(self, &self.target(path)?, attributes)
     }
 
     fn make_link(&mut self, path: &str, to: &str) -> Result<()> {
         self.reach(path)?;
+        self.save(path)?;
         replace::by_link(self, &self.target(path)?, to)
     }
 
     fn remove(&mut self, path: &str) -> Result<()> {
         self.reach(path)?;
+        self.save(path)?;
         remove::file(path, self.sync)
     }
 
     fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()> {
         self.reach(path)?;
+        if recursive {
+            self.save_tree(path)?;
+        } else {
+            self.save(path)?;
+        }
         remove::directory(path, recursive, self.sync)
     }
 
@@ -322,6 +342,10 @@ impl Files for Linux {
 
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.learned.modeless(path)
+    }
+
+    fn journal(&self) -> Option<Rc<dyn Journal>> {
+        Some(self.journal.clone()?)
     }
 }
 

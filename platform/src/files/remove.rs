@@ -14,7 +14,7 @@ use ccm_core::host::FileKind;
 use ccm_core::{Error, Result};
 use nix::dir::Dir;
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, openat};
+use nix::fcntl::{AT_FDCWD, OFlag, openat};
 use nix::libc::dev_t;
 use nix::sys::stat::{Mode, fstat};
 use nix::unistd::{UnlinkatFlags, unlinkat};
@@ -22,7 +22,7 @@ use rustix::fs::{AtFlags, FlockOperation, StatxFlags, flock};
 
 use super::target::Target;
 use super::{staging, temporary};
-use crate::open::kind;
+use crate::open::{kind, split};
 use crate::os::errno::{fault, is_missing, refusal};
 use crate::os::newer::statx;
 
@@ -67,6 +67,25 @@ pub(super) fn is_mounted_in(directory: &OwnedFd, name: &str, path: &str) -> Resu
     Ok(mount != Scope::around(directory, path)?.mount)
 }
 
+/// The mount point of the file system that has a directory, or the part of its path that exists.
+pub(super) fn mount_point_of(directory: &str) -> String {
+    let mount = |path: &str| {
+        status(AT_FDCWD, &CString::new(path).ok()?)
+            .ok()
+            .map(|it| it.1)
+    };
+    let (mut top, mut own) = (directory, mount(directory));
+    while top != "/" {
+        let (parent, _) = split(top);
+        let outer = mount(parent);
+        if own.is_some() && outer != own || parent.len() >= top.len() {
+            break;
+        }
+        (top, own) = (parent, outer);
+    }
+    top.to_owned()
+}
+
 /// The target, unless its directory is missing.
 fn existing(path: &str) -> Result<Option<Target<'_>>> {
     match Target::of(path) {
@@ -75,7 +94,7 @@ fn existing(path: &str) -> Result<Option<Target<'_>>> {
     }
 }
 
-fn has_cause(error: &Error, cause: Cause) -> bool {
+pub(super) fn has_cause(error: &Error, cause: Cause) -> bool {
     matches!(error.kind(), Kind::System(system) if system.cause == cause)
 }
 
@@ -240,7 +259,7 @@ enum Mount {
 const DONT_SYNC: AtFlags = AtFlags::from_bits_retain(0x4000);
 
 /// The kind of an entry, and the mount it is on. A symlink is not followed.
-fn status(directory: &OwnedFd, name: &CStr) -> nix::Result<(FileKind, Mount)> {
+fn status(directory: impl AsFd + Copy, name: &CStr) -> nix::Result<(FileKind, Mount)> {
     // Neither an automounter nor an unreachable server is asked.
     let flags = AtFlags::SYMLINK_NOFOLLOW | AtFlags::NO_AUTOMOUNT | DONT_SYNC;
     let wanted = StatxFlags::TYPE | StatxFlags::MNT_ID;
@@ -254,7 +273,7 @@ fn status(directory: &OwnedFd, name: &CStr) -> nix::Result<(FileKind, Mount)> {
     }
 }
 
-fn status_before_linux_5_8(directory: &OwnedFd, name: &CStr) -> nix::Result<(FileKind, Mount)> {
+fn status_before_linux_5_8(directory: impl AsFd, name: &CStr) -> nix::Result<(FileKind, Mount)> {
     let flags = OFlag::O_PATH | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
     let entry = openat(directory, name, flags, Mode::empty())?;
     let status = fstat(&entry)?;

@@ -22,11 +22,18 @@ use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::newer::renameat_with;
 use crate::source::copy;
 
+/// Where the content of a new file comes from.
+pub(super) enum NewContent<'a> {
+    Given(Content<'a>),
+    /// A journal.
+    Saved(Box<dyn Read>),
+}
+
 /// Puts a regular file at a target, in place of anything but a directory.
 pub(super) fn file(
     machine: &mut Linux,
     target: &Target<'_>,
-    content: Content<'_>,
+    content: NewContent<'_>,
     wanted: &Attributes,
     check: Option<&Check<'_>>,
 ) -> Result<Written> {
@@ -35,7 +42,10 @@ pub(super) fn file(
         return Err(fault("write", target.path, Errno::EISDIR));
     }
     let is_regular = old.is_some_and(|old| kind(&old) == FileKind::Regular);
-    let mut content = open_content(machine, target, content, old.is_some())?;
+    let mut content = match content {
+        NewContent::Given(content) => open_content(machine, target, content, old.is_some())?,
+        NewContent::Saved(content) => content,
+    };
     let temporary = match Temporary::file(target) {
         Ok(temporary) => temporary,
         // No file can be created there. The old one may still be writable: a mount in a read-only

@@ -66,6 +66,7 @@ pub(super) fn directory(
         mkdirat(&temporary.file, TREE, Mode::S_IRWXU).map_err(fail)?;
         fill(machine, &tree)?;
         machine.set_attributes(&tree, wanted)?;
+        machine.save_merge(&tree, path)?;
         renameat(&temporary.file, TREE, &target.directory, target.name).map_err(fail)
     })
 }
@@ -121,7 +122,7 @@ impl Staging<'_> {
             staging.open("")?;
             fill(machine, &mut staging)?;
             let last = how.last.map_or("", |last| below(last, base));
-            staging.merge(last)
+            staging.merge(&format!("{}/{TREE}", temporary.path()), last)
         })
     }
 
@@ -178,7 +179,7 @@ impl Staging<'_> {
     }
 
     /// Moves everything to its place. What is on the way to `last` comes last.
-    fn merge(&self, last: &str) -> Result<()> {
+    fn merge(&self, tree: &str, last: &str) -> Result<()> {
         let fail = |errno: rustix::io::Errno| {
             fault(
                 "syncfs",
@@ -192,6 +193,7 @@ impl Staging<'_> {
             .rsplit_once('/')
             .map_or("", |(place, _)| place);
         merge(&self.top, &self.target.directory, place, last, Pass::Check)?;
+        self.machine.save_merge(tree, place)?;
         if self.machine.sync {
             // One call for all files is much faster than one for each.
             rustix::fs::syncfs(&self.top).map_err(fail)?;

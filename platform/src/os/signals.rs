@@ -110,6 +110,14 @@ impl Signals {
         })
     }
 
+    /// HUP stays blocked, and is not read any more.
+    pub(crate) fn ignore_hangups(&self) {
+        let mask: SigSet = [Signal::SIGINT, Signal::SIGTERM].into_iter().collect();
+        if let Some(descriptor) = &self.descriptor {
+            let _cannot_fail_for_a_valid_descriptor = descriptor.set_mask(&mask);
+        }
+    }
+
     /// From now on calls a function once a second while this process waits for something.
     pub(crate) fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
         let last = Cell::new(Instant::now());

@@ -59,6 +59,11 @@ impl Family {
         })
     }
 
+    /// The process group of the leader.
+    pub(super) fn group(&self) -> i32 {
+        self.leader.as_raw()
+    }
+
     /// Readable once the leader has ended; `None` before Linux 5.3.
     pub(super) fn descriptor(&self) -> Option<OwnedFd> {
         let leader = rustix::process::Pid::from_raw(self.leader.as_raw())?;

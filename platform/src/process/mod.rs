@@ -29,6 +29,9 @@ mod start;
 mod tail;
 mod watch;
 
+/// The file that shows the host name of the kernel.
+pub(crate) const HOST_NAME: &str = "/proc/sys/kernel/hostname";
+
 impl Processes for Linux {
     fn find(&self, program: &str) -> Option<String> {
         find(program, None)
@@ -40,11 +43,11 @@ impl Processes for Linux {
 
     fn run(&mut self, command: &Command) -> Result<Output> {
         self.runs += 1;
-        self.execute(command, command.timeout)
+        self.execute(command, command.timeout.or(self.command_limit))
     }
 
     fn set_hostname(&mut self, name: &str) -> bool {
-        nix::unistd::sethostname(name).is_ok()
+        self.save(HOST_NAME).is_ok() && nix::unistd::sethostname(name).is_ok()
     }
 
     fn is_offline(&self) -> bool {
@@ -93,11 +96,14 @@ impl Linux {
         // Only package managers must not be interrupted.
         let _name_servers = command.uninterruptible.then(Cover::put);
         let started = start::start(&program, command)?;
+        self.report_command(Some((started.family.group(), command.uninterruptible)));
         // Any command may have added a user.
         self.accounts.doubt();
         let watch = Watch::new(started, command, &self.signals, self.lines.as_deref())
             .within(limit, self.last_step);
-        let (end, output) = watch.follow(&mut self.scratch.borrow_mut())?;
+        let ended = watch.follow(&mut self.scratch.borrow_mut());
+        self.report_command(None);
+        let (end, output) = ended?;
         match end {
             End::Exit(status) => finished(shown, status, output),
             End::TimedOut(limit) => {

@@ -91,7 +91,7 @@ fn is_writable(directory: &str) -> bool {
 
 /// Whether a path is in RAM, or leads into `/tmp`, which can also be a compressed RAM disk.
 /// `None` if the path cannot be examined.
-fn is_lost_at_boot(path: &str) -> Option<bool> {
+pub(crate) fn is_lost_at_boot(path: &str) -> Option<bool> {
     let real = nearest_existing(path)?;
     let magic = statfs(&real).ok()?.filesystem_type().0 as u64 & 0xffff_ffff;
     // An image may be built in RAM.

@@ -25,6 +25,7 @@ pub mod tables;
 mod types;
 
 pub use mode::Mode;
+pub(crate) use types::bytes;
 pub use types::{LocalPath, Path, RawText, Size, TextValue, Time};
 
 /// The description of a property.

@@ -12,7 +12,7 @@ use crate::text::secret::{REDACTED, hide_credentials};
 use crate::text::{diff, hex};
 
 /// The largest file that is compared line by line.
-const LARGEST: u64 = 1 << 20;
+pub(crate) const LARGEST: u64 = 1 << 20;
 
 /// How many paths of each kind are listed.
 const LISTED: usize = 20;

@@ -12,15 +12,18 @@ use super::real_path;
 use super::text_file::TextFile;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
+use crate::resource::undo::Step;
 use crate::resource::{Difference, Known};
 use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
-use crate::value::{NameMap, Text};
+use crate::value::{Map, NameMap, Text};
 
 mod rules;
 mod table;
+mod undo;
 
 pub(crate) use rules::Rules;
 use table::Table;
+pub(crate) use undo::Lines;
 
 /// What is to be done with a user or a group.
 #[derive(Debug)]
@@ -104,6 +107,15 @@ impl Tables {
             } else {
                 Attributes::of_mode(mode)
             };
+            if let Some(journal) = host.journal().filter(|_| exists)
+                && let (Some(old), Some(new)) = (old.table(file), self.table(file))
+            {
+                let step = Step::Accounts(Lines::between(file, old, new));
+                let mut entry = Map::new();
+                entry.insert("step", step.to_value());
+                journal.add(&entry.into(), true)?;
+                journal.pass_over(&path);
+            }
             host.write(&path, Content::Bytes(&self.text(file)), &attributes)?;
         }
         Ok(())

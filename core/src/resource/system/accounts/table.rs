@@ -33,6 +33,15 @@ impl Table {
         bytes
     }
 
+    pub(super) fn lines(&self) -> &[Vec<u8>] {
+        &self.lines
+    }
+
+    pub(super) fn lines_mut(&mut self) -> &mut Vec<Vec<u8>> {
+        self.indices.clear();
+        &mut self.lines
+    }
+
     /// The entries with the numbers of their lines.
     pub(super) fn entries(&self) -> impl Iterator<Item = (usize, Entry<'_>)> {
         (0..self.lines.len()).filter_map(|at| Some((at, self.entry(at)?)))

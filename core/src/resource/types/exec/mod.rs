@@ -17,19 +17,21 @@ use crate::resource::property::{
 };
 use crate::resource::system::command::{TAIL, environment_of, said};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Occasion, Offer, Provider, Resource, member,
+    Common, Context, Deltas, Details, Done, Occasion, Offer, Provider, Resource, Undo, member,
 };
 use crate::text::path;
 use crate::value::{Text, Value};
 
 mod read;
 mod shell;
+mod undo;
 
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
 pub use crate::resource::system::command::environment;
 pub use crate::resource::system::words;
 pub use shell::{SHELLS, Shell};
+pub(crate) use undo::Stored;
 
 properties! {
     /// Runs a command.
@@ -83,6 +85,9 @@ properties! {
         refreshonly: bool = false,
         /// show the output while the command runs
         logoutput: bool = false,
+        /// the command that takes this one back in `ccm undo`. It must be safe to run twice; "true"
+        /// if nothing is to be done. Without it, a refresh runs again, and any other command stays
+        undo: Option<T>,
     }
 }
 
@@ -150,6 +155,16 @@ impl Resource for Exec {
         foresee(self, &cx.common.name, *action, *cx.provider, host)
     }
 
+    fn undo(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &State,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Result<Undo> {
+        undo::plan(self, &cx.common.name, *action, *cx.provider, host)
+    }
+
     fn verify(&self, _: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
         verify(self, done, host)
     }
@@ -193,6 +208,25 @@ impl Resource for Exec {
             member("unless_satisfied", satisfied(seen.unless == Some(true))),
         ];
         Details::Beside(fields.into_iter().flatten().collect())
+    }
+}
+
+impl Exec {
+    /// The exit codes that count as success.
+    fn allowed(&self) -> &[i32] {
+        if self.returns.is_empty() {
+            &[0]
+        } else {
+            &self.returns
+        }
+    }
+
+    /// The exit code by which the command says that it has changed nothing.
+    fn unchanged_code(&self) -> Option<i32> {
+        match self.unchanged_if {
+            Some(Unchanged::Code(code)) => Some(code),
+            Some(Unchanged::Output(_)) | None => None,
+        }
     }
 }
 
@@ -312,17 +346,13 @@ fn carry_out(
         command.keep = SEARCHED;
     }
     let output = host.run(&command)?;
-    let allowed: &[i32] = if wanted.returns.is_empty() {
-        &[0]
-    } else {
-        &wanted.returns
-    };
+    let allowed = wanted.allowed();
     let had_no_effect = wanted
         .unchanged_if
         .as_ref()
         .is_some_and(|unchanged| unchanged.fits(&output));
-    let is_code = matches!(wanted.unchanged_if, Some(Unchanged::Code(_)));
-    let is_accepted = allowed.contains(&output.code) || had_no_effect && is_code;
+    let is_accepted =
+        allowed.contains(&output.code) || wanted.unchanged_code() == Some(output.code);
     let for_shell = shell_operator(line, &command);
     if !is_accepted {
         let fault = bad_exit(&output, allowed);

@@ -80,6 +80,11 @@ impl Directory<Text> {
         }
     }
 
+    /// The folder of a manifest that came in a tarball or bundle.
+    pub(super) fn unpacked_folder(&self) -> Option<&str> {
+        self.is_unpacked.then_some(&self.folder)
+    }
+
     /// Whether the directory or the program is a relative path that exists only in the folder.
     fn needs_folder(&self, line: &str, host: &dyn Host) -> bool {
         let first = line

@@ -13,20 +13,24 @@ use crate::host::{FileKind, Host};
 use crate::text::{hex, path};
 
 /// Copies a file, and returns the path of the copy; `None` if the path is not a regular file.
-pub(super) fn keep(file: &str, host: &mut dyn Host) -> Result<Option<String>> {
+pub(crate) fn keep(file: &str, host: &mut dyn Host) -> Result<Option<String>> {
     if host
         .stat(file)?
         .is_none_or(|it| it.kind != FileKind::Regular)
     {
         return Ok(None);
     }
+    keep_content(&host.read_unfollowed(file, MAX_BYTES)?, host).map(Some)
+}
+
+/// Stores content, and returns the path of the copy.
+pub(crate) fn keep_content(content: &[u8], host: &mut dyn Host) -> Result<String> {
     let state = host.volatile_directory();
     let state = state.ok_or_else(|| Error::invalid("neither HOME nor XDG_STATE_HOME is set"))?;
-    let content = host.read_unfollowed(file, MAX_BYTES)?;
-    let copy = path::join(&[&state, "backups", &hex(&Sha256::digest(&content))]);
-    host.write_state(&copy, &content)?;
+    let copy = path::join(&[&state, "backups", &hex(&Sha256::digest(content))]);
+    host.write_state(&copy, content)?;
     remove_oldest(&copy, host)?;
-    Ok(Some(copy))
+    Ok(copy)
 }
 
 /// Removes copies until the rest is within the limits.

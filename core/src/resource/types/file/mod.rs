@@ -30,7 +30,7 @@ use crate::text::path;
 use crate::value::{Map, Text};
 
 mod act;
-mod backup;
+pub(crate) mod backup;
 mod block;
 mod delta;
 mod ini;

@@ -13,6 +13,7 @@ use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{command, entries, next_boot};
+use crate::resource::undo::{Step, Undo};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
 };
@@ -107,6 +108,11 @@ impl Resource for Module {
             return Err(Error::invalid(text));
         }
         Ok(())
+    }
+
+    fn undo(&self, cx: &Context<'_, Self>, _: &State, to: &State, _: &dyn Host) -> Result<Undo> {
+        let step = || Undo::by(Step::Module((*cx.common.name).into(), to.is_loaded));
+        Ok(to.live.then(step).unwrap_or_default())
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {

@@ -15,7 +15,7 @@ use crate::value::NameMap;
 
 const MOUNTS: &str = "/proc/self/mounts";
 /// Options that the kernel lists for every file system, with their opposites.
-const FLAGS: [(&str, &str); 4] = [
+pub(super) const FLAGS: [(&str, &str); 4] = [
     ("ro", "rw"),
     ("noexec", "exec"),
     ("nosuid", "suid"),

@@ -18,7 +18,7 @@ use crate::resource::system::layout::Settings;
 use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Undo, member,
 };
 use crate::text::mount_table::Entry;
 use crate::value::Text;
@@ -27,6 +27,9 @@ mod fstab;
 mod live;
 mod openwrt;
 mod options;
+mod undo;
+
+pub(crate) use undo::Before;
 
 use fstab::Fstab;
 
@@ -188,6 +191,16 @@ impl Resource for Mount {
             }
         }
         Ok(done)
+    }
+
+    fn undo(&self, cx: &Context<'_, Self>, _: &State, to: &State, host: &dyn Host) -> Result<Undo> {
+        let Some(change) = to.live else {
+            return Ok(Undo::default());
+        };
+        let point = live::mount_point(&cx.common.name, cx.known, host)?;
+        let now = live::mounted_at(&point, cx.known, host)?;
+        let entries = (self.boot(cx, host)?.old, &self.entry(&cx.common.name));
+        Ok(undo::plan(change, point, entries, now))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {

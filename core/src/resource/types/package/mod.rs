@@ -19,7 +19,9 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Ready, Resource};
+use crate::resource::{
+    Common, Context, Deltas, Details, Done, Offer, Provider, Ready, Resource, Undo,
+};
 use crate::value::Text;
 
 mod action;
@@ -171,6 +173,10 @@ impl Resource for Package {
         guard::foresee(&seen.dependants, cx.into(), host)
     }
 
+    fn undo(&self, _: &Context<'_, Self>, _: &State, _: &Action, _: &dyn Host) -> Result<Undo> {
+        Ok(irreversible())
+    }
+
     fn ahead(
         all: &[Ready],
         known: &crate::resource::Known,
@@ -271,4 +277,9 @@ impl Package {
         }
         Ok(done)
     }
+}
+
+/// The old version may be gone, and a removal takes other packages along.
+pub(crate) fn irreversible() -> Undo {
+    Undo::impossible("packages are not taken back")
 }

@@ -7,7 +7,7 @@
 //! `inits` has the init systems, in the terms of `init`. `unit` asks and changes one service, `all`
 //! asks about all of them at once. `script`, `process`, `mark` and `own` read files that answer what
 //! no command does, or what a command would take long for. `links` enables services of a system
-//! that is not running.
+//! that is not running. `undo` takes a change back, and `hook` has the boot do that.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -19,12 +19,14 @@ use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
+use crate::resource::undo::{Step, Undo};
 use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Resource};
 use crate::value::Text;
 
 mod action;
 mod all;
 mod delta;
+mod hook;
 mod init;
 mod inits;
 pub(crate) mod later;
@@ -34,13 +36,16 @@ mod own;
 mod process;
 mod script;
 mod state;
+mod undo;
 mod unit;
 
 pub use action::Action;
 pub use all::Known;
+pub use hook::Hook;
 pub use init::Init;
 pub use inits::INITS;
 pub use state::State;
+pub(crate) use undo::{Before, load_units};
 
 use action::{Boot, Verb};
 use init::Answer;
@@ -184,6 +189,17 @@ impl Resource for Service {
         host: &mut dyn Host,
     ) -> Result<Done> {
         action::carry_out(self, cx, *action, host)
+    }
+
+    fn undo(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        action: &Action,
+        _: &dyn Host,
+    ) -> Result<Undo> {
+        let before = Before::of(self, &cx.common.name, seen, *action);
+        Ok(Undo::by(Step::Service(before)))
     }
 
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {

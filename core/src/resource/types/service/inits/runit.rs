@@ -178,7 +178,7 @@ pub(in crate::resource::types::service) fn is_enabled(
 }
 
 /// The path of the link that makes runit watch the service.
-fn link(unit: &Unit, host: &dyn Host) -> Result<String> {
+pub(in crate::resource::types::service) fn link(unit: &Unit, host: &dyn Host) -> Result<String> {
     for folder in WATCHED {
         if host.stat_target(folder)?.is_some() {
             return Ok(format!("{folder}/{}", unit.name));

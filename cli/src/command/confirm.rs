@@ -1,0 +1,92 @@
+//! `ccm confirm`: keeps the changes of a trial.
+
+use argh::{ArgsInfo, FromArgs};
+use ccm_core::{Error, Result};
+use ccm_platform::journal::{Run, State};
+use ccm_platform::{Linux, environment};
+
+use crate::console::logger::{Console, Format};
+use crate::exit;
+use crate::run::lock;
+use crate::run::options::Options;
+use crate::run::undo::record::Record;
+use crate::run::undo::{self, Memo};
+
+/// Keeps the changes of a run with --confirm-within. Call it from a new login.
+#[derive(FromArgs, ArgsInfo)]
+#[argh(subcommand, name = "confirm")]
+pub(crate) struct Confirm {
+    /// accept the ssh connection that has made the change
+    #[argh(switch)]
+    force: bool,
+}
+
+impl Confirm {
+    pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        console.choose(Some(Format::Report));
+        let text = match undo::open_trial() {
+            Some(run) => {
+                self.require_new_login(run)?;
+                undo::confirm(run.number, console)?;
+                outcome(console)?
+            }
+            None if Memo::read() == Some(Memo::Unchanged) => {
+                "The trial has changed nothing.\n".into()
+            }
+            None if Memo::read() == Some(Memo::Begun) => {
+                return Err(Error::invalid(
+                    "the latest trial still runs, was refused or has failed",
+                ));
+            }
+            None => outcome(console)?,
+        };
+        console.out.text(&text);
+        Ok(exit::SUCCESS)
+    }
+
+    /// An open connection goes on working with a broken sshd or firewall.
+    fn require_new_login(&self, run: Run) -> Result<()> {
+        let record = Record::read(run)?;
+        let own = environment::SSH_CONNECTION.value();
+        if self.force || own.as_deref() != Some(record.header("connection")) {
+            return Ok(());
+        }
+        Err(Error::invalid(
+            "this ssh connection has made the change, and does not prove that a login works: \
+             confirm over a new one (`ssh -S none`), or use --force",
+        ))
+    }
+}
+
+/// Says that the latest trial is kept.
+///
+/// # Errors
+/// When it is not.
+fn outcome(console: &Console) -> Result<String> {
+    let mut runs = Run::all()?.into_iter().rev();
+    let is_trial = |record: &Record| record.trial().is_some();
+    let Some(mut record) = runs.find_map(|run| Record::read(run).ok().filter(is_trial)) else {
+        return Err(Error::invalid("there is no trial to confirm"));
+    };
+    let number = record.run.number;
+    if record.run.state == State::Running && record.run.is_claimed() {
+        return Err(Error::invalid(format!(
+            "run {number} has not ended: confirm it after that"
+        )));
+    }
+    // Its watcher may be gone, and then nobody else undoes it before the next run.
+    if record.run.state.is_open() {
+        let mut host = Linux::new();
+        host.watch_signals()?;
+        let _lock = lock::take(&Options::default(), &host, console)?;
+        undo::settle(console)?;
+        record = Record::read(Run::find(number).unwrap_or(record.run))?;
+    }
+    match record.run.state {
+        State::Kept => Ok(format!("Run {number} is kept.\n")),
+        _ => Err(Error::invalid(format!(
+            "run {number} was undone: {}",
+            record.reason()
+        ))),
+    }
+}

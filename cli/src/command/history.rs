@@ -1,0 +1,118 @@
+//! `ccm history`: lists the runs that have a journal. It never shows the content of a file.
+
+use argh::{ArgsInfo, FromArgs};
+use ccm_core::engine::undo::texts;
+use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
+use ccm_platform::journal::Run;
+
+use crate::console::logger::Console;
+use crate::console::problem;
+use crate::exit;
+use crate::run::undo::record::Record;
+
+/// Lists the runs that have a journal, or what one of them has changed.
+#[derive(FromArgs, ArgsInfo)]
+#[argh(subcommand, name = "history")]
+pub(crate) struct History {
+    /// print JSON
+    #[argh(switch)]
+    json: bool,
+    /// look at the system that is mounted at DIR, not the running one
+    #[argh(option, arg_name = "DIR")]
+    pub(super) root: Option<String>,
+    /// the number of a run
+    #[argh(positional)]
+    run: Option<u64>,
+}
+
+impl History {
+    pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        let runs = Run::all()?;
+        let (mut text, mut values) = (String::new(), Vec::new());
+        let mut code = exit::SUCCESS;
+        let is_asked = |run: &&Run| self.run.is_none_or(|number| number == run.number);
+        for run in runs.iter().filter(is_asked) {
+            match Record::read(*run) {
+                Ok(record) if self.json => values.push(to_value(&record, self.run.is_some())),
+                Ok(record) => text += &to_text(&record, self.run.is_some()),
+                Err(error) => code = problem::show(console, &error),
+            }
+        }
+        match self.run {
+            Some(number) if !runs.iter().any(|run| run.number == number) => {
+                return Err(Error::invalid(format!("run {number} has no journal")));
+            }
+            None if runs.is_empty() => text += "No run has a journal.\n",
+            None => text.insert_str(0, "RUN  TIME                  STATE    MANIFEST\n"),
+            Some(_) => {}
+        }
+        if self.json {
+            let value = match self.run {
+                Some(_) => values.pop().unwrap_or_default(),
+                None => values.into(),
+            };
+            text = json::to_string(&value, JsonStyle::PRETTY)? + "\n";
+            console.out.text(&text);
+        } else {
+            problem::print(console, &text);
+        }
+        Ok(code)
+    }
+}
+
+fn to_text(record: &Record, has_details: bool) -> String {
+    let (number, state) = (record.run.number, record.run.state.name());
+    let (time, manifest) = (record.header("time"), record.header("manifest"));
+    let mut text = format!("{number:<4} {time}  {state:8} {manifest}\n");
+    let (reason, failures) = (record.reason(), record.failures());
+    if !reason.is_empty() {
+        let extent = if failures.is_empty() { "" } else { " in part" };
+        text += &format!("     undone{extent}: {reason}\n");
+    }
+    if !has_details {
+        return text;
+    }
+    for failure in &failures {
+        text += &format!("     {failure}\n");
+    }
+    for change in &record.changes.all {
+        text += &change.resource;
+        if let Some(reason) = &change.irreversible {
+            text += &format!("  cannot be undone: {reason}");
+        }
+        text.push('\n');
+        for (path, _) in &change.paths {
+            text += &format!("  {}\n", path.replace('\n', "\\n"));
+        }
+    }
+    text
+}
+
+fn to_value(record: &Record, has_details: bool) -> Value {
+    let mut map = Map::new();
+    map.insert("run", record.run.number);
+    map.insert("state", record.run.state.name());
+    map.insert("trial", record.trial().is_some());
+    for key in ["time", "manifest"] {
+        map.insert(key, record.header(key));
+    }
+    map.insert("reason", record.reason());
+    map.insert("failures", texts(&record.failures()));
+    if has_details {
+        let mut resources = Vec::new();
+        for change in &record.changes.all {
+            let mut resource = Map::new();
+            resource.insert("resource", change.resource.as_str());
+            let paths = change.paths.iter().map(|(path, _)| path.as_str().into());
+            resource.insert("paths", Value::list(paths.collect()));
+            if let Some(reason) = &change.irreversible {
+                resource.insert("irreversible", reason.as_str());
+            }
+            resources.push(resource.into());
+        }
+        map.insert("resources", Value::list(resources));
+    }
+    map.into()
+}

@@ -1,0 +1,148 @@
+//! `ccm undo`: takes the latest run back.
+
+use argh::{ArgsInfo, FromArgs};
+use ccm_core::engine::undo::{self, Stored};
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+use ccm_platform::journal::{Run, State};
+
+use crate::console::logger::{Console, Format};
+use crate::console::problem;
+use crate::exit;
+use crate::run::lock;
+use crate::run::options::Options;
+use crate::run::undo::back::{self, Occasion};
+use crate::run::undo::record::Record;
+use crate::run::undo::reject;
+
+/// Takes back the latest run that has a journal; when called again, the one before.
+#[derive(FromArgs, ArgsInfo)]
+#[argh(subcommand, name = "undo")]
+#[allow(clippy::struct_excessive_bools, reason = "flags of a command line")]
+pub(crate) struct Undo {
+    /// change nothing, report what would be taken back
+    #[argh(switch)]
+    noop: bool,
+    /// show how files change, also with --noop
+    #[argh(switch)]
+    diff: bool,
+    /// also replace files that have changed since the run; they are kept in the backups
+    #[argh(switch)]
+    force: bool,
+    /// how long to wait for another run to end (default: 60s)
+    #[argh(option, arg_name = "DURATION")]
+    lock_timeout: Option<String>,
+    /// work on the system that is mounted at DIR, not on the running one
+    #[argh(option, arg_name = "DIR")]
+    pub(super) root: Option<String>,
+    /// for the init system: undo a trial that a reboot has ended
+    #[argh(switch)]
+    boot: bool,
+    /// for ccm itself: wait for the confirmation of this run
+    #[argh(option, arg_name = "RUN")]
+    watch: Option<u64>,
+}
+
+/// The exit code if something is not as before.
+const INCOMPLETE: u8 = 4;
+/// How many changed files a refusal names.
+const NAMED: usize = 20;
+
+impl Undo {
+    pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        console.choose(Some(Format::Report));
+        let mut host = Linux::new();
+        host.watch_signals()?;
+        if self.boot && (self.noop || self.root.is_some()) {
+            return Err(Error::invalid(
+                "--boot cannot be used with --noop or --root",
+            ));
+        }
+        match (self.watch, self.boot) {
+            (Some(number), _) => back::watch(number, self.boot, &host, console)?,
+            (None, true) => back::at_boot(console)?,
+            (None, false) => return self.undo_latest(&host, console),
+        }
+        Ok(exit::SUCCESS)
+    }
+
+    fn undo_latest(self, host: &Linux, console: &Console) -> Result<u8> {
+        let options = Options {
+            noop: self.noop,
+            lock_timeout: self.lock_timeout,
+            ..Options::default()
+        };
+        let _lock = lock::take(&options, host, console)?;
+        let mut runs = Run::all()?.into_iter().rev();
+        let Some(run) = runs.find(|run| run.state != State::Undone) else {
+            let hint = "only runs with --undoable keep a journal";
+            return Err(Error::invalid("there is no run to undo").with_hint(hint));
+        };
+        let number = run.number;
+        if run.state == State::Running && run.is_claimed() {
+            return Err(Error::invalid(format!("run {number} has not ended")));
+        }
+        let record = Record::read(run)?;
+        if !self.force && run.state != State::Undoing {
+            refuse_if_changed(&record)?;
+        }
+        show(&record, self.noop, self.diff, host, console);
+        if self.noop {
+            return Ok(exit::SUCCESS);
+        }
+        // The watcher may have decided the same, or the trial may have been confirmed.
+        while let Some(run) = Run::find(number).filter(|run| run.state != State::Undone)
+            && !reject(run, "`ccm undo` was called")?
+        {}
+        let is_complete = back::take_back(number, Occasion::Later, console)?;
+        Ok(if is_complete {
+            exit::SUCCESS
+        } else {
+            INCOMPLETE
+        })
+    }
+}
+
+fn refuse_if_changed(record: &Record) -> Result<()> {
+    let changed = record.contents.changed_since(false);
+    if changed.is_empty() {
+        return Ok(());
+    }
+    let number = record.run.number;
+    let mut text = format!("nothing was undone, because these have changed since run {number}:\n");
+    for path in changed.iter().take(NAMED) {
+        text += &format!("  {path}\n");
+    }
+    if changed.len() > NAMED {
+        text += &format!("  and {} more\n", changed.len() - NAMED);
+    }
+    Err(Error::invalid(
+        text + "--force undoes the run, and keeps such files in the backups.",
+    ))
+}
+
+/// Lists the steps, from the last resource to the first.
+fn show(record: &Record, noop: bool, diff: bool, host: &Linux, console: &Console) {
+    let verb = if noop { "Would undo" } else { "Undoing" };
+    let (number, manifest) = (record.run.number, record.header("manifest"));
+    problem::print(console, &format!("{verb} run {number} of {manifest}:\n"));
+    for change in record.changes.all.iter().rev() {
+        let action = match (&change.irreversible, change.action()) {
+            (Some(reason), _) => format!("stays: {reason}"),
+            (None, Some(action)) => action.into(),
+            (None, None) if change.paths.is_empty() => continue,
+            (None, None) => "restore its files".into(),
+        };
+        problem::print(console, &format!("  {}  {action}\n", change.resource));
+        let saved = change.paths.iter().filter(|_| diff);
+        for at in saved.filter_map(|(_, at)| *at) {
+            if let Some(entry) = record.contents.entries().get(at)
+                && !record.contents.is_as_before(at)
+            {
+                let content = |limit| record.contents.content(at, limit);
+                console.diff(&undo::difference(Stored::new(entry), &content, host));
+            }
+        }
+    }
+    console.out.flush();
+}

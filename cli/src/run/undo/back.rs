@@ -1,0 +1,205 @@
+//! Takes a run back: for the user, the watcher, a failure and the boot.
+//!
+//! An undo has a handle to the machine of its own, which no signal stops. Half an undo is worse than
+//! either state.
+
+use std::time::Duration;
+
+use ccm_core::engine::undo;
+use ccm_core::host::Clock;
+use ccm_core::{Error, Result};
+use ccm_platform::journal::{Run, State};
+use ccm_platform::watcher::{Verdict, Watcher};
+use ccm_platform::{Linux, lock};
+
+use super::record::Record;
+use super::{reject, remove_hook};
+use crate::console::logger::{Console, Level, shown};
+use crate::console::problem;
+
+/// Why a trial without a watcher is undone.
+pub(super) const LOST: &str = "it was not confirmed before a reboot, or has lost its watcher";
+
+/// The time limit of a command that has none of its own.
+const STEP_LIMIT: Duration = Duration::from_secs(120);
+/// How long after the hook of the boot the services are restarted. Within the hook that would hang.
+const BOOT_DELAY: Duration = Duration::from_secs(20);
+/// How long the watcher waits for the run lock. Runs that find its trial end at once.
+const LOCK_PATIENCE: Duration = Duration::from_secs(5);
+/// The largest file that goes into the backups.
+const LARGEST_BACKUP: u64 = 16 << 20;
+
+/// When a run is undone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Occasion {
+    /// At its end, so that nobody else has changed its files.
+    AtOnce,
+    Later,
+    /// After the hook of the boot.
+    AfterBoot,
+}
+
+/// Undoes a run for which that was decided. Returns whether everything is as before.
+pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> Result<bool> {
+    let gone = || Error::invalid(format!("the journal of run {number} is gone"));
+    let _claim = Run::find(number).ok_or_else(gone)?.claim();
+    let mut run = Run::find(number).ok_or_else(gone)?;
+    let failures = match Record::read(run) {
+        // Another process was faster.
+        record if run.state != State::Undoing => record?.failures(),
+        Ok(record) => carry_out(&record, occasion, console)?,
+        // It must not block all later runs.
+        Err(error) => {
+            run.turn(State::Undone)?;
+            vec![error.to_string()]
+        }
+    };
+    for failure in &failures {
+        console.diagnose(Level::Error, failure, &[]);
+    }
+    let record = Run::find(number).and_then(|run| Record::read(run).ok());
+    let reason = record.map(|it| it.reason()).filter(|it| !it.is_empty());
+    let reason = reason.map(|it| format!(": {it}")).unwrap_or_default();
+    let extent = if failures.is_empty() { "" } else { " in part" };
+    console.user(
+        Level::Warn,
+        &format!("Run {number} is undone{extent}{reason}."),
+        &[],
+    );
+    Ok(failures.is_empty())
+}
+
+/// Takes all steps, and returns what is not as before.
+fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<Vec<String>> {
+    let has_rebooted = occasion == Occasion::AfterBoot || record.has_rebooted();
+    let (mut files, mut host) = prepare(record, occasion, console);
+    let mut has_lost = false;
+    let mut restore = |at| match record.contents.restore(at, has_rebooted, &mut files) {
+        Ok(warning) => {
+            warning.inspect(|text| console.diagnose(Level::Warn, text, &[]));
+            Ok(())
+        }
+        Err(error) => {
+            let content = record.contents.content(at, LARGEST_BACKUP);
+            let copy = content.and_then(|it| undo::back_up_content(&it, &mut files).ok());
+            has_lost |= copy.is_none();
+            Err(match copy {
+                Some(copy) => error.with_hint(&format!("its old content is in {copy}")),
+                None => error,
+            })
+        }
+    };
+    let errors = record.changes.undo(&mut restore, &mut host);
+    let mut failures: Vec<String> = errors
+        .iter()
+        .map(|it| console.private.message(it))
+        .collect();
+    if record.contents.is_damaged() {
+        failures
+            .push("a part of the journal is damaged, and what it had saved stays changed".into());
+    }
+    let mut run = record.run;
+    run.turn(State::Undone)?;
+    remove_hook(console);
+    let mut outline = record.outline(&failures);
+    // The journal may have the only copy of a file.
+    let written = match outline.pop_if(|_| has_lost) {
+        Some(failures) => run.note(&failures),
+        None => run.replace(&outline),
+    };
+    if let Err(error) = written {
+        problem::warn(console, &error);
+    }
+    Ok(failures)
+}
+
+/// Keeps the files that others have changed since the run. Returns two handles to the machine.
+fn prepare(record: &Record, occasion: Occasion, console: &Console) -> (Linux, Linux) {
+    let mut files = Linux::new();
+    if let Err(error) = files.recover() {
+        problem::warn(console, &error);
+    }
+    // A killed run has not said what it has left. The watcher of a trial follows at once.
+    let may_be_old = occasion == Occasion::Later && record.trial().is_none();
+    for path in record.contents.changed_since(may_be_old) {
+        let text = match undo::back_up(path, &mut files) {
+            Ok(None) => continue,
+            Ok(Some(copy)) => {
+                format!("{path} may have changed since the run: it is kept as {copy}")
+            }
+            Err(error) => {
+                format!("{path} may have changed since the run, and is not kept: {error}")
+            }
+        };
+        console.diagnose(Level::Warn, &text, &[]);
+    }
+    (files, Linux::new().with_command_limit(STEP_LIMIT))
+}
+
+/// The work of `ccm undo --boot`: restores the files of a trial that a reboot has ended, and leaves
+/// the other steps to a new watcher.
+pub(crate) fn at_boot(console: &Console) -> Result<()> {
+    // runit starts a service as soon as it is added.
+    if Watcher::runs() {
+        return Ok(());
+    }
+    let open = Run::all()?.pop().filter(|run| run.state.is_open());
+    let record = open.map(Record::read).transpose()?;
+    let Some(record) = record.filter(|it| it.trial().is_some()) else {
+        remove_hook(console);
+        return Ok(());
+    };
+    let (claim, number) = (record.run.claim(), record.run.number);
+    if Run::find(number) != Some(record.run) || !reject(record.run, LOST)? {
+        return Ok(());
+    }
+    let (mut files, mut host) = prepare(&record, Occasion::AfterBoot, console);
+    let mut restore = |at| record.contents.restore(at, true, &mut files).map(drop);
+    record.changes.undo_files(&mut restore, &mut host);
+    drop(claim);
+    let arguments = ["undo", "--boot", "--watch", &number.to_string()];
+    if let Err(error) = Watcher::start(&arguments, false, &mut host) {
+        return Err(error.doing("the files are back, and the next run of ccm does the rest"));
+    }
+    let text = format!("The files of run {number} are back: {LOST}.");
+    console.user(Level::Warn, &text, &[]);
+    Ok(())
+}
+
+/// The work of the watcher.
+pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Console) -> Result<()> {
+    let record = Run::find(number).map(Record::read).transpose()?;
+    let Some(time) = record.and_then(|it| it.trial()) else {
+        return Err(Error::invalid(format!("run {number} is not a trial")));
+    };
+    let watcher = Watcher::begin()?;
+    let began = host.monotonic();
+    let is_undoing = || Run::find(number).is_some_and(|run| run.state == State::Undoing);
+    while is_at_boot && host.monotonic() < began + BOOT_DELAY && is_undoing() && !is_stopped(host) {
+        host.sleep(Duration::from_millis(200));
+    }
+    while !is_undoing() {
+        let reason = match watcher.follow(number, time, host) {
+            Verdict::Expired => format!("it was not confirmed within {}", shown(time)),
+            Verdict::Killed => "it was killed".into(),
+            Verdict::Stopped => "its watcher was stopped".into(),
+            Verdict::Undoing => break,
+            _ => return Ok(()),
+        };
+        if let Some(run) = Run::find(number).filter(|run| run.state.is_open()) {
+            reject(run, &reason)?;
+        }
+    }
+    let directory = lock::run_directory();
+    let _lock = lock::acquire(&Linux::new(), directory.as_deref(), LOCK_PATIENCE);
+    let occasion = if is_at_boot {
+        Occasion::AfterBoot
+    } else {
+        Occasion::Later
+    };
+    take_back(number, occasion, console).map(drop)
+}
+
+fn is_stopped(host: &Linux) -> bool {
+    ccm_core::host::Processes::stop_requested(host).is_some()
+}

@@ -1,0 +1,76 @@
+//! Reads `undo.yaml` of the configuration directories.
+
+use ccm_core::engine::undo::size;
+use ccm_core::span::Source;
+use ccm_core::yaml;
+use ccm_core::{Error, Result};
+use ccm_platform::journal::Limits;
+use ccm_platform::trusted;
+
+/// The settings of undo.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Config {
+    /// Every run keeps a journal.
+    pub(super) always: bool,
+    pub(super) limits: Limits,
+}
+
+impl Config {
+    /// The keys of a user's file replace those of the system's.
+    pub(super) fn read() -> Result<Self> {
+        let mut config = Self::default();
+        for directory in trusted::directories() {
+            if let Some(text) = trusted::text(&directory, "undo.yaml", LARGEST)? {
+                config.add(&Source::new(format!("{directory}/undo.yaml"), text))?;
+            }
+        }
+        Ok(config)
+    }
+
+    fn add(&mut self, source: &Source) -> Result<()> {
+        let document = yaml::read(source, &yaml::Limits::default())?;
+        let root = document.root();
+        let Some(entries) = root.entries() else {
+            if root.to_value() == ccm_core::value::Value::Null {
+                return Ok(());
+            }
+            let text = "undo.yaml must be a map with always, max_runs and max_size";
+            return Err(Error::invalid(text).at(source.at(root.span)));
+        };
+        for entry in entries {
+            let text = entry.value.text().unwrap_or_default();
+            let (is_valid, expected) = match &*entry.key {
+                "always" => {
+                    let always = text.to_ascii_lowercase().parse();
+                    (always.map(|it| self.always = it).is_ok(), "true or false")
+                }
+                "max_runs" => {
+                    let runs = text.parse().ok().filter(|runs| *runs > 0);
+                    (
+                        runs.map(|it| self.limits.runs = it).is_some(),
+                        "a number from 1",
+                    )
+                }
+                "max_size" => {
+                    let bytes = size(text).filter(|bytes| *bytes > 0);
+                    (
+                        bytes.map(|it| self.limits.size = it).is_some(),
+                        "a size such as 512K or 16M",
+                    )
+                }
+                _ => (
+                    false,
+                    "left out: the keys are always, max_runs and max_size",
+                ),
+            };
+            if !is_valid {
+                let text = format!("{} must be {expected}", entry.key);
+                return Err(Error::invalid(text).at(source.at(entry.value.span)));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Maximum size of the file in bytes.
+const LARGEST: u64 = 64 << 10;

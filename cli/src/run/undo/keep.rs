@@ -1,0 +1,246 @@
+//! The part of a run: starts its journal, and decides at its end what becomes of the changes.
+
+use std::cell::RefCell;
+use std::time::Duration;
+
+use ccm_core::engine::undo::{Hook, Policy};
+use ccm_core::engine::{self, Event, Mode, Note, Observer, Plan, Session, Summary};
+use ccm_core::host::Processes;
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+use ccm_platform::journal::{Run, State};
+use ccm_platform::lock::RunLock;
+use ccm_platform::watcher::{self, Progress, Watcher};
+
+use super::back::{self, Occasion};
+use super::config::Config;
+use super::record::{self, Record};
+use super::{Memo, reject, remove_hook};
+use crate::console::logger::{Console, Level, shown};
+use crate::console::problem;
+use crate::run::Setup;
+use crate::run::load::Loader;
+
+/// What a run with a journal remembers for its end.
+#[derive(Clone, Copy)]
+pub(in crate::run) struct Keeping {
+    policy: Policy,
+    max_runs: usize,
+}
+
+/// The observer of the dry run before a trial.
+struct Silent;
+
+impl Observer for Silent {
+    fn event(&mut self, _: &Event, _: Option<&str>) {}
+    fn note(&mut self, _: &Note<'_>) {}
+}
+
+impl Setup<'_> {
+    /// Refuses flags that contradict each other.
+    pub(in crate::run) fn check_undo(&self) -> Result<()> {
+        let wish = self.options.undo;
+        let text = match wish.confirm_within {
+            None if wish.allow_irreversible => "--allow-irreversible needs --confirm-within",
+            None => return Ok(()),
+            Some(_) if self.host.is_offline() => {
+                "--root and --confirm-within cannot be used together"
+            }
+            Some(_) if !self.options.sync => {
+                "--no-sync and --confirm-within cannot be used together"
+            }
+            Some(_) => {
+                // The user can confirm from a new login.
+                self.host.ignore_hangups();
+                return Ok(());
+            }
+        };
+        Err(Error::invalid(text))
+    }
+
+    /// Prepares the journal, if the run is to have one. Call it under the run lock.
+    pub(in crate::run) fn begin_undo(
+        &mut self,
+        (plan, run): (&Plan, &engine::Run),
+        loader: &Loader,
+        session: &mut Session,
+        lock: Option<&RunLock>,
+    ) -> Result<()> {
+        let (wish, console) = (self.options.undo, self.console);
+        if !self.options.changes() {
+            wish.policy()
+                .into_iter()
+                .for_each(|it| session.keep_journal(it));
+            return Ok(());
+        }
+        if matches!(lock, Some(RunLock::Inherited)) {
+            let text = "a run that another run has started cannot be undone by itself";
+            return wish.policy().map_or(Ok(()), |_| Err(Error::invalid(text)));
+        }
+        super::settle(console)?;
+        let Config { always, limits } = Config::read()?;
+        let Some(policy) = wish.policy().or(always.then_some(Policy::Record)) else {
+            return Ok(());
+        };
+        session.keep_journal(policy);
+        let mut trial = None;
+        if let Some(time) = wish.confirm_within {
+            Memo::set(Some(Memo::Begun));
+            let hook = watcher::paths_for_boot()
+                .and_then(|(program, state)| Hook::choose(&program, &state, &self.host))
+                .map_err(|error| format!("a reboot would not undo the trial: {error}"));
+            if policy == Policy::Trial {
+                self.rehearse(plan, run, loader, session.rehearsal(), hook.as_ref().err())?;
+            }
+            trial = Some(Trial {
+                time,
+                hook,
+                is_risky: wish.allow_irreversible,
+                host: RefCell::new(self.host.companion()),
+                console: console.clone(),
+            });
+        }
+        let manifest = run.chain.first().filter(|it| !it.is_empty());
+        let header = record::header(manifest.map_or("ccm ensure", |it| it), wish.confirm_within);
+        let prepare = move |number| trial.as_ref().map(|it| it.start(number)).transpose();
+        self.host.keep_journal(header, limits, Box::new(prepare));
+        let max_runs = limits.runs;
+        self.keeping = Some(Keeping { policy, max_runs });
+        Ok(())
+    }
+
+    /// Refuses a trial if a dry run, with guards, finds changes that cannot be undone.
+    fn rehearse(
+        &mut self,
+        plan: &Plan,
+        run: &engine::Run,
+        loader: &Loader,
+        mut session: Session,
+        no_hook: Option<&String>,
+    ) -> Result<()> {
+        let mut run = run.clone();
+        run.mode = Mode {
+            noop: true,
+            noop_guards: true,
+            ..Mode::default()
+        };
+        self.console
+            .during("looking for changes that cannot be undone".into(), || {
+                self.take_turns(plan, &run, loader, &mut session, &mut Silent);
+            });
+        let mut list = session.irreversible().to_vec();
+        list.extend(no_hook.filter(|_| session.summary().changed > 0).cloned());
+        if list.is_empty() {
+            return Ok(());
+        }
+        Err(Error::invalid(format!(
+            "nothing was changed, because not everything could be undone:\n  {}\n\
+             Give commands an `undo`, apply these changes first, or use --allow-irreversible.",
+            list.join("\n  ")
+        )))
+    }
+
+    /// Keeps the changes, leaves them to the watcher, or undoes them. Call it under the run lock.
+    pub(in crate::run) fn end_undo(&mut self, summary: &Summary) {
+        let Some(keeping) = self.keeping.take() else {
+            return;
+        };
+        if let Err(error) = self
+            .decide(keeping, summary)
+            .and_then(|()| prune(keeping.max_runs))
+        {
+            problem::report(
+                self.console,
+                Level::Error,
+                &error.doing("ending the journal"),
+            );
+        }
+    }
+
+    fn decide(&mut self, Keeping { policy, .. }: Keeping, summary: &Summary) -> Result<()> {
+        let (writer, console) = (self.host.take_journal(), self.console);
+        let (time, stop) = (self.options.undo.confirm_within, self.host.stop_requested());
+        let has_failed = summary.exit_code(false, stop) != 0;
+        let run = writer.as_ref().and_then(|writer| writer.run());
+        let record = run.map(Record::read).transpose()?;
+        let Some(Record {
+            mut run, contents, ..
+        }) = record.filter(|it| !it.is_empty())
+        else {
+            if time.is_some() {
+                Memo::set(Some(if has_failed {
+                    Memo::Begun
+                } else {
+                    Memo::Unchanged
+                }));
+            }
+            return run.map_or(Ok(()), |run| run.remove().map(|()| remove_hook(console)));
+        };
+        let reason = match (time, stop) {
+            _ if policy == Policy::Record => None,
+            (Some(time), Some(_)) if writer.as_ref().is_some_and(|it| it.was_overdue()) => {
+                Some(format!("a resource took longer than {}", shown(time)))
+            }
+            (_, Some(_)) => Some("it was interrupted".into()),
+            _ if has_failed => Some("a resource has failed".into()),
+            (Some(_), _) if !Watcher::runs() => Some(back::LOST.into()),
+            _ => None,
+        };
+        if let Some(reason) = reason {
+            reject(run, &reason)?;
+            drop(writer);
+            self.undone = Some(run.number);
+            return back::take_back(run.number, Occasion::AtOnce, console).map(drop);
+        }
+        if let Err(error) = run.seal(&contents) {
+            problem::warn(
+                console,
+                &error.doing("an undo will not notice later changes"),
+            );
+        }
+        let Some(time) = time else {
+            return run.turn(State::Kept).map(drop);
+        };
+        run.turn(State::Trial)?;
+        self.trial = Some(run.number);
+        let (number, time) = (run.number, shown(time));
+        let text = format!("Run {number} is undone in {time}, unless `ccm confirm` keeps it.");
+        console.user(Level::Warn, &text, &[]);
+        Ok(())
+    }
+}
+
+/// Removes the oldest runs.
+fn prune(max_runs: usize) -> Result<()> {
+    let runs = Run::all()?.into_iter().rev();
+    runs.skip(max_runs).try_for_each(Run::remove)
+}
+
+/// What a trial needs before its first change.
+struct Trial {
+    time: Duration,
+    /// The hook for the next boot, or why there is none.
+    hook: std::result::Result<Hook, String>,
+    is_risky: bool,
+    /// A handle to the machine that saves nothing.
+    host: RefCell<Linux>,
+    console: Console,
+}
+
+impl Trial {
+    fn start(&self, number: u64) -> Result<Progress> {
+        let host = &mut *self.host.borrow_mut();
+        let progress = Progress::begin(self.time)?;
+        Watcher::start(&["undo", "--watch", &number.to_string()], true, host)?;
+        let hook = self.hook.as_ref().map_err(Error::invalid);
+        if let Err(error) = hook.and_then(|hook| hook.install(host)) {
+            remove_hook(&self.console);
+            if !self.is_risky {
+                return Err(error);
+            }
+            problem::warn(&self.console, &error);
+        }
+        Memo::set(None);
+        Ok(progress)
+    }
+}

@@ -1,0 +1,202 @@
+//! Runs that can be undone: their journal, trials, and the undo itself.
+//!
+//! A caller puts a [`Wish`] into its options. [`Setup`] then keeps a journal, and undoes the run
+//! before it returns if a resource fails or a signal arrives. After a good trial,
+//! [`Setup::trial`] has its number, and a watcher undoes it when its time is over, unless the
+//! caller uses [`confirm`] first. [`reject`] has the watcher undo it now, and [`outcome`] says how
+//! any trial stands. While [`open_trial`] finds one, runs that change something are refused.
+//!
+//! `keep` has the part of a run, `back` takes a run back, `record` reads what a journal says about
+//! its run, and `config` reads `undo.yaml`.
+//!
+//! [`Setup`]: super::Setup
+//! [`Setup::trial`]: super::Setup::trial
+
+pub(crate) mod back;
+mod config;
+mod keep;
+pub(crate) mod record;
+
+use std::time::Duration;
+
+use ccm_core::engine::undo::{Hook, Policy};
+use ccm_core::host::{Attributes, Content, Files};
+use ccm_core::text::time::duration;
+use ccm_core::{Error, Result};
+use ccm_platform::journal::{Run, State};
+use ccm_platform::watcher::Watcher;
+use ccm_platform::{Linux, lock};
+
+pub(super) use self::keep::Keeping;
+use self::record::Record;
+use crate::console::logger::Console;
+use crate::console::problem;
+
+/// What the caller of a run asks for. `undo.yaml` can add a journal to every run.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Wish {
+    /// Keep a journal.
+    pub(crate) undoable: bool,
+    /// Also stop and undo at the first failure.
+    pub(crate) on_failure: bool,
+    /// Also undo after this time, unless the run is confirmed.
+    pub(crate) confirm_within: Option<Duration>,
+    /// In a trial, only warn of changes that cannot be undone.
+    pub(crate) allow_irreversible: bool,
+}
+
+impl Wish {
+    fn policy(self) -> Option<Policy> {
+        match self.confirm_within {
+            Some(_) if self.allow_irreversible => Some(Policy::RiskyTrial),
+            Some(_) => Some(Policy::Trial),
+            None if self.on_failure => Some(Policy::StopAtFailure),
+            None => self.undoable.then_some(Policy::Record),
+        }
+    }
+}
+
+/// The value of `--confirm-within`.
+#[derive(Clone, Copy)]
+pub(crate) struct Time(pub(crate) Duration);
+
+impl argh::FromArgValue for Time {
+    fn from_arg_value(text: &str) -> std::result::Result<Self, String> {
+        let nanos = duration::parse_extended(text).map_err(|fault| fault.to_string())?;
+        let time = Duration::from_nanos(u64::try_from(nanos).unwrap_or(0));
+        if time < Duration::from_secs(1) {
+            return Err("it must be at least 1s".into());
+        }
+        Ok(Self(time))
+    }
+}
+
+/// How a trial stands.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    /// It runs, waits for its confirmation, or is being undone.
+    Open,
+    Kept,
+    /// It was undone, for this reason.
+    Undone(String),
+}
+
+/// How a trial stands; `None` if its journal is gone.
+pub(crate) fn outcome(number: u64) -> Option<Outcome> {
+    let run = Run::find(number)?;
+    Some(match run.state {
+        State::Kept => Outcome::Kept,
+        State::Undone => {
+            Outcome::Undone(Record::read(run).map(|it| it.reason()).unwrap_or_default())
+        }
+        _ => Outcome::Open,
+    })
+}
+
+/// The trial that waits for its confirmation.
+pub(crate) fn open_trial() -> Option<Run> {
+    let last = Run::all().ok()?.pop();
+    last.filter(|run| run.state == State::Trial && Watcher::runs())
+}
+
+/// Keeps an open trial. `false` if it is too late.
+pub(crate) fn confirm(number: u64, console: &Console) -> Result<bool> {
+    let Some(mut run) = open_trial().filter(|run| run.number == number) else {
+        return Ok(outcome(number) == Some(Outcome::Kept));
+    };
+    if !run.turn(State::Kept)? {
+        return Ok(outcome(number) == Some(Outcome::Kept));
+    }
+    // Under the lock no other trial adds its hook. If a run has the lock, it has removed this one.
+    let (host, directory) = (Linux::new(), lock::run_directory());
+    if let Ok(_lock) = lock::acquire(&host, directory.as_deref(), Duration::from_secs(2))
+        && open_trial().is_none()
+    {
+        remove_hook(console);
+    }
+    Ok(true)
+}
+
+/// Decides to undo a run. Its watcher does that, or else the next run. `false` if another process
+/// has changed the state of the run first.
+pub(crate) fn reject(mut run: Run, reason: &str) -> Result<bool> {
+    if run.state == State::Undoing {
+        return Ok(true);
+    }
+    let _a_full_disk_must_not_stop_an_undo = run.note(&record::reason(reason));
+    run.turn(State::Undoing)
+}
+
+/// Ends what a power cut or a killed process has left open. Call it under the run lock.
+///
+/// # Errors
+/// When a trial waits for its confirmation.
+pub(crate) fn settle(console: &Console) -> Result<()> {
+    let Some(mut run) = Run::all()?.pop() else {
+        return Ok(());
+    };
+    let number = run.number;
+    if run.state == State::Trial && Watcher::runs()
+        || run.state == State::Running && run.is_claimed()
+    {
+        return Err(Error::invalid(format!(
+            "run {number} waits for its confirmation: `ccm confirm` keeps it, `ccm undo` takes it back"
+        )));
+    }
+    let is_trial = || Record::read(run).is_ok_and(|it| it.trial().is_some());
+    if run.state == State::Running && !is_trial() {
+        run.turn(State::Kept)?;
+    } else if run.state.is_open() && reject(run, back::LOST)? {
+        back::take_back(number, back::Occasion::Later, console)?;
+    }
+    remove_hook(console);
+    Ok(())
+}
+
+fn remove_hook(console: &Console) {
+    if let Err(error) = Hook::remove(&mut Linux::new()) {
+        problem::warn(console, &error.doing("removing the service ccm-undo"));
+    }
+}
+
+/// How the latest trial has ended if it has no journal. It is kept in the run directory, since a run
+/// without changes writes nothing to the disk.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Memo {
+    /// It was refused, has failed, or still runs.
+    Begun,
+    /// It had nothing to change.
+    Unchanged,
+}
+
+impl Memo {
+    fn path() -> Option<String> {
+        Some(lock::run_directory()? + "/ccm-trial-result")
+    }
+
+    fn word(self) -> &'static [u8] {
+        match self {
+            Self::Begun => b"begun\n",
+            Self::Unchanged => b"unchanged\n",
+        }
+    }
+
+    pub(crate) fn read() -> Option<Self> {
+        let word = Linux::new().read(&Self::path()?, 64).ok()?;
+        [Self::Begun, Self::Unchanged]
+            .into_iter()
+            .find(|it| it.word() == word)
+    }
+
+    fn set(memo: Option<Self>) {
+        let (Some(path), mut host) = (Self::path(), Linux::new().without_sync()) else {
+            return;
+        };
+        let _confirm_then_finds_no_trial = match memo {
+            Some(memo) => host
+                .write(&path, Content::Bytes(memo.word()), &Attributes::default())
+                .map(drop),
+            None => host.remove(&path),
+        };
+    }
+}

@@ -1,0 +1,124 @@
+//! What a journal says about its run: the first entry, and those that an undo adds at its end.
+
+use std::time::Duration;
+
+use ccm_core::Result;
+use ccm_core::engine::undo::{Changes, Stored, texts};
+use ccm_core::host::Files;
+use ccm_core::text::secret::hide_credentials;
+use ccm_core::text::time::Timestamp;
+use ccm_core::value::{Map, Value};
+use ccm_platform::journal::{Contents, Run, State};
+use ccm_platform::{Linux, environment};
+
+/// A journal that was read.
+pub(crate) struct Record {
+    pub(crate) run: Run,
+    pub(crate) contents: Contents,
+    pub(crate) changes: Changes,
+}
+
+/// The first entry of a journal.
+pub(super) fn header(manifest: &str, trial: Option<Duration>) -> Value {
+    let mut header = Map::new();
+    let Timestamp { seconds, .. } = ccm_platform::now();
+    header.insert("time", Timestamp { seconds, nanos: 0 }.rfc3339());
+    header.insert("manifest", &*hide_credentials(manifest));
+    header.insert("boot", boot_id());
+    if let Some(time) = trial {
+        header.insert("trial", u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
+        let connection = environment::SSH_CONNECTION.value();
+        header.insert("connection", connection.unwrap_or_default());
+    }
+    header.into()
+}
+
+/// The entry that says why a run is undone.
+pub(super) fn reason(reason: &str) -> Value {
+    let mut entry = Map::new();
+    entry.insert("reason", reason);
+    entry.into()
+}
+
+fn boot_id() -> String {
+    let id = Linux::new().read("/proc/sys/kernel/random/boot_id", 64);
+    String::from_utf8_lossy(&id.unwrap_or_default())
+        .trim()
+        .into()
+}
+
+impl Record {
+    pub(crate) fn read(run: Run) -> Result<Self> {
+        let contents = run.read()?;
+        Ok(Self {
+            run,
+            changes: Changes::read(contents.entries()),
+            contents,
+        })
+    }
+
+    /// A text of the first entry.
+    pub(crate) fn header(&self, key: &str) -> &str {
+        let header = self.contents.entries().first();
+        header
+            .and_then(|it| Stored::new(it).text(key))
+            .unwrap_or("")
+    }
+
+    /// The time of a trial.
+    pub(crate) fn trial(&self) -> Option<Duration> {
+        let header = Stored::new(self.contents.entries().first()?);
+        header.number("trial").map(Duration::from_millis)
+    }
+
+    pub(super) fn has_rebooted(&self) -> bool {
+        self.header("boot") != boot_id()
+    }
+
+    /// The latest entry with a key.
+    fn latest(&self, key: &str) -> Option<Stored<'_>> {
+        let mut entries = self.contents.entries().iter().rev().map(Stored::new);
+        entries.find(|entry| entry.get(key).is_some())
+    }
+
+    /// Why the run was undone; empty if it was not. A confirmation may have come first.
+    pub(crate) fn reason(&self) -> String {
+        let is_undone = matches!(self.run.state, State::Undoing | State::Undone);
+        let entry = self.latest("reason").filter(|_| is_undone);
+        entry.and_then(|it| it.text("reason")).unwrap_or("").into()
+    }
+
+    /// What the undo has not taken back.
+    pub(crate) fn failures(&self) -> Vec<String> {
+        let entry = self.latest("failures");
+        entry.map(|it| it.texts("failures")).unwrap_or_default()
+    }
+
+    /// Whether the run has changed nothing after all.
+    pub(super) fn is_empty(&self) -> bool {
+        self.changes.all.iter().all(|change| {
+            let mut paths = change.paths.iter();
+            change.is_cancelled
+                && paths.all(|(_, at)| at.is_some_and(|at| self.contents.is_as_before(at)))
+        })
+    }
+
+    /// The entries that stay after an undo: no content, no command and no account.
+    pub(super) fn outline(&self, failures: &[String]) -> Vec<Value> {
+        let mut entries = Vec::from_iter(self.contents.entries().first().cloned());
+        let mut add = |key: &str, value: Value| {
+            let mut entry = Map::new();
+            entry.insert(key, value);
+            entries.push(entry.into());
+        };
+        for change in &self.changes.all {
+            add("resource", change.resource.as_str().into());
+            for (path, _) in &change.paths {
+                add("path", path.as_str().into());
+            }
+        }
+        add("reason", self.reason().into());
+        add("failures", texts(failures));
+        entries
+    }
+}

@@ -1,0 +1,55 @@
+//! What the callers of an undo need for files: backups, diffs and sizes.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Stored;
+use crate::error::Result;
+use crate::host::{FileKind, Host};
+use crate::resource::diff::{Difference, FileChange, LARGEST, Side};
+use crate::resource::file::backup;
+use crate::resource::property;
+
+/// Copies a file that an undo is about to replace into the backups, and returns the path of the
+/// copy; `None` if the path is not a regular file.
+///
+/// # Errors
+/// When the file is too large, or the copy cannot be written.
+pub fn back_up(path: &str, host: &mut dyn Host) -> Result<Option<String>> {
+    backup::keep(path, host)
+}
+
+/// Puts content that an undo could not restore into the backups, and returns the path of the copy.
+///
+/// # Errors
+/// When the copy cannot be written.
+pub fn back_up_content(content: &[u8], host: &mut dyn Host) -> Result<String> {
+    backup::keep_content(content, host)
+}
+
+/// How an undo changes the path of an entry, as `--diff` shows it. `content` gives the saved content
+/// unless it is larger than a limit.
+#[must_use]
+pub fn difference(
+    entry: Stored<'_>,
+    content: &dyn Fn(u64) -> Option<Vec<u8>>,
+    host: &dyn Host,
+) -> String {
+    let path = entry.text("path").unwrap_or_default();
+    let is_private = entry.number("mode").is_some_and(|mode| mode & 0o004 == 0);
+    let is_file = matches!(host.stat(path), Ok(Some(it)) if it.kind == FileKind::Regular);
+    let change = |old| FileChange::new(path, Side::of(path, host), old, is_private, host).into();
+    let difference = match (entry.text("kind"), content(LARGEST)) {
+        (_, Some(old)) => change(Side::Bytes(old)),
+        (Some("missing"), _) if is_file => change(Side::Missing),
+        (Some("missing"), _) => Difference::of_path("remove", path),
+        _ => Difference::of_path("restore", path),
+    };
+    difference.into_text()
+}
+
+/// The number of bytes that a size such as `16M` means.
+#[must_use]
+pub fn size(text: &str) -> Option<u64> {
+    property::bytes(text)
+}

@@ -1,0 +1,138 @@
+//! Writes the entries of a journal while a run goes on, and says what cannot be undone.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Policy;
+use crate::engine::{Plan, Run, Stage, step, wildcard};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::undo::{Step, Undo, texts};
+use crate::resource::{Common, Ready, Reference, service};
+use crate::text::secret::{Secrets, hide_credentials};
+use crate::value::{Map, NameMap, Text};
+
+/// What a session knows for the journal.
+#[derive(Debug, Default)]
+pub(in crate::engine) struct Recorder {
+    pub(in crate::engine) policy: Option<Policy>,
+    /// The `apply` resources around the current resource.
+    pub(in crate::engine) within: Vec<String>,
+    /// The resources so far, and whether each has created its file.
+    is_new: NameMap<bool>,
+    /// The changes so far that cannot be undone, each with its reason.
+    pub(in crate::engine) irreversible: Vec<String>,
+}
+
+impl Recorder {
+    /// Notes whether the file of a resource is still missing, before its turn.
+    pub(in crate::engine) fn look_at(&mut self, resource: &Ready, host: &dyn Host) {
+        let is_new =
+            resource.kind.name == "file" && matches!(host.stat(&resource.common.name), Ok(None));
+        for name in names(resource.kind.name, &resource.common) {
+            self.is_new.insert(name.into(), is_new);
+        }
+    }
+
+    /// Stores how a change is undone; in a dry run, only notes if it cannot be. Returns a warning.
+    ///
+    /// # Errors
+    /// When the change must not be made.
+    pub(in crate::engine) fn before_change(
+        &mut self,
+        resource: &Ready,
+        mut undo: Undo,
+        is_dry: bool,
+        private: &Secrets,
+        host: &dyn Host,
+    ) -> Result<Option<String>> {
+        if matches!(undo.step, Some(Step::Refresh(_))) && self.are_new(&resource.common.subscribe) {
+            undo.doubt = Some("all files that the command follows are new, and it has no `undo`");
+        }
+        let is_trial = matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial));
+        let irreversible = undo.irreversible.or(undo.doubt.filter(|_| is_trial));
+        let id = private.hide(&hide_credentials(&resource.id())).into_owned();
+        if let Some(reason) = irreversible {
+            self.irreversible.push(format!("{id}: {reason}"));
+            if self.policy == Some(Policy::Trial) && !is_dry {
+                let text = format!("this change cannot be undone: {reason}");
+                return Err(Error::invalid(text).with_hint("--allow-irreversible accepts that"));
+            }
+        }
+        if let Some(journal) = host.journal().filter(|_| !is_dry) {
+            let mut entry = Map::new();
+            entry.insert("resource", id);
+            let mut all = names(resource.kind.name, &resource.common);
+            all.extend_from_slice(&self.within);
+            entry.insert("names", texts(&all));
+            if let Some(reason) = irreversible {
+                entry.insert("irreversible", reason);
+            }
+            if let Some(step) = &undo.step {
+                entry.insert("step", step.to_value());
+            }
+            // Otherwise the first saved file flushes the entry too.
+            journal.add(&entry.into(), undo.step.is_some() || irreversible.is_some())?;
+        }
+        Ok(match (irreversible, undo.doubt) {
+            (Some(reason), _) => Some(format!("this change cannot be undone: {reason}")),
+            (None, doubt) => doubt.map(|reason| format!("an undo may fail here: {reason}")),
+        })
+    }
+
+    /// Whether the references name only files that this run has created.
+    fn are_new(&self, references: &[Reference]) -> bool {
+        let is_new = |name: &Text| self.is_new.get(name) == Some(&true);
+        references.iter().all(|reference| {
+            let pattern = hide_credentials(reference.as_str());
+            let mut names = wildcard::matching(&self.is_new, &pattern).peekable();
+            // A resource that was skipped, or an `apply`, has no entry.
+            (names.peek().is_some() || wildcard::is_in(&pattern)) && names.all(is_new)
+        })
+    }
+}
+
+/// Notes that the latest change has had no effect, so that it needs no step.
+pub(in crate::engine) fn cancel(host: &dyn Host) {
+    let mut entry = Map::new();
+    entry.insert("unchanged", true);
+    if let Some(journal) = host.journal() {
+        let _the_step_is_safe_to_take = journal.add(&entry.into(), false);
+    }
+}
+
+/// Announces the services of a manifest that run and subscribe to something. An undo restarts them
+/// even if the run never reaches them, since a reboot may have given them the new files.
+pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &Stage<'_>) {
+    let host = &*stage.host;
+    let Some(journal) = host.journal().filter(|_| run.mode.changes()) else {
+        return;
+    };
+    let env = plan.env(host);
+    for resource in &plan.resources {
+        let common = &*resource.common;
+        if resource.kind.name == "service"
+            && !common.subscribe.is_empty()
+            && step::is_managed(common, &env).unwrap_or(false)
+            && let Ok(ready) = resource.resolve(&env)
+            && let Some(before) = service::Before::of_running(&ready, &stage.session.known, host)
+        {
+            let follows = common.subscribe.iter();
+            let follows = follows.map(|it| hide_credentials(it.as_str()).into_owned());
+            let mut entry = Map::new();
+            entry.insert("subscriber", resource.id());
+            entry.insert("follows", texts(&follows.collect::<Vec<_>>()));
+            entry.insert("step", Step::Service(before).to_value());
+            journal.announce(entry.into());
+        }
+    }
+}
+
+/// The names that references can have for a resource.
+pub(in crate::engine) fn names(kind: &str, common: &Common) -> Vec<String> {
+    let names = [&common.name].into_iter().chain(&common.alias);
+    names
+        .map(|name| [kind, "#", &hide_credentials(name)].concat())
+        .collect()
+}

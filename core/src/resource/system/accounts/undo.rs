@@ -1,0 +1,176 @@
+//! Takes back the changes of single entries, so that those of other programs stay.
+//!
+//! An old `/etc/passwd` as a whole would lack the account that a package has added since.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{File, Table, Tables};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Known;
+use crate::resource::undo::{self, Stored};
+use crate::text::passwd::MEMBERS;
+use crate::value::{Map, NameMap, Text, Value};
+
+/// The lines of an account file that one write has changed. Each character stands for one byte,
+/// since the files have no encoding.
+#[derive(Debug)]
+pub(crate) struct Lines {
+    file: File,
+    removed: Vec<String>,
+    /// The number that each of the removed lines had.
+    places: Vec<Value>,
+    added: Vec<String>,
+}
+
+impl Lines {
+    pub(super) fn between(file: File, old: &Table, new: &Table) -> Self {
+        let (old, new) = (old.lines(), new.lines());
+        let only_in = |one: &[Vec<u8>], other: &[Vec<u8>]| {
+            let other = other.iter().map(|line| (Text::from(to_text(line)), ()));
+            let other: NameMap<()> = other.collect();
+            let lines = (0_u64..).zip(one.iter().map(|line| to_text(line)));
+            let lines = lines.filter(|(_, line)| other.get(line).is_none());
+            lines.map(|(at, line)| (Value::from(at), line)).unzip()
+        };
+        let ((places, removed), (_, added)): ((Vec<_>, _), (Vec<_>, _)) =
+            (only_in(old, new), only_in(new, old));
+        Self {
+            file,
+            removed,
+            places,
+            added,
+        }
+    }
+
+    pub(crate) fn path(&self) -> &'static str {
+        self.file.path()
+    }
+
+    pub(crate) fn to_map(&self) -> Map {
+        let mut map = Map::new();
+        map.insert("file", self.path());
+        map.insert("removed", undo::texts(&self.removed));
+        map.insert("places", self.places.clone());
+        map.insert("added", undo::texts(&self.added));
+        map
+    }
+
+    pub(crate) fn read(step: Stored<'_>) -> Option<Self> {
+        let path = step.text("file")?;
+        Some(Self {
+            file: File::ALL.into_iter().find(|file| file.path() == path)?,
+            removed: step.texts("removed"),
+            places: step.list("places").to_vec(),
+            added: step.texts("added"),
+        })
+    }
+
+    /// Changes the file under the lock of the accounts.
+    pub(crate) fn restore(&self, host: &mut dyn Host) -> Result<()> {
+        let _lock = host.lock_accounts()?;
+        let found = Tables::read(&Known::default(), host)?;
+        let mut wanted = found.clone();
+        if let Some(table) = wanted.table_mut(self.file) {
+            self.take_back(table.lines_mut());
+        }
+        wanted.write(&[self.file], &found, host)
+    }
+
+    fn take_back(&self, lines: &mut Vec<Vec<u8>>) {
+        // A user can have several ranges of subordinate ids.
+        let has_ranges = matches!(self.file, File::Subuid | File::Subgid);
+        let is_same = |one: &str, other: &str| {
+            one == other || !has_ranges && one.split(':').next() == other.split(':').next()
+        };
+        let find = |lines: &[Vec<u8>], entry: &str| {
+            lines.iter().position(|line| is_same(&to_text(line), entry))
+        };
+        for new in &self.added {
+            let Some(at) = find(lines, new) else { continue };
+            match self.removed.iter().find(|old| is_same(old, new)) {
+                Some(old) => lines[at] = to_bytes(&self.merge(old, new, &to_text(&lines[at]))),
+                None => drop(lines.remove(at)),
+            }
+        }
+        for (old, place) in self.removed.iter().zip(&self.places) {
+            let was_changed = self.added.iter().any(|new| is_same(old, new));
+            if !was_changed && find(lines, old).is_none() {
+                let place = undo::number(place).and_then(|at| usize::try_from(at).ok());
+                lines.insert(place.unwrap_or(0).min(lines.len()), to_bytes(old));
+            }
+        }
+    }
+
+    /// An entry as it is now, with the old value of each field that the run has changed.
+    fn merge(&self, old: &str, new: &str, now: &str) -> String {
+        if now == new {
+            return old.into();
+        }
+        let (mut old, mut new) = (old.split(':'), new.split(':'));
+        let fields = now.split(':').enumerate().map(|(field, now)| {
+            let (old, new) = (old.next().unwrap_or(""), new.next().unwrap_or(""));
+            let is_list = matches!(
+                (self.file, field),
+                (File::Group, MEMBERS) | (File::Gshadow, 2 | MEMBERS)
+            );
+            match old == new {
+                false if is_list => merge_members(old, new, now),
+                false => old.into(),
+                true => now.into(),
+            }
+        });
+        fields.collect::<Vec<String>>().join(":")
+    }
+}
+
+/// The members of now, without those that the run has added, and with those that it has removed.
+fn merge_members(old: &str, new: &str, now: &str) -> String {
+    let has = |list: &str, name: &str| list.split(',').any(|member| member == name);
+    let kept = now.split(',').filter(|it| has(old, it) || !has(new, it));
+    let removed = old.split(',').filter(|it| !has(new, it) && !has(now, it));
+    let members: Vec<&str> = kept.chain(removed).filter(|it| !it.is_empty()).collect();
+    members.join(",")
+}
+
+fn to_text(line: &[u8]) -> String {
+    line.iter().copied().map(char::from).collect()
+}
+
+fn to_bytes(line: &str) -> Vec<u8> {
+    line.chars().filter_map(|it| it.try_into().ok()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn undone(file: File, [old, new, now]: [&[u8]; 3]) -> Vec<u8> {
+        let lines = Lines::between(file, &Table::parse(old), &Table::parse(new));
+        let mut table = Table::parse(now);
+        for _repeated in 0..2 {
+            lines.take_back(table.lines_mut());
+        }
+        table.to_bytes()
+    }
+
+    #[test]
+    fn only_the_members_of_the_run_are_taken_back() {
+        let versions: [&[u8]; 3] = [b"g:x:1:a,b\n", b"g:x:1:b,c\n", b"g:x:7:b,c,d\nh:x:2:\n"];
+        assert_eq!(undone(File::Group, versions), b"g:x:7:b,d,a\nh:x:2:\n");
+    }
+
+    #[test]
+    fn a_removed_entry_comes_back_at_its_place_with_its_bytes() {
+        let old = b"a:x:1\nb:x:2:J\xf6rg\nc:x:3\n";
+        let new = b"a:x:1\nc:x:3\nd:x:4\n";
+        assert_eq!(undone(File::Passwd, [old, new, new]), old);
+    }
+
+    #[test]
+    fn another_range_of_the_same_user_stays() {
+        let versions: [&[u8]; 3] = [b"", b"a:100:9\n", b"a:500:9\na:100:9\n"];
+        assert_eq!(undone(File::Subuid, versions), b"a:500:9\n");
+    }
+}

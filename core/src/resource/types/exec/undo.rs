@@ -1,0 +1,131 @@
+//! Undoes a command: by its `undo`, or by repeating a refresh when the old files are back.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::{Action, Exec, KEPT, Shell, bad_exit, command};
+use crate::error::Result;
+use crate::host::{Command, Host};
+use crate::resource::undo::{self, Step, Undo};
+use crate::text::path;
+use crate::value::{Map, Value};
+
+/// The time limit of a command that has none of its own.
+const TIME_LIMIT: Duration = Duration::from_secs(120);
+
+/// A command as the journal has it.
+#[derive(Debug)]
+pub(crate) struct Stored {
+    command: Command,
+    /// The exit codes that count as success.
+    returns: Vec<i32>,
+    /// How many variables at the end of the environment are from the manifest, and so are secret.
+    secret_variables: usize,
+}
+
+/// How to undo the command of a resource.
+///
+/// # Errors
+/// When the line of `undo` is not a command.
+pub(super) fn plan(
+    wanted: &Exec,
+    name: &str,
+    action: Action,
+    shell: &dyn Shell,
+    host: &dyn Host,
+) -> Result<Undo> {
+    let (line, step, returns): (_, fn(Stored) -> Step, _) = match &wanted.undo {
+        Some(line) if line.trim() == "true" => return Ok(Undo::default()),
+        Some(line) => (&**line, Step::Revert, Vec::new()),
+        None if action == (Action::Run { refresh: true }) => {
+            let mut returns = wanted.allowed().to_vec();
+            returns.extend(wanted.unchanged_code());
+            (wanted.command.or(name), Step::Refresh, returns)
+        }
+        None => return Ok(Undo::impossible("the command has no `undo`")),
+    };
+    let stored = Stored {
+        command: command(wanted, line, shell, host)?,
+        returns,
+        secret_variables: wanted.environment.len(),
+    };
+    let folder = wanted.cwd.unpacked_folder();
+    let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
+    Ok(Undo {
+        doubt: is_lost.then_some("the command needs a file of the tarball, which is not kept"),
+        ..Undo::by(step(stored))
+    })
+}
+
+fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {
+    let is_separator = |letter: char| letter.is_whitespace() || "\"'=;<>|&()".contains(letter);
+    let exists = |word: &str| matches!(host.stat(&path::join(&[folder, word])), Ok(Some(_)));
+    let mut words = line.split(is_separator);
+    line.contains(folder) || words.any(|it| !it.is_empty() && !it.starts_with('/') && exists(it))
+}
+
+impl Stored {
+    pub(crate) fn to_map(&self) -> Map {
+        let command = &self.command;
+        let mut map = Map::new();
+        map.insert("program", &*command.program);
+        map.insert("arguments", undo::texts(&command.arguments));
+        map.insert("environment", undo::texts(&command.environment));
+        map.insert("secret_variables", self.secret_variables as u64);
+        let returns = self.returns.iter().map(|code| i64::from(*code).into());
+        map.insert("returns", Value::list(returns.collect()));
+        for (key, text) in [("path", &command.search), ("cwd", &command.directory)] {
+            map.insert(key, text.as_deref().map_or(Value::Null, Value::from));
+        }
+        if let Some(user) = command.user {
+            map.insert("user", u64::from(user));
+        }
+        let limit = command.timeout.unwrap_or(TIME_LIMIT).as_millis();
+        map.insert("milliseconds", u64::try_from(limit).unwrap_or(u64::MAX));
+        map
+    }
+
+    pub(crate) fn read(step: undo::Stored<'_>) -> Option<Self> {
+        let returns = step.list("returns").iter().filter_map(undo::number);
+        let user = step.number("user").map(u32::try_from);
+        Some(Self {
+            command: Command {
+                program: step.text("program")?.into(),
+                arguments: step.texts("arguments"),
+                environment: step.texts("environment"),
+                search: step.text("path").map(String::from),
+                directory: step.text("cwd").map(String::from),
+                user: user.transpose().ok()?,
+                timeout: Some(Duration::from_millis(step.number("milliseconds")?)),
+                keep: KEPT,
+                ..Command::default()
+            },
+            returns: returns.filter_map(|code| code.try_into().ok()).collect(),
+            secret_variables: step.number("secret_variables")?.try_into().ok()?,
+        })
+    }
+
+    /// Runs the command; in `/` if its directory is gone.
+    pub(crate) fn run(&self, host: &mut dyn Host) -> Result<()> {
+        let mut command = self.command.clone();
+        command
+            .directory
+            .take_if(|it| !matches!(host.stat_target(it), Ok(Some(_))));
+        let own = self.command.environment.iter().rev();
+        for variable in own.take(self.secret_variables) {
+            let (_, value) = variable.split_once('=').unwrap_or_default();
+            command.secrets.add(value);
+        }
+        let output = host.run(&command)?;
+        let allowed: &[i32] = if self.returns.is_empty() {
+            &[0]
+        } else {
+            &self.returns
+        };
+        if allowed.contains(&output.code) {
+            return Ok(());
+        }
+        Err(bad_exit(&output, allowed))
+    }
+}

@@ -1,0 +1,207 @@
+//! The service that undoes a trial at the next boot. It only exists while a trial is open.
+//!
+//! The hooks of BusyBox and runit run late, and rely on the restarts that follow.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::inits::{INITS, runit};
+use super::links;
+use super::unit::{Unit, exists, text_of};
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, Host};
+use crate::resource::offer;
+use crate::resource::system::command;
+use crate::resource::system::paths::make_parents;
+use crate::resource::system::text_file::TextFile;
+use crate::text::lines;
+
+const NAME: &str = "ccm-undo";
+const UNIT: &str = "/etc/systemd/system/ccm-undo.service";
+const WANTS: &str = "/etc/systemd/system/sysinit.target.wants";
+const UNIT_LINK: &str = "/etc/systemd/system/sysinit.target.wants/ccm-undo.service";
+/// In a unit that came with [`WANTS`].
+const MADE_WANTS: &str = "# The directory of its link is removed with it.\n";
+const SCRIPT: &str = "/etc/init.d/ccm-undo";
+const PROCD_LINK: &str = "/etc/rc.d/S09ccm-undo";
+const OPENRC_LINK: &str = "/etc/runlevels/boot/ccm-undo";
+const SYSV_LEVEL: &str = "/etc/rcS.d";
+const INITTAB: &str = "/etc/inittab";
+const RUNIT_FOLDER: &str = "/etc/sv/ccm-undo";
+const ARGUMENTS: &str = " undo --boot";
+const ABOUT: &str = "Undo a change of ccm that was not confirmed";
+
+/// The kinds of hooks.
+#[derive(Clone, Copy, Debug)]
+enum Kind {
+    Systemd,
+    OpenRc,
+    Procd,
+    SysV,
+    BusyBox,
+    Runit,
+}
+
+/// A hook that this machine can have.
+#[derive(Debug)]
+pub struct Hook {
+    kind: Kind,
+    program: String,
+    state: String,
+}
+
+impl Hook {
+    /// Chooses the hook that runs a program, which needs a state directory.
+    ///
+    /// # Errors
+    /// When the machine has no init system that ccm knows.
+    pub fn choose(program: &str, state: &str, host: &dyn Host) -> Result<Self> {
+        // The path becomes a word in unit files and in scripts.
+        let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"/._+-".contains(&letter);
+        if !program.bytes().all(is_plain) {
+            let text = format!("the path {program:?} has characters that init systems misread");
+            return Err(Error::invalid(text));
+        }
+        let init = offer::choose(&INITS, None, host).map(|init| init.offer.name);
+        let is_busybox = || {
+            let has_table = |path| text_of(path, host).contains("::sysinit:");
+            !exists(SYSV_LEVEL, host) && has_table(INITTAB)
+        };
+        let kind = match init {
+            Ok("systemd") => Kind::Systemd,
+            Ok("openrc") => Kind::OpenRc,
+            Ok("procd") => Kind::Procd,
+            Ok("runit") => Kind::Runit,
+            _ if is_busybox() => Kind::BusyBox,
+            Ok(_) if host.find("update-rc.d").is_some() => Kind::SysV,
+            _ => return Err(Error::invalid("no init system was found that ccm knows")),
+        };
+        let (program, state) = (program.into(), state.into());
+        Ok(Self {
+            kind,
+            program,
+            state,
+        })
+    }
+
+    /// Makes the next boot run `ccm undo --boot`.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    pub fn install(&self, host: &mut dyn Host) -> Result<()> {
+        let Self { program, state, .. } = self;
+        let run = format!("{program}{ARGUMENTS}");
+        match self.kind {
+            Kind::Systemd => {
+                let made = if exists(WANTS, host) { "" } else { MADE_WANTS };
+                let unit = format!(
+                    "{made}[Unit]\nDescription={ABOUT}\nDefaultDependencies=no\n\
+                     After=systemd-remount-fs.service\nRequiresMountsFor={state} {program}\n\
+                     Wants=network-pre.target\nBefore=sysinit.target network-pre.target\n\n\
+                     [Service]\nType=forking\nKillMode=process\nExecStart={run}\n"
+                );
+                write(UNIT, &unit, 0o644, host)?;
+                links::make(UNIT_LINK, UNIT, host)
+            }
+            Kind::OpenRc => {
+                let script = format!(
+                    "#!/sbin/openrc-run\ndescription=\"{ABOUT}\"\n\
+                     depend() {{\n\tafter localmount bootmisc\n\tbefore net firewall\n}}\n\
+                     start() {{\n\t{run}\n}}\n"
+                );
+                write(SCRIPT, &script, 0o755, host)?;
+                links::make(OPENRC_LINK, SCRIPT, host)
+            }
+            Kind::Procd => {
+                let script = format!(
+                    "#!/bin/sh /etc/rc.common\n# {ABOUT}\nSTART=09\nboot() {{\n\t{run}\n}}\n"
+                );
+                write(SCRIPT, &script, 0o755, host)?;
+                links::make(PROCD_LINK, "../init.d/ccm-undo", host)
+            }
+            Kind::SysV => {
+                let script = format!(
+                    "#!/bin/sh\n### BEGIN INIT INFO\n# Provides: {NAME}\n\
+                     # Required-Start: $local_fs\n# Required-Stop:\n\
+                     # X-Start-Before: networking procps\n# Default-Start: S\n# Default-Stop:\n\
+                     # Short-Description: {ABOUT}\n### END INIT INFO\n\
+                     [ \"$1\" != start ] || exec {run}\n"
+                );
+                write(SCRIPT, &script, 0o755, host)?;
+                // A parallel boot only runs what `insserv` has listed.
+                command::run(&["update-rc.d", NAME, "defaults"], host)?;
+                command::run(&["sync"], host)
+            }
+            Kind::BusyBox => set_inittab(Some(&format!("::sysinit:{run}")), host),
+            Kind::Runit => {
+                let script = format!("#!/bin/sh\n# {ABOUT}\nsv once .\nexec {run}\n");
+                write(&format!("{RUNIT_FOLDER}/run"), &script, 0o755, host)?;
+                links::make(&runit_link(host)?, RUNIT_FOLDER, host)
+            }
+        }
+    }
+
+    /// Removes the hook of any init system. Nothing is written if there is none.
+    ///
+    /// # Errors
+    /// When a file cannot be removed.
+    pub fn remove(host: &mut dyn Host) -> Result<()> {
+        if exists(UNIT, host) {
+            host.remove(UNIT_LINK)?;
+            if text_of(UNIT, host).starts_with(MADE_WANTS) {
+                let _others_may_use_it = host.remove_directory(WANTS, false);
+            }
+            host.remove(UNIT)?;
+        }
+        if exists(SCRIPT, host) {
+            if text_of(SCRIPT, host).contains("INIT INFO") {
+                command::run(&["update-rc.d", "-f", NAME, "remove"], host)?;
+            }
+            for path in [PROCD_LINK, OPENRC_LINK, SCRIPT] {
+                host.remove(path)?;
+            }
+        }
+        if exists(RUNIT_FOLDER, host) {
+            host.remove(&runit_link(host)?)?;
+            host.remove_directory(RUNIT_FOLDER, true)?;
+        }
+        if text_of(INITTAB, host).contains(ARGUMENTS) {
+            set_inittab(None, host)?;
+        }
+        Ok(())
+    }
+}
+
+fn write(path: &str, text: &str, mode: u32, host: &mut dyn Host) -> Result<()> {
+    make_parents(path, &Attributes::of_mode(0o755), host)?;
+    let content = Content::Bytes(text.as_bytes());
+    host.write(path, content, &Attributes::of_mode(mode))
+        .map(drop)
+}
+
+fn runit_link(host: &dyn Host) -> Result<String> {
+    let [.., init] = &INITS;
+    runit::link(&Unit::find(NAME, init, host)?, host)
+}
+
+/// Replaces the line of the hook. BusyBox runs the lines of one action in their order.
+fn set_inittab(line: Option<&str>, host: &mut dyn Host) -> Result<()> {
+    let edit = |old: Option<&[u8]>| {
+        let is_hook = |line: &&[u8]| {
+            let line = lines::text(line);
+            line.starts_with("::sysinit:") && line.ends_with(ARGUMENTS)
+        };
+        let mut new = Vec::new();
+        for kept in lines::split(old.unwrap_or_default()).filter(|line| !is_hook(line)) {
+            new.extend(kept);
+        }
+        if let Some(line) = line {
+            lines::push(&mut new, line);
+        }
+        Ok(new)
+    };
+    let path = TextFile::at(INITTAB, host)?.path;
+    host.write(&path, Content::Edited(&edit), &Attributes::default())
+        .map(drop)
+}

@@ -1,0 +1,165 @@
+//! Brings a service back to the state before a run.
+//!
+//! What the run has started is stopped while its files still exist. What ran before is started or
+//! restarted when the old files are back.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::action::{Action, Boot, Verb};
+use super::init::{Answer, Init};
+use super::inits::{INITS, systemd};
+use super::unit::Unit;
+use super::{OnChange, Service, State, all, later, links, state};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::undo::{Stored, ensure_resource};
+use crate::resource::{Known, Ready, Resource, offer};
+use crate::value::Map;
+
+/// The state of a service before a change. What the change leaves alone is `None`.
+#[derive(Clone, Debug)]
+pub(crate) struct Before {
+    pub(crate) name: String,
+    init: &'static Init,
+    ran: Option<bool>,
+    was_enabled: Option<bool>,
+    was_masked: Option<bool>,
+    reloads: bool,
+}
+
+impl Before {
+    pub(super) fn of(wanted: &Service, name: &str, seen: &State, action: Action) -> Self {
+        let is_start = |verb| matches!(verb, Verb::Start | Verb::StartCrashed);
+        Self {
+            name: name.into(),
+            init: seen.init,
+            ran: action.run.map(|verb| !is_start(verb)),
+            was_enabled: action.enable.map(|boot| boot != Boot::Enable),
+            was_masked: action.mask.map(|_| seen.is_masked()),
+            reloads: wanted.on_change == OnChange::Reload,
+        }
+    }
+
+    /// The state of a service that runs before its turn has come. `None` for other resources.
+    pub(crate) fn of_running(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
+        let (wanted, common) = (resource.own::<Service>()?, &resource.common);
+        let init = offer::choose(&INITS, common.provider.as_deref(), host).ok()?;
+        let reported = all::reported(&common.name, init, known, host);
+        let seen = state::observe(wanted, &common.name, init, reported, host).ok()?;
+        let restart = Action {
+            run: Some(Verb::Restart),
+            enable: None,
+            mask: None,
+        };
+        (seen.runs.answer == Answer::Yes).then(|| Self::of(wanted, &common.name, &seen, restart))
+    }
+
+    /// Adds what only a later change of the same service knows.
+    pub(crate) fn complete(&mut self, later: &Self) {
+        self.ran = self.ran.or(later.ran);
+        self.was_enabled = self.was_enabled.or(later.was_enabled);
+        self.was_masked = self.was_masked.or(later.was_masked);
+        self.reloads &= later.reloads;
+    }
+
+    pub(crate) fn to_map(&self) -> Map {
+        let mut map = Map::new();
+        map.insert("name", &*self.name);
+        map.insert("provider", self.init.offer.name);
+        for (key, flag) in [
+            ("running", self.ran),
+            ("enabled", self.was_enabled),
+            ("masked", self.was_masked),
+            ("reload", Some(self.reloads)),
+        ] {
+            if let Some(flag) = flag {
+                map.insert(key, flag);
+            }
+        }
+        map
+    }
+
+    pub(crate) fn read(step: Stored<'_>) -> Option<Self> {
+        let provider = step.text("provider")?;
+        Some(Self {
+            name: step.text("name")?.into(),
+            init: INITS.iter().find(|init| init.offer.name == provider)?,
+            ran: step.flag("running"),
+            was_enabled: step.flag("enabled"),
+            was_masked: step.flag("masked"),
+            reloads: step.flag("reload")?,
+        })
+    }
+
+    /// Stops, disables and masks the service, where the change has done the opposite.
+    pub(crate) fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+        self.ensure(false, false, known, host)
+    }
+
+    /// Unmasks and enables the service as it was. If it ran, it is started or restarted.
+    pub(crate) fn start(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+        let started = self.ensure(true, self.reloads, known, host);
+        if started.is_err() && self.reloads {
+            // A daemon that refuses the reload must not keep the new configuration.
+            return self.ensure(true, false, known, host);
+        }
+        started
+    }
+
+    /// Sets the parts of the old state that let the service run, or those that keep it from running.
+    fn ensure(&self, is_on: bool, reloads: bool, known: &Known, host: &mut dyn Host) -> Result<()> {
+        let ensure = match self.ran {
+            Some(true) if is_on => "running",
+            Some(false) if !is_on => "stopped",
+            _ => "unmanaged",
+        };
+        let mut more = String::new();
+        if self.was_enabled == Some(is_on) {
+            more += &format!(", enable: {is_on}");
+        }
+        if self.was_masked == Some(!is_on) {
+            more += &format!(", mask: {}", !is_on);
+        }
+        let is_managed = ensure != "unmanaged";
+        if !is_managed && more.is_empty() {
+            return Ok(());
+        }
+        let on_change = if reloads { "reload" } else { "restart" };
+        let provider = self.init.offer.name;
+        let properties =
+            format!("{{provider: {provider}, ensure: {ensure}, on_change: {on_change}{more}}}");
+        let resource = (Service::NAME, &*self.name);
+        ensure_resource(resource, properties, is_managed, known, host)
+    }
+
+    /// As [`Before::stop`] or [`Before::start`], but only with the links that the boot reads.
+    pub(crate) fn set_links(&self, is_on: bool, host: &mut dyn Host) -> Result<()> {
+        if self.was_masked == Some(!is_on) {
+            systemd::mask(&self.name, !is_on, host)?;
+        }
+        if self.was_enabled == Some(is_on) {
+            links::enable(&Unit::find(&self.name, self.init, host)?, is_on, host)?;
+        }
+        Ok(())
+    }
+}
+
+/// Has a running systemd read its unit files again, if one of these paths is such a file.
+pub(crate) fn load_units<'a>(
+    mut paths: impl Iterator<Item = &'a str>,
+    known: &Known,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let [init, ..] = &INITS;
+    let is_running = |home: &&str| links::leads_somewhere(home, host);
+    if !init.offer.home.iter().any(is_running) || host.is_in_chroot() {
+        return Ok(());
+    }
+    let mut later = later::of(known);
+    if let Some(path) = paths.find(|path| systemd::is_unit_path(path)) {
+        later.note_online(&"default.target".into(), init);
+        later.note_change("file", path);
+    }
+    later.load_new_units(host)
+}

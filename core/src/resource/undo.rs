@@ -1,0 +1,184 @@
+//! What a type must do, besides restoring files, to take a change back.
+//!
+//! A [`Step`] has everything resolved, and is stored in the journal as a map. To add one, give it
+//! an arm in each `match` here. Journals outlive releases: keys can be added, but never change.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::system::accounts;
+use super::{Ask, Known, Occasion, exec, mount, planned, service};
+use crate::error::Result;
+use crate::host::Host;
+use crate::value::{Map, Value};
+
+/// How the change of a resource is undone. The default is to restore its files.
+#[derive(Debug, Default)]
+pub struct Undo {
+    pub(crate) step: Option<Step>,
+    /// Why the change cannot be undone.
+    pub(crate) irreversible: Option<&'static str>,
+    /// Why the step may not undo the change. A trial does not rely on such a step.
+    pub(crate) doubt: Option<&'static str>,
+}
+
+impl Undo {
+    pub(super) fn by(step: Step) -> Self {
+        Self {
+            step: Some(step),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn impossible(reason: &'static str) -> Self {
+        Self {
+            irreversible: Some(reason),
+            ..Self::default()
+        }
+    }
+}
+
+/// A step of an undo.
+#[derive(Debug)]
+pub(crate) enum Step {
+    /// The `undo` command of an `exec`.
+    Revert(exec::Stored),
+    /// The command of an `exec` that ran as a refresh.
+    Refresh(exec::Stored),
+    Service(service::Before),
+    Mount(mount::Before),
+    /// A kernel module, and whether it was loaded.
+    Module(String, bool),
+    /// Entries of an account file.
+    Accounts(accounts::Lines),
+}
+
+impl Step {
+    pub(crate) fn to_value(&self) -> Value {
+        let (kind, mut map) = match self {
+            Self::Revert(command) => ("revert", command.to_map()),
+            Self::Refresh(command) => ("refresh", command.to_map()),
+            Self::Service(before) => ("service", before.to_map()),
+            Self::Mount(before) => ("mount", before.to_map()),
+            Self::Accounts(lines) => ("accounts", lines.to_map()),
+            Self::Module(name, was_loaded) => {
+                let mut map = Map::new();
+                map.insert("name", &**name);
+                map.insert("loaded", *was_loaded);
+                ("module", map)
+            }
+        };
+        map.insert("kind", kind);
+        map.into()
+    }
+
+    /// `None` for a step of a later release.
+    pub(crate) fn read(step: Stored<'_>) -> Option<Self> {
+        Some(match step.text("kind")? {
+            "revert" => Self::Revert(exec::Stored::read(step)?),
+            "refresh" => Self::Refresh(exec::Stored::read(step)?),
+            "service" => Self::Service(service::Before::read(step)?),
+            "mount" => Self::Mount(mount::Before::read(step)?),
+            "accounts" => Self::Accounts(accounts::Lines::read(step)?),
+            "module" => Self::Module(step.text("name")?.into(), step.flag("loaded")?),
+            _ => return None,
+        })
+    }
+}
+
+/// A map in a journal. A key that is missing or of another type gives `None`.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Stored<'a>(pub &'a Value);
+
+impl<'a> Stored<'a> {
+    /// Reads a map.
+    #[must_use]
+    pub fn new(map: &'a Value) -> Self {
+        Self(map)
+    }
+
+    /// The value of a key.
+    #[must_use]
+    pub fn get(self, key: &str) -> Option<&'a Value> {
+        self.0.as_map()?.get(key)
+    }
+
+    /// The text of a key.
+    #[must_use]
+    pub fn text(self, key: &str) -> Option<&'a str> {
+        self.get(key)?.as_text()
+    }
+
+    /// The boolean of a key.
+    #[must_use]
+    pub fn flag(self, key: &str) -> Option<bool> {
+        match self.get(key)? {
+            Value::Bool(flag) => Some(*flag),
+            _ => None,
+        }
+    }
+
+    /// The number of a key.
+    #[must_use]
+    pub fn number(self, key: &str) -> Option<u64> {
+        number(self.get(key)?)
+    }
+
+    /// The items of a list; none if the key is missing.
+    #[must_use]
+    pub fn list(self, key: &str) -> &'a [Value] {
+        self.get(key).and_then(Value::as_list).unwrap_or_default()
+    }
+
+    /// The texts of a list.
+    #[must_use]
+    pub fn texts(self, key: &str) -> Vec<String> {
+        let texts = self.list(key).iter().filter_map(Value::as_text);
+        texts.map(String::from).collect()
+    }
+}
+
+pub(super) fn number(value: &Value) -> Option<u64> {
+    match value {
+        Value::Int(number) => number.as_u64(),
+        _ => None,
+    }
+}
+
+/// Texts as a list for a journal.
+#[must_use]
+pub fn texts(texts: &[String]) -> Value {
+    Value::list(texts.iter().map(|text| Value::from(&**text)).collect())
+}
+
+/// Loads or unloads a module, and leaves its files alone.
+pub(crate) fn set_module(name: &str, is_loaded: bool, host: &mut dyn Host) -> Result<()> {
+    let ensure = if is_loaded { "present" } else { "absent" };
+    let properties = format!("{{ensure: {ensure}, persist: false}}");
+    ensure_resource(("module", name), properties, false, &Known::default(), host)
+}
+
+/// Gives a resource its turn, outside of any manifest.
+pub(super) fn ensure_resource(
+    (kind, name): (&str, &str),
+    properties: String,
+    refresh: bool,
+    known: &Known,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let ask = Ask {
+        tell: &mut |_| {},
+        before: &mut |_| {},
+        is_unchanged: &mut false,
+        details: false,
+        known,
+    };
+    let occasion = Occasion {
+        refresh,
+        ..Occasion::default()
+    };
+    let resource = planned::ready(super::Type::named(kind)?, name, properties, host)?;
+    resource.take(occasion, ask, host).map(drop)
+}

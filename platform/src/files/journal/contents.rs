@@ -1,0 +1,157 @@
+//! A journal that was read: its entries, and how its paths compare with the machine.
+
+use std::fs::File;
+use std::io::Read;
+
+use ccm_core::Result;
+use ccm_core::engine::undo::Stored;
+use ccm_core::value::{Map, NameMap, Value};
+
+use super::format::{Fingerprint, Place, Record, Records};
+use super::version::{self, Detail};
+use crate::os::errno::io_fault;
+use crate::read_up_to;
+
+/// The contents of a journal. Saved files stay on the disk until they are needed.
+pub struct Contents {
+    file: File,
+    records: Records,
+    /// The number of the first entry of each path.
+    pub(super) first: NameMap<usize>,
+    /// For each entry, the fingerprint of what the run has left at its path. Empty if the run was
+    /// killed.
+    left: Vec<u8>,
+}
+
+/// A path that a journal has saved.
+#[derive(Clone, Copy)]
+pub(super) struct Saved<'a> {
+    pub(super) path: &'a str,
+    pub(super) kind: &'a str,
+    pub(super) entry: Stored<'a>,
+    pub(super) place: Place,
+}
+
+impl Saved<'_> {
+    /// The fingerprint of what is at the path now.
+    pub(super) fn now(self) -> Fingerprint {
+        let has_content = self.kind != "attributes";
+        let detail = if has_content {
+            Detail::All
+        } else {
+            Detail::Attributes
+        };
+        version::fingerprint(self.path, detail)
+    }
+}
+
+impl Contents {
+    pub(super) fn read(file: File, path: &str) -> Result<Self> {
+        let records = Records::read(&file).map_err(|error| io_fault("read", path, &error))?;
+        let mut contents = Self {
+            file,
+            records,
+            first: NameMap::default(),
+            left: Vec::new(),
+        };
+        for at in 0..contents.entries().len() {
+            let entry = Stored::new(&contents.records.entries[at]);
+            match entry.text("path") {
+                Some(path) if contents.first.get(path).is_none() => {
+                    contents.first.insert(path.into(), at);
+                }
+                None if entry.flag("left").is_some() => {
+                    contents.left = contents.bytes(contents.records.places[at], path)?;
+                }
+                _ => {}
+            }
+        }
+        Ok(contents)
+    }
+
+    /// All entries. The first is the header; those of saved paths have the key `path`.
+    #[must_use]
+    pub fn entries(&self) -> &[Value] {
+        &self.records.entries
+    }
+
+    /// Whether some entries could not be read.
+    #[must_use]
+    pub fn is_damaged(&self) -> bool {
+        self.records.is_damaged
+    }
+
+    pub(super) fn end(&self) -> u64 {
+        self.records.end
+    }
+
+    pub(super) fn saved(&self, at: usize) -> Option<Saved<'_>> {
+        let entry = Stored::new(self.entries().get(at)?);
+        Some(Saved {
+            path: entry.text("path")?,
+            kind: entry.text("kind")?,
+            entry,
+            place: *self.records.places.get(at)?,
+        })
+    }
+
+    /// The record of what is at each saved path now.
+    pub(super) fn fingerprints(&self) -> Record {
+        let mut all = Vec::new();
+        for at in 0..self.entries().len() {
+            all.extend(self.saved(at).map(Saved::now).unwrap_or_default());
+        }
+        let mut entry = Map::new();
+        entry.insert("left", true);
+        Record::with_bytes(&entry.into(), all)
+    }
+
+    /// What the run has left at the path of an entry.
+    pub(super) fn left(&self, at: usize) -> Option<&[u8]> {
+        self.left.chunks(size_of::<Fingerprint>()).nth(at)
+    }
+
+    /// Whether the path of an entry is as it was before the run.
+    #[must_use]
+    pub fn is_as_before(&self, at: usize) -> bool {
+        self.saved(at)
+            .is_none_or(|saved| saved.now() == saved.place.fingerprint)
+    }
+
+    /// The paths that are neither as the run has left them nor as they were before it. Values of
+    /// the kernel are not compared. If the run was killed, nobody knows what it has left: each path
+    /// counts as changed with `if_unknown`, and none without.
+    #[must_use]
+    pub fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
+        let differs = |(at, saved): (usize, Saved<'_>)| {
+            let now = saved.now();
+            let is_other = now != saved.place.fingerprint;
+            is_other && self.left(at).map_or(if_unknown, |left| left != now)
+        };
+        let all = (0..self.entries().len()).filter_map(|at| Some((at, self.saved(at)?)));
+        let all = all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger"));
+        all.filter(|it| differs(*it))
+            .map(|(_, it)| it.path)
+            .collect()
+    }
+
+    /// The old content of a small regular file.
+    #[must_use]
+    pub fn content(&self, at: usize, limit: u64) -> Option<Vec<u8>> {
+        let saved = self.saved(at).filter(|it| it.kind == "file")?;
+        let is_small = saved.place.length <= limit;
+        is_small.then(|| self.bytes(saved.place, saved.path).ok())?
+    }
+
+    pub(super) fn open(&self, place: Place, path: &str) -> Result<Box<dyn Read>> {
+        let opened = place.open(&self.file);
+        opened.map_err(|error| io_fault("read the old content of", path, &error))
+    }
+
+    pub(super) fn bytes(&self, place: Place, path: &str) -> Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        read_up_to(place.length, &mut self.open(place, path)?, &mut bytes)
+            .map_err(|error| io_fault("read the old content of", path, &error))?;
+        Ok(bytes)
+    }
+}

@@ -1,0 +1,225 @@
+//! The format of a journal: the line [`MAGIC`], and then records. It is only appended to.
+//!
+//! | bytes | a record |
+//! |---|---|
+//! | 8 | the length of the entry, little-endian |
+//! | 8 | the length of the content |
+//! | | the entry: a map, as JSON |
+//! | | the content: of a file or symlink |
+//! | 32 | the SHA-256 digest of entry and content |
+//!
+//! The digest of a saved path is also its fingerprint: a path that gives the same one is unchanged.
+
+use std::fs::File;
+use std::io::{self, Read, Seek, SeekFrom, Write};
+
+use ccm_core::span::Source;
+use ccm_core::value::Value;
+use ccm_core::value::json::{self, JsonStyle};
+use sha2::{Digest, Sha256};
+
+use crate::read_up_to;
+
+/// The first line, with the version of the format.
+pub(super) const MAGIC: &[u8] = b"ccm journal 1\n";
+
+/// The digest of a record.
+pub(super) type Fingerprint = [u8; 32];
+
+/// The bytes of a record besides entry and content.
+const FRAME: u64 = 16 + 32;
+/// The largest entry that is read.
+const LARGEST_ENTRY: u64 = 16 << 20;
+const CHUNK: u64 = 32 << 10;
+
+/// A record that is about to be written.
+pub(super) struct Record {
+    entry: String,
+    content: Box<dyn Read>,
+    length: u64,
+}
+
+impl Record {
+    pub(super) fn of(entry: &Value) -> Self {
+        Self::with_bytes(entry, Vec::new())
+    }
+
+    pub(super) fn with_bytes(entry: &Value, content: Vec<u8>) -> Self {
+        let length = content.len() as u64;
+        Self::with_content(entry, Box::new(io::Cursor::new(content)), length)
+    }
+
+    pub(super) fn with_content(entry: &Value, content: Box<dyn Read>, length: u64) -> Self {
+        Self {
+            // Only floats can fail, and entries have none.
+            entry: json::to_string(entry, JsonStyle::COMPACT).unwrap_or_default(),
+            content,
+            length,
+        }
+    }
+
+    /// The number of bytes that it takes.
+    pub(super) fn size(&self) -> u64 {
+        FRAME + self.entry.len() as u64 + self.length
+    }
+
+    pub(super) fn write(mut self, to: &mut dyn Write) -> io::Result<Fingerprint> {
+        let mut to = io::BufWriter::new(to);
+        to.write_all(&(self.entry.len() as u64).to_le_bytes())?;
+        to.write_all(&self.length.to_le_bytes())?;
+        to.write_all(self.entry.as_bytes())?;
+        let entry = self.entry.as_bytes();
+        let digest = copy(entry, &mut self.content, self.length, &mut to)?;
+        to.write_all(&digest)?;
+        to.flush().map(|()| digest)
+    }
+}
+
+/// Copies content of a known length, and returns the digest of its record.
+fn copy(
+    entry: &[u8],
+    from: &mut dyn Read,
+    length: u64,
+    to: &mut dyn Write,
+) -> io::Result<Fingerprint> {
+    let mut hasher = Sha256::new();
+    hasher.update(entry);
+    let (mut chunk, mut left) = (Vec::new(), length);
+    while left > 0 {
+        chunk.resize(left.min(CHUNK) as usize, 0);
+        from.read_exact(&mut chunk)?;
+        hasher.update(&chunk);
+        to.write_all(&chunk)?;
+        left -= chunk.len() as u64;
+    }
+    Ok(hasher.finalize().into())
+}
+
+/// Where the content of a record is.
+#[derive(Clone, Copy)]
+pub(super) struct Place {
+    start: u64,
+    pub(super) length: u64,
+    pub(super) fingerprint: Fingerprint,
+}
+
+impl Place {
+    pub(super) fn open(self, journal: &File) -> io::Result<Box<dyn Read>> {
+        let mut file = journal.try_clone()?;
+        file.seek(SeekFrom::Start(self.start))?;
+        Ok(Box::new(file.take(self.length)))
+    }
+}
+
+/// The records of a journal.
+#[derive(Default)]
+pub(super) struct Records {
+    pub(super) entries: Vec<Value>,
+    pub(super) places: Vec<Place>,
+    /// Where the last whole record ends. What follows was torn by a power cut, before its change.
+    pub(super) end: u64,
+    /// Whether a record before that is not as it was written.
+    pub(super) is_damaged: bool,
+}
+
+impl Records {
+    pub(super) fn read(file: &File) -> io::Result<Self> {
+        let size = file.metadata()?.len();
+        let mut from = io::BufReader::new(file);
+        let mut bytes = Vec::new();
+        read_up_to(MAGIC.len() as u64, &mut from, &mut bytes)?;
+        if bytes != MAGIC {
+            return Err(io::Error::other(
+                "it is damaged, or from a later release of ccm",
+            ));
+        }
+        let (mut records, mut at) = (Self::default(), MAGIC.len() as u64);
+        records.end = at;
+        while size - at >= FRAME {
+            let (entry_length, length) = (number(&mut from)?, number(&mut from)?);
+            let room = size - at - FRAME;
+            if entry_length > LARGEST_ENTRY || entry_length.saturating_add(length) > room {
+                break;
+            }
+            bytes.clear();
+            read_up_to(entry_length, &mut from, &mut bytes)?;
+            let fingerprint = copy(&bytes, &mut from, length, &mut io::sink())?;
+            let mut stored = [0; 32];
+            from.read_exact(&mut stored)?;
+            let next = at + FRAME + entry_length + length;
+            let text = String::from_utf8_lossy(&bytes).into_owned();
+            if stored == fingerprint
+                && let Ok(entry) = json::read(&Source::internal(text))
+            {
+                records.is_damaged |= at != records.end;
+                records.entries.push(entry);
+                records.places.push(Place {
+                    start: at + 16 + entry_length,
+                    length,
+                    fingerprint,
+                });
+                records.end = next;
+            }
+            at = next;
+        }
+        Ok(records)
+    }
+}
+
+fn number(from: &mut dyn Read) -> io::Result<u64> {
+    let mut bytes = [0; 8];
+    from.read_exact(&mut bytes)?;
+    Ok(u64::from_le_bytes(bytes))
+}
+
+/// A whole journal of entries without content.
+pub(super) fn to_bytes(entries: &[Value]) -> Vec<u8> {
+    let mut bytes = MAGIC.to_vec();
+    for entry in entries {
+        let _a_vector_takes_all = Record::of(entry).write(&mut bytes);
+    }
+    bytes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::support::Folder;
+
+    fn read(bytes: &[u8]) -> io::Result<Records> {
+        let folder = Folder::new();
+        folder.file("journal", bytes);
+        Records::read(&File::open(folder.path("journal")).unwrap())
+    }
+
+    #[test]
+    fn a_torn_last_record_is_ignored() {
+        let entries = [Value::from("one"), Value::from("two")];
+        let (first, whole) = (to_bytes(&entries[..1]), to_bytes(&entries));
+        for length in first.len()..whole.len() {
+            let zeros = [&whole[..length], &vec![0; whole.len() - length]].concat();
+            for torn in [&whole[..length], &zeros] {
+                let records = read(torn).unwrap();
+                assert_eq!(records.entries, entries[..1]);
+                assert_eq!(
+                    (records.end, records.is_damaged),
+                    (first.len() as u64, false)
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_damaged_record_does_not_hide_later_ones() {
+        let mut bytes = to_bytes(&[Value::from("one"), Value::from("two")]);
+        bytes[MAGIC.len() + 17] ^= 1;
+        let records = read(&bytes).unwrap();
+        assert_eq!(records.entries, [Value::from("two")]);
+        assert!(records.is_damaged);
+    }
+
+    #[test]
+    fn another_version_of_the_format_is_refused() {
+        assert!(read(b"ccm journal 2\n").is_err());
+    }
+}

@@ -1,0 +1,24 @@
+//! The journals of runs that can be undone: one private file for each, in `journal/` of the state
+//! directory.
+//!
+//! - [`Writer`] fills the journal of the current run. Each method of [`Linux`] that changes a file
+//!   has it saved first.
+//! - [`Run`] is a journal in the directory. Its state is the ending of its name, so one rename
+//!   decides between a confirmation and an undo, and needs no free space.
+//! - [`Contents`] reads a journal and restores its files.
+//!
+//! `format` has the records, and `version` describes what is at a path.
+//!
+//! [`Linux`]: crate::Linux
+
+mod contents;
+mod format;
+mod restore;
+mod runs;
+mod version;
+mod writer;
+
+pub use contents::Contents;
+pub(crate) use runs::directory;
+pub use runs::{Claim, Run, State};
+pub use writer::{Limits, Writer};

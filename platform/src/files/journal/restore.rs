@@ -1,0 +1,204 @@
+//! Brings a saved path back: its kind, content, owner, mode and extended attributes.
+//!
+//! Entries are restored from the last to the first. Each is safe to restore again at any later
+//! time, because its directory and its file system must be those that it was saved from.
+
+use std::os::fd::AsFd;
+
+use ccm_core::error::Cause;
+use ccm_core::host::{Attributes, FileKind, Files};
+use ccm_core::value::Value;
+use ccm_core::{Error, Result};
+use nix::fcntl::{AtFlags, OFlag};
+use nix::sys::stat::{Mode, SFlag, mknodat};
+use nix::unistd::{Gid, Uid, fchownat};
+
+use super::contents::{Contents, Saved};
+use super::version::to_bytes;
+use crate::files::attributes::set_extended;
+use crate::files::replace::{self, NewContent};
+use crate::files::target::Target;
+use crate::files::{kind, remove};
+use crate::open::split;
+use crate::os::errno::fault;
+use crate::{Linux, process, root};
+
+impl Contents {
+    /// Restores the path of an entry. After a reboot, a value of the kernel is only restored if the
+    /// boot has set it as the run did. Returns a warning.
+    ///
+    /// # Errors
+    /// The operation that failed.
+    pub fn restore(
+        &self,
+        at: usize,
+        has_rebooted: bool,
+        machine: &mut Linux,
+    ) -> Result<Option<String>> {
+        let Some(saved) = self.saved(at) else {
+            return Ok(None);
+        };
+        if matches!(saved.kind, "kernel" | "trigger") {
+            let now = saved.now();
+            let is_from_run = !has_rebooted || self.left(at) == Some(&now);
+            if saved.kind == "kernel" && is_from_run && now != saved.place.fingerprint {
+                self.set_in_kernel(saved, machine)?;
+            }
+            return Ok(None);
+        }
+        let obstacle = if !self.restore_directories(saved.path, machine)? {
+            "its directory is gone".to_owned()
+        } else {
+            match saved.entry.text("mount").unwrap_or("/") {
+                old if old == remove::mount_point_of(split(saved.path).0) => {
+                    return self.put(saved, machine);
+                }
+                old => format!("it was on the file system that was mounted at {old}"),
+            }
+        };
+        if matches!(saved.kind, "missing" | "attributes") || self.is_below_new(saved.path) {
+            return Ok(None);
+        }
+        Err(Error::invalid(format!(
+            "{} cannot be restored: {obstacle}",
+            saved.path
+        )))
+    }
+
+    /// Whether a directory on the way to a path did not exist before the run.
+    fn is_below_new(&self, path: &str) -> bool {
+        let first = |directory| self.saved(*self.first.get(directory)?);
+        directories(path).any(|it| first(it).is_some_and(|saved| saved.kind != "directory"))
+    }
+
+    /// Restores the directories on the way to a path that are gone. `false` if one stays away.
+    fn restore_directories(&self, path: &str, machine: &mut Linux) -> Result<bool> {
+        for directory in directories(path) {
+            if machine
+                .stat(directory)?
+                .is_some_and(|it| it.kind == FileKind::Directory)
+            {
+                continue;
+            }
+            match self.first.get(directory).and_then(|at| self.saved(*at)) {
+                Some(saved) if saved.kind == "directory" => drop(self.put(saved, machine)?),
+                _ => return Ok(false),
+            }
+        }
+        Ok(true)
+    }
+
+    fn set_in_kernel(&self, saved: Saved<'_>, machine: &mut Linux) -> Result<()> {
+        // The parameter may have gone with its module or interface.
+        if root::is_entered() || machine.stat(saved.path)?.is_none() {
+            return Ok(());
+        }
+        let value = self.bytes(saved.place, saved.path)?;
+        if saved.path == process::HOST_NAME {
+            let name = String::from_utf8_lossy(&value);
+            return nix::unistd::sethostname(name.trim_end())
+                .map_err(|errno| fault("set", "the host name", errno));
+        }
+        let content = ccm_core::host::Content::Bytes(&value);
+        machine
+            .write(saved.path, content, &Attributes::default())
+            .map(drop)
+    }
+
+    fn put(&self, saved: Saved<'_>, machine: &mut Linux) -> Result<Option<String>> {
+        let path = saved.path;
+        // This also removes what a killed run has left beside the path.
+        let target = machine.target(path)?;
+        if saved.now() == saved.place.fingerprint {
+            return target.flush().map(|()| None);
+        }
+        let now = target.stat()?.map(|status| kind(&status));
+        match (saved.kind, now) {
+            ("attributes", Some(FileKind::Regular)) | ("directory", Some(FileKind::Directory)) => {}
+            ("attributes", _) => return Ok(None),
+            (kind, Some(FileKind::Directory)) => match remove_empty(&target, machine) {
+                Err(error) if kind == "missing" && remove::has_cause(&error, Cause::NotEmpty) => {
+                    return Ok(Some(format!("{path} stays, because other files are in it")));
+                }
+                removed => removed?,
+            },
+            ("file" | "symlink", _) => {}
+            _ => machine.remove(path)?,
+        }
+        let number = |key| u32::try_from(saved.entry.number(key)?).ok();
+        let rights = Attributes {
+            uid: number("uid"),
+            gid: number("gid"),
+            mode: number("mode"),
+        };
+        match saved.kind {
+            "missing" => return Ok(None),
+            "file" => {
+                let content = NewContent::Saved(self.open(saved.place, path)?);
+                replace::file(machine, &target, content, &rights, None)?;
+            }
+            "directory" if now != Some(FileKind::Directory) => {
+                machine.make_directory(path, &rights)?
+            }
+            "symlink" => {
+                let to = self.bytes(saved.place, path)?;
+                machine.make_link(path, &String::from_utf8_lossy(&to))?;
+                let (uid, gid) = (rights.uid.map(Uid::from_raw), rights.gid.map(Gid::from_raw));
+                let unfollowed = AtFlags::AT_SYMLINK_NOFOLLOW;
+                fchownat(&target.directory, target.name, uid, gid, unfollowed)
+                    .map_err(|errno| fault("chown", path, errno))?;
+                return target.flush().map(|()| None);
+            }
+            "special" => {
+                let kind = SFlag::from_bits_truncate(number("type").unwrap_or(0));
+                let device = saved.entry.number("device").unwrap_or(0);
+                mknodat(
+                    &target.directory,
+                    target.name,
+                    kind,
+                    Mode::empty(),
+                    device as _,
+                )
+                .map_err(|errno| fault("create", path, errno))?;
+                machine.set_attributes(path, &rights)?;
+                return target.flush().map(|()| None);
+            }
+            _ => drop(machine.set_attributes(path, &rights)?),
+        }
+        restore_extended(saved, &target).map(|()| None)
+    }
+}
+
+/// The directories on the way to a path, the outermost first, without the root.
+fn directories(path: &str) -> impl Iterator<Item = &str> {
+    let ends = path.match_indices('/').skip(1);
+    ends.map(|(end, _)| &path[..end])
+}
+
+fn remove_empty(target: &Target<'_>, machine: &mut Linux) -> Result<()> {
+    if let Ok(directory) = target.open(OFlag::O_DIRECTORY) {
+        remove::leftovers(&directory)?;
+    }
+    machine.remove_directory(target.path, false)
+}
+
+/// This comes after the owner, whose change clears capabilities.
+fn restore_extended(saved: Saved<'_>, target: &Target<'_>) -> Result<()> {
+    let Some(old) = saved.entry.get("extended").and_then(Value::as_map) else {
+        return Ok(());
+    };
+    let pair =
+        |(name, value): (&_, &Value)| (to_bytes(name), to_bytes(value.as_text().unwrap_or("")));
+    let old: Vec<_> = old
+        .iter()
+        .map(|(name, value)| pair((&**name, value)))
+        .collect();
+    // A user may own a file without the right to read it.
+    let Ok(file) = target.open(OFlag::O_RDONLY) else {
+        return Ok(());
+    };
+    if set_extended(file.as_fd(), &old, target.path)? {
+        target.flush_open(&file)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,227 @@
+//! The directory of journals, and the state of each.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::ErrorKind;
+use std::os::fd::AsFd;
+
+use ccm_core::host::Files;
+use ccm_core::value::Value;
+use ccm_core::{Error, Result};
+use rustix::fs::{FlockOperation, flock};
+
+use super::contents::Contents;
+use super::format::{self, Record};
+use crate::files::target::Target;
+use crate::open::{Found, Links, open_directory};
+use crate::os::errno::io_fault;
+use crate::{Linux, trusted};
+
+/// The state of a run. It only moves on in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum State {
+    /// The run goes on, or was killed.
+    Running,
+    /// The run has ended, and waits for its confirmation.
+    Trial,
+    /// The changes stay, until the user takes them back.
+    Kept,
+    /// An undo was decided, and is not finished.
+    Undoing,
+    /// The changes were taken back.
+    Undone,
+}
+
+impl State {
+    const ALL: [Self; 5] = [
+        Self::Running,
+        Self::Trial,
+        Self::Kept,
+        Self::Undoing,
+        Self::Undone,
+    ];
+
+    /// The ending of the file name.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Running => "running",
+            Self::Trial => "trial",
+            Self::Kept => "kept",
+            Self::Undoing => "undoing",
+            Self::Undone => "undone",
+        }
+    }
+
+    /// Whether the run must end one way or the other before the next one begins.
+    #[must_use]
+    pub fn is_open(self) -> bool {
+        matches!(self, Self::Running | Self::Trial | Self::Undoing)
+    }
+}
+
+/// The journal of a run, with the state that it had when it was found.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Run {
+    /// Runs are numbered from 1.
+    pub number: u64,
+    /// Its state.
+    pub state: State,
+}
+
+/// The lock of a journal. The run holds it, and later whoever undoes the run.
+pub struct Claim(#[allow(dead_code, reason = "closing it releases the lock")] File);
+
+/// The directory of the journals.
+pub(crate) fn directory() -> Result<String> {
+    let missing = || Error::invalid("no state directory: neither HOME nor XDG_STATE_HOME is set");
+    Ok(trusted::state().ok_or_else(missing)? + "/journal")
+}
+
+impl Run {
+    /// All runs, the oldest first.
+    ///
+    /// # Errors
+    /// When the directory exists and cannot be read.
+    pub fn all() -> Result<Vec<Self>> {
+        let Ok(directory) = directory() else {
+            return Ok(Vec::new());
+        };
+        let entries = match fs::read_dir(&directory) {
+            Err(error)
+                if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) =>
+            {
+                return Ok(Vec::new());
+            }
+            entries => entries.map_err(|error| io_fault("list", directory, &error))?,
+        };
+        let mut runs: Vec<Self> = Vec::new();
+        for entry in entries.flatten() {
+            if let Some(run) = entry.file_name().to_str().and_then(Self::named) {
+                runs.insert(runs.partition_point(|it| it.number < run.number), run);
+            }
+        }
+        Ok(runs)
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        let (number, ending) = name.split_once('.')?;
+        Some(Self {
+            number: number.parse().ok()?,
+            state: State::ALL.into_iter().find(|it| it.name() == ending)?,
+        })
+    }
+
+    /// The run with a number. Since states only move on, a rename cannot hide it.
+    #[must_use]
+    pub fn find(number: u64) -> Option<Self> {
+        let mut all = State::ALL.into_iter().map(|state| Self { number, state });
+        all.find(|run| run.path().is_ok_and(|it| fs::symlink_metadata(it).is_ok()))
+    }
+
+    pub(super) fn path(self) -> Result<String> {
+        let (number, ending) = (self.number, self.state.name());
+        Ok(format!("{}/{number}.{ending}", directory()?))
+    }
+
+    /// Opens the journal, unless another user can have written it.
+    pub(super) fn open(self) -> Result<File> {
+        let (directory, path) = (open_directory(&directory()?)?, self.path()?);
+        let name = ccm_core::text::path::name(&path);
+        let found = Found::at(directory.as_fd(), name, &path, Links::Keep)?;
+        found.check_regular()?;
+        found.check_trusted()?;
+        found.open()
+    }
+
+    /// The number of bytes of the journal.
+    pub(super) fn size(self) -> u64 {
+        let size = |path| fs::metadata(path).ok().map(|it| it.len());
+        self.path().ok().and_then(size).unwrap_or(0)
+    }
+
+    /// Gives the run a new state, which survives a power cut. `false` if another process has
+    /// changed its state first.
+    ///
+    /// # Errors
+    /// When the journal cannot be renamed.
+    pub fn turn(&mut self, state: State) -> Result<bool> {
+        let (old, new) = (self.path()?, Self { state, ..*self }.path()?);
+        match fs::rename(&old, &new) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
+            renamed => renamed.map_err(|error| io_fault("rename", old, &error))?,
+        }
+        self.state = state;
+        Target::of(&new)?.flush().map(|()| true)
+    }
+
+    /// Whether a process holds the [`Claim`].
+    #[must_use]
+    pub fn is_claimed(self) -> bool {
+        let lock = FlockOperation::NonBlockingLockShared;
+        self.open()
+            .is_ok_and(|file| flock(file, lock) == Err(rustix::io::Errno::WOULDBLOCK))
+    }
+
+    /// Waits until no other process works on the run. Its state may have changed by then.
+    ///
+    /// # Errors
+    /// When the journal cannot be opened.
+    pub fn claim(self) -> Result<Claim> {
+        let file = self.open()?;
+        let _the_run_lock_is_the_usual_guard = flock(&file, FlockOperation::LockExclusive);
+        Ok(Claim(file))
+    }
+
+    /// Reads the journal.
+    ///
+    /// # Errors
+    /// When it cannot be read, or has another format.
+    pub fn read(self) -> Result<Contents> {
+        Contents::read(self.open()?, &self.path()?)
+    }
+
+    /// Adds an entry after the end of the run.
+    ///
+    /// # Errors
+    /// When the journal cannot be read or written.
+    pub fn note(self, entry: &Value) -> Result<()> {
+        self.append(&self.read()?, Record::of(entry))
+    }
+
+    /// Adds the fingerprints of what the run has left, for [`Contents::changed_since`].
+    ///
+    /// # Errors
+    /// As [`Run::note`].
+    pub fn seal(self, contents: &Contents) -> Result<()> {
+        self.append(contents, contents.fingerprints())
+    }
+
+    fn append(self, contents: &Contents, record: Record) -> Result<()> {
+        let path = self.path()?;
+        let append = || {
+            let mut file = OpenOptions::new().append(true).open(&path)?;
+            file.set_len(contents.end())?;
+            record.write(&mut file)?;
+            file.sync_data()
+        };
+        append().map_err(|error| io_fault("write", &*path, &error))
+    }
+
+    /// Replaces the journal by these entries. The saved files are gone then.
+    ///
+    /// # Errors
+    /// When it cannot be written.
+    pub fn replace(self, entries: &[Value]) -> Result<()> {
+        Linux::new().write_state(&self.path()?, &format::to_bytes(entries))
+    }
+
+    /// Removes the journal.
+    ///
+    /// # Errors
+    /// When that is not possible.
+    pub fn remove(self) -> Result<()> {
+        Linux::new().remove(&self.path()?)
+    }
+}

@@ -1,0 +1,144 @@
+//! Describes what is at a path, as a record of a journal.
+//!
+//! Paths in a journal have no symlinks in their directory. If one appears there later, the path
+//! counts as missing, so that an undo never removes what the symlink leads to.
+
+use std::os::fd::AsFd;
+use std::os::unix::ffi::OsStringExt;
+
+use ccm_core::host::FileKind;
+use ccm_core::text::path;
+use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
+use nix::fcntl::{OFlag, readlinkat};
+
+use super::format::{Fingerprint, Record};
+use crate::files::attributes::read_extended;
+use crate::files::target::Target;
+use crate::files::{kind, mode, remove};
+use crate::open::split;
+use crate::os::errno::{fault, io_fault, is_missing};
+use crate::read_up_to;
+
+/// How much of a regular file a change can affect.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// Owner, mode and extended attributes.
+    Attributes,
+    /// The content too.
+    All,
+}
+
+/// The largest value of the kernel.
+const LARGEST_VALUE: u64 = 64 << 10;
+
+/// A path without symlinks in the part of its directory that exists.
+pub(super) fn real(path: &str) -> Result<String> {
+    let (directory, name) = split(path);
+    let directory = match std::fs::canonicalize(directory) {
+        Ok(real) => real
+            .into_os_string()
+            .into_string()
+            .map_err(|_| not_text(path))?,
+        Err(_) if directory.len() < path.len() => real(directory)?,
+        Err(error) => return Err(io_fault("find", directory, &error)),
+    };
+    Ok(path::join(&[&directory, name]))
+}
+
+#[cold]
+pub(super) fn not_text(path: &str) -> Error {
+    Error::invalid(format!("{path} has a name that is not UTF-8"))
+}
+
+/// The record of a real path, and the kind of its entry.
+pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static str)> {
+    let mut entry = Map::new();
+    entry.insert("path", path);
+    entry.insert("mount", remove::mount_point_of(split(path).0));
+    let target = match Target::of(path) {
+        Err(error) if is_missing(&error) => None,
+        _ if real(path)? != path => None,
+        target => Some(target?),
+    };
+    let status = target.as_ref().map(Target::stat).transpose()?.flatten();
+    let finish = |mut entry: Map, kind: &'static str, content| {
+        entry.insert("kind", kind);
+        Ok((Record::with_bytes(&entry.into(), content), kind))
+    };
+    let (Some(target), Some(status)) = (target, status) else {
+        return finish(entry, "missing", Vec::new());
+    };
+    if target.is_of_kernel() {
+        let mut value = Vec::new();
+        let read = |(mut file, _)| read_up_to(LARGEST_VALUE, &mut file, &mut value).ok();
+        // Some parameters can only be written, and have no value to bring back.
+        let is_read = target.open_regular().ok().and_then(read).is_some();
+        return finish(entry, if is_read { "kernel" } else { "trigger" }, value);
+    }
+    entry.insert("uid", u64::from(status.st_uid));
+    entry.insert("gid", u64::from(status.st_gid));
+    entry.insert("mode", u64::from(mode(&status)));
+    match kind(&status) {
+        FileKind::Regular if detail == Detail::All => {
+            let (file, status) = target.open_regular()?;
+            entry.insert("extended", extended(&file, path)?);
+            entry.insert("kind", "file");
+            let length = status.st_size as u64;
+            Ok((
+                Record::with_content(&entry.into(), Box::new(file), length),
+                "file",
+            ))
+        }
+        found @ (FileKind::Regular | FileKind::Directory) => {
+            // A user may change the mode of a file without the right to read it.
+            if let Ok(file) = target.open(OFlag::O_RDONLY) {
+                entry.insert("extended", extended(&file, path)?);
+            }
+            let is_file = found == FileKind::Regular;
+            finish(
+                entry,
+                if is_file { "attributes" } else { "directory" },
+                Vec::new(),
+            )
+        }
+        FileKind::Symlink => {
+            let to = readlinkat(&target.directory, target.name);
+            let to = to
+                .map_err(|errno| fault("readlink", path, errno))?
+                .into_vec();
+            str::from_utf8(&to).map_err(|_| not_text(path))?;
+            finish(entry, "symlink", to)
+        }
+        FileKind::Special(_) => {
+            entry.insert("type", u64::from(status.st_mode & !0o7777));
+            #[allow(clippy::useless_conversion, reason = "MIPS has a narrower field")]
+            entry.insert("device", u64::from(status.st_rdev));
+            finish(entry, "special", Vec::new())
+        }
+    }
+}
+
+/// The fingerprint of what is at a real path; zeros if it cannot be read.
+pub(super) fn fingerprint(path: &str, detail: Detail) -> Fingerprint {
+    let digest = |(record, _): (Record, _)| record.write(&mut std::io::sink()).ok();
+    describe(path, detail)
+        .ok()
+        .and_then(digest)
+        .unwrap_or_default()
+}
+
+/// The extended attributes. Each character of a name or value stands for one byte.
+fn extended(file: impl AsFd, path: &str) -> Result<Value> {
+    let text = |bytes: &[u8]| bytes.iter().copied().map(char::from).collect::<String>();
+    let mut map = Map::new();
+    for (name, value) in read_extended(file.as_fd(), path)? {
+        map.insert(text(&name), text(&value));
+    }
+    Ok(map.into())
+}
+
+/// The reverse of what [`extended`] does to a name or value.
+pub(super) fn to_bytes(text: &str) -> Vec<u8> {
+    text.chars().filter_map(|it| it.try_into().ok()).collect()
+}

@@ -1,0 +1,356 @@
+//! Fills the journal of the current run. A record is on the disk before its change is made.
+
+use std::cell::RefCell;
+use std::fs::{File, OpenOptions};
+use std::rc::Rc;
+
+use ccm_core::host::{Files, Journal};
+use ccm_core::value::{NameMap, Value};
+use ccm_core::{Error, Result};
+use rustix::fs::{FlockOperation, flock};
+
+use super::format::{self, Record};
+use super::runs::{Run, State, directory};
+use super::version::{self, Detail, not_text};
+use crate::files::{remove, temporary};
+use crate::open::split;
+use crate::os::errno::io_fault;
+use crate::watcher::Progress;
+use crate::{Linux, state, trusted};
+
+/// How much is kept.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct Limits {
+    /// The number of runs.
+    pub runs: usize,
+    /// The bytes of all journals. They never take more than a quarter of the free space.
+    pub size: u64,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            runs: 10,
+            size: 16 << 20,
+        }
+    }
+}
+
+/// Is called with the number of the run before its first change.
+type Prepare = dyn Fn(u64) -> Result<Option<Progress>>;
+
+/// The journal of the current run. Its file is created for the first change.
+pub struct Writer {
+    header: Value,
+    limits: Limits,
+    sync: bool,
+    prepare: Box<Prepare>,
+    /// The file, or why it could not be created.
+    open: RefCell<Option<std::result::Result<Open, String>>>,
+    turn: RefCell<Turn>,
+    /// The entries that wait for the first change.
+    announced: RefCell<Vec<Value>>,
+}
+
+/// The turn of a resource.
+#[derive(Default)]
+struct Turn {
+    /// Whether files are saved.
+    is_changing: bool,
+    passed_over: Vec<String>,
+}
+
+/// The file of a journal.
+struct Open {
+    run: Run,
+    file: File,
+    length: u64,
+    /// The most that all journals may take.
+    limit: u64,
+    /// The other runs, the newest first, and their size together.
+    others: (Vec<Run>, u64),
+    /// The paths that were saved, after their mount point, and whether their content was.
+    saved: NameMap<bool>,
+    is_flushed: bool,
+    progress: Option<Progress>,
+}
+
+impl Linux {
+    /// From now on, saves what it changes. `header` becomes the first entry of the journal.
+    /// `prepare` is called with the number of the run before its first change.
+    pub fn keep_journal(&mut self, header: Value, limits: Limits, prepare: Box<Prepare>) {
+        self.journal = Some(Rc::new(Writer {
+            header,
+            limits,
+            sync: self.sync,
+            prepare,
+            open: RefCell::default(),
+            turn: RefCell::default(),
+            announced: RefCell::default(),
+        }));
+    }
+
+    /// Ends [`Linux::keep_journal`]. The run counts as alive until the result is dropped.
+    pub fn take_journal(&mut self) -> Option<Rc<Writer>> {
+        self.journal.take()
+    }
+
+    /// Has `save` save paths before they are changed, if the run keeps a journal.
+    fn saving(&self, path: &str, save: &dyn Fn(&mut Open, &str) -> Result<()>) -> Result<()> {
+        let Some(writer) = &self.journal else {
+            return Ok(());
+        };
+        let turn = writer.turn.borrow();
+        if !turn.is_changing || turn.passed_over.iter().any(|it| it == path) || is_own(path) {
+            return Ok(());
+        }
+        writer
+            .with_open(&|open| {
+                save(open, &version::real(path)?)?;
+                open.flush(writer.sync)
+            })
+            .map_err(|error| error.doing(format!("saving {path} for an undo")))
+    }
+
+    pub(crate) fn save(&self, path: &str) -> Result<()> {
+        self.saving(path, &|open, path| open.save(path, Detail::All))
+    }
+
+    pub(in crate::files) fn save_attributes(&self, path: &str) -> Result<()> {
+        self.saving(path, &|open, path| open.save(path, Detail::Attributes))
+    }
+
+    /// Saves a directory with everything in it.
+    pub(in crate::files) fn save_tree(&self, path: &str) -> Result<()> {
+        self.saving(path, &|open, path| open.save_tree(path))
+    }
+
+    /// Saves the paths that the files of a temporary directory get when it is merged into `path`.
+    pub(in crate::files) fn save_merge(&self, staged: &str, path: &str) -> Result<()> {
+        // With a name after it, the directory is followed if it is a symlink.
+        let inside = format!("{}/any", path.trim_end_matches('/'));
+        self.saving(&inside, &|open, inside| {
+            open.save_merge(staged, split(inside).0)
+        })
+    }
+
+    /// Tells the watcher of a trial which command runs; `None` when it has ended.
+    pub(crate) fn report_command(&self, command: Option<(i32, bool)>) {
+        if let Some(writer) = &self.journal {
+            writer.report(&|progress| progress.command(command));
+        }
+    }
+}
+
+/// Whether a path is temporary, or holds state of ccm that an undo must not take back. Undo never
+/// lowers the version of a bundle, for example.
+fn is_own(path: &str) -> bool {
+    // These say which files a resource has written.
+    const RECORDS: [&str; 2] = ["/scaffolds", "/archives"];
+    let is_in = |folder: &str| match path.strip_prefix(folder) {
+        Some(rest) if RECORDS.iter().any(|it| rest.starts_with(it)) => false,
+        Some(rest) => rest.is_empty() || rest.starts_with('/'),
+        // Directories on the way are made for it.
+        None => {
+            folder
+                .strip_prefix(path)
+                .is_some_and(|it| it.starts_with('/'))
+                && !exists(path)
+        }
+    };
+    let own = [trusted::state(), state::usual_directory()];
+    let mut own = own.iter().flatten().map(String::as_str);
+    own.any(is_in) || is_in("/var/run/ccm-jobs") || path.split('/').any(temporary::is_temporary)
+}
+
+fn exists(path: &str) -> bool {
+    std::fs::symlink_metadata(path).is_ok()
+}
+
+fn is_directory(path: &str) -> bool {
+    std::fs::symlink_metadata(path).is_ok_and(|found| found.is_dir())
+}
+
+fn names(directory: &str) -> Result<Vec<String>> {
+    let fail = |error: std::io::Error| io_fault("list", directory, &error);
+    let mut names = Vec::new();
+    for entry in std::fs::read_dir(directory).map_err(fail)? {
+        let name = entry.map_err(fail)?.file_name().into_string();
+        names.push(name.map_err(|_| not_text(&format!("a file in {directory}")))?);
+    }
+    Ok(names)
+}
+
+impl Writer {
+    /// The run, if it has begun to change something.
+    #[must_use]
+    pub fn run(&self) -> Option<Run> {
+        Some(self.open.borrow().as_ref()?.as_ref().ok()?.run)
+    }
+
+    /// Whether a resource of a trial has taken all of its time.
+    #[must_use]
+    pub fn was_overdue(&self) -> bool {
+        let open = self.open.borrow();
+        let progress = open.iter().flatten().flat_map(|open| &open.progress);
+        progress.into_iter().any(|it| it.was_overdue)
+    }
+
+    fn with_open(&self, act: &dyn Fn(&mut Open) -> Result<()>) -> Result<()> {
+        let mut open = self.open.borrow_mut();
+        let open = open.get_or_insert_with(|| self.create().map_err(|error| error.to_string()));
+        let open = open.as_mut().map_err(|text| Error::invalid(&*text))?;
+        for entry in self.announced.take() {
+            open.append(Record::of(&entry))?;
+        }
+        act(open)
+    }
+
+    fn report(&self, tell: &dyn Fn(&mut Progress)) {
+        if let Some(Ok(open)) = &mut *self.open.borrow_mut() {
+            open.progress.iter_mut().for_each(tell);
+        }
+    }
+
+    fn create(&self) -> Result<Open> {
+        let mut others = Run::all()?;
+        let run = Run {
+            number: others
+                .last()
+                .map_or(1, |last| last.number.saturating_add(1)),
+            state: State::Running,
+        };
+        others.reverse();
+        let used = others.iter().map(|other| other.size()).sum();
+        let (path, start) = (
+            run.path()?,
+            format::to_bytes(std::slice::from_ref(&self.header)),
+        );
+        let mut machine = Linux::new();
+        machine.sync = self.sync;
+        let open = || {
+            machine.write_state(&path, &start)?;
+            let file = OpenOptions::new().append(true).open(&path);
+            let file = file.map_err(|error| io_fault("open", &*path, &error))?;
+            let _the_run_lock_is_the_usual_guard = flock(&file, FlockOperation::LockExclusive);
+            let free = machine.free(&directory()?)?;
+            Ok(Open {
+                run,
+                file,
+                length: start.len() as u64,
+                limit: self.limits.size.min(free.saturating_add(used) / 4),
+                others: (others, used),
+                saved: NameMap::default(),
+                is_flushed: true,
+                progress: (self.prepare)(run.number)?,
+            })
+        };
+        open().map_err(|error: Error| {
+            let _it_has_no_changes = run.remove();
+            error.doing("starting the journal")
+        })
+    }
+}
+
+impl Journal for Writer {
+    fn announce(&self, entry: Value) {
+        self.announced.borrow_mut().push(entry);
+    }
+
+    fn add(&self, entry: &Value, flush: bool) -> Result<()> {
+        self.with_open(&|open| {
+            open.append(Record::of(entry))?;
+            open.flush(flush && self.sync)
+        })?;
+        self.turn.borrow_mut().is_changing = true;
+        Ok(())
+    }
+
+    fn pass_over(&self, path: &str) {
+        self.turn.borrow_mut().passed_over.push(path.to_owned());
+    }
+
+    fn end_turn(&self) {
+        self.turn.take();
+        if self.run().is_some() {
+            let _only_for_services_that_are_not_reached = self.with_open(&|_| Ok(()));
+        }
+        self.report(&Progress::end_turn);
+    }
+}
+
+impl Open {
+    fn save(&mut self, path: &str, detail: Detail) -> Result<()> {
+        let key = [&remove::mount_point_of(split(path).0), "\0", path].concat();
+        match self.saved.get(&key) {
+            Some(has_content) if *has_content || detail == Detail::Attributes => Ok(()),
+            _ => {
+                let (record, kind) = version::describe(path, detail)?;
+                self.append(record)?;
+                self.saved.insert(key.into(), kind != "attributes");
+                Ok(())
+            }
+        }
+    }
+
+    /// A directory comes after its content, so that it is restored before it.
+    fn save_tree(&mut self, path: &str) -> Result<()> {
+        // The removal refuses a mount point.
+        if is_directory(path) && !remove::is_mount_point(path)? {
+            for name in names(path)? {
+                self.save_tree(&format!("{path}/{name}"))?;
+            }
+        }
+        self.save(path, Detail::All)
+    }
+
+    fn save_merge(&mut self, staged: &str, directory: &str) -> Result<()> {
+        for name in names(staged)? {
+            let staged = format!("{staged}/{name}");
+            let path = format!("{}/{name}", directory.trim_end_matches('/'));
+            if !is_directory(&path) {
+                self.save(&path, Detail::All)?;
+            }
+            if is_directory(&staged) {
+                self.save_merge(&staged, &path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds a record, for which the oldest runs go if necessary.
+    fn append(&mut self, record: Record) -> Result<()> {
+        let length = self.length.saturating_add(record.size());
+        if length > self.limit {
+            return Err(Error::limit(format!(
+                "the journal would be larger than {} bytes, which is `max_size` of undo.yaml or a \
+                 quarter of the free space",
+                self.limit
+            )));
+        }
+        let (others, used) = &mut self.others;
+        while length.saturating_add(*used) > self.limit
+            && let Some(oldest) = others.pop()
+        {
+            *used = used.saturating_sub(oldest.size());
+            oldest.remove()?;
+        }
+        if let Err(error) = record.write(&mut self.file) {
+            let _first_error_counts = self.file.set_len(self.length);
+            return Err(io_fault("write", self.run.path()?, &error));
+        }
+        (self.length, self.is_flushed) = (length, false);
+        Ok(())
+    }
+
+    fn flush(&mut self, sync: bool) -> Result<()> {
+        if sync && !self.is_flushed {
+            let path = self.run.path()?;
+            let flushed = self.file.sync_data();
+            flushed.map_err(|error| io_fault("fsync", path, &error))?;
+            self.is_flushed = true;
+        }
+        Ok(())
+    }
+}

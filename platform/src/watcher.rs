@@ -1,0 +1,325 @@
+//! The process that undoes a trial if nobody confirms it, or if its run dies or hangs.
+//!
+//! The watcher holds a lock on the directory of the journals. A trial without that lock has lost
+//! its watcher, as in a reboot, and has expired. So no date is needed.
+//!
+//! The run tells its progress through a small file in the run directory, which it never has to wait
+//! for. Time is that since the boot, which goes on while the machine is suspended.
+
+use std::fs::{File, OpenOptions};
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::process::Stdio;
+use std::time::{Duration, Instant};
+
+use ccm_core::host::{Command, Processes};
+use ccm_core::{Error, Result};
+use nix::libc::O_NOFOLLOW;
+use nix::sys::signal::{Signal, kill, killpg};
+use nix::time::{ClockId, clock_gettime};
+use nix::unistd::{Pid, geteuid};
+use rustix::fs::{FlockOperation, flock};
+
+use crate::journal::{self, Run, State};
+use crate::os::errno::io_fault;
+use crate::state::place::is_lost_at_boot;
+use crate::{Linux, lock, process, trusted};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How long a watcher may take to start, or an earlier one to end.
+const START_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a run may take to end after TERM.
+const RUN_GRACE: Duration = Duration::from_secs(5);
+/// How long the command of a killed run may take to end after TERM.
+const COMMAND_GRACE: Duration = Duration::from_secs(2);
+/// How long the package manager of a killed run may go on. It is never ended.
+const PACKAGES_GRACE: Duration = Duration::from_secs(600);
+
+/// The lock of the watcher.
+pub struct Watcher(#[allow(dead_code, reason = "closing it releases the lock")] File);
+
+/// Why a watcher has stopped waiting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Verdict {
+    /// The run is kept or undone.
+    Settled,
+    /// The time is over.
+    Expired,
+    /// The run has died.
+    Killed,
+    /// The watcher was asked to stop.
+    Stopped,
+    /// Another process has decided to undo the run.
+    Undoing,
+}
+
+impl Watcher {
+    /// Whether a watcher runs.
+    #[must_use]
+    pub fn runs() -> bool {
+        let lock = FlockOperation::NonBlockingLockShared;
+        journals().is_ok_and(|it| flock(it, lock) == Err(rustix::io::Errno::WOULDBLOCK))
+    }
+
+    /// Starts this program with these arguments, so that it outlives the login, and waits until it
+    /// has called [`Watcher::begin`]. With `as_unit`, a running systemd gets a unit for it.
+    ///
+    /// # Errors
+    /// When no watcher starts.
+    pub fn start(arguments: &[&str], as_unit: bool, machine: &mut Linux) -> Result<()> {
+        if !wait_until(machine, START_TIMEOUT, &|| !Self::runs()) {
+            return Err(Error::invalid("the watcher of an earlier trial still runs"));
+        }
+        if as_unit
+            && start_unit(arguments, machine)
+            && wait_until(machine, START_TIMEOUT, &Self::runs)
+        {
+            return Ok(());
+        }
+        let mut command = process::this_program();
+        // ssh waits until no process has its streams. Pipes need no /dev, and are closed at once.
+        command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        let started = command.args(arguments).current_dir("/").spawn();
+        drop(started.map_err(|error| io_fault("start", "the watcher", &error))?);
+        if wait_until(machine, START_TIMEOUT, &Self::runs) {
+            return Ok(());
+        }
+        Err(Error::invalid("the watcher of the trial has not started"))
+    }
+
+    /// Makes this process the watcher, in a session of its own.
+    ///
+    /// # Errors
+    /// When the directory of the journals cannot be locked.
+    pub fn begin() -> Result<Self> {
+        let _a_unit_has_its_session = nix::unistd::setsid();
+        let directory = journals()?;
+        flock(&directory, FlockOperation::LockExclusive)
+            .map_err(|errno| io_fault("lock", "the journals", &errno.into()))?;
+        Ok(Self(directory))
+    }
+
+    /// Waits until something must be done about a trial. The time starts again after each resource.
+    /// A run that takes longer for one is ended, but not while a package manager works.
+    pub fn follow(&self, number: u64, time: Duration, machine: &Linux) -> Verdict {
+        let (mut seen, mut since) = (None, uptime());
+        loop {
+            let Some(run) = Run::find(number) else {
+                return Verdict::Settled;
+            };
+            let report = Report::read();
+            let now = Some((run.state, report.turns));
+            if now != seen || report.is_package_manager && run.state == State::Running {
+                (seen, since) = (now, uptime());
+            }
+            let is_over = uptime().saturating_sub(since) >= time;
+            let is_stopped = machine.stop_requested().is_some();
+            match run.state {
+                State::Kept | State::Undone => return Verdict::Settled,
+                State::Undoing => return Verdict::Undoing,
+                State::Trial if is_stopped => return Verdict::Stopped,
+                State::Trial if is_over => return Verdict::Expired,
+                State::Running if !run.is_claimed() && Run::find(number) == Some(run) => {
+                    Report::read().end_command(machine);
+                    return Verdict::Killed;
+                }
+                State::Running if is_over || is_stopped => report.end_run(run, machine),
+                State::Running | State::Trial => {}
+            }
+            pause(machine, POLL_INTERVAL);
+        }
+    }
+}
+
+fn journals() -> Result<File> {
+    let path = journal::directory()?;
+    File::open(&path).map_err(|error| io_fault("open", path, &error))
+}
+
+/// A process that only has a session of its own dies with the login if logind has
+/// `KillUserProcesses`, and with the unit of the ssh server.
+fn start_unit(arguments: &[&str], machine: &mut Linux) -> bool {
+    let has_systemd = std::path::Path::new("/run/systemd/system").exists();
+    let Some(program) = program().filter(|_| has_systemd && geteuid().is_root()) else {
+        return false;
+    };
+    let own = [
+        "--quiet",
+        "--collect",
+        "--description=Undo a change of ccm unless it is confirmed",
+        "--property=KillMode=process",
+        &program,
+    ];
+    let command = Command {
+        program: "systemd-run".to_owned(),
+        arguments: own
+            .iter()
+            .chain(arguments)
+            .map(|it| (*it).to_owned())
+            .collect(),
+        timeout: Some(START_TIMEOUT),
+        ..Command::default()
+    };
+    !machine.is_in_chroot() && machine.run(&command).is_ok_and(|output| output.code == 0)
+}
+
+/// The path of this program, also after a new version has replaced it.
+fn program() -> Option<String> {
+    let path = std::env::current_exe().ok()?;
+    let path = path.to_str()?;
+    Some(path.strip_suffix(" (deleted)").unwrap_or(path).to_owned())
+}
+
+/// The paths of this program and of its state directory, for a hook of the next boot.
+///
+/// # Errors
+/// When the boot would not have one of them, or this user cannot add a hook.
+pub fn paths_for_boot() -> Result<(String, String)> {
+    let (Some(state), true) = (trusted::state(), geteuid().is_root()) else {
+        return Err(Error::invalid("only root can add a service to the boot"));
+    };
+    let program =
+        program().ok_or_else(|| Error::invalid("without /proc, ccm cannot find itself"))?;
+    for path in [&program, &state] {
+        if is_lost_at_boot(path) == Some(true) {
+            return Err(Error::invalid(format!("{path} is in RAM or in /tmp")));
+        }
+    }
+    Ok((program, state))
+}
+
+fn uptime() -> Duration {
+    let now = clock_gettime(ClockId::CLOCK_BOOTTIME);
+    let now = now.or_else(|_| clock_gettime(ClockId::CLOCK_MONOTONIC));
+    now.map_or(Duration::ZERO, Duration::from)
+}
+
+/// Waits, also after a request to stop.
+fn pause(machine: &Linux, time: Duration) {
+    let _woken = machine
+        .signals
+        .wait(&[], Some(Instant::now() + time), u32::MAX);
+}
+
+fn wait_until(machine: &Linux, limit: Duration, is_done: &dyn Fn() -> bool) -> bool {
+    let began = Instant::now();
+    while !is_done() {
+        if began.elapsed() >= limit {
+            return false;
+        }
+        pause(machine, POLL_INTERVAL / 10);
+    }
+    true
+}
+
+/// What a run tells its watcher.
+#[derive(Clone, Copy, Default)]
+struct Report {
+    /// The process of the run.
+    process: i32,
+    /// How many resources have had their turn.
+    turns: i32,
+    /// The process group of the command that runs; 0 if there is none.
+    group: i32,
+    is_package_manager: bool,
+}
+
+impl Report {
+    fn path() -> Result<String> {
+        Ok(lock::run_directory().map_or_else(journal::directory, Ok)? + "/ccm-trial")
+    }
+
+    fn read() -> Self {
+        let text = Self::path()
+            .ok()
+            .and_then(|it| std::fs::read_to_string(it).ok());
+        let text = text.unwrap_or_default();
+        let mut numbers = text.split_whitespace().map(|it| it.parse().unwrap_or(0));
+        let mut next = || numbers.next().unwrap_or(0);
+        Self {
+            process: next(),
+            turns: next(),
+            group: next(),
+            is_package_manager: next() == 1,
+        }
+    }
+
+    /// Has a run end its command and undo itself. One that does not react is killed.
+    fn end_run(self, run: Run, machine: &Linux) {
+        let signal = |signal| self.process > 1 && kill(Pid::from_raw(self.process), signal).is_ok();
+        let has_ended = || Run::find(run.number) != Some(run) || !run.is_claimed();
+        signal(Signal::SIGTERM);
+        if !wait_until(machine, RUN_GRACE, &has_ended) && !Self::read().is_package_manager {
+            signal(Signal::SIGKILL);
+        } else {
+            // A second TERM would end a package manager.
+            wait_until(machine, PACKAGES_GRACE, &has_ended);
+        }
+    }
+
+    /// Ends the command that a killed run has left, or it would go on changing the machine.
+    fn end_command(self, machine: &Linux) {
+        let signal = |signal| self.group > 1 && killpg(Pid::from_raw(self.group), signal).is_ok();
+        if self.is_package_manager {
+            wait_until(machine, PACKAGES_GRACE, &|| !signal(None));
+        } else if signal(Some(Signal::SIGTERM))
+            && !wait_until(machine, COMMAND_GRACE, &|| !signal(None))
+        {
+            signal(Some(Signal::SIGKILL));
+        }
+    }
+}
+
+/// The run's side of the reports.
+pub struct Progress {
+    file: File,
+    report: Report,
+    /// The time of the trial, and when it has last started again.
+    time: (Duration, Duration),
+    pub(crate) was_overdue: bool,
+}
+
+impl Progress {
+    /// Begins the reports of a trial. Call it before the watcher starts.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub fn begin(time: Duration) -> Result<Self> {
+        let path = Report::path()?;
+        let mut options = OpenOptions::new();
+        options.write(true).create(true).truncate(true);
+        let file = options.mode(0o600).custom_flags(O_NOFOLLOW).open(&path);
+        let mut progress = Self {
+            file: file.map_err(|error| io_fault("write", path, &error))?,
+            report: Report {
+                process: nix::unistd::getpid().as_raw(),
+                ..Report::default()
+            },
+            time: (time, uptime()),
+            was_overdue: false,
+        };
+        progress.command(None);
+        Ok(progress)
+    }
+
+    pub(crate) fn end_turn(&mut self) {
+        let (time, since) = &mut self.time;
+        let began = std::mem::replace(since, uptime());
+        self.was_overdue = since.saturating_sub(began) >= *time;
+        self.report.turns = self.report.turns.wrapping_add(1);
+        self.command(None);
+    }
+
+    /// Reports the process group of a command, and whether that is a package manager.
+    pub(crate) fn command(&mut self, command: Option<(i32, bool)>) {
+        let (group, is_package_manager) = command.unwrap_or_default();
+        let Report { process, turns, .. } = self.report;
+        let flag = u8::from(is_package_manager);
+        // All lines have the same length, so one write replaces the old one.
+        let line = format!("{process:11} {turns:11} {group:11} {flag}\n");
+        let _the_time_then_goes_on = self.file.write_all_at(line.as_bytes(), 0);
+    }
+}
