@@ -270,11 +270,11 @@ macro_rules! properties {
                 }
 
                 fn show(&self, purpose: property::Purpose) -> property::Fields {
-                    let shown = [$({
+                    let mut shown = [$({
                         let is_secret = property::is_secret!(self $(, $($when)?)?);
                         property::show(&self.$key, purpose, is_secret)
                     },)+];
-                    property::shown(Self::TABLE, shown)
+                    property::shown(Self::TABLE, &mut shown)
                 }
 
                 fn secrets(&self) -> $crate::text::secret::Secrets {
@@ -434,7 +434,7 @@ pub(crate) fn show<K: PropertyType>(value: &K, purpose: Purpose, is_secret: bool
 }
 
 /// Selects the properties to show: all except `ensure` and those that have their default value.
-pub(crate) fn shown<const N: usize>(table: &[Property], all: [Option<Value>; N]) -> Fields {
+pub(crate) fn shown(table: &[Property], all: &mut [Option<Value>]) -> Fields {
     let differs = |row: &Property, value: &Value| match ((row.default)(), value) {
         (Some(Value::Text(default)), Value::Text(value)) => default != *value,
         (Some(Value::Bool(default)), Value::Bool(value)) => default != *value,
@@ -444,7 +444,7 @@ pub(crate) fn shown<const N: usize>(table: &[Property], all: [Option<Value>; N])
         .iter()
         .zip(all)
         .skip(1)
-        .filter_map(|(row, value)| Some((row, value?)));
+        .filter_map(|(row, value)| Some((row, value.take()?)));
     given
         .filter(|(row, value)| differs(row, value))
         .map(|(row, value)| (row.name, value))
