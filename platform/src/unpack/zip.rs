@@ -1,13 +1,15 @@
 //! Reading the members of a zip file, as its central directory lists them.
 
 use std::fs::File;
-use std::io::Read;
+use std::io::{self, Read};
 
 use ccm_core::{Error, Result};
+use flate2::Crc;
 use rawzip::extra_fields::ExtraFieldId;
 use rawzip::time::UtcDateTime;
 use rawzip::{
     CompressionMethod, CreatorSystem, RECOMMENDED_BUFFER_SIZE, ZipArchive, ZipFileHeaderRecord,
+    ZipVerification,
 };
 
 use super::compression::Compression;
@@ -42,6 +44,7 @@ pub(super) fn read(
         budget.take_bytes(entry.uncompressed_size_hint())?;
         let body = archive.get_entry(entry.wayfinder()).map_err(broken)?;
         let mut compressed = body.reader();
+        let expected = compressed.claim_verifier();
         let mut compressed = Stoppable::new(&mut compressed, machine);
         let content: Box<dyn Read + '_> = match entry.compression_method() {
             _ if entry.flags().is_encrypted() => Box::new(Refused("it is encrypted")),
@@ -51,7 +54,7 @@ pub(super) fn read(
             _ => Box::new(Refused("its compression method is not supported")),
         };
         Member::of(&entry)
-            .add_to(tree, &mut body.verifying_reader(content), &budget)
+            .add_to(tree, &mut Verified::new(content, expected), &budget)
             .map_err(|error| error.doing(format!("unpacking {name}")))?;
         budget.check_directories(tree.directories())?;
     }
@@ -144,7 +147,9 @@ fn unicode_name<'a>(entry: &'a ZipFileHeaderRecord<'_>) -> Option<&'a [u8]> {
     let mut fields = entry.extra_fields();
     let (_, field) = fields.find(|(id, _)| *id == ExtraFieldId::INFO_ZIP_UNICODE_PATH)?;
     // The checksum differs if the member was renamed by a program that does not know the field.
-    let sum = rawzip::crc32(entry.file_path().as_bytes()).to_le_bytes();
+    let mut crc = Crc::new();
+    crc.update(entry.file_path().as_bytes());
+    let sum = crc.sum().to_le_bytes();
     let name = field.strip_prefix(&[1])?.strip_prefix(&sum)?;
     (!name.is_empty()).then_some(name)
 }
@@ -171,12 +176,54 @@ fn modified(entry: &ZipFileHeaderRecord<'_>) -> Option<u64> {
     utc.to_unix().try_into().ok()
 }
 
+/// The content of a member, whose size and checksum are checked at its end.
+///
+/// The checksum is that of `flate2`, which gzip needs anyway. `rawzip` has its own, with another
+/// table of 16 KB.
+struct Verified<'a> {
+    content: Box<dyn Read + 'a>,
+    expected: ZipVerification,
+    crc: Crc,
+    size: u64,
+}
+
+impl<'a> Verified<'a> {
+    fn new(content: Box<dyn Read + 'a>, expected: ZipVerification) -> Self {
+        Self {
+            content,
+            expected,
+            crc: Crc::new(),
+            size: 0,
+        }
+    }
+}
+
+impl Read for Verified<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if buffer.is_empty() {
+            return Ok(0);
+        }
+        let count = self.content.read(buffer)?;
+        self.crc.update(&buffer[..count]);
+        self.size += count as u64;
+        if count == 0 || self.size >= self.expected.uncompressed_size {
+            let found = ZipVerification {
+                crc: self.crc.sum(),
+                uncompressed_size: self.size,
+            };
+            let checked = self.expected.valid(found);
+            checked.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+        }
+        Ok(count)
+    }
+}
+
 /// The content of a member that cannot be read.
 struct Refused(&'static str);
 
 impl Read for Refused {
-    fn read(&mut self, _: &mut [u8]) -> std::io::Result<usize> {
-        Err(std::io::Error::other(self.0))
+    fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
+        Err(io::Error::other(self.0))
     }
 }
 
