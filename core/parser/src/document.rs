@@ -133,33 +133,15 @@ fn is_version(word: &str) -> bool {
 
 /// The position of the first character that YAML does not allow.
 fn unprintable(text: &str) -> Option<usize> {
-    /// The number of bytes that are checked together. Nearly all text passes this fast check.
-    const TOGETHER: usize = 32;
-    let is_suspect = |byte: u8| {
-        (byte < b' ') & (byte != b'\n') & (byte != b'\t') & (byte != b'\r')
-            | (byte == 0x7f)
-            | (byte == 0xc2)
-            | (byte == 0xef)
-    };
-    let mut at = 0;
-    for chunk in text.as_bytes().chunks(TOGETHER) {
-        if chunk
-            .iter()
-            .fold(false, |any, &byte| any | is_suspect(byte))
-        {
-            for (inside, &byte) in chunk.iter().enumerate() {
-                if is_suspect(byte)
-                    && text
-                        .get(at + inside..)?
-                        .chars()
-                        .next()
-                        .is_some_and(|c| !is_printable(c))
-                {
-                    return Some(at + inside);
-                }
-            }
+    for (at, byte) in text.bytes().enumerate() {
+        // Nearly all text passes this fast check.
+        if matches!(byte, b' '..=b'~') {
+            continue;
         }
-        at += chunk.len();
+        let letter = text.get(at..).and_then(|rest| rest.chars().next());
+        if letter.is_some_and(|letter| !is_printable(letter)) {
+            return Some(at);
+        }
     }
     None
 }

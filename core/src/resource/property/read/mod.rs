@@ -104,7 +104,7 @@ pub trait Keys {
 
 impl Keys for &'static [Property] {
     fn has(&self, key: &str) -> bool {
-        self.iter().any(|property| property.name == key)
+        self.iter().any(|property| is_same_key(property.name, key))
     }
     fn names(&self) -> Vec<&'static str> {
         self.iter().map(|property| property.name).collect()
@@ -464,10 +464,15 @@ fn entries<'a>(node: &'a Node, reading: &Reading<'_>) -> Result<&'a [Entry]> {
     }
 }
 
+/// Most keys differ in length. In code that is optimised for size, `==` finds that out in a call.
+fn is_same_key(one: &str, other: &str) -> bool {
+    one.len() == other.len() && one == other
+}
+
 fn find<'a>(entries: &'a [Entry], key: &str) -> Option<&'a Node> {
     entries
         .iter()
-        .find(|entry| &*entry.key == key)
+        .find(|entry| is_same_key(&entry.key, key))
         .map(|entry| &entry.value)
         .filter(|node| !node.is_null())
 }
