@@ -23,6 +23,7 @@ use crate::trusted;
 use crate::unpack::{Unpacked, discard};
 
 mod notes;
+mod trial;
 
 /// The directory with everything from other machines.
 #[derive(Debug, Clone)]

@@ -12,7 +12,7 @@ use ccm_platform::cache::Cache;
 use ccm_platform::supervisor;
 
 use super::order::Settings;
-use super::{choose_state, run_file, view};
+use super::{choose_state, prepare, run_file, trial, view};
 use crate::console::logger::Console;
 use crate::exit;
 
@@ -56,10 +56,8 @@ pub(crate) fn resume(settings: Settings, console: &Console) -> Result<u8> {
 /// Stores the reason of a pause, or removes it. Returns the status of the agent, if one runs.
 fn store(mut settings: Settings, reason: Option<&str>, console: &Console) -> Result<Option<Value>> {
     choose_state(&mut settings, console)?;
-    // A running agent keeps the cache that it has started with.
     let running = view::ask(&settings)?;
-    let used = running.as_ref().and_then(Value::as_map);
-    let used = used.and_then(|state| state.get("cache_dir")?.as_text());
+    let used = running.as_ref().and_then(cache_dir);
     let (config, _) = settings.config()?;
     Cache::open(used.unwrap_or(&config.cache_dir))?.set_note(PAUSED, reason)?;
     view::ask(&settings)
@@ -70,8 +68,14 @@ pub(super) fn reason_of_pause(cache: &Cache) -> Result<Option<String>> {
     Ok(cache.note(PAUSED)?.as_deref().map(printable))
 }
 
-/// Makes the agent fetch and apply all manifests, waits for that, and prints its status.
-pub(crate) fn run_now(settings: &Settings, as_json: bool, console: &Console) -> Result<u8> {
+/// Makes the agent fetch and apply all manifests, waits for that, and prints its status. With
+/// `retry`, revisions that were undone get another trial.
+pub(crate) fn run_now(
+    settings: &Settings,
+    retry: bool,
+    as_json: bool,
+    console: &Console,
+) -> Result<u8> {
     let mut is_requested = false;
     loop {
         let state = view::ask(settings)?.ok_or_else(|| view::no_agent(settings))?;
@@ -81,6 +85,13 @@ pub(crate) fn run_now(settings: &Settings, as_json: bool, console: &Console) -> 
             )));
         }
         if !is_requested {
+            if retry {
+                let (config, sources) = prepare(settings, console)?;
+                let cache = Cache::at(cache_dir(&state).unwrap_or(&config.cache_dir));
+                for source in &sources {
+                    trial::allow_again(&cache, source)?;
+                }
+            }
             let socket = run_file(settings, "run").unwrap_or_default();
             supervisor::ask(&socket, RUN)?
                 .ok_or_else(|| Error::invalid("the running agent takes no requests: restart it"))?;
@@ -91,6 +102,11 @@ pub(crate) fn run_now(settings: &Settings, as_json: bool, console: &Console) -> 
         }
         std::thread::sleep(POLL);
     }
+}
+
+/// The cache of a running agent, which keeps the one that it has started with.
+fn cache_dir(state: &Value) -> Option<&str> {
+    state.as_map()?.get("cache_dir")?.as_text()
 }
 
 fn member(value: &Value, name: &str) -> bool {

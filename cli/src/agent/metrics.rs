@@ -87,6 +87,11 @@ const METRICS: &[(&str, Kind, &str)] = {
             "1 for the state of a manifest, 0 for the other states",
         ),
         (
+            "agent_manifest_undone_total",
+            Counter,
+            "Runs that were undone",
+        ),
+        (
             "agent_report_error_total",
             Counter,
             "Failed attempts to report the status",

@@ -16,6 +16,7 @@ mod observer;
 mod order;
 mod report;
 mod service;
+mod trial;
 mod view;
 mod work;
 

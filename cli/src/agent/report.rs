@@ -22,6 +22,12 @@ pub(super) struct Report {
     pub(super) applied: Option<String>,
     /// Why a newer version of the manifest is not used.
     pub(super) refused: Option<String>,
+    /// Why the newest revision was undone, in this run or an earlier one.
+    pub(super) undone: Option<String>,
+    /// Whether this worker has seen a run undone.
+    pub(super) has_undone: bool,
+    /// The newest revision gets a trial when its server answers.
+    pub(super) awaits_server: bool,
     pub(super) counts: Counts,
     /// The resources that failed, each with its reason.
     pub(super) failures: Vec<Value>,
@@ -66,6 +72,7 @@ impl Report {
             ("seen", self.seen.map(|seen| Value::Map(seen.to_map()))),
             ("applied", self.applied.map(Value::from)),
             ("refused", self.refused.map(Value::from)),
+            ("undone", self.undone.map(Value::from)),
             ("checks", self.has_checks.map(Value::from)),
             ("samples", self.samples.map(Value::Map)),
         ] {
@@ -75,6 +82,8 @@ impl Report {
         }
         map.insert("failures", Value::list(self.failures));
         map.insert("unready", Value::list(self.unready));
+        map.insert("has_undone", self.has_undone);
+        map.insert("awaits_server", self.awaits_server);
         map.insert("critical", self.critical);
         encode(map, self.facts.as_deref())
     }
@@ -93,6 +102,9 @@ impl Report {
             seen: Seen::read(&map),
             applied: text("applied").map(str::to_owned),
             refused: text("refused").map(str::to_owned),
+            undone: text("undone").map(str::to_owned),
+            has_undone: flag("has_undone").unwrap_or(false),
+            awaits_server: flag("awaits_server").unwrap_or(false),
             counts: Counts::read(&map),
             failures: list("failures").to_vec(),
             unready: list("unready").to_vec(),
@@ -183,6 +195,9 @@ mod tests {
         let full = Report {
             seen: Some(seen),
             applied: Some("h".into()),
+            undone: Some("i".into()),
+            has_undone: true,
+            awaits_server: true,
             error: Some("a".into()),
             fetched: Some(Fetched::Gone),
             refused: Some("b".into()),

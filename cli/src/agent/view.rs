@@ -22,12 +22,13 @@ pub(super) const PATH: &str = "/status";
 const NOT_GOOD: u8 = 4;
 
 /// All states of a manifest.
-pub(super) const STATES: [&str; 6] = [
+pub(super) const STATES: [&str; 7] = [
     "waiting",
     "good",
     "failed",
     "critical",
     "unhealthy",
+    "undone",
     "paused",
 ];
 
@@ -108,6 +109,10 @@ pub(super) struct View {
     pub(super) critical: Option<(bool, Timestamp)>,
     /// Why a newer version is not used.
     pub(super) refused: Option<String>,
+    /// Why the newest version was undone.
+    pub(super) undone: Option<String>,
+    /// The newest version gets a trial when its server answers.
+    pub(super) awaits_server: bool,
     /// What failed in the last run.
     pub(super) failures: Vec<Value>,
     /// What failed in the last round of health checks, if that came after the last run.
@@ -152,6 +157,7 @@ impl View {
             ("error", self.error.clone()),
             ("fetch_error", self.fetch_error.clone()),
             ("refused", self.refusal().map(str::to_owned)),
+            ("undone", self.undone.clone()),
             ("digest", self.applied.clone()),
             ("last_success", self.succeeded.map(time)),
             ("revision", self.revision.clone()),
@@ -178,6 +184,8 @@ impl View {
     pub(super) fn state(&self, is_paused: bool) -> &'static str {
         if is_paused {
             "paused"
+        } else if self.undone.is_some() {
+            "undone"
         } else if self.error.is_some() || self.refusal().is_some() || !self.failures.is_empty() {
             "failed"
         } else if self.critical.is_some_and(|(critical, _)| critical) {
@@ -218,12 +226,13 @@ impl View {
         let problems = [
             (State::Refused, self.not_stored()),
             (State::Refused, self.refused.as_deref().filter(|_| has_run)),
+            (State::Undone, self.undone.as_deref().filter(|_| has_run)),
             (State::Failed, failure),
             (State::Failed, self.fetch_error.as_deref()),
         ];
         match problems.into_iter().find(|(_, reason)| reason.is_some()) {
             Some(problem) => problem,
-            None if has_run && self.last.is_some() => (State::Good, None),
+            None if has_run && self.last.is_some() && !self.awaits_server => (State::Good, None),
             None => (State::Waiting, None),
         }
     }
@@ -296,6 +305,7 @@ fn describe(state: &Value) -> String {
                 line(label, failure.to_string());
             }
         }
+        line("Undone", shown(map, "undone"));
         line("Refused", shown(map, "refused"));
         line("Not fetched", shown(map, "fetch_error"));
     }

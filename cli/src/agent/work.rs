@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use ccm_core::Result;
 use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
+use ccm_core::host::Processes;
 use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
 use ccm_platform::cache::{Cache, Kept};
 use ccm_platform::facts::transfer;
 use ccm_platform::{Linux, source, supervisor};
@@ -14,6 +15,7 @@ use super::metrics::Metrics;
 use super::observer::Recorder;
 use super::order::{Job, Order};
 use super::report::{Counts, Report};
+use super::trial::{self, Revisions};
 use super::{fetch, is_remote, private_line};
 use crate::console::logger::{Console, Level};
 use crate::exit;
@@ -25,6 +27,7 @@ use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
 use crate::run::register::Destination;
 use crate::run::report::Reporter;
+use crate::run::undo::{self, Wish};
 
 /// A guard or health check that hangs must not stop all later runs.
 const QUESTION_LIMIT: Duration = Duration::from_secs(120);
@@ -52,10 +55,7 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
         Job::Apply | Job::Check => apply(&order, &config, &console),
         Job::Report => report(&order, &config),
     };
-    let report = report.unwrap_or_else(|error| Report {
-        error: Some(private_line(&error, &console)),
-        ..Report::default()
-    });
+    let report = report.unwrap_or_else(|error| failed(&error, &console));
     console.out.text(&report.encode()?);
     Ok(exit::SUCCESS)
 }
@@ -87,6 +87,40 @@ pub(super) fn context(config: &Config) -> Option<String> {
     config.nats_context.as_deref().map(str::to_owned)
 }
 
+/// A worker that applies a manifest, or runs its health checks.
+pub(super) struct Worker<'a> {
+    order: &'a Order,
+    config: &'a Config,
+    pub(super) console: &'a Console,
+    pub(super) setup: Setup<'a>,
+    metrics: Metrics,
+}
+
+/// What a worker runs.
+pub(super) struct Version {
+    /// `None` for a file of this machine.
+    pub(super) kept: Option<Kept>,
+    pub(super) data: Data,
+    pub(super) wish: Wish,
+    /// The version of a later bundle that was undone.
+    pub(super) undone_bundle: Option<u64>,
+}
+
+impl Version {
+    /// A manifest with the newest data, and not on trial.
+    pub(super) fn new(kept: Option<Kept>, config: &Config) -> Self {
+        Self {
+            kept,
+            data: data(config),
+            wish: Wish {
+                on_failure: config.undo_on_failure,
+                ..Wish::default()
+            },
+            undone_bundle: None,
+        }
+    }
+}
+
 /// Applies a manifest, or runs its health checks.
 fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     let health_only = order.job == Job::Check;
@@ -96,7 +130,6 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         noop: config.noop && !health_only,
         monitor_only: health_only,
         gathered: Some(gathered),
-        hiera: data(config),
         lock_timeout: Some("10m".to_owned()),
         sync: true,
         context: context(config),
@@ -111,50 +144,134 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
             }),
         ..Options::default()
     };
-    let mut setup = Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP);
-    let loader = Loader::new(Guard::new(None, false)?);
-    let url = config.external_data_url.as_deref();
-    loader.guard.check_data(url.unwrap_or_default())?;
-    let began = Instant::now();
-    let (loaded, refused) = if is_remote(&order.source) {
-        let (kept, refused) = last_good(order, config, &setup, console)?;
-        (
-            loader.load_kept(setup.host(), console, &kept, &order.source)?,
-            refused,
-        )
-    } else {
-        (loader.load(setup.host(), console, "", &order.source)?, None)
-    };
-    let mut recorder = Recorder {
+    let changes = options.changes();
+    let mut worker = Worker {
+        order,
+        config,
         console,
-        reporter: Reporter::new(console),
-        manifest: &order.source,
+        setup: Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP),
         metrics,
-        critical: false,
-        unready: order.unready.clone(),
     };
-    let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
-    let labels = [("source", &*order.source)];
-    let name = "manifest_apply_duration_seconds";
-    recorder.metrics.time(name, &labels, began.elapsed());
-    let samples = (config.monitor_port > 0).then(|| recorder.metrics.to_value());
-    Ok(Report {
-        refused,
-        counts: Counts::of(&summary),
-        applied: Some(fleet::revision(&loaded)),
-        failures: recorder
-            .reporter
-            .failures
-            .into_iter()
-            .map(Value::from)
-            .collect(),
-        unready: recorder.unready,
-        has_checks: Some(has_checks),
-        critical: recorder.critical,
-        samples: samples.as_ref().and_then(Value::as_map).cloned(),
-        facts,
+    let mut report = if changes {
+        worker.run_in_turn()?
+    } else {
+        worker.run_newest()?
+    };
+    report.facts = facts;
+    Ok(report)
+}
+
+impl Worker<'_> {
+    /// Applies the manifest when no trial is open any more.
+    fn run_in_turn(&mut self) -> Result<Report> {
+        let has_undone = trial::resume(&Cache::at(&self.config.cache_dir), self)?;
+        loop {
+            trial::wait_for_others(self);
+            if self.setup.host().stop_requested().is_some() {
+                return Err(Error::invalid("cancelled: the agent ends"));
+            }
+            let report = self.run_newest();
+            // Another trial may have begun while this run waited for the lock.
+            if report.is_ok() || self.setup.trial.is_some() || undo::open_trial().is_none() {
+                let mut report = report?;
+                report.has_undone |= has_undone;
+                return Ok(report);
+            }
+        }
+    }
+
+    /// Runs the newest version that may be used.
+    fn run_newest(&mut self) -> Result<Report> {
+        let (Order { source, job, .. }, config) = (self.order, self.config);
+        let url = config.external_data_url.as_deref();
+        Guard::new(None, false)?.check_data(url.unwrap_or_default())?;
+        match Revisions::of(source, config)? {
+            Some(revisions) if *job == Job::Check => return revisions.check(self),
+            Some(revisions) => return revisions.apply(self),
+            None if !is_remote(source) => return self.run(Version::new(None, config)),
+            None => {}
+        }
+        let mut refused = None;
+        let kept = Cache::at(&config.cache_dir).take(source, |new| {
+            // Health checks belong to the version that was applied.
+            if *job == Job::Check {
+                return false;
+            }
+            refused = self.mistake_in(new);
+            refused.is_none()
+        })?;
+        let report = self.run(Version::new(Some(kept), config))?;
+        Ok(Report { refused, ..report })
+    }
+
+    /// Why a new version of the manifest cannot be used with the newest data. The log says so too.
+    pub(super) fn mistake_in(&mut self, new: &Kept) -> Option<String> {
+        let source = &self.order.source;
+        self.setup.choose(data(self.config), Wish::default());
+        let plan = || {
+            let loader = Loader::new(Guard::new(None, false)?);
+            let loaded = loader.load_kept(self.setup.host(), self.console, new, source)?;
+            self.setup.render(&loaded)
+        };
+        let mistake = private_line(&plan().err()?, self.console);
+        let pairs = [("manifest", source.clone()), ("error", mistake.clone())];
+        let text = "The new version has a mistake: the last one stays in use";
+        self.console.diagnose(Level::Error, text, &pairs);
+        Some(mistake)
+    }
+
+    /// Runs a version of the manifest.
+    pub(super) fn run(&mut self, version: Version) -> Result<Report> {
+        let (order, console, setup) = (self.order, self.console, &mut self.setup);
+        let began = Instant::now();
+        let is_check = order.job == Job::Check;
+        setup.choose(
+            version.data,
+            if is_check {
+                Wish::default()
+            } else {
+                version.wish
+            },
+        );
+        let loader = Loader::new(Guard::new(None, false)?.after_undo(version.undone_bundle));
+        let loaded = match &version.kept {
+            Some(kept) => loader.load_kept(setup.host(), console, kept, &order.source)?,
+            None => loader.load(setup.host(), console, "", &order.source)?,
+        };
+        let mut recorder = Recorder {
+            console,
+            reporter: Reporter::new(console),
+            manifest: &order.source,
+            metrics: std::mem::take(&mut self.metrics),
+            critical: false,
+            unready: order.unready.clone(),
+        };
+        let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
+        let labels = [("source", &*order.source)];
+        let name = "manifest_apply_duration_seconds";
+        recorder.metrics.time(name, &labels, began.elapsed());
+        let samples = (self.config.monitor_port > 0).then(|| recorder.metrics.to_value());
+        let failures = recorder.reporter.failures.into_iter();
+        Ok(Report {
+            counts: Counts::of(&summary),
+            applied: Some(fleet::revision(&loaded)),
+            has_undone: setup.undone.is_some(),
+            failures: failures.map(Value::from).collect(),
+            unready: recorder.unready,
+            has_checks: Some(has_checks),
+            critical: recorder.critical,
+            samples: samples.as_ref().and_then(Value::as_map).cloned(),
+            ..Report::default()
+        })
+    }
+}
+
+/// The report of a task that could not be carried out.
+pub(super) fn failed(error: &Error, console: &Console) -> Report {
+    Report {
+        error: Some(private_line(error, console)),
         ..Report::default()
-    })
+    }
 }
 
 /// The known facts; or new ones, which are reported too.
@@ -185,35 +302,4 @@ fn data(config: &Config) -> Data {
         Some(url) if is_remote(url) => Data::Required(Cache::at(&config.cache_dir).data_path(url)),
         Some(path) => Data::Required(path.to_owned()),
     }
-}
-
-/// The version of a manifest to use, and the error of a newer one that was refused.
-fn last_good(
-    order: &Order,
-    config: &Config,
-    setup: &Setup<'_>,
-    console: &Console,
-) -> Result<(Kept, Option<String>)> {
-    let plan = |new: &Kept| {
-        let loader = Loader::new(Guard::new(None, false)?);
-        setup.render(&loader.load_kept(setup.host(), console, new, &order.source)?)
-    };
-    let mut refused = None;
-    let kept = Cache::at(&config.cache_dir).take(&order.source, |new| {
-        // Health checks belong to the version that was applied.
-        if order.job == Job::Check {
-            return false;
-        }
-        refused = plan(new).err().map(|error| private_line(&error, console));
-        refused.is_none()
-    })?;
-    if let Some(error) = &refused {
-        let pairs = [("manifest", order.source.clone()), ("error", error.clone())];
-        console.diagnose(
-            Level::Error,
-            "The new version has a mistake: the last one stays in use",
-            &pairs,
-        );
-    }
-    Ok((kept, refused))
 }

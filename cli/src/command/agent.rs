@@ -11,6 +11,7 @@ use crate::console::logger::{Console, Verbosity};
 /// Applies manifests at an interval and when they change, and repairs what health checks find.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "agent")]
+#[allow(clippy::struct_excessive_bools, reason = "flags of a command line")]
 pub(crate) struct Agent {
     /// the configuration (default: /etc/choria/ccm/agent.yaml)
     #[argh(option, arg_name = "FILE")]
@@ -27,6 +28,9 @@ pub(crate) struct Agent {
     /// with `status`: end with 4 unless all manifests are good
     #[argh(switch)]
     exit_code: bool,
+    /// with `run`: give revisions that were undone another trial
+    #[argh(switch)]
+    retry: bool,
     /// status: show what the running agent does; run: apply everything now; pause REASON: apply
     /// nothing until resume
     #[argh(positional)]
@@ -61,7 +65,7 @@ impl Agent {
             None if self.check => agent::check(&settings, console),
             None => agent::run(settings, console),
             Some("status") => agent::status(&settings, self.json, self.exit_code, console),
-            Some("run") => agent::run_now(&settings, self.json, console),
+            Some("run") => agent::run_now(&settings, self.retry, self.json, console),
             Some("pause") => agent::pause(settings, &words.collect::<Vec<_>>().join(" "), console),
             Some("resume") => agent::resume(settings, console),
             Some(other) => Err(Error::invalid(format!(

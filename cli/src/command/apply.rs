@@ -1,5 +1,6 @@
 //! `ccm apply`: brings this machine to the state of a manifest.
 
+use ccm_core::agent::fleet::State;
 use ccm_core::engine::{Loaded, Plan, Rendered};
 use ccm_core::{Error, Result, yaml};
 use ccm_platform::environment;
@@ -165,7 +166,12 @@ impl Request {
         });
         if let Some(recipient) = &self.report_to {
             let outcome = result.as_ref().map(|_| &setup.outcome);
-            let status = fleet::status(revision, outcome, noop, console);
+            let mut status = fleet::status(revision, outcome, noop, console);
+            status.trial = setup.trial.is_some();
+            if setup.undone.is_some() {
+                status.state = State::Undone;
+                status.applied = None;
+            }
             if let Err(error) = recipient.send(setup.host(), &status.encode()) {
                 problem::warn(console, &error.doing("the status is not reported"));
             }

@@ -7,7 +7,7 @@
 //! A bundle can also name the only machine that may apply it. Otherwise who controls the server
 //! could give a machine the manifest of another one.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use ccm_core::error::{Cause, Kind};
 use ccm_core::span::Source;
@@ -33,6 +33,8 @@ pub(crate) struct Guard {
     node: Option<String>,
     /// Manifests are only checked, so a bundle may be for any machine.
     is_for_check: bool,
+    /// The version of a bundle whose run was undone: see [`Guard::after_undo`].
+    undone: Cell<Option<u64>>,
     /// Bundles that were loaded but not run yet: the identity of their manifest, their name and
     /// version.
     loaded: RefCell<Vec<(String, String, u64)>>,
@@ -76,6 +78,14 @@ impl Guard {
     /// The same on a machine whose name in bundles is not its host name.
     pub(crate) fn on_node(self, node: Option<String>) -> Self {
         Self { node, ..self }
+    }
+
+    /// The same for the agent's stored copy of the bundle that was in use before `version` was
+    /// tried and undone. Only the first bundle that is loaded may be older than `version`, and the
+    /// recorded version is not lowered.
+    pub(crate) fn after_undo(self, version: Option<u64>) -> Self {
+        self.undone.set(version);
+        self
     }
 
     /// Which bundles are accepted. Manifests inside of a verified bundle need no signature of their
@@ -139,6 +149,9 @@ impl Guard {
 
     /// Accepts a verified bundle, unless a later version was applied.
     pub(crate) fn admit(&self, identity: &str, name: &str, version: u64) -> Result<()> {
+        if let Some(undone) = self.undone.take().filter(|undone| *undone > version) {
+            return self.check_version(name, undone);
+        }
         self.check_version(name, version)?;
         let bundle = (identity.to_owned(), name.to_owned(), version);
         self.loaded.borrow_mut().push(bundle);

@@ -103,6 +103,19 @@ impl<'a> Setup<'a> {
         self
     }
 
+    /// Sets the external data and the wish for an undo: the agent knows them only when it has chosen
+    /// a revision.
+    pub(crate) fn choose(&mut self, data: options::Data, wish: undo::Wish) {
+        self.options.hiera = data;
+        self.options.undo = wish;
+    }
+
+    /// Ends a trial that has lost its watcher, as a run does before it changes anything.
+    pub(crate) fn settle(&self) -> Result<()> {
+        let _lock = lock::take(&self.options, &self.host, self.console)?;
+        undo::settle(self.console)
+    }
+
     pub(crate) fn host(&self) -> &Linux {
         &self.host
     }

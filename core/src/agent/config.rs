@@ -50,6 +50,10 @@ pub struct Config {
     pub noop: bool,
     /// The key-value bucket for the status of this machine, without `kv://`.
     pub report: Option<Text>,
+    /// The time within which the server must answer after the first run of a new revision.
+    pub confirm_within: Option<Duration>,
+    /// Undo a run in which something fails.
+    pub undo_on_failure: bool,
 }
 
 /// Declares an enum whose values are words of the configuration.
@@ -110,6 +114,9 @@ const SHORTEST: Duration = Duration::from_secs(30);
 
 /// The shortest interval between health checks. A shorter one in the configuration counts as this.
 const SHORTEST_CHECKS: Duration = Duration::from_secs(1);
+
+/// The shortest time of a trial.
+const SHORTEST_TRIAL: Duration = Duration::from_secs(1);
 
 /// Reads the value of a key into the configuration. An error is a sentence about the key.
 type Read = fn(&mut Config, &str, &Node) -> core::result::Result<(), String>;
@@ -281,6 +288,27 @@ pub const KEYS: &[Key] = &[
         },
     },
     Key {
+        name: "confirm_within",
+        default: "off",
+        about: "undo a new revision unless its server answers within this time after the run, such as `2m`",
+        read: |config, key, node| {
+            config.confirm_within = Some(time(key, node)?).filter(|time| !time.is_zero());
+            match config.confirm_within {
+                Some(time) if time < SHORTEST_TRIAL => Err(format!("{key} must be at least 1s")),
+                _ => Ok(()),
+            }
+        },
+    },
+    Key {
+        name: "undo_on_failure",
+        default: "false",
+        about: "stop a run at its first failure and undo it; a new revision is then not applied again",
+        read: |config, key, node| {
+            config.undo_on_failure = switch(key, node)?;
+            Ok(())
+        },
+    },
+    Key {
         name: "report",
         default: "off",
         about: "where the status of this machine is put for `ccm mesh status`, such as `kv://FLEET_STATUS`",
@@ -359,6 +387,8 @@ impl Config {
             registration_stream: "REGISTRATION".into(),
             noop: false,
             report: None,
+            confirm_within: None,
+            undo_on_failure: false,
         }
     }
 }
@@ -443,7 +473,8 @@ mod tests {
              manifests: [/a.yaml, 'obj://mesh/x', /a.yaml]\nexternal_data_url: kv://CFG/data\n\
              cache_dir: /var/cache/ccm\nmonitor_port: 9100\nmonitor_listen: '::'\nlog_level: warn\n\
              log_format: json\nnats_context: SITE\nregistration: jetstream\n\
-             registration_stream: REG\nnoop: true\nreport: kv://F_STATUS\nx-note: free\n",
+             registration_stream: REG\nnoop: true\nreport: kv://F_STATUS\nx-note: free\n\
+             confirm_within: 2m\nundo_on_failure: true\n",
         )
         .unwrap();
         let expected = Config {
@@ -461,6 +492,8 @@ mod tests {
             registration: Some(Registration::Jetstream),
             registration_stream: "REG".into(),
             noop: true,
+            confirm_within: Some(Duration::from_secs(120)),
+            undo_on_failure: true,
             report: Some("F_STATUS".into()),
         };
         assert_eq!(config, expected);
@@ -520,6 +553,7 @@ mod tests {
         assert!(refusal("cache_dir: ''").contains("cache_dir must be set"));
         assert!(refusal("monitor_port: 70000").contains("65535"));
         assert!(refusal("report: kv://A/key").contains("expected kv://BUCKET"));
+        assert!(refusal("confirm_within: 2ms").contains("at least 1s"));
         assert!(refusal("noop: 'yes'").contains("true or false"));
     }
 

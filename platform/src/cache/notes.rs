@@ -2,7 +2,6 @@
 
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::io::ErrorKind;
 use std::path::Path;
 
 use ccm_core::Result;
@@ -22,12 +21,29 @@ impl Cache {
         trusted::text(&self.0.to_string_lossy(), name, source::LARGEST)
     }
 
+    /// The path of a file in the cache.
+    #[must_use]
+    pub fn note_path(&self, name: &str) -> String {
+        self.0.join(name).to_string_lossy().into_owned()
+    }
+
+    /// The name for a file that belongs to a manifest.
+    #[must_use]
+    pub fn note_name(&self, source: &str, ending: &str) -> String {
+        let [now, _] = self.places(source);
+        let name = now.file_name().unwrap_or_default();
+        format!("{}.{ending}", name.to_string_lossy())
+    }
+
     /// Replaces a file in the cache, or removes it. The change is on the disk afterwards.
     ///
     /// # Errors
     /// If it cannot be stored. The file stays as it is then.
     pub fn set_note(&self, name: &str, text: Option<&str>) -> Result<()> {
         let (path, new) = (self.0.join(name), self.0.join(".data.new"));
+        if text.is_none() && !path.exists() {
+            return Ok(());
+        }
         let change = || {
             let directory = File::open(&self.0)?;
             let _lock = lock(&directory);
@@ -41,10 +57,7 @@ impl Cache {
             }
             directory.sync_all()
         };
-        match change() {
-            Err(error) if text.is_none() && error.kind() == ErrorKind::NotFound => Ok(()),
-            done => done.map_err(|error| io_fault("store", path.to_string_lossy(), &error)),
-        }
+        change().map_err(|error| io_fault("store", path.to_string_lossy(), &error))
     }
 
     /// Whether the cache is, or would be, on a read-only file system.

@@ -136,8 +136,16 @@ impl Service<'_> {
         if has_failed || (had_failed && outcome != Fetched::New) {
             self.report_soon();
         }
-        // The server works, so it is asked no more often than if it had nothing.
-        let outcome = if is_refused { Fetched::Gone } else { outcome };
+        // After a refusal the server works, so it is asked no more often than if it had nothing.
+        let outcome = match (target, outcome) {
+            _ if is_refused => Fetched::Gone,
+            (Target::Manifest(number), Fetched::Unchanged)
+                if self.manifests[number].view.awaits_server =>
+            {
+                Fetched::New
+            }
+            _ => outcome,
+        };
         self.handle(Event::Fetched(target, outcome));
     }
 
@@ -172,6 +180,11 @@ impl Service<'_> {
         view.running = None;
         view.error = report.error;
         view.refused = report.refused;
+        view.undone = report.undone;
+        view.awaits_server = report.awaits_server;
+        if report.has_undone {
+            self.metrics.count("agent_manifest_undone_total", &labels);
+        }
         view.failures = report.failures;
         view.failed_checks.clear();
         let kept = is_remote(source).then(|| Cache::at(&self.config.cache_dir).current(source));
@@ -200,7 +213,11 @@ impl Service<'_> {
                 view.counts = counts;
                 view.applied = report.applied;
                 view.unready = report.unready;
-                (level, "Applied the manifest")
+                if report.has_undone {
+                    (Level::Error, "Applied the manifest, and undid it")
+                } else {
+                    (level, "Applied the manifest")
+                }
             }
         };
         pairs.extend(self.config.noop.then(|| ("noop", "true".to_owned())));
@@ -208,12 +225,21 @@ impl Service<'_> {
         self.console.diagnose(level, text, &pairs);
         if view.error.is_some() || !view.failures.is_empty() {
             self.agent.run_failed(manifest, self.began.elapsed());
-        } else if view.refusal().is_none() && !self.config.noop {
+        } else if view.undone.is_none()
+            && view.refusal().is_none()
+            && !view.awaits_server
+            && !self.config.noop
+        {
             view.succeeded = Some(now());
         }
+        let is_fetched = is_remote(source);
         self.report_soon();
         let checks = report.has_checks;
         self.handle(Event::Applied { manifest, checks });
+        // Fetches are repeated until the server answers.
+        if report.awaits_server && is_fetched {
+            self.handle(Event::Announced(manifest));
+        }
     }
 
     fn checked(&mut self, manifest: usize, began: Instant, report: &Report) {

@@ -181,7 +181,7 @@ impl Setup<'_> {
             (Some(time), Some(_)) if writer.as_ref().is_some_and(|it| it.was_overdue()) => {
                 Some(format!("a resource took longer than {}", shown(time)))
             }
-            (_, Some(_)) => Some("it was interrupted".into()),
+            (_, Some(_)) => Some(super::INTERRUPTED.into()),
             _ if has_failed => Some("a resource has failed".into()),
             (Some(_), _) if !Watcher::runs() => Some(back::LOST.into()),
             _ => None,

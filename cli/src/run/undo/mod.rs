@@ -32,6 +32,9 @@ use self::record::Record;
 use crate::console::logger::Console;
 use crate::console::problem;
 
+/// Why a run is undone after a signal.
+pub(crate) const INTERRUPTED: &str = "it was interrupted";
+
 /// What the caller of a run asks for. `undo.yaml` can add a journal to every run.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Wish {

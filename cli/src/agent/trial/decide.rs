@@ -1,0 +1,252 @@
+//! Ends a trial of the agent: confirms it when its servers answer, and brings the cache into line
+//! with the outcome.
+//!
+//! The watcher undoes a trial, not the worker: the undo may restart the agent.
+
+use std::time::{Duration, Instant};
+
+use ccm_core::Result;
+use ccm_core::host::{Clock, Processes};
+use ccm_core::text::secret::hide_credentials;
+use ccm_core::value::Value;
+use ccm_platform::cache::Cache;
+use ccm_platform::journal::Run;
+use ccm_platform::source;
+use ccm_platform::watcher::Watcher;
+
+use super::notes::{OPEN, Open, Undone};
+use super::{TRIED_DATA, confirmed_data};
+use crate::agent::report::Report;
+use crate::agent::work::Worker;
+use crate::console::logger::{Level, shown};
+use crate::run::undo::record::Record;
+use crate::run::undo::{self, Outcome};
+
+/// A revision gets this many trials if its server is silent with it and without it.
+const MOST_TRIALS: u64 = 3;
+/// The longest wait for a change to take effect, and for the answer of a server.
+const LONGEST_DELAY: Duration = Duration::from_secs(10);
+/// The time between two questions to a server.
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// The time between two looks at a journal.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// A trial whose run has ended.
+pub(super) struct Trial<'a> {
+    pub(super) cache: &'a Cache,
+    pub(super) open: &'a Open,
+    pub(super) worker: &'a Worker<'a>,
+}
+
+/// Finishes the trial that an earlier worker has left open. Returns whether it was undone.
+pub(in crate::agent) fn resume(cache: &Cache, worker: &Worker<'_>) -> Result<bool> {
+    let Some(open) = &Open::read(cache)? else {
+        return Ok(false);
+    };
+    let trial = Trial {
+        cache,
+        open,
+        worker,
+    };
+    let name = hide_credentials(&open.source);
+    let is_own = |run: &Run| {
+        run.number > open.after && Record::read(*run).is_ok_and(|it| it.header("manifest") == name)
+    };
+    let Some(run) = Run::all()?.into_iter().find(is_own) else {
+        // Nothing was changed.
+        return trial.abandon().map(|()| false);
+    };
+    let outcome = trial.follow(run.number)?;
+    Ok(trial.end(outcome, Report::default())?.has_undone)
+}
+
+/// Waits while the trial of another run is open or being undone.
+pub(in crate::agent) fn wait_for_others(worker: &Worker<'_>) {
+    let is_open = || {
+        let last = Run::all().ok().and_then(|mut runs| runs.pop());
+        last.is_some_and(|run| run.state.is_open()) && Watcher::runs()
+    };
+    if is_open() {
+        let text = "Waiting until the open trial is confirmed or undone";
+        worker.console.diagnose(Level::Warn, text, &[]);
+    }
+    while is_open() && !is_stopped(worker) {
+        worker.setup.host().sleep(5 * POLL_INTERVAL);
+    }
+}
+
+/// Whether a server answers on a new connection, soon enough for a trial of this time.
+pub(super) fn answers(server: &str, time: Duration, worker: &Worker<'_>) -> bool {
+    source::answers(worker.setup.host(), server, delay(time).max(PROBE_INTERVAL))
+}
+
+/// How long a change may need to take effect: a service often reloads after its command has ended.
+fn delay(time: Duration) -> Duration {
+    (time / 3).min(LONGEST_DELAY)
+}
+
+fn is_stopped(worker: &Worker<'_>) -> bool {
+    worker.setup.host().stop_requested().is_some()
+}
+
+impl Trial<'_> {
+    /// Decides about the run that this worker has just made. With `undoes_failures`, a failure
+    /// refuses the revision even if nothing was changed.
+    pub(super) fn decide(&self, report: Report, undoes_failures: bool) -> Result<Report> {
+        let setup = &self.worker.setup;
+        let failure = report.failures.first().and_then(Value::as_text);
+        let outcome = match (setup.trial, setup.undone, failure) {
+            (Some(number), ..) => self.follow(number)?,
+            (_, _, Some(failure)) if undoes_failures && !is_stopped(self.worker) => {
+                Outcome::Undone(failure.to_owned())
+            }
+            (_, Some(number), _) => self.follow(number)?,
+            _ if is_stopped(self.worker) => Outcome::Undone(undo::INTERRUPTED.to_owned()),
+            _ => Outcome::Kept,
+        };
+        self.end(outcome, report)
+    }
+
+    /// Asks the servers until the run is kept or undone. It stays open if the agent ends.
+    fn follow(&self, number: u64) -> Result<Outcome> {
+        let (worker, time) = (self.worker, self.open.time);
+        let mut probe = Instant::now() + delay(time);
+        // Why the run is undone if its time ends now.
+        let mut silence = None;
+        loop {
+            match undo::outcome(number).unwrap_or(Outcome::Kept) {
+                Outcome::Open if is_stopped(worker) => return Ok(Outcome::Open),
+                Outcome::Open => {}
+                Outcome::Undone(reason) => return Ok(Outcome::Undone(silence.unwrap_or(reason))),
+                Outcome::Kept => return Ok(Outcome::Kept),
+            }
+            if !Watcher::runs() {
+                worker.setup.settle()?;
+            } else if undo::open_trial().is_some() && Instant::now() >= probe {
+                silence = self.silent_server().map(|server| {
+                    let (server, time) = (hide_credentials(server), shown(time));
+                    format!("the server of {server} did not answer within {time} after the run")
+                });
+                if silence.is_none() {
+                    undo::confirm(number, worker.console)?;
+                }
+                probe = Instant::now() + PROBE_INTERVAL.min(delay(time) / 2);
+            }
+            worker.setup.host().sleep(POLL_INTERVAL);
+        }
+    }
+
+    fn silent_server(&self) -> Option<&String> {
+        let mut servers = self.open.servers.iter();
+        servers.find(|server| !answers(server, self.open.time, self.worker))
+    }
+
+    /// Brings the cache and the report into line with the outcome.
+    fn end(&self, outcome: Outcome, mut report: Report) -> Result<Report> {
+        match outcome {
+            Outcome::Open => report.awaits_server = true,
+            Outcome::Kept => self.keep()?,
+            Outcome::Undone(reason) => {
+                report.awaits_server = self.refuse(&reason)?;
+                report.applied = self.cache.current(&self.open.source).map(|it| it.digest);
+                report.has_checks = None;
+                report.has_undone = true;
+                report.undone = Some(reason);
+            }
+        }
+        Ok(report)
+    }
+
+    /// Makes the revision the confirmed one.
+    fn keep(&self) -> Result<()> {
+        let (cache, source) = (self.cache, &*self.open.source);
+        let data = cache.note(TRIED_DATA)?;
+        cache.set_note(&confirmed_data(cache, source), data.as_deref())?;
+        cache.forget_previous(source)?;
+        // If only the data was new, the bundle in use is still older than an undone one.
+        match Undone::read(cache, source)? {
+            Some(undone) if undone.bundle_version > self.open.bundle_version => {
+                let versions_only = Undone {
+                    bundle_version: undone.bundle_version,
+                    ..Undone::default()
+                };
+                versions_only.store(cache, source)?;
+            }
+            _ => cache.set_note(&Undone::name(cache, source), None)?,
+        }
+        self.close()
+    }
+
+    /// Goes back to the confirmed revision. Returns whether the undone one gets another trial.
+    fn refuse(&self, reason: &str) -> Result<bool> {
+        let mut undone = self.undone()?;
+        undone.trials += 1;
+        undone.may_repeat = false;
+        reason.clone_into(&mut undone.reason);
+        self.go_back(&undone)?;
+        let is_blameless = || reason == undo::INTERRUPTED || self.stays_silent();
+        if undone.trials < MOST_TRIALS && is_blameless() {
+            undone.may_repeat = true;
+            undone.store(self.cache, &self.open.source)?;
+        }
+        let text = if undone.may_repeat {
+            "The new revision was undone: it gets another trial when its server answers"
+        } else {
+            "The new revision was undone, and is not applied again"
+        };
+        let pairs = [
+            ("manifest", hide_credentials(&self.open.source).into_owned()),
+            ("reason", undone.reason),
+        ];
+        self.worker.console.diagnose(Level::Error, text, &pairs);
+        Ok(undone.may_repeat)
+    }
+
+    /// Whether a server is silent without the revision too.
+    fn stays_silent(&self) -> bool {
+        let end = Instant::now() + delay(self.open.time);
+        while self.silent_server().is_some() && !is_stopped(self.worker) {
+            if Instant::now() >= end {
+                return true;
+            }
+            self.worker.setup.host().sleep(5 * POLL_INTERVAL);
+        }
+        false
+    }
+
+    /// Ends a trial whose run has changed nothing and proves nothing.
+    pub(super) fn abandon(&self) -> Result<()> {
+        let undone = Undone {
+            may_repeat: true,
+            ..self.undone()?
+        };
+        self.go_back(&undone)
+    }
+
+    /// What is stored about this revision if it is not kept.
+    fn undone(&self) -> Result<Undone> {
+        let last = Undone::read(self.cache, &self.open.source)?.unwrap_or_default();
+        let bundle_version = last.bundle_version.max(self.open.bundle_version);
+        let same = Some(last).filter(|last| last.revision == self.open.revision);
+        Ok(Undone {
+            revision: self.open.revision.clone(),
+            bundle_version,
+            ..same.unwrap_or_default()
+        })
+    }
+
+    fn go_back(&self, undone: &Undone) -> Result<()> {
+        let Open { source, .. } = self.open;
+        if let Some(digest) = &self.open.manifest {
+            self.cache.go_back(source, digest)?;
+        }
+        undone.store(self.cache, source)?;
+        self.close()
+    }
+
+    /// The last step, so that a worker that is killed before it leaves all steps to the next one.
+    fn close(&self) -> Result<()> {
+        self.cache.set_note(OPEN, None)?;
+        self.cache.set_note(TRIED_DATA, None)
+    }
+}
