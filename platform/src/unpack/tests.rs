@@ -416,6 +416,17 @@ fn zipped(members: &[(&str, u32, &[u8])]) -> Vec<u8> {
 }
 
 #[test]
+fn a_member_of_a_zip_file_with_a_wrong_checksum_is_refused() {
+    let mut bytes = zipped(&[("a", 0o100_644, b"content")]);
+    let at = bytes.windows(7).position(|part| part == b"content");
+    bytes[at.unwrap()] = b'C';
+    let folder = Folder::new();
+    let error = unpack_into(&folder, &bytes).unwrap();
+    assert!(error.to_lowercase().contains("checksum"), "{error}");
+    assert_eq!(folder.names(), ["archive"]);
+}
+
+#[test]
 fn a_zip_file_is_unpacked_or_refused_like_a_tarball() {
     let folder = Folder::new();
     let good = zipped(&[
