@@ -54,7 +54,7 @@ mod support;
 
 pub use files::journal;
 #[cfg(feature = "nats")]
-pub use net::nats::registry;
+pub use net::nats::{fleet, registry};
 #[cfg(feature = "tls")]
 pub use net::tls;
 pub use os::clock::{now, random_number};

@@ -270,7 +270,10 @@ fn the_permissions_of_the_page_about_a_fleet_are_enough_for_the_agent() {
     let bucket = ccm_nats::jetstream::object_stream("FLEET");
     admin.create_stream(&bucket, soon()).unwrap();
     let folder = user_folder();
-    context(&folder, server.port, "fleet", "choose-another");
+    let (_, login) = page.iter().find(|(info, _)| *info == "json fleet").unwrap();
+    std::fs::create_dir_all(folder.path("config/nats/context")).unwrap();
+    let login = login.replace("nats://nats.example.net", &server.url());
+    folder.file("config/nats/context/CCM.json", login);
     let mut publish = |revision: &str| {
         let line = format!("echo >@{revision}");
         manifest(&folder, "m.yaml", &line);

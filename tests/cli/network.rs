@@ -40,28 +40,58 @@ impl Page {
     }
 
     /// Runs the lines that begin with `$`. What follows one of them is its output.
-    fn run(&self, user: &str, text: &str) {
-        for call in text.split("$ ccm ").skip(1) {
+    fn run(&self, user: &str, text: &str, outcome: &str) {
+        for call in text.split("$ ").skip(1) {
             let (line, expected) = call.split_once('\n').unwrap();
-            let line = self.here(line);
-            let mut words: Vec<&str> = line.split(' ').collect();
-            let node = line.split_once("obj://FLEET/").unwrap_or_default().1;
-            let node = node.split('.').next().unwrap_or_default();
-            if words[0] == "apply" {
-                // All machines of the page are this one. Root keeps the versions of bundles outside
-                // of this test.
-                words.extend(["--allow-rollback", "--node", node]);
-            }
-            let ended = self.call(user, command(&self.folder, &words));
-            assert_eq!(ended.code, 0, "{line}: {}{}", ended.stdout, ended.stderr);
+            let ended = self.call_line(user, line);
+            let output = format!("{}{}", ended.stdout, ended.stderr);
+            assert_eq!(ended.code != 0, !outcome.is_empty(), "{line}: {output}");
+            let is_refused = output.contains("Permissions Violation");
+            assert_eq!(is_refused, outcome == "refused", "{line}: {output}");
             let expected = Ended {
                 stdout: self.here(expected),
                 ..Ended::default()
             };
-            if !expected.stdout.is_empty() {
+            if line.starts_with("ccm mesh status") {
+                assert_eq!(states(&ended.stdout), states(&expected.stdout), "{line}");
+            } else if !expected.stdout.is_empty() {
                 assert_eq!(ended.timeless(), expected.timeless(), "{line}");
             }
         }
+    }
+
+    fn call_line(&self, user: &str, line: &str) -> Ended {
+        let line = self.here(line);
+        let mut words: Vec<&str> = line.split(' ').collect();
+        if words.remove(0) == "nats" {
+            let mut nats = Command::new("nats");
+            nats.args(words);
+            return self.call(user, nats);
+        }
+        let node = line.split_once("obj://FLEET/").unwrap_or_default().1;
+        let node = node.split('.').next().unwrap_or_default();
+        if words[0] == "apply" {
+            // All machines of the page are this one. Root keeps the versions of bundles outside of
+            // this test.
+            words.extend(["--allow-rollback", "--node", node]);
+        }
+        self.call(user, command(&self.folder, &words))
+    }
+
+    /// Runs the lines of `admin` while the machines apply their manifests again and again.
+    /// `tests/cases/fleet` has roll-outs with agents.
+    fn roll_out(&self, text: &str, outcome: &str) {
+        std::thread::scope(|scope| {
+            let admin = scope.spawn(|| self.run("admin", text, outcome));
+            for node in ["nas", "gw", "laptop"].iter().cycle() {
+                if admin.is_finished() {
+                    break;
+                }
+                let flags = "--key /etc/fleet.pub --registration-destination jetstream --report-to kv://FLEET_STATUS";
+                let line = format!("ccm apply obj://FLEET/{node}.ccm {flags}");
+                self.call_line(user_of(node), &line);
+            }
+        });
     }
 
     /// Replaces the module that comes with ccm by one that writes below the folder of this test,
@@ -107,14 +137,29 @@ impl Page {
             .args(["-c", &command])
             .current_dir(self.folder.path(""));
         shell.env("PATH", format!("{programs}:/usr/bin:/bin"));
-        let ended = self.call("fleet", shell);
+        let ended = self.call("nas", shell);
         assert_eq!(ended.code, 0, "{}{}", ended.stdout, ended.stderr);
         assert!(std::fs::metadata(self.folder.path("etc/files.conf")).is_ok());
     }
 }
 
+/// The NATS user of a machine.
+fn user_of(node: &str) -> &str {
+    if node == "nas" { node } else { "fleet" }
+}
+
+/// The words of `ccm mesh status`, without revisions and ages.
+fn states(output: &str) -> Vec<&str> {
+    let words = output.lines().flat_map(|line| {
+        let has_columns = line.contains("  ");
+        let words = line.split_whitespace().enumerate();
+        words.filter(move |(column, _)| !has_columns || !matches!(column, 2 | 3))
+    });
+    words.map(|(_, word)| word).collect()
+}
+
 #[test]
-#[ignore = "needs nats-server"]
+#[ignore = "needs nats-server, nats"]
 fn the_page_about_a_fleet_does_what_it_says() {
     let mut page = Page {
         folder: Folder::new(),
@@ -131,11 +176,15 @@ fn the_page_about_a_fleet_does_what_it_says() {
             }
             ("json", user) => page.write(&format!("{user}/nats/context/CCM.json"), &text),
             ("yaml", name) if name.ends_with("/agent.yaml") => page.check_agent(name, &text),
-            ("yaml", name) => page.write(name, &text),
-            ("console", "admin") => page.run("admin", &text),
-            ("console", _) => {
+            ("yaml", name) => page.write(name.trim_start_matches('/'), &text),
+            ("console", "admin") => page.run("admin", &text, ""),
+            ("console", "admin fails") => page.run("admin", &text, "fails"),
+            ("console", "rollout") => page.roll_out(&text, ""),
+            ("console", "rollout fails") => page.roll_out(&text, "fails"),
+            ("console", how) => {
+                let (node, outcome) = how.split_once(' ').unwrap_or((how, ""));
                 page.install();
-                page.run("fleet", &text);
+                page.run(user_of(node), &text, outcome);
                 let hosts = std::fs::read_to_string(page.folder.path("etc/hosts")).unwrap();
                 assert!(hosts.contains("10.20.0.1 gw.mesh.example gw"), "{hosts}");
             }

@@ -16,6 +16,7 @@ pub mod config;
 pub mod fleet;
 mod requests;
 mod source;
+pub mod standing;
 #[cfg(test)]
 mod tests;
 

@@ -30,6 +30,8 @@ pub struct Check {
     indices: NameMap<usize>,
     /// How many machines were checked.
     machines: usize,
+    /// The machines may get data from elsewhere.
+    has_unknown_data: bool,
 }
 
 /// A mistake, or something that could not be checked.
@@ -50,6 +52,15 @@ pub struct Finding {
 type Load<'a> = dyn Fn(&str, &str) -> Result<Loaded> + 'a;
 
 impl Check {
+    /// A check for machines whose external data is not known: missing data is not a mistake.
+    #[must_use]
+    pub fn with_unknown_data() -> Self {
+        Self {
+            has_unknown_data: true,
+            ..Self::default()
+        }
+    }
+
     /// Checks a manifest for one more machine. `has_sample_facts` says that the facts of the run
     /// are those of some other machine. The host is only asked for the time, and for files beside
     /// the manifest.
@@ -60,9 +71,11 @@ impl Check {
         has_sample_facts: bool,
         (host, load): (&dyn Host, &Load<'_>),
     ) {
+        let mut target = Target::new(has_sample_facts);
+        target.has_unknown_data = self.has_unknown_data;
         let mut walk = Walk {
             check: self,
-            target: Rc::new(Target::new(has_sample_facts)),
+            target: Rc::new(target),
             earlier: Earlier::default(),
             overlaps: Overlaps::default(),
             host,

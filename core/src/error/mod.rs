@@ -233,7 +233,8 @@ impl Error {
     }
 
     /// A second error with the same content.
-    pub(crate) fn copy(&self) -> Self {
+    #[must_use]
+    pub fn copy(&self) -> Self {
         Self(self.0.clone())
     }
 

@@ -19,6 +19,8 @@ use crate::value::NameMap;
 pub(crate) struct Target {
     /// The facts are those of some other machine, so the target may have more.
     pub(crate) has_sample_facts: bool,
+    /// The target may get data from elsewhere.
+    pub(crate) has_unknown_data: bool,
     /// The full paths of files that were named relative to a manifest.
     beside: RefCell<NameMap<()>>,
     /// The latest error is about something that only the target knows.
@@ -55,6 +57,7 @@ impl Target {
     pub(super) fn add_missing(&self, path: &str, has_similar: bool) {
         let root = path.split('.').next().unwrap_or(path);
         let is_open = root.eq_ignore_ascii_case("environ")
+            || root.eq_ignore_ascii_case("data") && self.has_unknown_data
             || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar;
         self.is_unknown.set(is_open);
     }

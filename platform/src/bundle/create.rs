@@ -206,18 +206,7 @@ fn copy(path: &str, to: &mut impl Write) -> Result<(u64, [u8; 32])> {
 fn write(output: &str, folder: &str, index: &Index, key: &SecretKey) -> Result<u32> {
     let fail = |error: std::io::Error| io_fault("write", output, &error);
     let mut out = BufWriter::new(File::create_new(output).map_err(fail)?);
-    let text = index.text();
-    let signature = key.sign(
-        text.as_bytes(),
-        &format!("{} version {}", index.name, index.version),
-    );
-    for (name, content) in [(INDEX, &text), (SIGNATURE, &signature)] {
-        let size = content.len() as u64;
-        out.write_all(&header(name, size, 0o644).unwrap_or([0; BLOCK]))
-            .map_err(fail)?;
-        out.write_all(content.as_bytes()).map_err(fail)?;
-        pad(&mut out, size).map_err(fail)?;
-    }
+    write_head(&mut out, index, key).map_err(fail)?;
     for entry in &index.files {
         // `Index::check` has made sure that the path fits into a header.
         out.write_all(&header(&entry.path, entry.size, entry.mode()).unwrap_or([0; BLOCK]))
@@ -234,7 +223,30 @@ fn write(output: &str, folder: &str, index: &Index, key: &SecretKey) -> Result<u
     Ok(meta.permissions().mode() & 0o777)
 }
 
-fn pad(out: &mut impl Write, size: u64) -> std::io::Result<()> {
+/// Writes the index and its signature.
+pub(super) fn write_head(
+    out: &mut dyn Write,
+    index: &Index,
+    key: &SecretKey,
+) -> std::io::Result<()> {
+    let text = index.text();
+    let signature = key.sign(
+        text.as_bytes(),
+        &format!("{} version {}", index.name, index.version),
+    );
+    write_text(out, INDEX, &text)?;
+    write_text(out, SIGNATURE, &signature)
+}
+
+/// Writes a member with a short name.
+pub(super) fn write_text(out: &mut dyn Write, name: &str, content: &str) -> std::io::Result<()> {
+    let size = content.len() as u64;
+    out.write_all(&header(name, size, 0o644).unwrap_or([0; BLOCK]))?;
+    out.write_all(content.as_bytes())?;
+    pad(out, size)
+}
+
+fn pad(out: &mut dyn Write, size: u64) -> std::io::Result<()> {
     let rest = size.next_multiple_of(BLOCK as u64) - size;
     out.write_all(&[0; BLOCK][..rest as usize])
 }

@@ -27,7 +27,7 @@ use crate::{Linux, read_up_to, trusted};
 
 pub use self::create::{NewBundle, create, generate};
 pub use self::minisign::{KeyId, PublicKey, SecretKey};
-pub use self::single::of_manifest;
+pub use self::single::{for_machine, of_manifest, unverified_manifest};
 
 const INDEX: &str = "bundle.index";
 const SIGNATURE: &str = "bundle.index.minisig";

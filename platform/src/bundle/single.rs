@@ -1,23 +1,53 @@
 //! Bundles of a manifest that is not in a folder yet, as `ccm mesh publish` makes them.
 
-use std::path::Path;
-
-use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::{Error, Result};
+use sha2::{Digest, Sha256};
 
-use super::index::MANIFEST;
-use super::{NewBundle, SecretKey, create, verify};
+use super::create::{write_head, write_text};
+use super::index::{Entry, Index, MANIFEST};
+use super::{BLOCK, INDEX, KEY, LARGEST, SIGNATURE, SecretKey, Stream, verify};
 use crate::Linux;
-use crate::unpack::PrivateFolder;
+use crate::os::errno::io_fault;
 
-/// Largest bundle in bytes: a manifest and its signed index.
-const LARGEST: u64 = 64 << 20;
+/// A bundle of one manifest for the machine of this name. The same arguments give the same bytes.
+///
+/// # Errors
+/// If the name is not that of a machine, or the manifest is too large.
+pub fn for_machine(name: &str, manifest: &str, version: u64, key: &SecretKey) -> Result<Vec<u8>> {
+    let index = Index {
+        name: name.to_owned(),
+        version,
+        machine: Some(name.to_owned()),
+        files: vec![Entry {
+            digest: Sha256::digest(manifest).into(),
+            size: manifest.len() as u64,
+            executable: false,
+            path: MANIFEST.to_owned(),
+        }],
+    };
+    index.check()?;
+    let mut bundle = Vec::new();
+    write_head(&mut bundle, &index, key)
+        .and_then(|()| write_text(&mut bundle, MANIFEST, manifest))
+        .map_err(|error| io_fault("write", name, &error))?;
+    bundle.extend([0; 2 * BLOCK]);
+    Ok(bundle)
+}
+
+/// The manifest in a bundle, only to show it: nothing is verified. `None` if it is not a bundle.
+#[must_use]
+pub fn unverified_manifest(mut bundle: &[u8]) -> Option<String> {
+    let mut stream = Stream { inner: &mut bundle };
+    stream.small(INDEX, LARGEST).ok()?;
+    stream.small(SIGNATURE, KEY).ok()?;
+    stream.small(MANIFEST, crate::source::LARGEST).ok()
+}
 
 /// A bundle of one manifest for the machine of this name. If the manifest is the one in the bundle
 /// `before`, the result is the same bytes. Otherwise its version is one more.
 ///
 /// # Errors
-/// If `before` is not signed with this key, or if temporary files cannot be written.
+/// If `before` is not signed with this key.
 pub fn of_manifest(
     machine: &mut Linux,
     name: &str,
@@ -25,33 +55,11 @@ pub fn of_manifest(
     before: Option<&[u8]>,
     key: &SecretKey,
 ) -> Result<Vec<u8>> {
-    let private = PrivateFolder::new()?;
-    let path = |name: &str| private.path().join(name).to_string_lossy().into_owned();
-    let (folder, output) = (path("manifest"), path("bundle"));
-    let mode = |mode| Attributes {
-        mode: Some(mode),
-        ..Attributes::default()
-    };
-    machine.make_directory(&folder, &mode(0o700))?;
-    let file = Path::new(&folder).join(MANIFEST);
-    let file = file.to_string_lossy();
-    machine.write(&file, Content::Bytes(manifest.as_bytes()), &mode(0o600))?;
-    let mut make = |version| {
-        let new = NewBundle {
-            folder: &folder,
-            output: &output,
-            key_file: "",
-            name: Some(name.to_owned()),
-            version: Some(version),
-            machine: Some(name.to_owned()),
-        };
-        create(machine, &new, key)?;
-        machine.read(&output, LARGEST)
-    };
+    let make = |version| for_machine(name, manifest, version, key);
     let Some(mut known) = before else {
         return make(1);
     };
-    let seal = verify(&Linux::new(), name, &mut known, &[key.public()])?;
+    let seal = verify(machine, name, &mut known, &[key.public()])?;
     let same = make(seal.version)?;
     if Some(&*same) == before {
         return Ok(same);
@@ -63,6 +71,25 @@ pub fn of_manifest(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_bundle_for_a_machine_has_the_bytes_of_one_from_a_folder() {
+        let folder = crate::support::Folder::new();
+        folder.file("manifest.yaml", "ccm: {}\n");
+        let key = SecretKey::new([7; 32], [1; 8]);
+        let new = crate::bundle::NewBundle {
+            folder: &folder.path(""),
+            output: &folder.path("nas.ccm"),
+            key_file: "",
+            name: None,
+            version: Some(7),
+            machine: Some("nas".into()),
+        };
+        crate::bundle::create(&mut Linux::new(), &new, &key).unwrap();
+        let bundle = for_machine("nas", "ccm: {}\n", 7, &key).unwrap();
+        assert_eq!(bundle, std::fs::read(new.output).unwrap());
+        assert_eq!(unverified_manifest(&bundle).unwrap(), "ccm: {}\n");
+    }
 
     #[test]
     fn only_a_changed_manifest_gets_a_new_version() {

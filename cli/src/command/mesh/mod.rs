@@ -1,8 +1,15 @@
 //! `ccm mesh`: composes the manifests of the machines of a network from one record.
 
+mod checks;
 mod files;
 #[cfg(feature = "nats")]
+mod plan;
+#[cfg(feature = "nats")]
 mod publish;
+#[cfg(feature = "nats")]
+mod stages;
+#[cfg(feature = "nats")]
+mod status;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::engine::Loaded;
@@ -38,10 +45,13 @@ enum Command {
     Modules(Modules),
     #[cfg(feature = "nats")]
     Publish(publish::Publish),
+    #[cfg(feature = "nats")]
+    Status(status::Status),
     Apply(Apply),
 }
 
-/// Composes for every machine, writes nothing, and reports each refusal.
+/// Composes for every machine, writes nothing, and reports each refusal. Each manifest is checked
+/// as by `ccm check`, as far as that is possible without the facts and data of its machine.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "check")]
 struct Check {
@@ -137,6 +147,8 @@ impl Mesh {
             Command::Modules(modules) => modules.run(console),
             #[cfg(feature = "nats")]
             Command::Publish(publish) => publish.run(console),
+            #[cfg(feature = "nats")]
+            Command::Status(status) => status.run(console),
             Command::Apply(apply) => apply.run(console),
         }
     }
@@ -146,10 +158,18 @@ impl Check {
     fn run(self, console: &Console) -> Result<u8> {
         let host = Linux::new();
         let files = MeshFiles::find(self.mesh, self.modules, &host, console)?;
-        Ok(match files.read(&host, console)? {
-            Some(_) => exit::SUCCESS,
-            None => exit::FAILURE,
-        })
+        let Some(mesh) = files.read(&host, console)? else {
+            return Ok(exit::FAILURE);
+        };
+        let nodes: Vec<&str> = mesh.record().names().collect();
+        let directory = path::parent(&files.record);
+        Ok(
+            if checks::passes(&mesh, &nodes, &directory, &host, console)? {
+                exit::SUCCESS
+            } else {
+                exit::FAILURE
+            },
+        )
     }
 }
 

@@ -1,21 +1,63 @@
 //! `ccm mesh publish`: the manifest of every machine in a bucket, where each machine finds its own.
 
 use argh::{ArgsInfo, FromArgs};
+use ccm_core::roster::{Mesh, Record};
+use ccm_core::text::nearest::hint;
+use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::bundle::{self, SecretKey, key_text};
+use ccm_platform::bundle::{SecretKey, key_text};
 
+use super::checks;
 use super::files::MeshFiles;
+use super::plan::{self, Item, Publisher};
+use super::stages::Stages;
 use crate::console::logger::{Console, Level};
+use crate::console::problem;
 use crate::exit;
 
-/// Composes for every machine, and stores the manifests in an object bucket of a NATS server.
+/// Composes for every machine, checks the manifests, and stores them in an object bucket of a NATS
+/// server. With --batch or --wait it follows the reports of the machines, and exits 1 if too many
+/// fail. Run it again to resume.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "publish")]
 pub(super) struct Publish {
     /// sign them with this secret key: NODE.ccm in place of NODE.yaml
     #[argh(option, arg_name = "SECRET")]
     key: Option<String>,
+    /// the lowest version for the bundles (default for new ones: the time in milliseconds)
+    #[argh(option, arg_name = "N")]
+    counter: Option<u64>,
+    /// publish without a key although the bucket has signed manifests, and remove those
+    #[argh(switch)]
+    unsigned: bool,
+    /// store nothing, and show what would be published
+    #[argh(switch)]
+    noop: bool,
+    /// show how the manifests differ from those in the bucket
+    #[argh(switch)]
+    diff: bool,
+    /// only these machines, separated by commas; may be repeated
+    #[argh(option, arg_name = "NAMES")]
+    only: Vec<String>,
+    /// publish for N machines, or N% of them, at a time, and wait for their reports
+    #[argh(option, arg_name = "N")]
+    batch: Option<String>,
+    /// how long a batch may take; a machine that is not current by then has failed (default: 5m)
+    #[argh(option, arg_name = "DURATION")]
+    wait: Option<String>,
+    /// go on while at most this many machines have failed (default: 0)
+    #[argh(option, arg_name = "N")]
+    max_failed: Option<usize>,
+    /// remove the manifests of machines that the record does not have
+    #[argh(switch)]
+    prune: bool,
+    /// publish without checking the manifests as `ccm check` does
+    #[argh(switch)]
+    no_check: bool,
+    /// the number of servers of a cluster that keep the buckets (default: 1 for a new bucket)
+    #[argh(option, arg_name = "N")]
+    replicas: Option<u8>,
     /// the record (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
     mesh: Option<String>,
@@ -25,50 +67,204 @@ pub(super) struct Publish {
     /// the NATS context (NATS_CONTEXT, or CCM)
     #[argh(option, arg_name = "NAME")]
     context: Option<String>,
-    /// the bucket, which is created if it does not exist
+    /// the bucket, which is created if it does not exist, and so is BUCKET_STATUS for reports
     #[argh(positional)]
     bucket: String,
 }
 
+/// The folder beside a published manifest, for the check: no files travel with it.
+const NO_FILES: &str = "/nonexistent";
+
 impl Publish {
     pub(super) fn run(self, console: &Console) -> Result<u8> {
-        let mut host = Linux::new().with_nats_context(self.context);
-        let key = self.key.as_deref().map(|path| secret_key(&host, path));
+        self.check_flags()?;
+        let stages = Stages::new(self.batch.as_deref(), self.wait.as_deref(), self.max_failed)?;
+        let host = &Linux::new().with_nats_context(self.context.clone());
+        let key = self.key.as_deref().map(|path| secret_key(host, path));
         let key = key.transpose()?;
-        let files = MeshFiles::find(self.mesh, self.modules, &host, console)?;
-        let Some(mesh) = files.read(&host, console)? else {
+        let files = MeshFiles::find(self.mesh.clone(), self.modules.clone(), host, console)?;
+        let Some(mesh) = files.read(host, console)? else {
             return Ok(exit::FAILURE);
         };
-        // All of them first: a mistake must not leave half a mesh behind.
-        let network = mesh.network();
-        let compose = |node| Ok((node, mesh.compose(node, &network)?.yaml()?));
-        let manifests: Result<Vec<(&str, String)>> = mesh.record().names().map(compose).collect();
-        for (node, manifest) in manifests? {
-            let name = match key {
-                Some(_) => format!("{node}.ccm"),
-                None => format!("{node}.yaml"),
-            };
-            let before = host.object(&self.bucket, &name)?;
-            let content = match &key {
-                Some(key) => {
-                    bundle::of_manifest(&mut host, node, &manifest, before.as_deref(), key)?
-                }
-                None => manifest.into_bytes(),
-            };
-            let word = if before.as_ref() == Some(&content) {
-                "unchanged"
-            } else {
-                host.store_object(&self.bucket, &name, &content)?;
-                "published"
-            };
-            // This name stays the same when a fleet starts to sign.
-            if host.object(&self.bucket, node)?.as_ref() != Some(&content) {
-                host.store_object(&self.bucket, node, &content)?;
-            }
-            let text = format!("obj://{}/{name} {word}", self.bucket);
-            console.user(Level::Info, &text, &[]);
+        let nodes = self.selected(mesh.record())?;
+        if !self.no_check && !checks::passes(&mesh, &nodes, NO_FILES, host, console)? {
+            return Ok(exit::FAILURE);
         }
+        let publisher = Publisher::open(host, &self.bucket, key, self.counter.unwrap_or(0))?;
+        self.require_key(&publisher, &nodes)?;
+        // All of them first: a mistake must not leave half a mesh behind.
+        let items = self.plan(&publisher, &mesh, &nodes, console)?;
+        if !self.noop {
+            self.prepare(&publisher, stages.is_some(), console)?;
+            publisher.store_versions(&items)?;
+            let publish = |item: &Item<'_>| self.publish(&publisher, item, console);
+            match stages {
+                Some(stages) => stages.roll_out(&publisher, &items, &publish, console)?,
+                None => items.iter().try_for_each(publish)?,
+            }
+        }
+        self.other_endings(&publisher, &nodes, console)?;
+        self.leftovers(&publisher, mesh.record(), console)?;
         Ok(exit::SUCCESS)
+    }
+
+    fn check_flags(&self) -> Result<()> {
+        let problem = if self.key.is_some() && self.unsigned {
+            "--key and --unsigned cannot be used together"
+        } else if self.key.is_none() && self.counter.is_some() {
+            "--counter needs --key: only bundles have a version"
+        } else if self.replicas.is_some_and(|count| !(1..=5).contains(&count)) {
+            "replicas must be between 1 and 5"
+        } else {
+            return Ok(());
+        };
+        Err(Error::invalid(problem))
+    }
+
+    /// The machines to publish for, in the order of their names.
+    fn selected<'m>(&self, record: &'m Record) -> Result<Vec<&'m str>> {
+        let mut named = NameMap::default();
+        for name in self.only.iter().flat_map(|names| names.split(',')) {
+            let name = name.trim();
+            if record.machine(name).is_none() {
+                let near = hint(name, record.names());
+                let text = format!("--only: the record has no machine {name:?}{near}");
+                return Err(Error::invalid(text));
+            }
+            named.insert(name.into(), ());
+        }
+        let is_selected = |name: &&str| named.is_empty() || named.get(name).is_some();
+        Ok(record.names().filter(is_selected).collect())
+    }
+
+    /// Refuses to give a signed fleet manifests that it will not accept or not even see.
+    fn require_key(&self, publisher: &Publisher<'_>, nodes: &[&str]) -> Result<()> {
+        if self.key.is_some() || self.unsigned {
+            return Ok(());
+        }
+        let mut bundles = nodes.iter().map(|node| format!("{node}.ccm"));
+        match bundles.find(|name| publisher.objects.get(name).is_some()) {
+            Some(name) => Err(Error::invalid(format!(
+                "obj://{}/{name} is signed: give --key, or --unsigned to stop signing",
+                self.bucket
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    fn plan<'m>(
+        &self,
+        publisher: &Publisher<'_>,
+        mesh: &Mesh,
+        nodes: &[&'m str],
+        console: &Console,
+    ) -> Result<Vec<Item<'m>>> {
+        let network = mesh.network();
+        let mut items = Vec::with_capacity(nodes.len());
+        for node in nodes {
+            let manifest = checks::manifest(&mesh.compose(node, &network)?)?;
+            let item = publisher.plan(node, &manifest)?;
+            let is_new = item.content.is_some();
+            match (self.noop, is_new) {
+                (true, false) => self.say(&item.name, "unchanged", console),
+                (true, true) => self.say(&item.name, "would be published", console),
+                (false, true) if self.diff => self.say(&item.name, "differs", console),
+                (false, _) => {}
+            }
+            if self.diff && is_new {
+                console.diff(&publisher.diff(node, &manifest)?);
+            }
+            items.push(item);
+        }
+        Ok(items)
+    }
+
+    /// Creates the buckets. The one for reports is optional, unless a roll-out waits for reports.
+    fn prepare(&self, publisher: &Publisher<'_>, waits: bool, console: &Console) -> Result<()> {
+        if publisher.objects.is_empty() || self.replicas.is_some() {
+            publisher.buckets.prepare_manifests(self.replicas)?;
+        }
+        match publisher.buckets.prepare_reports(self.replicas) {
+            Err(error) if waits => return Err(error),
+            Err(error) => problem::warn(console, &error),
+            Ok(()) => {}
+        }
+        Ok(())
+    }
+
+    fn publish(&self, publisher: &Publisher<'_>, item: &Item<'_>, console: &Console) -> Result<()> {
+        publisher.store(item)?;
+        let word = match item.content {
+            Some(_) => "published",
+            None => "unchanged",
+        };
+        self.say(&item.name, word, console);
+        Ok(())
+    }
+
+    /// Removes objects with the other ending, which would stay old for ever, or warns of them.
+    fn other_endings(
+        &self,
+        publisher: &Publisher<'_>,
+        nodes: &[&str],
+        console: &Console,
+    ) -> Result<()> {
+        let ending = if self.key.is_some() { ".yaml" } else { ".ccm" };
+        for name in nodes.iter().map(|node| [*node, ending].concat()) {
+            if publisher.objects.get(&name).is_none() {
+                continue;
+            }
+            if self.unsigned || self.prune {
+                self.remove(publisher, &name, console)?;
+            } else {
+                self.warn_of(&name, "is not signed and no longer updated", console);
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes the objects of machines that have left the record, or warns of them.
+    fn leftovers(
+        &self,
+        publisher: &Publisher<'_>,
+        record: &Record,
+        console: &Console,
+    ) -> Result<()> {
+        for (node, _) in plan::machines(&publisher.objects) {
+            if record.machine(node).is_some() {
+                continue;
+            }
+            if !self.prune {
+                self.warn_of(node, "is for a machine that is not in the record", console);
+                continue;
+            }
+            for name in [".ccm", ".yaml", ""].map(|ending| [node, ending].concat()) {
+                if publisher.objects.get(&name).is_some() {
+                    self.remove(publisher, &name, console)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn remove(&self, publisher: &Publisher<'_>, name: &str, console: &Console) -> Result<()> {
+        if self.noop {
+            self.say(name, "would be removed", console);
+        } else {
+            publisher.buckets.remove(name)?;
+            self.say(name, "removed", console);
+        }
+        Ok(())
+    }
+
+    fn warn_of(&self, name: &str, problem: &str, console: &Console) {
+        let text = format!("obj://{}/{name} {problem}: --prune removes it", self.bucket);
+        console.diagnose(Level::Warn, &text, &[]);
+    }
+
+    fn say(&self, name: &str, what: &str, console: &Console) {
+        let text = format!("obj://{}/{name} {what}", self.bucket);
+        console.user(Level::Info, &text, &[]);
     }
 }
 

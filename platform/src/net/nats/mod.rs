@@ -18,6 +18,7 @@ use crate::source::Answer;
 
 mod agent;
 mod context;
+pub mod fleet;
 mod objects;
 pub mod registry;
 mod watch;

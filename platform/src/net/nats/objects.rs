@@ -69,6 +69,6 @@ impl Linux {
     }
 }
 
-fn is_missing(error: &NatsError) -> bool {
+pub(super) fn is_missing(error: &NatsError) -> bool {
     matches!(error, NatsError::JetStream(error) if error.is_missing_stream())
 }

@@ -1,0 +1,106 @@
+//! Checks the manifests of machines of a mesh as `ccm check` does, as far as that is possible
+//! without their facts and their external data.
+
+use ccm_core::engine::check::Check;
+use ccm_core::engine::{Loaded, Mode, Run};
+use ccm_core::manifest::Unknown;
+use ccm_core::roster::{Composition, Mesh};
+use ccm_core::span::Source;
+use ccm_core::value::NameMap;
+use ccm_core::{Error, Result};
+use ccm_platform::{Linux, facts};
+
+use crate::console::logger::Console;
+use crate::console::problem;
+use crate::run::guard::Guard;
+use crate::run::inputs;
+use crate::run::load::Loader;
+use crate::run::options::Options;
+
+/// A mistake that one or more machines have.
+struct Mistake<'a> {
+    error: Error,
+    first: &'a str,
+    others: usize,
+}
+
+/// The manifest of a machine without resources. An empty one would be refused, and the agent would
+/// go on applying the one before it.
+const NOTHING: &str = "\
+# Composed by ccm mesh for a machine that runs no modules.
+ccm:
+  resources:
+  - exec: {name: /bin/true, alias: mesh/nothing, control: {if: \"false\"}}
+";
+
+/// The manifest that a machine gets from a bucket.
+pub(super) fn manifest(composition: &Composition<'_>) -> Result<String> {
+    if composition.resources.is_empty() {
+        return Ok(NOTHING.to_owned());
+    }
+    composition.yaml()
+}
+
+/// Shows all mistakes, and returns whether there is none. Relative paths start from `directory`.
+pub(super) fn passes(
+    mesh: &Mesh,
+    nodes: &[&str],
+    directory: &str,
+    host: &Linux,
+    console: &Console,
+) -> Result<bool> {
+    let loader = Loader::new(Guard::for_check(None));
+    let load = |directory: &str, name: &str| loader.load(host, console, directory, name);
+    let environ = inputs::environ(false, console)?;
+    let mut options = Options {
+        gathered: Some(facts::gather(&facts::Options::default())),
+        ..Options::default()
+    };
+    let network = mesh.network();
+    let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
+    for node in nodes.iter().copied() {
+        let identity = format!("mesh:{node}");
+        options.fact = vec![format!("host.info.hostname={node}")];
+        let run = Run {
+            mode: Mode::default(),
+            overlay: None,
+            facts: inputs::facts(&options, host, console)?,
+            environ: environ.clone(),
+            unknown: Unknown::Refuse,
+            chain: vec![identity.as_str().into()],
+            within: None,
+        };
+        let loaded = Loaded {
+            source: Source::new(&*identity, manifest(&mesh.compose(node, &network)?)?),
+            directory: directory.into(),
+            unpacked: false,
+            identity,
+            digest: None,
+        };
+        let mut check = Check::with_unknown_data();
+        check.add_machine(&loaded, Ok(run), true, (host, &load));
+        for finding in check.findings().filter(|finding| finding.is_mistake) {
+            // A mistake in a module is shown once, however many machines run the module.
+            let text = console.private.message(&finding.error);
+            let text = text.split("(mesh:").next().unwrap_or_default();
+            if let Some(known) = mistakes.get_mut(text) {
+                known.others += usize::from(known.first != node);
+                continue;
+            }
+            let mistake = Mistake {
+                error: finding.error.copy(),
+                first: node,
+                others: 0,
+            };
+            mistakes.insert(text.into(), mistake);
+        }
+    }
+    for (_, mistake) in mistakes.iter() {
+        let machines = match mistake.others {
+            0 => format!("for {}", mistake.first),
+            others => format!("for {} and {others} more", mistake.first),
+        };
+        problem::show(console, &mistake.error.copy().doing(machines));
+    }
+    Ok(mistakes.is_empty())
+}

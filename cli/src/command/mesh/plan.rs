@@ -1,0 +1,198 @@
+//! Compares the manifests of a mesh with a bucket, and stores those that differ.
+//!
+//! Each machine has two objects with the same content: `NODE.ccm` or `NODE.yaml`, and `NODE`, which
+//! keeps its name when a fleet starts to sign.
+//!
+//! The version of a bundle is the time in milliseconds, so it still grows after the bucket was lost
+//! or the key was changed. It is also larger than that of the bundle before it, whatever the clock
+//! says. Only a bundle that this key has signed is believed there: otherwise the server could make
+//! us sign the largest version, and no update would ever be accepted again.
+
+use ccm_core::agent::fleet::revision;
+use ccm_core::text::diff;
+use ccm_core::value::NameMap;
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+use ccm_platform::bundle::{self, SecretKey};
+use ccm_platform::fleet::{Buckets, Object};
+
+/// A bucket as it was found, and how to sign for it.
+pub(super) struct Publisher<'a> {
+    host: &'a Linux,
+    pub(super) bucket: &'a str,
+    pub(super) buckets: Buckets<'a>,
+    pub(super) objects: NameMap<Object>,
+    key: Option<SecretKey>,
+    /// The lowest version that a bundle may keep.
+    counter: u64,
+    /// The time in milliseconds.
+    now: u64,
+    /// The content of [`VERSIONS`], by revision.
+    versions: NameMap<u64>,
+}
+
+/// What a machine is to have.
+pub(super) struct Item<'a> {
+    pub(super) node: &'a str,
+    /// `NODE.ccm` or `NODE.yaml`.
+    pub(super) name: String,
+    pub(super) revision: String,
+    /// The content; `None` if both objects have it already.
+    pub(super) content: Option<Vec<u8>>,
+    /// The version of the bundle.
+    version: u64,
+}
+
+/// The object with a line `REVISION VERSION` for each bundle. It only saves downloads: a bundle is
+/// unchanged if signing the manifest with that version gives the same revision.
+const VERSIONS: &str = "mesh.versions";
+
+/// The machines that have objects in a bucket, each with the object `NODE`.
+pub(super) fn machines(objects: &NameMap<Object>) -> Vec<(&str, &Object)> {
+    let has = |node: &str, ending| objects.get(&[node, ending].concat()).is_some();
+    let all = objects.iter().map(|(name, object)| (&**name, object));
+    all.filter(|(node, _)| !node.contains('.') && (has(node, ".ccm") || has(node, ".yaml")))
+        .collect()
+}
+
+impl<'a> Publisher<'a> {
+    pub(super) fn open(
+        host: &'a Linux,
+        bucket: &'a str,
+        key: Option<SecretKey>,
+        counter: u64,
+    ) -> Result<Self> {
+        let buckets = host.buckets(bucket);
+        let millis = ccm_platform::now().nanos_since_epoch() / 1_000_000;
+        let mut publisher = Self {
+            objects: buckets.objects(true)?.unwrap_or_default(),
+            now: u64::try_from(millis).unwrap_or(0),
+            versions: NameMap::default(),
+            host,
+            bucket,
+            buckets,
+            key,
+            counter,
+        };
+        let listed = publisher.read(VERSIONS)?.unwrap_or_default();
+        for line in String::from_utf8_lossy(&listed).lines() {
+            if let Some((revision, version)) = line.split_once(' ')
+                && let Ok(version) = version.parse()
+            {
+                publisher.versions.insert(revision.into(), version);
+            }
+        }
+        Ok(publisher)
+    }
+
+    /// Decides what a machine gets for its manifest.
+    pub(super) fn plan<'m>(&self, node: &'m str, manifest: &str) -> Result<Item<'m>> {
+        let (name, (content, version)) = match &self.key {
+            Some(key) => (format!("{node}.ccm"), self.sign(node, manifest, key)?),
+            None => (format!("{node}.yaml"), (manifest.into(), 0)),
+        };
+        let revision = revision(&content);
+        let is_stored = self.has(&name, &revision) && self.has(node, &revision);
+        Ok(Item {
+            content: (!is_stored).then_some(content),
+            node,
+            name,
+            revision,
+            version,
+        })
+    }
+
+    /// The bundle for a manifest and its version: the one in the bucket if it has this manifest.
+    fn sign(&self, node: &str, manifest: &str, key: &SecretKey) -> Result<(Vec<u8>, u64)> {
+        let name = format!("{node}.ccm");
+        let mut version = self.now.max(self.counter).max(1);
+        if let Some(object) = self.objects.get(&name)
+            && let Some(before) = self.version_of(&name, object, key)?
+        {
+            let same = bundle::for_machine(node, manifest, before, key)?;
+            if before >= self.counter && revision(&same) == object.revision {
+                return Ok((same, before));
+            }
+            let largest = || Error::limit(format!("{name} has the largest version"));
+            version = version.max(before.checked_add(1).ok_or_else(largest)?);
+        }
+        Ok((bundle::for_machine(node, manifest, version, key)?, version))
+    }
+
+    /// The version of a stored bundle; `None` if it is damaged or signed with another key.
+    fn version_of(&self, name: &str, object: &Object, key: &SecretKey) -> Result<Option<u64>> {
+        // A listed version in the past cannot raise the next one, so it needs no proof.
+        let listed = self.versions.get(&object.revision).copied();
+        if listed.is_some_and(|version| version < self.now) {
+            return Ok(listed);
+        }
+        let content = self.read(name)?.unwrap_or_default();
+        let seal = bundle::verify(self.host, name, &mut &*content, &[key.public()]);
+        Ok(seal.ok().map(|seal| seal.version))
+    }
+
+    /// The difference between the manifest that a machine has in the bucket and a new one.
+    pub(super) fn diff(&self, node: &str, manifest: &str) -> Result<String> {
+        let stored = self.read(node)?.unwrap_or_default();
+        let old = bundle::unverified_manifest(&stored);
+        let old = old.unwrap_or_else(|| String::from_utf8_lossy(&stored).into_owned());
+        Ok(diff::unified(&old, manifest))
+    }
+
+    /// Stores the objects of a machine that differ.
+    pub(super) fn store(&self, item: &Item<'_>) -> Result<()> {
+        let Some(content) = &item.content else {
+            return Ok(());
+        };
+        for name in [&item.name, item.node] {
+            if !self.has(name, &item.revision) {
+                self.replace(name, content)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Stores the versions of the bundles that are known, for the next call.
+    pub(super) fn store_versions(&self, items: &[Item<'_>]) -> Result<()> {
+        let is_listed = |item: &Item<'_>| self.versions.get(&item.revision).is_some();
+        if self.key.is_none() || items.iter().all(is_listed) {
+            return Ok(());
+        }
+        let mut planned = NameMap::default();
+        for item in items {
+            planned.insert(item.revision.as_str().into(), item.version);
+        }
+        // A roll-out can stop, and `--only` leaves machines out: their bundles stay listed.
+        for (_, object) in self.objects.iter() {
+            if let Some(version) = self.versions.get(&object.revision) {
+                planned.insert(object.revision.as_str().into(), *version);
+            }
+        }
+        let mut text = String::new();
+        for (revision, version) in planned.iter() {
+            text += &format!("{revision} {version}\n");
+        }
+        self.replace(VERSIONS, text.as_bytes())
+    }
+
+    fn replace(&self, name: &str, content: &[u8]) -> Result<()> {
+        // A description that cannot be read cannot be replaced in one step.
+        if (self.objects.get(name)).is_some_and(|object| object.revision.is_empty()) {
+            self.buckets.remove(name)?;
+        }
+        self.host.store_object(self.bucket, name, content)
+    }
+
+    fn has(&self, name: &str, revision: &str) -> bool {
+        let object = self.objects.get(name);
+        object.is_some_and(|object| !object.is_damaged && object.revision == revision)
+    }
+
+    /// The content of an object; `None` if it is missing or damaged.
+    fn read(&self, name: &str) -> Result<Option<Vec<u8>>> {
+        match self.objects.get(name) {
+            Some(object) if !object.is_damaged => self.buckets.read(name),
+            _ => Ok(None),
+        }
+    }
+}

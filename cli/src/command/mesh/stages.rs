@@ -1,0 +1,215 @@
+//! A roll-out in batches: each batch must report success before the next one is published.
+//!
+//! A roll-out keeps no state of its own. Machines that have their manifest already are judged
+//! first, so a second call resumes, and stops again at a machine that still fails.
+
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use ccm_core::agent::fleet;
+use ccm_core::agent::standing::{Standing, Verdict};
+use ccm_core::{Error, Result};
+
+use super::plan::{Item, Publisher};
+use super::status::{duration_of, no_reports};
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
+
+/// How a roll-out proceeds.
+pub(super) struct Stages {
+    size: Size,
+    wait: Duration,
+    max_failed: usize,
+}
+
+/// The size of a batch.
+#[derive(Clone, Copy)]
+enum Size {
+    Machines(usize),
+    Percent(usize),
+}
+
+/// The number of machines whose outcome is known.
+#[derive(Default)]
+struct Tally {
+    current: usize,
+    failed: usize,
+}
+
+/// Up to this many reports are read one by one. For more, the whole bucket is read.
+const FEW: usize = 16;
+/// The pause between two looks at the reports.
+const POLL: Duration = Duration::from_millis(250);
+
+impl Stages {
+    /// Reads the flags; `None` if everything is published at once, without waiting.
+    pub(super) fn new(
+        batch: Option<&str>,
+        wait: Option<&str>,
+        max_failed: Option<usize>,
+    ) -> Result<Option<Self>> {
+        if batch.is_none() && wait.is_none() {
+            return match max_failed {
+                Some(_) => Err(Error::invalid("--max-failed needs --batch or --wait")),
+                None => Ok(None),
+            };
+        }
+        Ok(Some(Self {
+            size: Size::parse(batch.unwrap_or("100%"))?,
+            wait: duration_of("--wait", wait.unwrap_or("5m"))?,
+            max_failed: max_failed.unwrap_or(0),
+        }))
+    }
+
+    /// Calls `publish` for one batch after the other.
+    pub(super) fn roll_out(
+        &self,
+        publisher: &Publisher<'_>,
+        items: &[Item<'_>],
+        publish: &dyn Fn(&Item<'_>) -> Result<()>,
+        console: &Console,
+    ) -> Result<()> {
+        let (new, unchanged): (Vec<_>, Vec<_>) =
+            items.iter().partition(|item| item.content.is_some());
+        let batches = new.chunks(self.size.of(items.len()));
+        let count = batches.len();
+        let mut tally = Tally::default();
+        let mut left = items.len();
+        for (number, batch) in std::iter::once(&*unchanged).chain(batches).enumerate() {
+            if batch.is_empty() {
+                continue;
+            }
+            batch.iter().try_for_each(|item| publish(item))?;
+            left = left.saturating_sub(batch.len());
+            let stage = match number {
+                0 => "unchanged machines".to_owned(),
+                _ => format!("batch {number} of {count}"),
+            };
+            self.wait_for(publisher, batch, &stage, &mut tally, console)?;
+            let Tally { current, failed } = tally;
+            let all = items.len();
+            let text = format!("{stage}: {current} of {all} current, {failed} failed");
+            console.user(Level::Info, &text, &[]);
+            if failed > self.max_failed {
+                return Err(Error::invalid(format!(
+                    "the roll-out has stopped: {failed} failed, {left} not published; \
+                     the same command resumes it"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Waits until the outcome of each machine is known, the time is over, or too many have failed.
+    fn wait_for(
+        &self,
+        publisher: &Publisher<'_>,
+        batch: &[&Item<'_>],
+        stage: &str,
+        tally: &mut Tally,
+        console: &Console,
+    ) -> Result<()> {
+        let began = Instant::now();
+        let mut open = batch.to_vec();
+        let mut was_lost = false;
+        loop {
+            console.out.flush();
+            let waiting = format!("{stage}: waiting for {} of {}", open.len(), batch.len());
+            console.out.status(&waiting);
+            let is_over = began.elapsed() >= self.wait;
+            match verdicts(publisher, &open) {
+                Ok(verdicts) => {
+                    was_lost = false;
+                    let judged = std::mem::take(&mut open).into_iter().zip(verdicts);
+                    for (item, verdict) in judged {
+                        if verdict.is_final || is_over {
+                            tally.add(item.node, &verdict, console);
+                        } else {
+                            open.push(item);
+                        }
+                    }
+                }
+                Err(error) if is_over => return Err(error),
+                Err(error) if !std::mem::replace(&mut was_lost, true) => {
+                    problem::warn(console, &error);
+                }
+                Err(_) => {}
+            }
+            if open.is_empty() || tally.failed > self.max_failed {
+                return Ok(());
+            }
+            sleep(if open.len() > FEW { POLL * 4 } else { POLL });
+        }
+    }
+}
+
+/// The verdict on each machine, by its latest report.
+fn verdicts(publisher: &Publisher<'_>, items: &[&Item<'_>]) -> Result<Vec<Verdict>> {
+    let keys: Vec<String> = items.iter().map(|item| fleet::key(item.node)).collect();
+    let wanted = if keys.len() > FEW { &[] } else { &*keys };
+    let reports = publisher.buckets.reports(wanted)?;
+    let reports = reports.ok_or_else(|| no_reports(publisher.bucket))?;
+    let judge = |(item, key): (&&Item<'_>, &String)| {
+        let report = reports.get(key).map(|it| (&*it.content, it.age));
+        Verdict::of(&item.revision, report, None)
+    };
+    Ok(items.iter().zip(&keys).map(judge).collect())
+}
+
+impl Tally {
+    fn add(&mut self, node: &str, verdict: &Verdict, console: &Console) {
+        if verdict.standing == Standing::Current {
+            self.current += 1;
+            return;
+        }
+        self.failed += 1;
+        let late = if verdict.is_final {
+            ""
+        } else {
+            " when the time was over"
+        };
+        let text = format!(
+            "{node} {}{late}: {}",
+            verdict.standing.name(),
+            verdict.reason
+        );
+        console.user(Level::Error, &text, &[]);
+    }
+}
+
+impl Size {
+    fn parse(text: &str) -> Result<Self> {
+        let size = match text.strip_suffix('%') {
+            Some(percent) => percent.parse().map(Self::Percent),
+            None => text.parse().map(Self::Machines),
+        };
+        match size {
+            Ok(size @ (Self::Machines(1..) | Self::Percent(1..=100))) => Ok(size),
+            _ => Err(Error::invalid(format!(
+                "--batch {text}: expected a number of machines such as 10, or 1% to 100%"
+            ))),
+        }
+    }
+
+    /// The number of machines in a batch. A share is rounded down, but is at least one machine.
+    fn of(self, machines: usize) -> usize {
+        match self {
+            Self::Machines(count) => count,
+            Self::Percent(percent) => (machines.saturating_mul(percent) / 100).max(1),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_share_is_rounded_down_to_at_least_one_machine() {
+        let of = |text, machines| Size::parse(text).unwrap().of(machines);
+        assert_eq!([of("1%", 1099), of("1%", 3), of("7", 3)], [10, 1, 7]);
+        for wrong in ["0", "0%", "101%", "-1", "%", "1.5%", ""] {
+            assert!(Size::parse(wrong).is_err(), "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! `ccm mesh status`: compares the reports of the machines with what is published for them.
+
+use std::time::Duration;
+
+use argh::{ArgsInfo, FromArgs};
+use ccm_core::agent::fleet::{self, printable};
+use ccm_core::agent::standing::{Standing, Verdict};
+use ccm_core::host::{Clock, Processes};
+use ccm_core::text::time::duration;
+use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+
+use super::plan;
+use crate::console::logger::Console;
+use crate::console::problem;
+use crate::exit;
+
+/// Shows each machine of a bucket as current, pending, failed, refused, undone, paused or silent,
+/// the problems first. Exits 0 only if all are current.
+#[derive(FromArgs, ArgsInfo)]
+#[argh(subcommand, name = "status")]
+pub(super) struct Status {
+    /// print JSON; with --watch one line for each change
+    #[argh(switch)]
+    json: bool,
+    /// go on until interrupted, and show the machines that change
+    #[argh(switch)]
+    watch: bool,
+    /// a machine with an older report is silent (default: three intervals of its agent, 25h for
+    /// `ccm apply`)
+    #[argh(option, arg_name = "DURATION")]
+    max_age: Option<String>,
+    /// the NATS context (NATS_CONTEXT, or CCM)
+    #[argh(option, arg_name = "NAME")]
+    context: Option<String>,
+    /// the bucket of `ccm mesh publish`; the reports are in BUCKET_STATUS
+    #[argh(positional)]
+    bucket: String,
+}
+
+/// A machine of the bucket.
+struct Row {
+    name: String,
+    /// The revision that is published for it.
+    revision: String,
+    /// The age of its report in seconds.
+    age: Option<u64>,
+    verdict: Verdict,
+}
+
+/// The pause between two looks of `--watch`.
+const POLL: Duration = Duration::from_secs(2);
+
+impl Status {
+    pub(super) fn run(self, console: &Console) -> Result<u8> {
+        let max_age = self.max_age.as_deref();
+        let max_age = max_age.map(|text| duration_of("--max-age", text));
+        let max_age = max_age.transpose()?.map(|age| age.as_secs());
+        let mut host = Linux::new().with_nats_context(self.context.clone());
+        if self.watch {
+            host.watch_signals()?;
+            console.out.heed(&host);
+        }
+        let mut rows = self.read(&host, max_age)?;
+        self.show(&rows, &|_| true, console)?;
+        let mut was_lost = false;
+        while self.watch {
+            console.out.flush();
+            host.sleep(POLL);
+            let new = self.read(&host, max_age);
+            match new {
+                _ if host.stop_requested().is_some() => break,
+                Ok(new) => {
+                    self.show_changes(&rows, &new, console)?;
+                    (rows, was_lost) = (new, false);
+                }
+                Err(error) if !std::mem::replace(&mut was_lost, true) => {
+                    problem::warn(console, &error);
+                }
+                Err(_) => {}
+            }
+        }
+        Ok(if are_current(&rows) {
+            exit::SUCCESS
+        } else {
+            exit::FAILURE
+        })
+    }
+
+    /// The machines in the order of their names.
+    fn read(&self, host: &Linux, max_age: Option<u64>) -> Result<Vec<Row>> {
+        let bucket = &self.bucket;
+        let buckets = host.buckets(bucket);
+        let objects = buckets.objects(false)?;
+        let objects =
+            objects.ok_or_else(|| Error::invalid(format!("bucket not found: {bucket}")))?;
+        let machines = plan::machines(&objects);
+        if machines.is_empty() {
+            let text = format!("{bucket} has no manifests from `ccm mesh publish`");
+            return Err(Error::invalid(text));
+        }
+        let reports = buckets.reports(&[])?.ok_or_else(|| no_reports(bucket))?;
+        let mut rows = Vec::with_capacity(machines.len());
+        for (node, object) in machines {
+            let report = reports.get(&fleet::key(node));
+            let report = report.map(|report| (&*report.content, report.age));
+            rows.push(Row {
+                name: printable(node),
+                revision: object.revision.clone(),
+                age: report.map(|(_, age)| age),
+                verdict: Verdict::of(&object.revision, report, max_age),
+            });
+        }
+        Ok(rows)
+    }
+
+    fn show_changes(&self, old: &[Row], new: &[Row], console: &Console) -> Result<()> {
+        let has_changed = |row: &Row| {
+            let at = old.binary_search_by(|known| known.name.cmp(&row.name));
+            let known = at.ok().and_then(|at| old.get(at));
+            known.is_none_or(|known| known.essence() != row.essence())
+        };
+        if old.len() != new.len() || new.iter().any(has_changed) {
+            self.show(new, &has_changed, console)?;
+        }
+        Ok(())
+    }
+
+    /// Shows the rows that are wanted, and the totals. JSON always has all rows.
+    fn show(
+        &self,
+        rows: &[Row],
+        is_wanted: &dyn Fn(&Row) -> bool,
+        console: &Console,
+    ) -> Result<()> {
+        let width = rows.iter().map(|row| row.name.len()).max().unwrap_or(0);
+        let (mut text, mut totals) = (String::new(), Vec::new());
+        let (mut machines, mut counts) = (Vec::new(), Map::new());
+        for standing in Standing::ALL {
+            let mut count = 0_u64;
+            for row in rows.iter().filter(|row| row.verdict.standing == standing) {
+                count += 1;
+                if self.json {
+                    machines.push(row.to_value());
+                } else if is_wanted(row) {
+                    text += row.line(width).trim_end();
+                    text.push('\n');
+                }
+            }
+            counts.insert(standing.name(), count);
+            if count > 0 {
+                totals.push(format!("{count} {}", standing.name()));
+            }
+        }
+        if self.json {
+            let mut all = Map::new();
+            all.insert("ok", are_current(rows));
+            all.insert("counts", counts);
+            all.insert("machines", machines);
+            let style = if self.watch {
+                JsonStyle::COMPACT
+            } else {
+                JsonStyle::PRETTY
+            };
+            text = json::to_string(&Value::Map(all), style)?;
+        } else {
+            text += &totals.join(", ");
+        }
+        console.out.text(&(text + "\n"));
+        Ok(())
+    }
+}
+
+impl Row {
+    /// Name, standing, the start of the applied revision, the age of the report, and the reason.
+    fn line(&self, width: usize) -> String {
+        let status = self.verdict.status.as_ref();
+        let applied = status.and_then(|status| status.applied.as_deref());
+        let age = match self.age {
+            None => "-".to_owned(),
+            Some(age @ ..120) => format!("{age}s"),
+            Some(age @ ..7200) => format!("{}m", age / 60),
+            Some(age @ ..172_800) => format!("{}h", age / 3600),
+            Some(age) => format!("{}d", age / 86_400),
+        };
+        format!(
+            "{:width$}  {:7}  {:8.8}  {age:>4}  {}",
+            self.name,
+            self.verdict.standing.name(),
+            applied.unwrap_or("-"),
+            self.verdict.reason
+        )
+    }
+
+    /// The parts whose change `--watch` shows.
+    fn essence(&self) -> (Standing, &str, &str) {
+        (self.verdict.standing, &self.verdict.reason, &self.revision)
+    }
+
+    fn to_value(&self) -> Value {
+        let mut map = Map::new();
+        map.insert("name", &*self.name);
+        map.insert("state", self.verdict.standing.name());
+        map.insert("reason", &*self.verdict.reason);
+        map.insert("published", &*self.revision);
+        if let Some(age) = self.age {
+            map.insert("age", age);
+        }
+        if let Some(status) = &self.verdict.status {
+            map.insert("report", status.to_map());
+        }
+        map.into()
+    }
+}
+
+fn are_current(rows: &[Row]) -> bool {
+    let is_current = |row: &Row| row.verdict.standing == Standing::Current;
+    rows.iter().all(is_current)
+}
+
+/// The error for a fleet without a bucket for reports.
+pub(super) fn no_reports(bucket: &str) -> Error {
+    let reports = fleet::bucket(bucket);
+    Error::invalid(format!(
+        "bucket not found: {reports}; `ccm mesh publish {bucket}` creates it"
+    ))
+}
+
+/// Reads the value of a flag as a duration above zero.
+pub(super) fn duration_of(flag: &str, text: &str) -> Result<Duration> {
+    let nanos = duration::parse_extended(text)
+        .map_err(|fault| Error::invalid(format!("{flag} {text}: {fault}")))?;
+    match u64::try_from(nanos) {
+        Ok(nanos @ 1..) => Ok(Duration::from_nanos(nanos)),
+        _ => Err(Error::invalid(format!("{flag} {text} must be above zero"))),
+    }
+}

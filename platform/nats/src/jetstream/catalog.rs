@@ -1,0 +1,68 @@
+//! The list of the objects of a bucket, and their removal.
+
+use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
+
+use super::ObjectInfo;
+use super::object::{chunks_of, description, stream_of};
+use crate::client::Client;
+use crate::deadline::Deadline;
+use crate::error::{Error, Result};
+
+/// An object in the list of a bucket.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ListedObject {
+    /// Its name.
+    pub name: String,
+    /// The SHA-256 of its content. Empty for a link, and if its description cannot be read.
+    pub digest: Vec<u8>,
+    /// The subject of its chunks.
+    pub subject: String,
+    /// The number of chunks that it must have.
+    pub chunks: u64,
+}
+
+impl Client {
+    /// The objects of a bucket, without those that were deleted.
+    ///
+    /// # Errors
+    /// As [`Client::last_messages`].
+    pub fn list_objects(&mut self, bucket: &str, deadline: Deadline) -> Result<Vec<ListedObject>> {
+        let filter = format!("$O.{bucket}.M.>");
+        let mut objects = Vec::new();
+        for message in self.last_messages(&stream_of(bucket), &filter, deadline)? {
+            let info = ObjectInfo::from_message(&message).unwrap_or_default();
+            let name = message.subject.rsplit('.').next().unwrap_or_default();
+            let name = Base64Url::decode_vec(name).ok().filter(|_| !info.deleted);
+            let Some(Ok(name)) = name.map(String::from_utf8) else {
+                continue;
+            };
+            let digest = info.digest.trim_start_matches("SHA-256=");
+            let digest = Base64UrlUnpadded::decode_vec(digest.trim_end_matches('='));
+            objects.push(ListedObject {
+                name,
+                digest: digest.unwrap_or_default(),
+                subject: chunks_of(&info),
+                chunks: info.chunks,
+            });
+        }
+        Ok(objects)
+    }
+
+    /// Removes an object with its chunks, also if its description cannot be read.
+    ///
+    /// # Errors
+    /// When the bucket does not exist, or the server refuses.
+    pub fn remove_object(&mut self, bucket: &str, name: &str, deadline: Deadline) -> Result<()> {
+        let info = match self.object_info(bucket, name, deadline) {
+            Err(Error::Reply(_)) => None,
+            info => info?,
+        };
+        let stream = stream_of(bucket);
+        self.purge_stream(&stream, Some(&description(bucket, name)?), deadline)?;
+        if let Some(info) = info.filter(|info| info.chunks > 0) {
+            self.purge_stream(&stream, Some(&chunks_of(&info)), deadline)?;
+        }
+        Ok(())
+    }
+}

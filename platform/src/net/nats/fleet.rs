@@ -1,0 +1,266 @@
+//! The buckets of a fleet, as its operator uses them: manifests, and the reports of the machines.
+
+use ccm_core::Result;
+use ccm_core::agent::fleet;
+use ccm_core::text::{Timestamp, hex};
+use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, NameMap, Value};
+use ccm_nats::jetstream::{Entry, StreamConfig, StreamMessage, key_value_stream, object_stream};
+use ccm_nats::{Client, Deadline, Error as NatsError};
+
+use super::objects::is_missing;
+use super::{PART, answer_deadline, explain};
+use crate::Linux;
+
+/// An object bucket with manifests, and the key-value bucket for reports that belongs to it.
+pub struct Buckets<'a> {
+    machine: &'a Linux,
+    manifests: &'a str,
+    reports: String,
+}
+
+/// An object of the bucket.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Object {
+    /// Its [`fleet::revision`]. Empty if its description has none.
+    pub revision: String,
+    /// Whether parts of it are known to be missing on the server.
+    pub is_damaged: bool,
+}
+
+/// What a machine has stored under its key.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Report {
+    /// The bytes, for [`fleet::Status::decode`].
+    pub content: Vec<u8>,
+    /// The seconds since then, by the clock of the server.
+    pub age: u64,
+}
+
+impl Linux {
+    /// The buckets of the fleet whose manifests are in this bucket.
+    #[must_use]
+    pub fn buckets<'a>(&'a self, manifests: &'a str) -> Buckets<'a> {
+        Buckets {
+            machine: self,
+            manifests,
+            reports: fleet::bucket(manifests),
+        }
+    }
+}
+
+impl Buckets<'_> {
+    /// Creates the bucket for manifests if it is missing. `replicas` also changes an existing one.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn prepare_manifests(&self, replicas: Option<u8>) -> Result<()> {
+        self.prepare(self.manifests, &object_stream(self.manifests), replicas)
+    }
+
+    /// The same for the bucket for reports.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn prepare_reports(&self, replicas: Option<u8>) -> Result<()> {
+        self.prepare(&self.reports, &key_value_stream(&self.reports), replicas)
+    }
+
+    fn prepare(&self, bucket: &str, config: &StreamConfig, replicas: Option<u8>) -> Result<()> {
+        let mut config = config.clone();
+        config.num_replicas = replicas.unwrap_or(1);
+        let prepared = self.ask(bucket, |client, deadline| {
+            let known = match describe(client, &config.name, "", deadline) {
+                Err(error) if is_missing(&error) => {
+                    return client.create_stream(&config, deadline).map(drop);
+                }
+                known => known?,
+            };
+            // An update resets what it leaves out, so it has all that the server has described.
+            let mut settings = member(&known, "config");
+            let wanted = Value::from(u64::from(config.num_replicas));
+            if replicas.is_none() || settings.get("num_replicas") == Some(&wanted) {
+                return Ok(());
+            }
+            settings.insert("num_replicas", wanted);
+            let body = json::to_string(&Value::Map(settings), JsonStyle::COMPACT);
+            let body = body.map_err(|_| UNREADABLE)?;
+            let update = format!("STREAM.UPDATE.{}", config.name);
+            client
+                .api_json(&update, body.as_bytes(), deadline)
+                .map(drop)
+        });
+        prepared.map_err(|error| error.doing(format!("preparing the bucket {bucket}")))
+    }
+
+    /// All objects by name; `None` if the bucket does not exist. With `find_damage`, the server
+    /// also counts their parts.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn objects(&self, find_damage: bool) -> Result<Option<NameMap<Object>>> {
+        let bucket = self.manifests;
+        self.ask(bucket, |client, deadline| {
+            let listed = match client.list_objects(bucket, deadline) {
+                Err(error) if is_missing(&error) => return Ok(None),
+                listed => listed?,
+            };
+            let mut counts = None;
+            if find_damage {
+                let deadline = answer_deadline(client)?;
+                counts = count_chunks(client, bucket, deadline)?;
+            }
+            let mut objects = NameMap::default();
+            for object in listed {
+                let is_short = |counts: &Map| count(counts, &object.subject) != object.chunks;
+                let known = Object {
+                    revision: hex(&object.digest),
+                    is_damaged: object.digest.is_empty() || counts.as_ref().is_some_and(is_short),
+                };
+                objects.insert(object.name.into(), known);
+            }
+            Ok(Some(objects))
+        })
+    }
+
+    /// The content of an object; `None` if it is missing or damaged.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn read(&self, name: &str) -> Result<Option<Vec<u8>>> {
+        let read = |client: &mut Client, deadline| {
+            let mut object = client.get_object(self.manifests, name, deadline)?;
+            let mut content = Vec::new();
+            while let Some(part) = object.next(client, Deadline::after(PART))? {
+                content.extend_from_slice(&part);
+                if content.len() as u64 > crate::source::LARGEST {
+                    return Ok(None);
+                }
+            }
+            Ok(Some(content))
+        };
+        self.ask(self.manifests, |client, deadline| {
+            match read(client, deadline) {
+                Err(NatsError::Damaged(_) | NatsError::NotFound(_)) => Ok(None),
+                content => content,
+            }
+        })
+    }
+
+    /// Removes an object.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn remove(&self, name: &str) -> Result<()> {
+        self.ask(self.manifests, |client, deadline| {
+            client.remove_object(self.manifests, name, deadline)
+        })
+    }
+
+    /// The reports by key: of these keys, or of all if none is given. `None` if their bucket does
+    /// not exist.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn reports(&self, keys: &[String]) -> Result<Option<NameMap<Report>>> {
+        let bucket = &self.reports;
+        let stream = format!("KV_{bucket}");
+        self.ask(bucket, |client, deadline| {
+            let described = match describe(client, &stream, "", deadline) {
+                Err(error) if is_missing(&error) => return Ok(None),
+                described => described?,
+            };
+            let now = described.get("ts").and_then(Value::as_text);
+            let now = now.and_then(Timestamp::parse_rfc3339);
+            let now = now.ok_or(NatsError::Reply(
+                "no time: reports need a newer nats-server",
+            ))?;
+            let mut messages = Vec::new();
+            if keys.is_empty() {
+                messages = client.last_messages(&stream, &format!("$KV.{bucket}.>"), deadline)?;
+            }
+            for key in keys {
+                let subject = format!("$KV.{bucket}.{key}");
+                messages.extend(client.last_message(&stream, &subject, deadline)?);
+            }
+            let mut reports = NameMap::default();
+            for message in messages {
+                // A report without a time counts as old.
+                let nanos = now.since(stored(&message).unwrap_or_default());
+                let age = u64::try_from(nanos / 1_000_000_000).unwrap_or(0);
+                let Entry { key, value, .. } = Entry::from_message(message);
+                if let Some(content) = value {
+                    reports.insert(key.into(), Report { content, age });
+                }
+            }
+            Ok(Some(reports))
+        })
+    }
+
+    fn ask<T>(
+        &self,
+        bucket: &str,
+        operation: impl FnOnce(&mut Client, Deadline) -> ccm_nats::Result<T>,
+    ) -> Result<T> {
+        self.machine.nats.with_client(|client| {
+            let result = answer_deadline(client).and_then(|end| operation(client, end));
+            result.map_err(|error| explain(&error, bucket))
+        })
+    }
+}
+
+/// What the server says of a stream, with the number of messages of each subject that matches the
+/// filter. An empty filter matches none.
+fn describe(
+    client: &mut Client,
+    stream: &str,
+    filter: &str,
+    deadline: Deadline,
+) -> ccm_nats::Result<Map> {
+    let mut body = String::from("{\"subjects_filter\":");
+    json::quote(&mut body, filter, false);
+    body.push('}');
+    let answer = client.api_json(&format!("STREAM.INFO.{stream}"), body.as_bytes(), deadline)?;
+    match json::parse(&String::from_utf8_lossy(&answer)) {
+        Ok(Value::Map(described)) => Ok(described),
+        _ => Err(UNREADABLE),
+    }
+}
+
+/// The number of chunks by subject; `None` if the server does not tell all of them.
+fn count_chunks(
+    client: &mut Client,
+    bucket: &str,
+    deadline: Deadline,
+) -> ccm_nats::Result<Option<Map>> {
+    let (stream, filter) = (format!("OBJ_{bucket}"), format!("$O.{bucket}.C.>"));
+    let described = match describe(client, &stream, &filter, deadline) {
+        Err(NatsError::Refused(_) | NatsError::Reply(_)) => return Ok(None),
+        described => described?,
+    };
+    let counts = member(&member(&described, "state"), "subjects");
+    Ok((counts.len() as u64 >= count(&described, "total")).then_some(counts))
+}
+
+fn member(map: &Map, name: &str) -> Map {
+    map.get(name)
+        .and_then(Value::as_map)
+        .cloned()
+        .unwrap_or_default()
+}
+
+fn count(map: &Map, name: &str) -> u64 {
+    match map.get(name) {
+        Some(Value::Int(count)) => count.as_u64().unwrap_or(0),
+        _ => 0,
+    }
+}
+
+/// The time at which the server has stored a message.
+fn stored(message: &StreamMessage) -> Option<Timestamp> {
+    Timestamp::parse_rfc3339(message.headers.get("Nats-Time-Stamp")?)
+}
+
+const UNREADABLE: NatsError = NatsError::Reply("not the description of a stream");

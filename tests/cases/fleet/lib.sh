@@ -1,0 +1,21 @@
+# A server, and a mesh whose machines run one module. Cases of this folder read it with `. "$DATA/lib.sh"`.
+need nats-server nats
+mkdir -p ~/.config/nats/context modules/m /etc/choria/ccm/keys
+echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
+listens() { within 10 bash -c "exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/$1" || fail "set-up: nothing listens on port $1"; }
+server() { nats-server -a 127.0.0.1 -js -sd store 2>/dev/null & listens 4222; }
+nats() { command nats --context CCM "$@"; }
+# machines NAME...: writes the record.
+machines() { { echo machines:; printf '  %s: {modules: [m]}\n' "$@"; } >mesh.yaml; }
+# runs COMMAND: writes the module.
+runs() { echo "resources: [{exec: {name: job, provider: shell, command: \"$1\"}}]" >modules/m/module.yaml; }
+publish() { ccm mesh publish FLEET "$@" >out.txt 2>&1; }
+status() { ccm mesh status FLEET "$@" >out.txt 2>&1; }
+# shows PATTERN: the last output must have such a line.
+shows() { grep -qE -- "$1" out.txt || fail "no \"$1\" in: $(cat out.txt)"; }
+revision() { nats object get FLEET "$1" -f -O object >/dev/null && sha256sum <object | cut -c1-64; }
+# reports NAME STATE [MEMBERS]: stores a report about the published revision, as an agent does.
+reports() {
+    local revision=$(revision "$1")
+    nats kv put FLEET_STATUS "$1" "{\"state\":\"$2\",\"seen\":\"$revision\",\"applied\":\"$revision\"${3:+,$3}}" >/dev/null
+}
