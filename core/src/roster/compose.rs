@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 
+use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::{Machine, Record};
 use super::view::{SHAPE, View};
@@ -66,11 +67,24 @@ impl Mesh {
     /// Everything that is wrong: modules that do not exist, files with two owners, and templates
     /// that fail for this mesh, for an empty one or for a mesh of one machine.
     pub fn new(record: Record, modules: Vec<Module>, found: &[&str]) -> Result<Self, Vec<Error>> {
+        Self::with_logins(record, &Logins::default(), modules, found)
+    }
+
+    /// As [`Mesh::new`], with the host keys and accounts from [`Record::read_with_logins`].
+    ///
+    /// # Errors
+    /// As [`Mesh::new`].
+    pub fn with_logins(
+        record: Record,
+        logins: &Logins,
+        modules: Vec<Module>,
+        found: &[&str],
+    ) -> Result<Self, Vec<Error>> {
         let mut named = NameMap::default();
         for module in modules {
             named.insert(module.name.clone(), module);
         }
-        let view = record.view();
+        let view = record.view_with(logins);
         let mut mesh = Self {
             record,
             modules: named,

@@ -13,6 +13,7 @@
 //! - [`wireguard`]: computes the WireGuard configuration
 
 pub mod compose;
+mod login;
 pub mod module;
 mod origin;
 pub mod record;
@@ -21,5 +22,6 @@ pub mod view;
 pub mod wireguard;
 
 pub use compose::{Composition, Mesh};
+pub use login::Logins;
 pub use module::Module;
 pub use record::Record;

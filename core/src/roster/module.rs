@@ -312,7 +312,7 @@ mod tests {
         assert_eq!(
             faults,
             [
-                "module m: fact zones: unknown field Adress of mesh.Entry, did you mean Address? It has Name, FQDN, Address (module.yaml:4:37)"
+                "module m: fact zones: unknown field Adress of mesh.Entry, did you mean Address? It has Name, FQDN, Address, HostKey, Account (module.yaml:4:37)"
             ]
         );
     }

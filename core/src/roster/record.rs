@@ -7,6 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
+use super::login::{Login, Logins};
 use super::strict::Strict;
 use super::view::View;
 use crate::error::Error;
@@ -81,15 +82,24 @@ impl Record {
     /// # Errors
     /// Everything that is wrong with it.
     pub fn read(document: &Document) -> Result<Self, Vec<Error>> {
+        Self::read_with_logins(document).map(|(record, _)| record)
+    }
+
+    /// Reads a record, and the host keys and accounts in it.
+    ///
+    /// # Errors
+    /// Everything that is wrong with it.
+    pub fn read_with_logins(document: &Document) -> Result<(Self, Logins), Vec<Error>> {
         let mut reader = Reader {
             strict: Strict::new(document),
             names: NameMap::default(),
             addresses: NameMap::default(),
             keys: NameMap::default(),
+            logins: Logins::default(),
         };
         let record = reader.record(document.root());
         if reader.strict.faults.is_empty() {
-            Ok(record)
+            Ok((record, reader.logins))
         } else {
             Err(reader.strict.faults)
         }
@@ -114,6 +124,10 @@ impl Record {
     /// routes to them.
     #[must_use]
     pub fn view(&self) -> View {
+        self.view_with(&Logins::default())
+    }
+
+    pub(super) fn view_with(&self, logins: &Logins) -> View {
         let place =
             |machine: &Machine| machine.address.as_ref().map(|address| address.text.clone());
         let placed: Vec<(&str, Text)> = self
@@ -131,7 +145,7 @@ impl Record {
                 .map(|(name, address)| ((*name).to_string(), address.clone()))
                 .collect()
         };
-        View::new(&self.suffix, &pairs(&placed), &pairs(&names))
+        View::with_logins(&self.suffix, &pairs(&placed), &pairs(&names), logins)
     }
 }
 
@@ -143,6 +157,7 @@ struct Reader<'d> {
     addresses: NameMap<(Text, Span)>,
     /// Machines by public key.
     keys: NameMap<Text>,
+    logins: Logins,
 }
 
 impl<'d> Reader<'d> {
@@ -218,11 +233,12 @@ impl<'d> Reader<'d> {
             wireguard: None,
         };
         let what = format!("machine {name}");
-        for entry in self
-            .strict
-            .known(node, &what, &["address", "modules", "wireguard"])
-        {
+        let mut login = Login::default();
+        let keys = ["address", "modules", "wireguard", "host_key", "account"];
+        for entry in self.strict.known(node, &what, &keys) {
             match &*entry.key {
+                "host_key" => login.read_host_key(&mut self.strict, name, &entry.value),
+                "account" => login.read_account(&mut self.strict, name, &entry.value),
                 "address" => machine.address = self.address(name, &entry.value),
                 "modules" => machine.modules = self.modules(&entry.value, &what),
                 "wireguard" if !entry.value.is_null() => {
@@ -231,6 +247,7 @@ impl<'d> Reader<'d> {
                 _ => {}
             }
         }
+        self.logins.insert(name, login);
         machine
     }
 
@@ -399,6 +416,7 @@ impl<'d> Reader<'d> {
                 );
                 continue;
             }
+            self.logins.insert(&entry.key, self.logins.of(machine));
             record.routes.push(Route {
                 name: entry.key.clone(),
                 machine: machine.clone(),
@@ -446,7 +464,7 @@ mod tests {
         let names = view.as_map().unwrap().get("Names").unwrap().to_string();
         assert_eq!(
             names,
-            "[map[Address:10.0.0.2 FQDN:b.internal Name:b] map[Address:10.0.0.2 FQDN:web.internal Name:web]]"
+            "[map[Account: Address:10.0.0.2 FQDN:b.internal HostKey: Name:b] map[Account: Address:10.0.0.2 FQDN:web.internal HostKey: Name:web]]"
         );
     }
 

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::login::{Login, Logins};
 use crate::gotmpl::shape::{Record, Type};
 use crate::value::{Map, Shape, StructType, Text, Value};
 
@@ -13,10 +14,16 @@ pub static VIEW: StructType = StructType {
     name: "mesh.View",
     fields: &["Node", "Suffix", "Names", "Machines"],
 };
-/// An entry of `.Names` and `.Machines`.
+/// An entry of `.Names` and `.Machines`, with the fields that are printed by `{{ . }}`.
 pub static ENTRY: StructType = StructType {
     name: "mesh.Entry",
     fields: &["Name", "FQDN", "Address"],
+};
+/// All fields that a template can name. The last two are not printed with the entry, so that
+/// adding them to a record does not change the files of templates that do not ask for them.
+static NAMED: StructType = StructType {
+    name: ENTRY.name,
+    fields: &["Name", "FQDN", "Address", "HostKey", "Account"],
 };
 
 /// The types of the view. Every template is checked against them when its module is read.
@@ -30,8 +37,8 @@ pub static SHAPE: Type = Type::Record(&Record {
     ],
 });
 static ENTRY_SHAPE: Type = Type::Record(&Record {
-    struct_type: &ENTRY,
-    types: &[Type::Text, Type::Text, Type::Text],
+    struct_type: &NAMED,
+    types: &[Type::Text, Type::Text, Type::Text, Type::Text, Type::Text],
 });
 
 /// The part of the view that is the same for every machine.
@@ -47,10 +54,20 @@ impl View {
     /// each with its address.
     #[must_use]
     pub fn new(suffix: &str, machines: &[(String, Text)], names: &[(String, Text)]) -> Self {
+        Self::with_logins(suffix, machines, names, &Logins::default())
+    }
+
+    /// As [`View::new`], with the host keys and accounts of the names.
+    pub(super) fn with_logins(
+        suffix: &str,
+        machines: &[(String, Text)],
+        names: &[(String, Text)],
+        logins: &Logins,
+    ) -> Self {
         let entries = |pairs: &[(String, Text)]| -> Value {
             pairs
                 .iter()
-                .map(|(name, address)| entry(name, suffix, address))
+                .map(|(name, address)| entry(name, suffix, address, logins.of(name)))
                 .collect::<Vec<_>>()
                 .into()
         };
@@ -65,7 +82,7 @@ impl View {
     #[must_use]
     pub fn single(suffix: &str) -> Self {
         let machine = [("node".into(), "192.0.2.1".into())];
-        Self::new(suffix, &machine, &machine)
+        Self::with_logins(suffix, &machine, &machine, &Logins::sample("node"))
     }
 
     /// The view of one machine.
@@ -83,10 +100,12 @@ impl View {
     }
 }
 
-fn entry(name: &str, suffix: &str, address: &str) -> Value {
+fn entry(name: &str, suffix: &str, address: &str, login: Login) -> Value {
     let members = vec![
+        ("Account".into(), Value::Text(login.account)),
         ("Address".into(), Value::from(address)),
         ("FQDN".into(), format!("{name}.{suffix}").into()),
+        ("HostKey".into(), Value::Text(login.host_key)),
         ("Name".into(), Value::from(name)),
     ];
     Map::from_entries(members)

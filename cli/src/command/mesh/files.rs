@@ -62,10 +62,10 @@ impl MeshFiles {
             &Limits::default(),
         )?;
         let known = self.names(host)?;
-        let mesh = Record::read(&document).and_then(|record| {
+        let mesh = Record::read_with_logins(&document).and_then(|(record, logins)| {
             let modules = self.used(&record, &known, host)?;
             let names: Vec<&str> = known.iter().map(String::as_str).collect();
-            Mesh::new(record, modules, &names)
+            Mesh::with_logins(record, &logins, modules, &names)
         });
         match mesh {
             Ok(mesh) => {

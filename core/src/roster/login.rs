@@ -1,0 +1,95 @@
+//! What ssh needs to know of a machine: `host_key` and `account` in the record.
+//!
+//! Templates put both into the files of ssh, so neither may contain anything that ssh would read as
+//! another word or option.
+
+use alloc::format;
+
+use super::strict::Strict;
+use crate::value::{NameMap, Text};
+use crate::yaml::Node;
+
+/// The host keys and accounts of a mesh, by the name of a machine or route.
+#[derive(Debug, Default)]
+pub struct Logins(NameMap<Login>);
+
+/// The login of one machine. What the record does not give is empty.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Login {
+    /// The type and the base64 of the public key, without a comment.
+    pub(super) host_key: Text,
+    pub(super) account: Text,
+}
+
+impl Logins {
+    /// A login for one machine, to test templates with.
+    pub(super) fn sample(name: &str) -> Self {
+        let login = Login {
+            host_key: format!("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{}", "A".repeat(43)).into(),
+            account: "root".into(),
+        };
+        let mut logins = Self::default();
+        logins.insert(&name.into(), login);
+        logins
+    }
+
+    pub(super) fn insert(&mut self, name: &Text, login: Login) {
+        self.0.insert(name.clone(), login);
+    }
+
+    pub(super) fn of(&self, name: &str) -> Login {
+        self.0.get(name).cloned().unwrap_or_default()
+    }
+}
+
+impl Login {
+    /// Reads the line of a file such as `ssh_host_ed25519_key.pub`.
+    pub(super) fn read_host_key(&mut self, strict: &mut Strict<'_>, machine: &str, node: &Node) {
+        if node.is_null() {
+            return;
+        }
+        // A block scalar ends with a line end.
+        let line = node.text().unwrap_or_default().trim();
+        let mut words = line.split_ascii_whitespace();
+        let (kind, key) = (words.next().unwrap_or(""), words.next().unwrap_or(""));
+        let is_kind = ["ssh-", "ecdsa-", "sk-"]
+            .iter()
+            .any(|start| kind.starts_with(start));
+        // Every key starts with the length of the name of its type, in four bytes.
+        let is_key = key.starts_with("AAAA") && key.len() >= 68 && key.len() % 4 == 0;
+        if is_kind
+            && is_key
+            && has_only(kind, "-@.")
+            && has_only(key, "+/=")
+            && !line.contains('\n')
+        {
+            self.host_key = format!("{kind} {key}").into();
+        } else {
+            let rule = "must be one public key, as in /etc/ssh/ssh_host_ed25519_key.pub";
+            strict.fault(node.span, format!("host_key of {machine} {rule}"));
+        }
+    }
+
+    pub(super) fn read_account(&mut self, strict: &mut Strict<'_>, machine: &str, node: &Node) {
+        if node.is_null() {
+            return;
+        }
+        match strict.line(node, "account") {
+            Some(name) if has_only(name, "._-@") && !name.starts_with('-') => {
+                self.account = name.clone();
+            }
+            Some(name) => {
+                let rule = "must be a user name: letters, digits, dots, _, - and @";
+                let text = format!("account of {machine} {rule}, found {name:?}");
+                strict.fault(node.span, text);
+            }
+            None => {}
+        }
+    }
+}
+
+/// Whether a text has only ASCII letters, digits and these other characters.
+fn has_only(text: &str, others: &str) -> bool {
+    let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || others.contains(letter);
+    text.chars().all(is_allowed)
+}
