@@ -1,9 +1,10 @@
 //! `cargo xtask fleet`: many agents and one NATS server on this machine.
 //!
 //! Without `--faults` it measures how long a published change needs until all agents have applied
-//! it. With `--faults`, see [`faults`].
+//! it, how long `ccm mesh status` takes, and how far a bad revision gets. With `--faults`, see [`faults`].
 
 mod faults;
+mod operator;
 mod site;
 
 use std::path::PathBuf;
@@ -15,6 +16,7 @@ use nix::sys::signal::Signal;
 
 use crate::support::shell;
 use crate::{Outcome, bench};
+use operator::Operator;
 use site::{Agent, Site};
 
 #[derive(argh::FromArgs)]
@@ -50,7 +52,8 @@ const IDLE: Duration = Duration::from_secs(60);
 const PATIENCE: Duration = Duration::from_secs(600);
 
 fn measure(mut site: Site, count: usize) -> Outcome {
-    site.publish()?;
+    let operator = Operator::new(&mut site, count)?;
+    operator.publish(&mut site)?;
     let began = Instant::now();
     let mut agents = Vec::with_capacity(count);
     for number in 0..count {
@@ -66,13 +69,13 @@ fn measure(mut site: Site, count: usize) -> Outcome {
     idle(&agents);
 
     println!("\n| what | half | 99 % | all |\n|---|---|---|---|");
-    let published = site.publish()?;
+    let published = operator.publish(&mut site)?;
     report("a change", &agents, site.revision, published)?;
 
     site.server.kill();
     sleep(AWAY);
     site.server.start_again()?;
-    let published = site.publish()?;
+    let published = operator.publish(&mut site)?;
     report(
         "a change when the server is back",
         &agents,
@@ -82,7 +85,7 @@ fn measure(mut site: Site, count: usize) -> Outcome {
 
     let away = &agents[..count * 3 / 10];
     away.iter().for_each(|agent| agent.signal(Signal::SIGSTOP));
-    site.publish()?;
+    operator.publish(&mut site)?;
     sleep(AWAY);
     away.iter().for_each(|agent| agent.signal(Signal::SIGCONT));
     let back = SystemTime::now();
@@ -92,7 +95,22 @@ fn measure(mut site: Site, count: usize) -> Outcome {
         site.revision,
         back,
     )?;
-    wait(|| missing(&agents, site.revision) == 0)
+    wait(|| missing(&agents, site.revision) == 0)?;
+
+    wait(|| operator.is_current())?;
+    let began = Instant::now();
+    if !operator.is_current() {
+        bail!("the fleet does not stay current");
+    }
+    println!("\nmesh status: {:.2} s", began.elapsed().as_secs_f64());
+    operator.publish_a_failure(&mut site)?;
+    sleep(Duration::from_secs(5));
+    let reached = count - missing(&agents, site.revision);
+    println!("a failing revision with --batch 1% reached {reached} of {count} machines");
+    if reached > (count / 100).max(1) {
+        bail!("it went beyond the first batch");
+    }
+    Ok(())
 }
 
 /// The number of agents that have not applied a revision.

@@ -26,6 +26,8 @@ pub struct Site {
     pub revision: u32,
     /// The number of lines of the file that the manifest writes.
     lines: usize,
+    /// With a mesh each agent has a host name and a manifest of its own, and reports its status.
+    pub is_mesh: bool,
     pub server: Server,
 }
 
@@ -36,6 +38,14 @@ const USER: u32 = 65534;
 /// The text of a revision.
 pub fn text(revision: u32, lines: usize) -> String {
     format!("{revision}\n").repeat(lines)
+}
+
+/// The user and the group of the agents.
+pub fn owner() -> (u32, u32) {
+    match getuid().is_root() {
+        true => (USER, USER),
+        false => (getuid().as_raw(), getgid().as_raw()),
+    }
 }
 
 /// Creates a directory for the user of the agents.
@@ -67,6 +77,7 @@ impl Site {
             folder,
             revision: 0,
             lines,
+            is_mesh: false,
             server,
         })
     }
@@ -78,10 +89,7 @@ impl Site {
         }
         self.revision += 1;
         let site = self.folder.join("site");
-        let (owner, group) = match getuid().is_root() {
-            true => (USER, USER),
-            false => (getuid().as_raw(), getgid().as_raw()),
-        };
+        let (owner, group) = owner();
         let manifest = format!(
             "data: {{out: /}}\nccm: {{resources: [file: {{name: \"{{{{ Data.out }}}}/file\", ensure: present, \
              source: payload, owner: \"{owner}\", group: \"{group}\", mode: \"0644\"}}]}}\n"
@@ -136,8 +144,12 @@ impl Site {
         if !configuration.exists() {
             let data = format!("data: {{out: {}/out}}\n", disk.display());
             fs::write(folder.join("data.yaml"), data)?;
+            let (object, report) = match self.is_mesh {
+                true => (format!("m{number}"), "report: kv://FLEET_STATUS\n"),
+                false => ("site.tgz".to_owned(), ""),
+            };
             let text = format!(
-                "manifests: [\"obj://FLEET/site.tgz\"]\nexternal_data_url: {}/data.yaml\ncache_dir: {}/cache\n{more}\n",
+                "manifests: [\"obj://FLEET/{object}\"]\n{report}external_data_url: {}/data.yaml\ncache_dir: {}/cache\n{more}\n",
                 folder.display(),
                 disk.display()
             );
@@ -145,7 +157,10 @@ impl Site {
         }
         let log = folder.join(format!("log-{}", STARTED.fetch_add(1, Ordering::Relaxed)));
         // The agents end with this task, however it ends.
-        let mut command = Command::new("setpriv");
+        let mut command = match self.is_mesh {
+            true => on_host(&format!("m{number}"), "setpriv"),
+            false => Command::new("setpriv"),
+        };
         command.args(["--pdeathsig", "KILL"]);
         if getuid().is_root() {
             let user = USER.to_string();
@@ -170,6 +185,17 @@ impl Site {
             process: command.spawn().context("setpriv")?,
         })
     }
+}
+
+/// A program that sees another host name.
+fn on_host(name: &str, program: &str) -> Command {
+    let mut command = Command::new("unshare");
+    if !getuid().is_root() {
+        command.args(["--map-current-user", "--keep-caps"]);
+    }
+    let script = r#"hostname "$0" && exec "$@""#;
+    command.args(["--uts", "sh", "-c", script, name, program]);
+    command
 }
 
 impl Drop for Site {
