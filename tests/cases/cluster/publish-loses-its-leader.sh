@@ -1,13 +1,15 @@
-# The leader crashes while manifests are published.
+# The leader crashes while manifests are published, to a bucket for each of the two contexts.
 # Right: every publish succeeds, and all machines get the last manifest.
 . $DATA/lib.sh
-admin object add FLEET --replicas 3
-for name in NEAR FAR; do mkdir $name; (cd $name; mesh 10); done
-sed -i 's/^  m/  far/' FAR/mesh.yaml
-leads_all OBJ_FLEET
-publish() { (cd $1; says "call-$2"; echo "call-$2" >said; ccm mesh publish FLEET --context $1); }
+for name in NEAR FAR; do
+    admin object add $name --replicas 3
+    mkdir $name; (cd $name; mesh 10)
+    leads_all OBJ_$name
+done
+publish() { (cd $1; says "call-$2"; echo "call-$2" >said; ccm mesh publish $1 --context $1); }
 survives KILL publish
-for n in $(seq 10); do
-    ccm apply obj://FLEET/m$n --render | grep -qw "$(cat NEAR/said)" || fail "m$n has an old manifest"
-    ccm apply obj://FLEET/far$n --render | grep -qw "$(cat FAR/said)" || fail "far$n has an old manifest"
+for name in NEAR FAR; do
+    for n in $(seq 10); do
+        ccm apply obj://$name/m$n --render | grep -qw "$(cat $name/said)" || fail "$name: m$n has an old manifest"
+    done
 done

@@ -84,6 +84,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("python3", ForCases("python3")),
     ("rpmbuild", ForCases("rpm")),
     ("runsv", ForCases("runit")),
+    ("squid", ForCases("squid")),
     ("ssh", ForCases("openssh-client")),
     ("sshd", ForCases("openssh-server")),
     ("systemctl", ForCases("systemd")),
