@@ -158,6 +158,7 @@ impl View {
             ("fetch_error", self.fetch_error.clone()),
             ("refused", self.refusal().map(str::to_owned)),
             ("undone", self.undone.clone()),
+            ("waiting", self.waiting().map(str::to_owned)),
             ("digest", self.applied.clone()),
             ("last_success", self.succeeded.map(time)),
             ("revision", self.revision.clone()),
@@ -192,7 +193,7 @@ impl View {
             "critical"
         } else if !self.failed_checks.is_empty() {
             "unhealthy"
-        } else if self.last.is_some() {
+        } else if self.last.is_some() && !self.awaits_server {
             "good"
         } else {
             "waiting"
@@ -207,6 +208,12 @@ impl View {
     /// Why the version on the server is not used.
     pub(super) fn refusal(&self) -> Option<&str> {
         self.not_stored().or(self.refused.as_deref())
+    }
+
+    /// Why the newest version has not had its trial.
+    fn waiting(&self) -> Option<&'static str> {
+        let reason = "the new revision gets a trial when its server answers";
+        self.awaits_server.then_some(reason)
     }
 
     /// The digest of the newest version that this machine has seen.
@@ -229,10 +236,11 @@ impl View {
             (State::Undone, self.undone.as_deref().filter(|_| has_run)),
             (State::Failed, failure),
             (State::Failed, self.fetch_error.as_deref()),
+            (State::Waiting, self.waiting()),
         ];
         match problems.into_iter().find(|(_, reason)| reason.is_some()) {
             Some(problem) => problem,
-            None if has_run && self.last.is_some() && !self.awaits_server => (State::Good, None),
+            None if has_run && self.last.is_some() => (State::Good, None),
             None => (State::Waiting, None),
         }
     }
@@ -306,6 +314,7 @@ fn describe(state: &Value) -> String {
             }
         }
         line("Undone", shown(map, "undone"));
+        line("Waiting", shown(map, "waiting"));
         line("Refused", shown(map, "refused"));
         line("Not fetched", shown(map, "fetch_error"));
     }

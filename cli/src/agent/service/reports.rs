@@ -124,6 +124,8 @@ impl Service<'_> {
                 let had_failed = manifest.view.fetch_error.is_some();
                 if let Some(seen) = &report.seen {
                     manifest.saw(seen, began);
+                } else if outcome == Fetched::Gone {
+                    manifest.view.seen = None;
                 }
                 // Without any version, no run will come.
                 manifest.view.is_requested &= manifest.view.stored.is_some();
