@@ -69,6 +69,12 @@ fn health_checks_do_what_their_page_says() {
 
 #[test]
 #[ignore = "needs mounts"]
+fn an_undo_does_what_its_page_says() {
+    follow("docs/undo.md");
+}
+
+#[test]
+#[ignore = "needs mounts"]
 fn a_rescue_does_what_its_page_says() {
     follow("docs/rescue.md");
 }

@@ -6,6 +6,7 @@
 
 pub mod compare;
 mod each;
+mod undo;
 pub mod fleet;
 pub mod linear;
 mod network;
@@ -116,6 +117,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         of(many, thousand)
     );
     each::run(&ccm, &folder)?;
+    undo::run(&ccm, &folder)?;
     packages::run(&ccm, &folder)?;
     shell::run(shell::cargo().args([
         "bench",
