@@ -89,6 +89,10 @@ fn follow(page: &str) {
     for _ in 0..3 {
         // The end of a terminal would end the agent that its page starts.
         let machine = Machine::new(page != "docs/agent.md");
+        if page == "docs/undo.md" {
+            // A trial needs an init system for its hook, but never calls it.
+            fs::copy("/bin/false", machine.0.path("bin/systemctl")).unwrap();
+        }
         seen = run(page, &text, &machine);
         if is_true(&seen) {
             return;
