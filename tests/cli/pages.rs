@@ -158,6 +158,7 @@ fn timeless(text: &str) -> Vec<String> {
         let words = line.split(' ').map(|word| match word.split_once('=') {
             Some(("runtime", _)) => "runtime=",
             None if is_key(word) => "KEY",
+            None if word.len() == 20 && word.starts_with("20") && word.ends_with('Z') => "TIME",
             _ => word,
         });
         let line = words.collect::<Vec<_>>().join(" ");
@@ -187,7 +188,11 @@ struct Machine(Folder, bool);
 impl Machine {
     /// A machine called `web1`.
     fn new(has_terminal: bool) -> Self {
-        let machine = Self(Folder::new(), has_terminal);
+        // /tmp may be in RAM, where a trial keeps no state.
+        let machine = Self(
+            Folder::below(env!("CARGO_TARGET_TMPDIR").into()),
+            has_terminal,
+        );
         for (name, at) in PRIVATE {
             fs::create_dir_all(at).unwrap();
             fs::create_dir(machine.0.path(name)).unwrap();

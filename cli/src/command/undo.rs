@@ -92,7 +92,7 @@ impl Undo {
         }
         // The watcher may have decided the same, or the trial may have been confirmed.
         while let Some(run) = Run::find(number).filter(|run| run.state != State::Undone)
-            && !reject(run, "`ccm undo` was called")?
+            && !reject(run, back::REQUESTED)?
         {}
         let is_complete = back::take_back(number, Occasion::Later, console)?;
         Ok(if is_complete {

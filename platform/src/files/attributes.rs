@@ -1,4 +1,4 @@
-//! Owner, group, mode and extended attributes, set on what is held open.
+//! Owner, group, mode and access lists, set on what is held open.
 
 use std::fs::File;
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd};
@@ -11,7 +11,6 @@ use nix::fcntl::{AT_FDCWD, AtFlags, OFlag};
 use nix::sys::stat::{FchmodatFlags, FileStat, Mode, fchmod, fchmodat, fstat};
 use nix::sys::statfs::{Statfs, fstatfs, statfs};
 use nix::unistd::{Gid, Uid, fchownat};
-use rustix::fs::XattrFlags;
 use rustix::io::Errno as XattrErrno;
 
 use super::target::Target;
@@ -325,86 +324,6 @@ fn file_system(answer: nix::Result<Statfs>) -> Option<&'static str> {
 pub(super) fn modeless_file_system(path: &str) -> Option<&'static str> {
     file_system(statfs(path)).filter(|name| matches!(*name, "vfat" | "exfat"))
 }
-
-/// Copies the extended attributes of the file that is replaced: its SELinux label, its
-/// capabilities, and what users keep there; its access list only with `access_list`. Attributes
-/// that the kernel computes over the content are left out.
-pub(super) fn copy_extended(
-    from: impl AsFd,
-    to: impl AsFd,
-    access_list: bool,
-    path: &str,
-) -> Result<()> {
-    for (name, value) in read_extended(from.as_fd(), path)? {
-        if access_list || !name.starts_with(b"system.") {
-            let set = rustix::fs::fsetxattr(&to, &*name, &value, XattrFlags::empty());
-            unless_privileged(set, &name, path)?;
-        }
-    }
-    Ok(())
-}
-
-/// The name and the value of an extended attribute.
-pub(super) type Extended = (Vec<u8>, Vec<u8>);
-
-/// The extended attributes of a file, without those that the kernel computes over its content.
-pub(super) fn read_extended(file: BorrowedFd<'_>, path: &str) -> Result<Vec<Extended>> {
-    let fail = |errno: XattrErrno| fault("listxattr", path, Errno::from_raw(errno.raw_os_error()));
-    let mut names = vec![0; 4096];
-    let length = match rustix::fs::flistxattr(file, &mut names) {
-        // This file system or kernel may have no extended attributes.
-        Ok(0) | Err(XattrErrno::OPNOTSUPP | XattrErrno::NOSYS) => return Ok(Vec::new()),
-        Ok(length) => length,
-        Err(XattrErrno::RANGE) => {
-            names.resize(64 * 1024, 0);
-            rustix::fs::flistxattr(file, &mut names).map_err(fail)?
-        }
-        Err(errno) => return Err(fail(errno)),
-    };
-    let (mut all, mut value) = (Vec::new(), vec![0; 64 * 1024]);
-    for name in names[..length].split(|&byte| byte == 0) {
-        if !name.is_empty()
-            && !COMPUTED.contains(&name)
-            && let Ok(size) = rustix::fs::fgetxattr(file, name, &mut value)
-        {
-            all.push((name.to_vec(), value[..size].to_vec()));
-        }
-    }
-    Ok(all)
-}
-
-/// Gives a file these extended attributes and no others. Returns whether that has changed any.
-pub(super) fn set_extended(file: BorrowedFd<'_>, wanted: &[Extended], path: &str) -> Result<bool> {
-    let now = read_extended(file, path)?;
-    let mut has_changed = false;
-    for (name, _) in &now {
-        if wanted.iter().all(|(other, _)| other != name) {
-            unless_privileged(rustix::fs::fremovexattr(file, &**name), name, path)?;
-            has_changed = true;
-        }
-    }
-    for (name, value) in wanted.iter().filter(|it| !now.contains(it)) {
-        let set = rustix::fs::fsetxattr(file, &**name, value, XattrFlags::empty());
-        unless_privileged(set, name, path)?;
-        has_changed = true;
-    }
-    Ok(has_changed)
-}
-
-/// Only root may set attributes other than those of users; the file keeps the kernel's default.
-fn unless_privileged(set: rustix::io::Result<()>, name: &[u8], path: &str) -> Result<()> {
-    match set {
-        Ok(()) | Err(XattrErrno::OPNOTSUPP) => Ok(()),
-        Err(XattrErrno::PERM | XattrErrno::ACCESS) if !name.starts_with(b"user.") => Ok(()),
-        Err(errno) => Err(fault(
-            "setxattr",
-            path,
-            Errno::from_raw(errno.raw_os_error()),
-        )),
-    }
-}
-
-const COMPUTED: [&[u8]; 2] = [b"security.ima", b"security.evm"];
 
 #[cfg(test)]
 mod tests {

@@ -11,7 +11,7 @@
 //! - [`overwrite`] writes files that cannot be replaced.
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
-//! - [`attributes`] sets owner, group, mode and extended attributes.
+//! - [`attributes`] sets owner, group and mode, and [`extended`] the extended attributes.
 //! - [`journal`] saves what is replaced, for an undo.
 //! - [`remove`] decides what may be removed, and removes it.
 //!
@@ -40,6 +40,7 @@ use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
 mod attributes;
+mod extended;
 mod flock;
 pub mod journal;
 mod learned;

@@ -12,10 +12,10 @@ use nix::sys::stat::fstat;
 use nix::unistd::{UnlinkatFlags, unlinkat};
 use rustix::fs::RenameFlags;
 
-use super::attributes::{Inode, Rights, copy_extended};
+use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::temporary::{self, Temporary};
-use super::{MAX_KEPT, contents, kind, overwrite, unfinished};
+use super::{MAX_KEPT, contents, extended, kind, overwrite, unfinished};
 use crate::Linux;
 use crate::open::open_regular;
 use crate::os::errno::{fault, io_fault, refusal};
@@ -279,7 +279,7 @@ fn set_attributes(
     }
     if let (Some(old), Some(old_status)) = (&old, &old_status) {
         // Capabilities come after the owner, whose change would clear them.
-        copy_extended(old, new, goal.trust(old_status.st_uid), target.path)?;
+        extended::copy(old, new, goal.trust(old_status.st_uid), target.path)?;
         // An access list contains a mode.
         inode.set(goal)?;
     }

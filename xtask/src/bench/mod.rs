@@ -6,12 +6,12 @@
 
 pub mod compare;
 mod each;
-mod undo;
 pub mod fleet;
 pub mod linear;
 mod network;
 mod packages;
 pub mod site;
+mod undo;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -30,7 +30,14 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     let version = Cell::new(0);
     let private = |arguments: &[&str]| {
         let mut command = Command::new("unshare");
-        command.args(["--map-root-user", "--mount", "sh", "-c", PRIVATE_STATE, "sh"]);
+        command.args([
+            "--map-root-user",
+            "--mount",
+            "sh",
+            "-c",
+            PRIVATE_STATE,
+            "sh",
+        ]);
         command.arg(folder.join("undo-state")).arg(ccm);
         command.args(arguments);
         command
@@ -51,7 +58,10 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         fs::write(files.join("one1"), vec![b'x'; size])?;
         let saved = measure(&mut apply(&one, &["--undoable"]))?;
         show(&format!("saving a file of {name}"), saved);
-        show(&format!("undo of {name}"), measure(&mut private(&["undo"]))?);
+        show(
+            &format!("undo of {name}"),
+            measure(&mut private(&["undo"]))?,
+        );
     }
     Ok(())
 }

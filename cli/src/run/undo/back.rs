@@ -20,6 +20,9 @@ use crate::console::problem;
 /// Why a trial without a watcher is undone.
 pub(super) const LOST: &str = "it was not confirmed before a reboot, or has lost its watcher";
 
+/// Why `ccm undo` takes a run back.
+pub(crate) const REQUESTED: &str = "`ccm undo` was called";
+
 /// The time limit of a command that has none of its own.
 const STEP_LIMIT: Duration = Duration::from_secs(120);
 /// How long after the hook of the boot the services are restarted. Within the hook that would hang.
@@ -58,7 +61,9 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
         console.diagnose(Level::Error, failure, &[]);
     }
     let record = Run::find(number).and_then(|run| Record::read(run).ok());
-    let reason = record.map(|it| it.reason()).filter(|it| !it.is_empty());
+    let reason = record
+        .map(|it| it.reason())
+        .filter(|it| !it.is_empty() && it != REQUESTED);
     let reason = reason.map(|it| format!(": {it}")).unwrap_or_default();
     let extent = if failures.is_empty() { "" } else { " in part" };
     console.user(

@@ -1,6 +1,7 @@
 //! Reads `undo.yaml` of the configuration directories.
 
 use ccm_core::engine::undo::size;
+use ccm_core::error::{Cause, Kind};
 use ccm_core::span::Source;
 use ccm_core::yaml;
 use ccm_core::{Error, Result};
@@ -20,8 +21,13 @@ impl Config {
     pub(super) fn read() -> Result<Self> {
         let mut config = Self::default();
         for directory in trusted::directories() {
-            if let Some(text) = trusted::text(&directory, "undo.yaml", LARGEST)? {
-                config.add(&Source::new(format!("{directory}/undo.yaml"), text))?;
+            match trusted::text(&directory, "undo.yaml", LARGEST) {
+                Ok(Some(text)) => {
+                    config.add(&Source::new(format!("{directory}/undo.yaml"), text))?
+                }
+                // The directory of the system may be for root only.
+                Err(error) if !is_denied(&error) => return Err(error),
+                _ => {}
             }
         }
         Ok(config)
@@ -70,6 +76,10 @@ impl Config {
         }
         Ok(())
     }
+}
+
+fn is_denied(error: &Error) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == Cause::Denied && system.operation == "open")
 }
 
 /// Maximum size of the file in bytes.

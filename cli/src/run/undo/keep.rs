@@ -135,7 +135,7 @@ impl Setup<'_> {
         }
         Err(Error::invalid(format!(
             "nothing was changed, because not everything could be undone:\n  {}\n\
-             Give commands an `undo`, apply these changes first, or use --allow-irreversible.",
+             Give commands an `undo`, apply these first, or use --allow-irreversible.",
             list.join("\n  ")
         )))
     }

@@ -135,7 +135,8 @@ pub(crate) fn reject(mut run: Run, reason: &str) -> Result<bool> {
 /// # Errors
 /// When a trial waits for its confirmation.
 pub(crate) fn settle(console: &Console) -> Result<()> {
-    let Some(mut run) = Run::all()?.pop() else {
+    // A user who cannot read the state directory has no journals in it.
+    let Some(mut run) = Run::all().unwrap_or_default().pop() else {
         return Ok(());
     };
     let number = run.number;

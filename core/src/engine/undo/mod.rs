@@ -182,7 +182,7 @@ impl Changes {
     }
 
     fn go_forwards(&self, services: &mut Services, errors: &mut Vec<Error>, host: &mut dyn Host) {
-        let old = self.services();
+        let (old, mut modules) = (self.services(), NameMap::default());
         for (at, change) in self.all.iter().enumerate() {
             for step in &change.steps {
                 let taken = match step {
@@ -190,16 +190,20 @@ impl Changes {
                         later::of(&services.known).note_change("exec", "");
                         command.run(host)
                     }
-                    Step::Module(name, true) => set_module(name, true, host),
+                    // The first change of a module knows its state before the run.
+                    Step::Module(name, was_loaded) => {
+                        match modules.insert(name.as_str().into(), ()) {
+                            None if *was_loaded => set_module(name, true, host),
+                            _ => Ok(()),
+                        }
+                    }
                     Step::Service(service) => match old.get(&service.name) {
                         Some((before, last)) if *last == Some(at) => {
                             services.change(before, true, host)
                         }
                         _ => Ok(()),
                     },
-                    Step::Revert(_) | Step::Mount(_) | Step::Module(..) | Step::Accounts(_) => {
-                        Ok(())
-                    }
+                    Step::Revert(_) | Step::Mount(_) | Step::Accounts(_) => Ok(()),
                 };
                 errors.extend(taken.err().map(|error| change.blame(error)));
             }

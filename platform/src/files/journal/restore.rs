@@ -14,8 +14,8 @@ use nix::sys::stat::{Mode, SFlag, mknodat};
 use nix::unistd::{Gid, Uid, fchownat};
 
 use super::contents::{Contents, Saved};
-use super::version::to_bytes;
-use crate::files::attributes::set_extended;
+use super::version::{self, to_bytes};
+use crate::files::extended::Holder;
 use crate::files::replace::{self, NewContent};
 use crate::files::target::Target;
 use crate::files::{kind, remove};
@@ -112,7 +112,10 @@ impl Contents {
         if saved.now() == saved.place.fingerprint {
             return target.flush().map(|()| None);
         }
-        let now = target.stat()?.map(|status| kind(&status));
+        let status = target.stat()?;
+        let now = status.map(|status| kind(&status));
+        // A program may be using a FIFO or socket.
+        let is_same_node = status.is_some_and(|status| version::is_node(saved.entry, &status));
         match (saved.kind, now) {
             ("attributes", Some(FileKind::Regular)) | ("directory", Some(FileKind::Directory)) => {}
             ("attributes", _) => return Ok(None),
@@ -123,6 +126,7 @@ impl Contents {
                 removed => removed?,
             },
             ("file" | "symlink", _) => {}
+            _ if is_same_node => {}
             _ => machine.remove(path)?,
         }
         let number = |key| u32::try_from(saved.entry.number(key)?).ok();
@@ -147,9 +151,8 @@ impl Contents {
                 let unfollowed = AtFlags::AT_SYMLINK_NOFOLLOW;
                 fchownat(&target.directory, target.name, uid, gid, unfollowed)
                     .map_err(|errno| fault("chown", path, errno))?;
-                return target.flush().map(|()| None);
             }
-            "special" => {
+            "special" if !is_same_node => {
                 let kind = SFlag::from_bits_truncate(number("type").unwrap_or(0));
                 let device = saved.entry.number("device").unwrap_or(0);
                 mknodat(
@@ -161,7 +164,6 @@ impl Contents {
                 )
                 .map_err(|errno| fault("create", path, errno))?;
                 machine.set_attributes(path, &rights)?;
-                return target.flush().map(|()| None);
             }
             _ => drop(machine.set_attributes(path, &rights)?),
         }
@@ -193,11 +195,14 @@ fn restore_extended(saved: Saved<'_>, target: &Target<'_>) -> Result<()> {
         .iter()
         .map(|(name, value)| pair((&**name, value)))
         .collect();
+    if matches!(saved.kind, "symlink" | "special") {
+        Holder::at(target).replace(&old, target.path)?;
+        return target.flush();
+    }
     // A user may own a file without the right to read it.
-    let Ok(file) = target.open(OFlag::O_RDONLY) else {
-        return Ok(());
-    };
-    if set_extended(file.as_fd(), &old, target.path)? {
+    if let Ok(file) = target.open(OFlag::O_RDONLY)
+        && Holder::Open(file.as_fd()).replace(&old, target.path)?
+    {
         target.flush_open(&file)?;
     }
     Ok(())

@@ -6,14 +6,16 @@
 use std::os::fd::AsFd;
 use std::os::unix::ffi::OsStringExt;
 
+use ccm_core::engine::undo::Stored;
 use ccm_core::host::FileKind;
 use ccm_core::text::path;
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use nix::fcntl::{OFlag, readlinkat};
+use nix::sys::stat::FileStat;
 
 use super::format::{Fingerprint, Record};
-use crate::files::attributes::read_extended;
+use crate::files::extended::Holder;
 use crate::files::target::Target;
 use crate::files::{kind, mode, remove};
 use crate::open::split;
@@ -82,7 +84,7 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
     match kind(&status) {
         FileKind::Regular if detail == Detail::All => {
             let (file, status) = target.open_regular()?;
-            entry.insert("extended", extended(&file, path)?);
+            entry.insert("extended", extended(&Holder::Open(file.as_fd()), path)?);
             entry.insert("kind", "file");
             let length = status.st_size as u64;
             Ok((
@@ -93,7 +95,7 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
         found @ (FileKind::Regular | FileKind::Directory) => {
             // A user may change the mode of a file without the right to read it.
             if let Ok(file) = target.open(OFlag::O_RDONLY) {
-                entry.insert("extended", extended(&file, path)?);
+                entry.insert("extended", extended(&Holder::Open(file.as_fd()), path)?);
             }
             let is_file = found == FileKind::Regular;
             finish(
@@ -108,15 +110,30 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
                 .map_err(|errno| fault("readlink", path, errno))?
                 .into_vec();
             str::from_utf8(&to).map_err(|_| not_text(path))?;
+            entry.insert("extended", extended(&Holder::at(&target), path)?);
             finish(entry, "symlink", to)
         }
         FileKind::Special(_) => {
-            entry.insert("type", u64::from(status.st_mode & !0o7777));
-            #[allow(clippy::useless_conversion, reason = "MIPS has a narrower field")]
-            entry.insert("device", u64::from(status.st_rdev));
+            for (key, number) in node(&status) {
+                entry.insert(key, number);
+            }
+            entry.insert("extended", extended(&Holder::at(&target), path)?);
             finish(entry, "special", Vec::new())
         }
     }
+}
+
+/// What kind of special file something is.
+#[allow(clippy::useless_conversion, reason = "MIPS has a narrower field")]
+fn node(status: &FileStat) -> [(&'static str, u64); 2] {
+    let kind = u64::from(status.st_mode & !0o7777);
+    [("type", kind), ("device", u64::from(status.st_rdev))]
+}
+
+/// Whether an entry describes this special file.
+pub(super) fn is_node(entry: Stored<'_>, status: &FileStat) -> bool {
+    let mut numbers = node(status).into_iter();
+    numbers.all(|(key, number)| entry.number(key) == Some(number))
 }
 
 /// The fingerprint of what is at a real path; zeros if it cannot be read.
@@ -129,10 +146,10 @@ pub(super) fn fingerprint(path: &str, detail: Detail) -> Fingerprint {
 }
 
 /// The extended attributes. Each character of a name or value stands for one byte.
-fn extended(file: impl AsFd, path: &str) -> Result<Value> {
+fn extended(holder: &Holder<'_>, path: &str) -> Result<Value> {
     let text = |bytes: &[u8]| bytes.iter().copied().map(char::from).collect::<String>();
     let mut map = Map::new();
-    for (name, value) in read_extended(file.as_fd(), path)? {
+    for (name, value) in holder.read(path)? {
         map.insert(text(&name), text(&value));
     }
     Ok(map.into())
