@@ -18,4 +18,4 @@ ccm undo >out.txt 2>&1
 [ "$(cat /srv/work/undone)" = "olaf hidden-word {{ 1 + 1 }}" ] || fail "the command got: $(cat /srv/work/undone)"
 grep -q old /srv/conf && [ ! -e /srv/inner ] || fail "the other steps were not taken"
 ! grep -rq hidden-word out.txt /var/lib/ccm || fail "a secret is shown or kept"
-applies m.yaml
+applies --facts facts.yaml m.yaml
