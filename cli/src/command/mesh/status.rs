@@ -66,7 +66,7 @@ impl Status {
         let mut rows = self.read(&host, max_age)?;
         self.show(&rows, &|_| true, console)?;
         let mut was_lost = false;
-        while self.watch {
+        while self.watch && host.stop_requested().is_none() {
             console.out.flush();
             host.sleep(POLL);
             let new = self.read(&host, max_age);
