@@ -79,8 +79,14 @@ fn in_temporary(
     work: impl FnOnce(&mut Linux, &Target<'_>, &Temporary<'_>) -> Result<()>,
 ) -> Result<()> {
     let target = machine.target(path)?;
-    let temporary = replace::complete_directory(machine, &target, &Attributes::default())?;
     let change = unfinished::begin(machine, path, &[])?;
+    let temporary = match replace::complete_directory(machine, &target, &Attributes::default()) {
+        Ok(temporary) => temporary,
+        Err(error) => {
+            let _first_error_counts = change.finish(machine);
+            return Err(error);
+        }
+    };
     let worked = work(machine, &target, &temporary);
     // Without the flush, a power cut could bring the directory back after its record is gone.
     let removed = temporary

@@ -5,10 +5,10 @@
 
 use std::time::Duration;
 
-use ccm_core::engine::undo;
-use ccm_core::host::Clock;
+use ccm_core::engine::undo::{self, Hook};
+use ccm_core::host::{Clock, Files};
 use ccm_core::{Error, Result};
-use ccm_platform::journal::{Run, State};
+use ccm_platform::journal::{Run, State, remove_leftovers};
 use ccm_platform::watcher::{Verdict, Watcher};
 use ccm_platform::{Linux, lock};
 
@@ -50,13 +50,15 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
     let failures = match Record::read(run) {
         // Another process was faster.
         record if run.state != State::Undoing => record?.failures(),
-        Ok(record) => carry_out(&record, occasion, console)?,
+        Ok(record) if record.is_taken_back() => record.failures(),
+        Ok(record) => carry_out(&record, occasion, console),
         // It must not block all later runs.
-        Err(error) => {
-            run.turn(State::Undone)?;
-            vec![error.to_string()]
-        }
+        Err(error) => vec![error.to_string()],
     };
+    if run.state == State::Undoing {
+        run.turn(State::Undone)?;
+        remove_hook(console);
+    }
     for failure in &failures {
         console.diagnose(Level::Error, failure, &[]);
     }
@@ -75,7 +77,7 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
 }
 
 /// Takes all steps, and returns what is not as before.
-fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<Vec<String>> {
+fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Vec<String> {
     let has_rebooted = occasion == Occasion::AfterBoot || record.has_rebooted();
     let (mut files, mut host) = prepare(record, occasion, console);
     let mut has_lost = false;
@@ -103,9 +105,8 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
         failures
             .push("a part of the journal is damaged, and what it had saved stays changed".into());
     }
-    let mut run = record.run;
-    run.turn(State::Undone)?;
-    remove_hook(console);
+    // This comes before the new state, or a power cut could leave old secrets in the journal.
+    let run = record.run;
     let mut outline = record.outline(&failures);
     // The journal may have the only copy of a file.
     let written = match outline.pop_if(|_| has_lost) {
@@ -115,7 +116,7 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
     if let Err(error) = written {
         problem::warn(console, &error);
     }
-    Ok(failures)
+    failures
 }
 
 /// Keeps the files that others have changed since the run. Returns two handles to the machine.
@@ -123,6 +124,13 @@ fn prepare(record: &Record, occasion: Occasion, console: &Console) -> (Linux, Li
     let mut files = Linux::new();
     if let Err(error) = files.recover() {
         problem::warn(console, &error);
+    }
+    if occasion != Occasion::AtOnce {
+        // These are written without an entry in the journal. The account files are in `/etc` too.
+        let state = files.state_directory();
+        for directory in Hook::DIRECTORIES.iter().copied().chain(state.as_deref()) {
+            remove_leftovers(directory);
+        }
     }
     // A killed run has not said what it has left. The watcher of a trial follows at once.
     let may_be_old = occasion == Occasion::Later && record.trial().is_none();

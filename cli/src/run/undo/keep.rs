@@ -174,7 +174,10 @@ impl Setup<'_> {
                     Memo::Unchanged
                 }));
             }
-            return run.map_or(Ok(()), |run| run.remove().map(|()| remove_hook(console)));
+            // Without a journal, no later run would look for the hook.
+            return run
+                .inspect(|_| remove_hook(console))
+                .map_or(Ok(()), Run::remove);
         };
         let reason = match (time, stop) {
             _ if policy == Policy::Record => None,

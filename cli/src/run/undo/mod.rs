@@ -136,7 +136,7 @@ pub(crate) fn reject(mut run: Run, reason: &str) -> Result<bool> {
 /// When a trial waits for its confirmation.
 pub(crate) fn settle(console: &Console) -> Result<()> {
     // A user who cannot read the state directory has no journals in it.
-    let Some(mut run) = Run::all().unwrap_or_default().pop() else {
+    let Some(mut run) = Run::recover().unwrap_or_default().pop() else {
         return Ok(());
     };
     let number = run.number;

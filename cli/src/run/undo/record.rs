@@ -94,6 +94,11 @@ impl Record {
         entry.map(|it| it.texts("failures")).unwrap_or_default()
     }
 
+    /// Whether an undo has taken all of its steps.
+    pub(super) fn is_taken_back(&self) -> bool {
+        self.latest("failures").is_some()
+    }
+
     /// Whether the run has changed nothing after all.
     pub(super) fn is_empty(&self) -> bool {
         self.changes.all.iter().all(|change| {

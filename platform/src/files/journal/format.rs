@@ -36,7 +36,8 @@ const CHUNK: u64 = 32 << 10;
 pub(super) struct Record {
     entry: String,
     content: Box<dyn Read>,
-    length: u64,
+    /// The length of the content.
+    pub(super) length: u64,
 }
 
 impl Record {

@@ -20,5 +20,5 @@ mod writer;
 
 pub use contents::Contents;
 pub(crate) use runs::directory;
-pub use runs::{Claim, Run, State};
+pub use runs::{Claim, Run, State, remove_leftovers};
 pub use writer::{Limits, Writer};

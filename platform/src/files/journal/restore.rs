@@ -197,6 +197,11 @@ fn restore_extended(saved: Saved<'_>, target: &Target<'_>) -> Result<()> {
         .collect();
     if matches!(saved.kind, "symlink" | "special") {
         Holder::at(target).replace(&old, target.path)?;
+        // Neither can be opened for a flush. Only a symlink as root creates it needs none.
+        let rights = ["uid", "gid", "mode"].map(|key| saved.entry.number(key));
+        if rights != [Some(0), Some(0), Some(0o777)] || !old.is_empty() {
+            let _the_directory_is_enough_for_most = rustix::fs::syncfs(&target.directory);
+        }
         return target.flush();
     }
     // A user may own a file without the right to read it.

@@ -12,6 +12,7 @@ use rustix::fs::{FlockOperation, flock};
 use super::contents::Contents;
 use super::format::{self, Record};
 use crate::files::target::Target;
+use crate::files::{remove, temporary};
 use crate::open::{Found, Links, open_directory};
 use crate::os::errno::io_fault;
 use crate::{Linux, trusted};
@@ -79,12 +80,33 @@ pub(crate) fn directory() -> Result<String> {
     Ok(trusted::state().ok_or_else(missing)? + "/journal")
 }
 
+/// Removes the temporary files that a killed run or a power cut has left in a directory.
+pub fn remove_leftovers(directory: &str) {
+    if let Ok(directory) = open_directory(directory) {
+        let _the_next_write_there_tries_again = remove::leftovers(&directory);
+        let _the_same_if_they_come_back = nix::unistd::fsync(&directory);
+    }
+}
+
 impl Run {
     /// All runs, the oldest first.
     ///
     /// # Errors
     /// When the directory exists and cannot be read.
     pub fn all() -> Result<Vec<Self>> {
+        Self::list(false)
+    }
+
+    /// As [`Run::all`], and removes the temporary files of interrupted runs. Call it under the run
+    /// lock.
+    ///
+    /// # Errors
+    /// As [`Run::all`].
+    pub fn recover() -> Result<Vec<Self>> {
+        Self::list(true)
+    }
+
+    fn list(cleans: bool) -> Result<Vec<Self>> {
         let Ok(directory) = directory() else {
             return Ok(Vec::new());
         };
@@ -94,12 +116,16 @@ impl Run {
             {
                 return Ok(Vec::new());
             }
-            entries => entries.map_err(|error| io_fault("list", directory, &error))?,
+            entries => entries.map_err(|error| io_fault("list", &*directory, &error))?,
         };
         let mut runs: Vec<Self> = Vec::new();
         for entry in entries.flatten() {
-            if let Some(run) = entry.file_name().to_str().and_then(Self::named) {
+            let name = entry.file_name();
+            let name = name.to_str().unwrap_or_default();
+            if let Some(run) = Self::named(name) {
                 runs.insert(runs.partition_point(|it| it.number < run.number), run);
+            } else if cleans && temporary::is_temporary(name) {
+                remove_leftovers(&directory);
             }
         }
         Ok(runs)
@@ -148,6 +174,11 @@ impl Run {
     /// When the journal cannot be renamed.
     pub fn turn(&mut self, state: State) -> Result<bool> {
         let (old, new) = (self.path()?, Self { state, ..*self }.path()?);
+        if matches!(state, State::Kept | State::Undoing) {
+            // This frees the space that was reserved for an undo, after the end of the file.
+            let file = OpenOptions::new().append(true).open(&old);
+            let _it_goes_with_the_file = file.and_then(|it| it.set_len(it.metadata()?.len()));
+        }
         match fs::rename(&old, &new) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
             renamed => renamed.map_err(|error| io_fault("rename", old, &error))?,
@@ -202,7 +233,9 @@ impl Run {
         let path = self.path()?;
         let append = || {
             let mut file = OpenOptions::new().append(true).open(&path)?;
-            file.set_len(contents.end())?;
+            if file.metadata()?.len() != contents.end() {
+                file.set_len(contents.end())?;
+            }
             record.write(&mut file)?;
             file.sync_data()
         };

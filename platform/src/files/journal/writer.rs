@@ -1,17 +1,20 @@
 //! Fills the journal of the current run. A record is on the disk before its change is made.
 
 use std::cell::RefCell;
-use std::fs::{File, OpenOptions};
+use std::fs::{DirBuilder, File, OpenOptions};
+use std::os::unix::fs::DirBuilderExt;
 use std::rc::Rc;
 
 use ccm_core::host::{Files, Journal};
 use ccm_core::value::{NameMap, Value};
 use ccm_core::{Error, Result};
-use rustix::fs::{FlockOperation, flock};
+use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
+use rustix::io::Errno;
 
 use super::format::{self, Record};
 use super::runs::{Run, State, directory};
 use super::version::{self, Detail, not_text};
+use crate::files::target::Target;
 use crate::files::{remove, temporary};
 use crate::open::split;
 use crate::os::errno::io_fault;
@@ -72,6 +75,8 @@ struct Open {
     others: (Vec<Run>, u64),
     /// The paths that were saved, after their mount point, and whether their content was.
     saved: NameMap<bool>,
+    /// The space that an undo needs to write the saved files again.
+    reserve: u64,
     is_flushed: bool,
     progress: Option<Progress>,
 }
@@ -230,6 +235,11 @@ impl Writer {
         let mut machine = Linux::new();
         machine.sync = self.sync;
         let open = || {
+            // It needs no temporary name, which nothing would remove after a power cut.
+            let made = DirBuilder::new().mode(0o700).create(directory()?);
+            if made.is_ok() && self.sync {
+                Target::of(&directory()?)?.flush()?;
+            }
             machine.write_state(&path, &start)?;
             let file = OpenOptions::new().append(true).open(&path);
             let file = file.map_err(|error| io_fault("open", &*path, &error))?;
@@ -242,6 +252,7 @@ impl Writer {
                 limit: self.limits.size.min(free.saturating_add(used) / 4),
                 others: (others, used),
                 saved: NameMap::default(),
+                reserve: SPARE,
                 is_flushed: true,
                 progress: (self.prepare)(run.number)?,
             })
@@ -321,7 +332,7 @@ impl Open {
 
     /// Adds a record, for which the oldest runs go if necessary.
     fn append(&mut self, record: Record) -> Result<()> {
-        let length = self.length.saturating_add(record.size());
+        let (length, content) = (self.length.saturating_add(record.size()), record.length);
         if length > self.limit {
             return Err(Error::limit(format!(
                 "the journal would be larger than {} bytes, which is `max_size` of undo.yaml or a \
@@ -336,12 +347,26 @@ impl Open {
             *used = used.saturating_sub(oldest.size());
             oldest.remove()?;
         }
-        if let Err(error) = record.write(&mut self.file) {
+        let reserve = self.reserve.saturating_add(content.next_multiple_of(BLOCK));
+        let written = match self.allocate(length.saturating_add(reserve)) {
+            // Content must not use up the reserve of earlier files. Other entries are small.
+            Err(errno @ (Errno::NOSPC | Errno::DQUOT)) if content > 0 => Err(errno.into()),
+            _ => record.write(&mut self.file),
+        };
+        if let Err(error) = written {
             let _first_error_counts = self.file.set_len(self.length);
+            let _it_was_free_just_now = self.allocate(self.length.saturating_add(self.reserve));
             return Err(io_fault("write", self.run.path()?, &error));
         }
-        (self.length, self.is_flushed) = (length, false);
+        (self.length, self.reserve, self.is_flushed) = (length, reserve, false);
         Ok(())
+    }
+
+    /// Holds space beyond the end of the file, so that an undo also works if the disk fills up.
+    /// [`Run::turn`] frees it. Some file systems cannot do this.
+    fn allocate(&self, end: u64) -> rustix::io::Result<()> {
+        let more = end.saturating_sub(self.length);
+        fallocate(&self.file, FallocateFlags::KEEP_SIZE, self.length, more)
     }
 
     fn flush(&mut self, sync: bool) -> Result<()> {
@@ -354,3 +379,8 @@ impl Open {
         Ok(())
     }
 }
+
+/// The unit in which files usually take space.
+const BLOCK: u64 = 4 << 10;
+/// The reserve for directories, account files and the last entries of the journal.
+const SPARE: u64 = 8 * BLOCK;

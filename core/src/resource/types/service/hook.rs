@@ -52,6 +52,18 @@ pub struct Hook {
 }
 
 impl Hook {
+    /// The directories in which an interrupted [`Hook::install`] can leave a temporary file.
+    pub const DIRECTORIES: &[&str] = &[
+        WANTS,
+        "/etc/systemd/system",
+        "/etc/init.d",
+        "/etc/rc.d",
+        "/etc/runlevels/boot",
+        "/etc/sv",
+        "/etc/service",
+        "/etc",
+    ];
+
     /// Chooses the hook that runs a program, which needs a state directory.
     ///
     /// # Errors
