@@ -1,6 +1,8 @@
 //! What is played: at least one case for each type of resources, and for each file that `ccm` keeps
 //! for itself. The parent module says how to add one.
 
+use super::undo::Story;
+
 /// A run of `ccm`.
 pub struct Case {
     pub name: &'static str,
@@ -14,6 +16,10 @@ pub struct Case {
     /// A file that is mounted over itself during the run.
     pub mount_point: Option<&'static str>,
     pub writes: Writes,
+    /// What follows a run with a journal. Such a case has another promise.
+    pub story: Option<Story>,
+    /// Whether `--quick` leaves the case out.
+    pub is_slow: bool,
 }
 
 /// What a run leaves on the disk.
@@ -47,7 +53,7 @@ const BUNDLE: &str = "mkdir /srv/site; echo 'ccm: {resources: [{exec: {name: /bi
 const BUNDLE_AGAIN: &str =
     "ccm bundle create /srv/site -o /srv/site.ccm --key /srv/secret --counter 2";
 
-const CASE: Case = Case {
+pub const CASE: Case = Case {
     name: "",
     of: None,
     before: &[],
@@ -55,6 +61,8 @@ const CASE: Case = Case {
     run: APPLY,
     mount_point: None,
     writes: Writes::Files,
+    story: None,
+    is_slow: false,
 };
 
 const FILE: Case = Case {

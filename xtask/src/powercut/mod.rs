@@ -9,6 +9,8 @@
 //! * the call fails, with each error that it may have;
 //! * the run is killed.
 //!
+//! Trials and undos promise more, and are in [`undo`].
+//!
 //! # Adding a case
 //!
 //! A type of resources that no case tries fails the task. A case is an entry of [`cases::CASES`]:
@@ -38,6 +40,7 @@ mod promise;
 mod recording;
 mod survival;
 mod trace;
+mod undo;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -65,7 +68,10 @@ pub struct Flags {
 
 pub fn run(Flags { ccm, quick, cases }: Flags) -> Outcome {
     let depth = if quick { Depth::Quick } else { Depth::Full };
-    let cases = flags::choose(CASES, |case| case.name, &cases)?;
+    let is_wanted = |case: &&Case| !(quick && case.is_slow && cases.is_empty());
+    let all: Vec<&Case> = undo::CASES.iter().chain(CASES).filter(is_wanted).collect();
+    let cases = flags::choose(&all, |case| case.name, &cases)?;
+    let cases: Vec<&Case> = cases.into_iter().copied().collect();
     let ccm = shell::ccm(ccm)?;
     ensure!(
         shell::have("strace"),
@@ -190,8 +196,8 @@ fn show(case: &Case, report: &Report, problems: &[String]) {
         "BROKEN"
     };
     println!(
-        "{:<20} {:>5} states {:>5} runs  {verdict}",
-        case.name, report.states, report.runs
+        "{:<20} {:>5} cuts {:>5} states {:>5} runs  {verdict}",
+        case.name, report.cuts, report.states, report.runs
     );
     for problem in problems {
         println!("    {problem}");

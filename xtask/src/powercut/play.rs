@@ -14,7 +14,7 @@ use super::machine::{Machine, said};
 use super::promise::{Promise, differing, shown};
 use super::recording::{Entry, Point, Recording};
 use super::survival::{FileSystem, Kept, replay};
-use super::trace;
+use super::{trace, undo};
 use crate::Outcome;
 
 /// How far a case is taken.
@@ -46,6 +46,8 @@ pub enum Event {
 pub struct Report {
     /// How many states of the disk were looked at.
     pub states: usize,
+    /// At how many places the power was cut.
+    pub cuts: usize,
     /// How many runs were made.
     pub runs: usize,
     /// How many runs never reached the system call that was to fail.
@@ -54,7 +56,7 @@ pub struct Report {
 }
 
 /// Where ccm keeps what the next run must know.
-const STATE: &str = "/var/lib/ccm";
+pub const STATE: &str = "/var/lib/ccm";
 
 /// How often a run may be repeated until it reaches the system call that is to fail.
 const ATTEMPTS: usize = 3;
@@ -108,7 +110,7 @@ impl Report {
         broken.map(line).collect()
     }
 
-    fn add(&mut self, event: Event, what: String, when: &str) {
+    pub fn add(&mut self, event: Event, what: String, when: &str) {
         let broken = self.broken.entry(event).or_default();
         broken.entry(what).or_default().push(when.to_owned());
     }
@@ -117,12 +119,43 @@ impl Report {
 /// Plays a case on a machine that has this disk at first. The flags are added to the call of `ccm`.
 pub fn play(machine: &Machine, base: &Disk, case: &Case, flags: &str, depth: Depth) -> Report {
     let mut report = Report::default();
-    let played =
-        Run::record(machine, base, case, flags).and_then(|run| run.interrupt(depth, &mut report));
+    let played = match case.story {
+        Some(story) => undo::play(machine, base, case, story, &mut report),
+        None => Run::record(machine, base, case, flags)
+            .and_then(|run| run.interrupt(depth, &mut report)),
+    };
     if let Err(reason) = played {
         report.add(Event::Run, format!("{reason:#}"), "at once");
     }
     report
+}
+
+/// Makes the disk as the run of a case finds it.
+pub fn prepare(machine: &Machine, base: &Disk, case: &Case) -> Result<Disk> {
+    machine.boot(base, None)?;
+    machine.write("etc/site.yaml", &case.site())?;
+    for script in case.before {
+        machine.script(script)?;
+    }
+    machine.disk()
+}
+
+/// Records a command line on a machine that has this disk. It must succeed.
+pub fn record(machine: &Machine, start: &Disk, line: &str) -> Result<Recording> {
+    let (output, trace) = machine.trace(line, trace::FLAGS)?;
+    ensure!(
+        output.status.success(),
+        "{line}: {}: {}",
+        output.status,
+        said(&output)
+    );
+    let recording = Recording::new(start.clone(), &trace::parse(&trace)?)?;
+    let (replayed, real) = (recording.disk.listing(), machine.disk()?.listing());
+    if let Some(path) = differing(&replayed, &real).next() {
+        let [replayed, real] = [&replayed, &real].map(|disk| shown(disk.get(path)));
+        bail!("the replay is wrong: {path} is {real}, not {replayed}");
+    }
+    Ok(recording)
 }
 
 /// A run that went well, with the disk before and after it.
@@ -143,28 +176,11 @@ type State = (Vec<(String, Inode)>, String);
 
 impl<'a> Run<'a> {
     fn record(machine: &'a Machine, base: &Disk, case: &'a Case, flags: &str) -> Result<Self> {
-        machine.boot(base, None)?;
-        machine.write("etc/site.yaml", &case.site())?;
-        for script in case.before {
-            machine.script(script)?;
-        }
-        let start = machine.disk()?;
+        let start = prepare(machine, base, case)?;
         machine.boot(&start, case.mount_point)?;
         let line = format!("{}{flags}", case.run);
-        let (output, trace) = machine.trace(&line, trace::FLAGS)?;
-        ensure!(
-            output.status.success(),
-            "{line}: {}: {}",
-            output.status,
-            said(&output)
-        );
-        let recording = Recording::new(start.clone(), &trace::parse(&trace)?)?;
-        let (before, after) = (start.listing(), machine.disk()?.listing());
-        let replayed = recording.disk.listing();
-        if let Some(path) = differing(&replayed, &after).next() {
-            let [replayed, real] = [&replayed, &after].map(|disk| shown(disk.get(path)));
-            bail!("the replay is wrong: {path} is {real}, not {replayed}");
-        }
+        let recording = record(machine, &start, &line)?;
+        let (before, after) = (start.listing(), recording.disk.listing());
         let changed = differing(&before, &after).next();
         match (&case.writes, changed) {
             (Writes::Nothing, Some(path)) => {
@@ -219,6 +235,7 @@ impl<'a> Run<'a> {
     fn cut_power(&self, report: &mut Report) -> Vec<Disk> {
         let log = &self.recording.log;
         let mut disks = BTreeMap::new();
+        report.cuts = self.recording.cuts();
         for system in [FileSystem::Journal, FileSystem::Unordered] {
             let mut seen = HashSet::new();
             for cut in 0..=log.len() {
@@ -333,14 +350,7 @@ impl<'a> Run<'a> {
     }
 
     fn state(&self) -> Result<State> {
-        let name = |path: String| match path.strip_suffix(".ccm") {
-            Some(temporary) => temporary
-                .trim_end_matches(|c: char| c.is_ascii_hexdigit())
-                .to_owned(),
-            None => path,
-        };
-        let listing = self.machine.disk()?.listing().into_iter();
-        let disk = listing.map(|(path, inode)| (name(path), inode)).collect();
+        let disk = without_random_names(self.machine.disk()?.listing());
         Ok((disk, self.machine.volatile()?))
     }
 
@@ -367,8 +377,20 @@ impl<'a> Run<'a> {
     }
 }
 
+/// A listing without the random parts of the names of temporary files.
+pub fn without_random_names(listing: Listing) -> Vec<(String, Inode)> {
+    let name = |path: String| match path.strip_suffix(".ccm") {
+        Some(temporary) => temporary
+            .trim_end_matches(|c: char| c.is_ascii_hexdigit())
+            .to_owned(),
+        None => path,
+    };
+    let listing = listing.into_iter();
+    listing.map(|(path, inode)| (name(path), inode)).collect()
+}
+
 /// The changes that were made before a power cut and did not reach the disk.
-fn lost(log: &[Entry], kept: &Kept) -> String {
+pub fn lost(log: &[Entry], kept: &Kept) -> String {
     let mut made = 0;
     let mut lost = Vec::new();
     for (entry, kept) in log.iter().zip(kept) {

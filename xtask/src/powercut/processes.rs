@@ -53,6 +53,10 @@ impl Processes {
         }
     }
 
+    pub fn parent(&self, id: u32) -> Option<u32> {
+        self.parents.get(&id).map(|(parent, _)| *parent)
+    }
+
     /// The state of a process. A new one begins with a copy of its parent's; a thread has the same
     /// as its parent.
     pub fn get(&mut self, id: u32) -> &mut Process {

@@ -41,6 +41,8 @@ pub struct Recording {
     pub log: Vec<Entry>,
     /// The system calls of `ccm` itself that had to do with the disk, successful or not.
     pub points: Vec<Point>,
+    /// The length of the log each time that the first process has started a program.
+    pub starts: Vec<usize>,
 }
 
 /// A system call of a run, as strace's `--inject` finds it again.
@@ -74,6 +76,7 @@ impl Recording {
             disk,
             log: Vec::new(),
             points: Vec::new(),
+            starts: Vec::new(),
         };
         let mut processes = Processes::of(calls);
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
@@ -88,6 +91,12 @@ impl Recording {
             *count += usize::from(is_ccm(call));
             if at <= start {
                 continue;
+            }
+            if call.name == "execve"
+                && call.result == 0
+                && processes.parent(call.process) == Some(calls[0].process)
+            {
+                recording.starts.push(recording.log.len());
             }
             let process = processes.get(call.process);
             let newest = call.clone().newest();
@@ -106,6 +115,12 @@ impl Recording {
             }
         }
         Ok(recording)
+    }
+
+    /// The number of places at which a power cut differs: before the changes, and after each.
+    pub fn cuts(&self) -> usize {
+        let is_change = |entry: &&Entry| matches!(entry, Entry::Change { .. });
+        self.log.iter().filter(is_change).count() + 1
     }
 
     /// Whether a call names something on the disk.
@@ -142,6 +157,8 @@ impl Recording {
     fn follow(&mut self, process: &mut Process, call: &Call) -> Outcome {
         match &*call.name {
             "openat" => self.open(process, call),
+            // No program here passes on more than its three streams.
+            "execve" => process.files.retain(|number, _| *number <= 2),
             "close" => drop(process.files.remove(&call.number(0))),
             "dup" | "dup2" | "dup3" | "fcntl" => duplicate(process, call),
             "umask" => process.mask = call.number(0) as u32,

@@ -10,7 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use super::disk::{Disk, Edit, Part};
+use super::disk::{Disk, Edit, Number, Part};
 use super::recording::Entry;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,26 +57,24 @@ fn is_data(entry: &Entry) -> bool {
     matches!(entry, Entry::Change { edits, .. } if matches!(edits[..], [Edit::Write(..)]))
 }
 
-/// The changes about an inode among these entries.
-fn about(log: &[Entry], number: usize) -> impl Iterator<Item = usize> + '_ {
-    let concerns = move |entry: &Entry| entry.parts().any(|part| part.inode() == number);
-    (0..log.len()).filter(move |at| concerns(&log[*at]))
-}
-
 /// The changes that a flush has made last.
 fn lasting(log: &[Entry], with_journal: bool) -> Kept {
     let mut lasting = vec![false; log.len()];
+    let mut unflushed: BTreeMap<Number, Vec<usize>> = BTreeMap::new();
     for (now, entry) in log.iter().enumerate() {
-        let Entry::Flush(number) = entry else {
-            continue;
-        };
-        for at in about(&log[..now], *number) {
-            lasting[at] = true;
-            // The journal is written up to there.
-            for before in (0..at).filter(|before| with_journal && !is_data(&log[*before])) {
-                lasting[before] = true;
+        for part in entry.parts() {
+            unflushed.entry(part.inode()).or_default().push(now);
+        }
+        if let Entry::Flush(number) = entry {
+            for at in unflushed.remove(number).unwrap_or_default() {
+                lasting[at] = true;
             }
         }
+    }
+    // The journal is written up to the last of them.
+    let last = lasting.iter().rposition(|lasts| *lasts && with_journal);
+    for at in (0..last.unwrap_or(0)).filter(|at| !is_data(&log[*at])) {
+        lasting[at] = true;
     }
     lasting
 }
@@ -122,9 +120,11 @@ fn unordered(log: &[Entry]) -> BTreeSet<Kept> {
         }
     }
     let without = |lost: &[&[usize]]| -> Kept {
-        (0..log.len())
-            .map(|at| !lost.iter().any(|lost| lost.contains(&at)))
-            .collect()
+        let mut kept = vec![true; log.len()];
+        for at in lost.iter().copied().flatten() {
+            kept[*at] = false;
+        }
+        kept
     };
     let mut survivors = BTreeSet::from([without(&[])]);
     let parts: Vec<&Vec<usize>> = pending.values().collect();

@@ -57,7 +57,7 @@ const SYSTEM: &[Part] = &[
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
 ];
 
-const REPLAY: &[&str] = &["root", "mounts", "strace"];
+const REPLAY: &[&str] = &["root", "mounts", "overlay", "strace"];
 const ZIG: &str = "cargo-zigbuild";
 
 pub fn run(flags: Flags) -> Outcome {
