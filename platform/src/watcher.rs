@@ -7,6 +7,7 @@
 //! for. Time is that since the boot, which goes on while the machine is suspended.
 
 use std::fs::{File, OpenOptions};
+use std::io::Write;
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::process::Stdio;
 use std::time::{Duration, Instant};
@@ -78,10 +79,10 @@ impl Watcher {
         }
         let mut command = process::this_program();
         // ssh waits until no process has its streams. Pipes need no /dev, and are closed at once.
-        command
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped());
+        // The watcher then exits with 1 for its lost output, which systemd would count as a failure.
+        let has_null = std::path::Path::new("/dev/null").exists();
+        let stream = if has_null { Stdio::null } else { Stdio::piped };
+        command.stdin(stream()).stdout(stream()).stderr(stream());
         let started = command.args(arguments).current_dir("/").spawn();
         drop(started.map_err(|error| io_fault("start", "the watcher", &error))?);
         if wait_until(machine, START_TIMEOUT, &Self::runs) {
@@ -96,6 +97,7 @@ impl Watcher {
     /// When the directory of the journals cannot be locked.
     pub fn begin() -> Result<Self> {
         let _a_unit_has_its_session = nix::unistd::setsid();
+        leave_control_group();
         let directory = journals()?;
         flock(&directory, FlockOperation::LockExclusive)
             .map_err(|errno| io_fault("lock", "the journals", &errno.into()))?;
@@ -130,6 +132,17 @@ impl Watcher {
                 State::Running | State::Trial => {}
             }
             pause(machine, POLL_INTERVAL);
+        }
+    }
+}
+
+/// With `rc_cgroup_cleanup`, a restart of sshd kills all processes that its logins have started.
+fn leave_control_group() {
+    if std::path::Path::new("/run/openrc").exists() {
+        for root in [".", "unified", "openrc"] {
+            let list = format!("/sys/fs/cgroup/{root}/cgroup.procs");
+            let list = OpenOptions::new().write(true).open(list);
+            let _not_every_root_exists = list.and_then(|mut it| it.write_all(b"0"));
         }
     }
 }

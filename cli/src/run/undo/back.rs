@@ -40,6 +40,8 @@ pub(crate) enum Occasion {
     Later,
     /// After the hook of the boot.
     AfterBoot,
+    /// The watcher was asked to stop, as in a shutdown, during which no service starts.
+    Stopped,
 }
 
 /// Undoes a run for which that was decided. Returns whether everything is as before.
@@ -51,7 +53,7 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
         // Another process was faster.
         record if run.state != State::Undoing => record?.failures(),
         Ok(record) if record.is_taken_back() => record.failures(),
-        Ok(record) => carry_out(&record, occasion, console),
+        Ok(record) => carry_out(&record, occasion, console)?,
         // It must not block all later runs.
         Err(error) => vec![error.to_string()],
     };
@@ -77,7 +79,7 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
 }
 
 /// Takes all steps, and returns what is not as before.
-fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Vec<String> {
+fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<Vec<String>> {
     let has_rebooted = occasion == Occasion::AfterBoot || record.has_rebooted();
     let (mut files, mut host) = prepare(record, occasion, console);
     let mut has_lost = false;
@@ -97,6 +99,13 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Vec<Stri
         }
     };
     let errors = record.changes.undo(&mut restore, &mut host);
+    let changes = record.changes.all.iter();
+    if occasion == Occasion::Stopped
+        && errors.len() > changes.filter(|it| it.irreversible.is_some()).count()
+    {
+        let text = "a step of the undo has failed: the next boot or run of ccm repeats it";
+        return Err(Error::invalid(text));
+    }
     let mut failures: Vec<String> = errors
         .iter()
         .map(|it| console.private.message(it))
@@ -116,7 +125,7 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Vec<Stri
     if let Err(error) = written {
         problem::warn(console, &error);
     }
-    failures
+    Ok(failures)
 }
 
 /// Keeps the files that others have changed since the run. Returns two handles to the machine.
@@ -205,7 +214,9 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
     }
     let directory = lock::run_directory();
     let _lock = lock::acquire(&Linux::new(), directory.as_deref(), LOCK_PATIENCE);
-    let occasion = if is_at_boot {
+    let occasion = if is_stopped(host) {
+        Occasion::Stopped
+    } else if is_at_boot {
         Occasion::AfterBoot
     } else {
         Occasion::Later

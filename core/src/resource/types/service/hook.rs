@@ -26,7 +26,8 @@ const MADE_WANTS: &str = "# The directory of its link is removed with it.\n";
 const SCRIPT: &str = "/etc/init.d/ccm-undo";
 const PROCD_LINK: &str = "/etc/rc.d/S09ccm-undo";
 const OPENRC_LINK: &str = "/etc/runlevels/boot/ccm-undo";
-const SYSV_LEVEL: &str = "/etc/rcS.d";
+/// Debian has its early services here, and never enters the runlevel `boot`.
+const OPENRC_EARLY_LINK: &str = "/etc/runlevels/sysinit/ccm-undo";
 const INITTAB: &str = "/etc/inittab";
 const RUNIT_FOLDER: &str = "/etc/sv/ccm-undo";
 const ARGUMENTS: &str = " undo --boot";
@@ -59,6 +60,7 @@ impl Hook {
         "/etc/init.d",
         "/etc/rc.d",
         "/etc/runlevels/boot",
+        "/etc/runlevels/sysinit",
         "/etc/sv",
         "/etc/service",
         "/etc",
@@ -76,16 +78,15 @@ impl Hook {
             return Err(Error::invalid(text));
         }
         let init = offer::choose(&INITS, None, host).map(|init| init.offer.name);
-        let is_busybox = || {
-            let has_table = |path| text_of(path, host).contains("::sysinit:");
-            !exists(SYSV_LEVEL, host) && has_table(INITTAB)
-        };
+        // BusyBox has no runlevels. Packages for SysV init may still have left their directories.
+        let table = text_of(INITTAB, host);
+        let is_busybox = table.contains("::sysinit:") && !table.contains(":initdefault:");
         let kind = match init {
             Ok("systemd") => Kind::Systemd,
             Ok("openrc") => Kind::OpenRc,
             Ok("procd") => Kind::Procd,
             Ok("runit") => Kind::Runit,
-            _ if is_busybox() => Kind::BusyBox,
+            _ if is_busybox => Kind::BusyBox,
             Ok(_) if host.find("update-rc.d").is_some() => Kind::SysV,
             _ => return Err(Error::invalid("no init system was found that ccm knows")),
         };
@@ -110,7 +111,8 @@ impl Hook {
                 let unit = format!(
                     "{made}[Unit]\nDescription={ABOUT}\nDefaultDependencies=no\n\
                      After=systemd-remount-fs.service\nRequiresMountsFor={state} {program}\n\
-                     Wants=network-pre.target\nBefore=sysinit.target network-pre.target\n\n\
+                     Wants=network-pre.target\nBefore=sysinit.target network-pre.target\n\
+                     Before=systemd-sysctl.service nftables.service\n\n\
                      [Service]\nType=forking\nKillMode=process\nExecStart={run}\n"
                 );
                 write(UNIT, &unit, 0o644, host)?;
@@ -119,11 +121,18 @@ impl Hook {
             Kind::OpenRc => {
                 let script = format!(
                     "#!/sbin/openrc-run\ndescription=\"{ABOUT}\"\n\
-                     depend() {{\n\tafter localmount bootmisc\n\tbefore net firewall\n}}\n\
+                     depend() {{\n\tafter localmount mountall mountall-bootclean\n\
+                     \tbefore net networking firewall sysctl procps\n}}\n\
                      start() {{\n\t{run}\n}}\n"
                 );
                 write(SCRIPT, &script, 0o755, host)?;
-                links::make(OPENRC_LINK, SCRIPT, host)
+                let is_debian = text_of("/etc/init.d/rcS", host).contains("openrc sysinit");
+                let link = if is_debian {
+                    OPENRC_EARLY_LINK
+                } else {
+                    OPENRC_LINK
+                };
+                links::make(link, SCRIPT, host)
             }
             Kind::Procd => {
                 let script = format!(
@@ -167,11 +176,17 @@ impl Hook {
             host.remove(UNIT)?;
         }
         if exists(SCRIPT, host) {
-            if text_of(SCRIPT, host).contains("INIT INFO") {
-                command::run(&["update-rc.d", "-f", NAME, "remove"], host)?;
+            let is_sysv = text_of(SCRIPT, host).contains("INIT INFO");
+            let unlist = ["update-rc.d", "-f", NAME, "remove"];
+            if is_sysv {
+                command::run(&unlist, host)?;
             }
-            for path in [PROCD_LINK, OPENRC_LINK, SCRIPT] {
+            for path in [PROCD_LINK, OPENRC_LINK, OPENRC_EARLY_LINK, SCRIPT] {
                 host.remove(path)?;
+            }
+            if is_sysv {
+                // Only without the script does `insserv` give the other links their old numbers.
+                command::run(&unlist, host)?;
             }
         }
         if exists(RUNIT_FOLDER, host) {

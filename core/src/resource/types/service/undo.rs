@@ -7,8 +7,8 @@ use alloc::format;
 use alloc::string::String;
 
 use super::action::{Action, Boot, Verb};
-use super::init::{Answer, Init};
-use super::inits::{INITS, systemd};
+use super::init::{Answer, Init, SCRIPTS};
+use super::inits::{INITS, runit, systemd};
 use super::unit::Unit;
 use super::{OnChange, Service, State, all, later, links, state};
 use crate::error::Result;
@@ -23,21 +23,33 @@ pub(crate) struct Before {
     pub(crate) name: String,
     init: &'static Init,
     ran: Option<bool>,
+    /// Whether it ran, if the change only concerns the boot. A reboot gives that change its effect.
+    ran_untouched: Option<bool>,
     was_enabled: Option<bool>,
     was_masked: Option<bool>,
     reloads: bool,
+    /// Whether the change makes the link with which runit watches the service.
+    is_new_link: bool,
 }
 
 impl Before {
     pub(super) fn of(wanted: &Service, name: &str, seen: &State, action: Action) -> Self {
         let is_start = |verb| matches!(verb, Verb::Start | Verb::StartCrashed);
+        let is_turned_off = action.enable == Some(Boot::Disable) || action.mask == Some(true);
+        let is_turned_on = action.enable == Some(Boot::Enable) || action.mask == Some(false);
         Self {
             name: name.into(),
             init: seen.init,
             ran: action.run.map(|verb| !is_start(verb)),
+            ran_untouched: match seen.runs.answer {
+                Answer::Yes if is_turned_off => Some(true),
+                Answer::No | Answer::Unwatched if is_turned_on => Some(false),
+                _ => None,
+            },
             was_enabled: action.enable.map(|boot| boot != Boot::Enable),
             was_masked: action.mask.map(|_| seen.is_masked()),
             reloads: wanted.on_change == OnChange::Reload,
+            is_new_link: seen.runs.answer == Answer::Unwatched && is_turned_on,
         }
     }
 
@@ -58,6 +70,7 @@ impl Before {
     /// Adds what only a later change of the same service knows.
     pub(crate) fn complete(&mut self, later: &Self) {
         self.ran = self.ran.or(later.ran);
+        self.ran_untouched = self.ran_untouched.or(later.ran_untouched);
         self.was_enabled = self.was_enabled.or(later.was_enabled);
         self.was_masked = self.was_masked.or(later.was_masked);
         self.reloads &= later.reloads;
@@ -69,9 +82,11 @@ impl Before {
         map.insert("provider", self.init.offer.name);
         for (key, flag) in [
             ("running", self.ran),
+            ("untouched", self.ran_untouched),
             ("enabled", self.was_enabled),
             ("masked", self.was_masked),
             ("reload", Some(self.reloads)),
+            ("new_link", self.is_new_link.then_some(true)),
         ] {
             if let Some(flag) = flag {
                 map.insert(key, flag);
@@ -86,15 +101,27 @@ impl Before {
             name: step.text("name")?.into(),
             init: INITS.iter().find(|init| init.offer.name == provider)?,
             ran: step.flag("running"),
+            ran_untouched: step.flag("untouched"),
             was_enabled: step.flag("enabled"),
             was_masked: step.flag("masked"),
             reloads: step.flag("reload")?,
+            is_new_link: step.flag("new_link") == Some(true),
         })
     }
 
     /// Stops, disables and masks the service, where the change has done the opposite.
     pub(crate) fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
-        self.ensure(false, false, known, host)
+        let stopped = self.ensure(false, false, known, host);
+        self.remove_new_link(host).and(stopped)
+    }
+
+    /// To disable a service, runit gets a file `down`, which the journal then removes.
+    fn remove_new_link(&self, host: &mut dyn Host) -> Result<()> {
+        if !self.is_new_link {
+            return Ok(());
+        }
+        let link = runit::link(&Unit::find(&self.name, self.init, host)?, host)?;
+        host.remove(&link)
     }
 
     /// Unmasks and enables the service as it was. If it ran, it is started or restarted.
@@ -109,7 +136,7 @@ impl Before {
 
     /// Sets the parts of the old state that let the service run, or those that keep it from running.
     fn ensure(&self, is_on: bool, reloads: bool, known: &Known, host: &mut dyn Host) -> Result<()> {
-        let ensure = match self.ran {
+        let ensure = match self.ran.or(self.ran_untouched) {
             Some(true) if is_on => "running",
             Some(false) if !is_on => "stopped",
             _ => "unmanaged",
@@ -130,11 +157,25 @@ impl Before {
         let properties =
             format!("{{provider: {provider}, ensure: {ensure}, on_change: {on_change}{more}}}");
         let resource = (Service::NAME, &*self.name);
-        ensure_resource(resource, properties, is_managed, known, host)
+        let refresh = is_managed && self.ran.is_some();
+        ensure_resource(resource, properties, refresh, known, host)?;
+        // systemctl also sets the links of a SysV script, which the hook of the boot leaves alone.
+        let script = format!("{SCRIPTS}/{}", self.name.trim_end_matches(".service"));
+        if self.was_enabled == Some(is_on)
+            && provider == "systemd"
+            && !host.is_offline()
+            && links::leads_somewhere(&script, host)
+        {
+            Unit::find(&self.name, self.init, host)?.enable(is_on, host)?;
+        }
+        Ok(())
     }
 
     /// As [`Before::stop`] or [`Before::start`], but only with the links that the boot reads.
     pub(crate) fn set_links(&self, is_on: bool, host: &mut dyn Host) -> Result<()> {
+        if self.is_new_link && !is_on {
+            return self.remove_new_link(host);
+        }
         if self.was_masked == Some(!is_on) {
             systemd::mask(&self.name, !is_on, host)?;
         }
