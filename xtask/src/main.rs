@@ -55,7 +55,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   initramfs [--only TOOL]… [--ccm BIN]
                            builds an initramfs with initramfs-tools and dracut, and boots it
   inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
-                           services and the agent under real init systems
+                           services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
   rescue [--only TRIAL]… [--ccm BIN]

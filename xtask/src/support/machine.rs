@@ -57,11 +57,21 @@ pub struct Machine {
 impl Machine {
     /// Boots the system in a directory. The shell command `ready` succeeds when it has booted.
     pub fn boot(root: &Path, ready: &str) -> Result<Self> {
+        Self::start(root, ready, &[])
+    }
+
+    /// As [`Machine::boot`], with a network of its own, which has only a loopback device.
+    pub fn boot_apart(root: &Path, ready: &str) -> Result<Self> {
+        Self::start(root, ready, &["--net"])
+    }
+
+    fn start(root: &Path, ready: &str, namespaces: &[&str]) -> Result<Self> {
         let script: PathBuf = shell::root().join("tests/vm/machine.sh");
         // The machine also ends if this task is killed.
         let unshare = Command::new("setpriv")
             .args(["--pdeathsig", "KILL", "unshare"])
             .args(["--pid", "--fork", "--kill-child"])
+            .args(namespaces)
             .args(["--mount", "--uts", "--ipc", "/bin/sh"])
             .arg(script)
             .arg(root)
@@ -83,6 +93,11 @@ impl Machine {
             root.display()
         );
         Ok(machine)
+    }
+
+    /// Whether its init has ended.
+    pub fn is_off(&mut self) -> bool {
+        !matches!(self.unshare.try_wait(), Ok(None))
     }
 
     /// A command inside of the machine.

@@ -4,6 +4,10 @@
 //! namespaces. In it, ccm starts, restarts and stops a daemon, and the agent runs as our packages
 //! and `docs/agent.md` install it. The files of a machine are in `tests/inits`. Only procd has
 //! stand-ins: it needs the rest of OpenWrt, which `--openwrt` can supply.
+//!
+//! Before that, `lockout` tests trials in the same machine.
+
+mod lockout;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -32,9 +36,13 @@ struct Init {
     start: &'static str,
     reload: &'static str,
     stop: &'static str,
+    /// Makes the network and sshd start at boot. It runs before the first one.
+    network: &'static str,
     note: &'static str,
 }
 
+/// In every system, for `lockout`.
+const LOGIN: &str = "--include=openssh-server,nftables,iproute2";
 const DEB: &str = "dpkg --install /ccm/*.deb";
 const BUSYBOX: &[&str] = &["--variant=extract", "--include=busybox-static"];
 /// Completes such a system. mmdebstrap runs no hooks for packages that are only extracted.
@@ -46,12 +54,16 @@ const HANGUP: &str = "kill -HUP $(pidof ccm)";
 const INITS: &[Init] = &[
     Init {
         name: "systemd",
-        system: &["--variant=apt", "--include=systemd-sysv"],
+        system: &[
+            "--variant=apt",
+            "--include=systemd-sysv,dbus,libpam-systemd",
+        ],
         ready: "systemctl is-active multi-user.target",
         install: DEB,
         start: "systemctl enable --now ccm-agent",
         reload: "systemctl reload ccm-agent",
         stop: "systemctl stop ccm-agent",
+        network: "systemctl enable lan",
         note: "",
     },
     Init {
@@ -67,6 +79,8 @@ const INITS: &[Init] = &[
         start: "rc-update add ccm-agent; rc-service ccm-agent start",
         reload: "rc-service ccm-agent reload",
         stop: "rc-service ccm-agent stop",
+        network: "ln -s /etc/init.d/lan /etc/runlevels/sysinit/
+                  mkdir -p /etc/conf.d; echo rc_cgroup_mode=unified >>/etc/rc.conf",
         note: "",
     },
     Init {
@@ -77,6 +91,7 @@ const INITS: &[Init] = &[
         start: "ln -s /etc/sv/ccm-agent /etc/service/",
         reload: "sv hup ccm-agent",
         stop: "sv stop ccm-agent",
+        network: "",
         note: "",
     },
     Init {
@@ -87,6 +102,9 @@ const INITS: &[Init] = &[
         start: "echo 'ccm:2345:respawn:/usr/bin/ccm agent 2>>/var/log/ccm-agent.log' >>/etc/inittab; telinit q",
         reload: HANGUP,
         stop: "sed -i /^ccm:/d /etc/inittab; telinit q",
+        // The other scripts of rcS.d prepare hardware, and only their order is needed.
+        network: "sed -i --follow-symlinks '/^### END INIT INFO/a exit 0' /etc/rcS.d/S*
+                  echo si::sysinit:/etc/init.d/rcS >>/etc/inittab; update-rc.d networking defaults",
         note: "",
     },
     Init {
@@ -97,6 +115,7 @@ const INITS: &[Init] = &[
         start: "cat /ccm/agent/inittab >>/etc/inittab; kill -HUP 1",
         reload: HANGUP,
         stop: "sed -i /ccm/d /etc/inittab; kill -HUP 1",
+        network: "rm /etc/init.d/ssh",
         note: "",
     },
     Init {
@@ -107,6 +126,7 @@ const INITS: &[Init] = &[
         start: "/etc/init.d/ccm-agent enable; /etc/init.d/ccm-agent start",
         reload: "/etc/init.d/ccm-agent reload",
         stop: "/etc/init.d/ccm-agent stop",
+        network: "/etc/init.d/lan enable; /etc/init.d/ssh enable",
         note: " (BusyBox init, with stand-ins for rc.common and ubus)",
     },
 ];
@@ -136,7 +156,7 @@ pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
         let note = if real.is_some() { "" } else { init.note };
         match test(init, real, &folder) {
             Ok(()) => println!(
-                "{}{}: a service and the agent passed, {} s",
+                "{}{}: a service, the agent and trials passed, {} s",
                 init.name,
                 note,
                 began.elapsed().as_secs()
@@ -155,7 +175,7 @@ pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
 fn test(init: &Init, real: Option<&Path>, folder: &Path) -> Outcome {
     let root = folder.join(init.name);
     let tarball = root.with_extension("tar");
-    machine::system(&tarball, init.system)?;
+    machine::system(&tarball, &[init.system, &[LOGIN]].concat())?;
     machine::unpack(&tarball, &root)?;
     if init.system == BUSYBOX {
         shell::output(Command::new("chroot").arg(&root).args([
@@ -178,8 +198,10 @@ fn test(init: &Init, real: Option<&Path>, folder: &Path) -> Outcome {
                 .arg(&root),
         )?;
     }
+    lockout::prepare(init, &root)?;
     let trial = Trial::boot(init, root)?;
     trial.machine.run(init.install)?;
+    let trial = lockout::test(trial)?;
     trial.service_starts()?;
     trial.agent_starts()?;
     let trial = trial.reboot()?;
@@ -221,7 +243,7 @@ const AGENT: &str = "/etc/choria/ccm/agent.yaml";
 
 impl<'a> Trial<'a> {
     fn boot(init: &'a Init, root: PathBuf) -> Result<Self> {
-        let machine = Machine::boot(&root, init.ready)?;
+        let machine = Machine::boot_apart(&root, init.ready)?;
         Ok(Self {
             machine,
             init,
@@ -358,10 +380,10 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// The process of a daemon.
+    /// The process of a daemon. The first grep also fails if any other process ends meanwhile.
     fn process(&self, name: &str) -> Result<String> {
         self.machine
-            .run(&format!("grep -lx {name} /proc/[0-9]*/comm"))
+            .run(&format!("grep -lx {name} /proc/[0-9]*/comm | grep ."))
     }
 
     fn expect(&self, name: &str, runs: bool) -> Outcome {
