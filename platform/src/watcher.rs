@@ -1,4 +1,4 @@
-//! The process that undoes a trial if nobody confirms it, or if its run dies or hangs.
+//! The process that undoes a trial if it is not confirmed, or if its run dies or hangs.
 //!
 //! The watcher holds a lock on the directory of the journals. A trial without that lock has lost
 //! its watcher, as in a reboot, and has expired. So no date is needed.
@@ -228,7 +228,7 @@ fn wait_until(machine: &Linux, limit: Duration, is_done: &dyn Fn() -> bool) -> b
     true
 }
 
-/// What a run tells its watcher.
+/// The progress of a run, as its watcher reads it.
 #[derive(Clone, Copy, Default)]
 struct Report {
     /// The process of the run.

@@ -1,10 +1,12 @@
-//! `cargo xtask lint`: formatting, structure, clippy for both editions, documentation, and `core`
-//! without std.
+//! `cargo xtask lint`: formatting, structure, the scripts of cases, clippy for both editions,
+//! documentation, and `core` without std.
 
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::{rust_src, shell};
+use anyhow::ensure;
+
+use crate::support::{left_out, rust_src, shell};
 use crate::{Outcome, tidy};
 
 /// A target without std. `ccm-core` must compile for it.
@@ -13,11 +15,34 @@ const BARE: &str = "x86_64-unknown-none";
 pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
     tidy::run()?;
+    scripts()?;
     clippy(&["--workspace", "--all-targets"])?;
     // This is `ccm-mini`.
     clippy(&["--package", "ccm", "--no-default-features"])?;
     documentation()?;
     bare()
+}
+
+/// Checks the cases with ShellCheck.
+fn scripts() -> Outcome {
+    // These are older than the check.
+    const UNCHECKED: [&str; 5] = ["jobs", "packages", "providers", "system", "upgrade"];
+    if !left_out::can_run("the lint of the cases", &["shellcheck"]) {
+        return Ok(());
+    }
+    let cases = shell::root().join("tests/cases");
+    let mut scripts = shell::files(&cases, "sh")?;
+    scripts.retain(|path| !UNCHECKED.iter().any(|it| path.starts_with(cases.join(it))));
+    let mut command = Command::new("shellcheck");
+    // A case shares variables and functions with the `lib.sh` files, which it does not name.
+    command.args([
+        "--shell=bash",
+        "--severity=warning",
+        "--exclude=SC2034,SC2120,SC2154",
+    ]);
+    let status = command.args(scripts).status()?;
+    ensure!(status.success(), "shellcheck has found mistakes");
+    Ok(())
 }
 
 /// A task of cargo in the profile of xtask itself, whose macros are compiled already.

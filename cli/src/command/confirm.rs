@@ -74,7 +74,7 @@ fn outcome(console: &Console) -> Result<String> {
             "run {number} has not ended: confirm it after that"
         )));
     }
-    // Its watcher may be gone, and then nobody else undoes it before the next run.
+    // Its watcher may be gone, and then only a run would undo it.
     if record.run.state.is_open() {
         let mut host = Linux::new();
         host.watch_signals()?;

@@ -15,7 +15,7 @@ use crate::run::undo::back::{self, Occasion};
 use crate::run::undo::record::Record;
 use crate::run::undo::reject;
 
-/// Takes back the latest run that has a journal; when called again, the one before.
+/// Undoes the latest run that has a journal. Each further call undoes an earlier run.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "undo")]
 #[allow(clippy::struct_excessive_bools, reason = "flags of a command line")]

@@ -30,7 +30,7 @@ pub struct Ask<'a> {
 pub(crate) struct Notes<'a> {
     /// What differs.
     pub(crate) deltas: &'a mut Deltas,
-    /// Is told how the change is undone, and returns a warning. An error prevents the change.
+    /// Records how the change is undone, and returns a warning. An error prevents the change.
     pub(crate) journal: Option<&'a mut Record<'a>>,
 }
 

@@ -1,4 +1,4 @@
-//! Gives a new version its place on trial: the one before it stays until the trial is decided.
+//! The trial of a new version. The previous version is kept until the trial is decided.
 //!
 //! Each step is a rename. Ending a trial can be repeated after an interruption at any step.
 

@@ -3,10 +3,10 @@
 . $DATA/lib.sh
 for name in NEAR FAR; do
     admin object add $name --replicas 3
-    mkdir $name; (cd $name; mesh 10)
+    mkdir $name; (cd $name && mesh 10)
     leads_all OBJ_$name
 done
-publish() { (cd $1; says "call-$2"; echo "call-$2" >said; ccm mesh publish $1 --context $1); }
+publish() { (cd $1 || exit; says "call-$2"; echo "call-$2" >said; ccm mesh publish $1 --context $1); }
 survives KILL publish
 for name in NEAR FAR; do
     for n in $(seq 10); do

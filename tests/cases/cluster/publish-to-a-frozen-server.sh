@@ -3,10 +3,10 @@
 . $DATA/lib.sh
 for name in NEAR FAR; do
     admin object add $name --replicas 3
-    mkdir $name; (cd $name; mesh 2)
+    mkdir $name; (cd $name && mesh 2)
     leads_all OBJ_$name
 done
-publish() { (cd $1; says "call-$2"; echo "call-$2" >said; ccm mesh publish $1 --context $1); }
+publish() { (cd $1 || exit; says "call-$2"; echo "call-$2" >said; ccm mesh publish $1 --context $1); }
 survives STOP publish
 context CCM $((leader % 3 + 1))
 for name in NEAR FAR; do

@@ -16,6 +16,7 @@ shows() { grep -qE -- "$1" out.txt || fail "no \"$1\" in: $(cat out.txt)"; }
 revision() { nats object get FLEET "$1" -f -O object >/dev/null && sha256sum <object | cut -c1-64; }
 # reports NAME STATE [MEMBERS]: stores a report about the published revision, as an agent does.
 reports() {
-    local revision=$(revision "$1")
+    local revision
+    revision=$(revision "$1")
     nats kv put FLEET_STATUS "$1" "{\"state\":\"$2\",\"seen\":\"$revision\",\"applied\":\"$revision\"${3:+,$3}}" >/dev/null
 }

@@ -31,7 +31,7 @@ step() {
     [ $1 = enable ] || rm -f model/etc/systemd/system/twin@x.service
     diff <(links model) <(links disk) >diff.txt || fail "$1 $3: $(cat diff.txt)"
 }
-names=$(find $units -maxdepth 1 -type f | xargs -d '\n' grep -lE '^(WantedBy|RequiredBy|Alias|Also)=' | sed 's|.*/||; s|@\.|@x.|')
+names=$(find $units -maxdepth 1 -type f -exec grep -lE '^(WantedBy|RequiredBy|Alias|Also)=' {} + | sed 's|.*/||; s|@\.|@x.|')
 count=0
 for name in $names first@.service nickname.service; do
     # Such as a timer that the vendor has enabled for one instance.
@@ -42,13 +42,14 @@ for name in $names first@.service nickname.service; do
     count=$((count + 1))
 done
 [ $count -gt 30 ] || fail "only $count units were compared"
-step mask 'mask: true' $(grep -v hidden <<<"$names")
+visible=$(grep -v hidden <<<"$names")
+step mask 'mask: true' $visible
 stable --root disk m.yaml
-step unmask 'mask: false' $(grep -v hidden <<<"$names")
+step unmask 'mask: false' $visible
 
 # What systemctl calls static cannot be disabled.
 find $units -maxdepth 1 -type f ! -name '*@.*' -printf '%f\n' | sort >all.txt
 { echo '- service:'; sed "s/.*/    - '&': {enable: false}/" all.txt; } | manifest
 ccm apply --noop --root disk m.yaml 2>&1 | sed -nE 's/.*service ([^ ]+) is static.*/\1/p' | sort -u >ours.txt
-systemctl --root "$PWD/model" is-enabled -- $(cat all.txt) | paste all.txt - | sed -n 's/\tstatic$//p' >theirs.txt
+xargs -d '\n' systemctl --root "$PWD/model" is-enabled -- <all.txt | paste all.txt - | sed -n 's/\tstatic$//p' >theirs.txt
 [ -s theirs.txt ] && diff theirs.txt ours.txt >diff.txt || fail "static units: $(cat diff.txt)"

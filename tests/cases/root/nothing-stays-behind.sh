@@ -19,7 +19,8 @@ same_processes() { processes now.txt; cmp -s before.txt now.txt; }
 set -m
 # ends CODE LAST-COMMAND [SIGNAL [-]]: with -, the signal goes to the group.
 ends() {
-    local before=$(machine) files
+    local before files
+    before=$(machine)
     mkdir -p disk && mount -t tmpfs -o mode=755 none disk && busybox_system disk && mkdir disk/mnt
     files=$(find disk | sort)
     processes before.txt
@@ -29,7 +30,7 @@ ends() {
     wait $!
     [ $? = $1 ] || fail "$*: another exit code: $(cat out.txt)"
     # Only after KILL nobody waits for the end.
-    within $([ "$3" = KILL ] && echo 20 || echo 0) same_processes || fail "$*: a process stays"
+    within "$([ "$3" = KILL ] && echo 20 || echo 0)" same_processes || fail "$*: a process stays"
     [ "$(find disk | sort)" = "$files" ] || fail "$*: left on the disk: $(find disk | grep -vxF "$files")"
     umount disk || fail "$*: the disk is still in use"
     [ "$(machine)" = "$before" ] || fail "$*: the running machine was changed"

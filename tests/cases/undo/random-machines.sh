@@ -102,7 +102,8 @@ resource() {
 # Each service that runs follows /srv/conf, and shows the version that it has loaded.
 resources() {
     echo "- file: {name: /srv/conf, ensure: present, content: changed}"
-    for name in $(ls /run/up); do
+    for name in one two; do
+        [ -e /run/up/$name ] || continue
         echo "- service: {name: $name, provider: sysv, ensure: running, subscribe: [\"file#/srv/co*\"]}"
     done
     for number in {1..16}; do printf -- '- '; resource $number; done

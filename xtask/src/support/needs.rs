@@ -57,6 +57,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("kill", Package("procps")),
     ("minisign", Package("minisign")),
     ("mmdebstrap", Package("mmdebstrap")),
+    ("shellcheck", Package("shellcheck")),
     ("strace", Package("strace")),
     ("tar", Package("tar")),
     ("unzip", Package("unzip")),

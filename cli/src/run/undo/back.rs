@@ -35,7 +35,7 @@ const LARGEST_BACKUP: u64 = 16 << 20;
 /// When a run is undone.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Occasion {
-    /// At its end, so that nobody else has changed its files.
+    /// At its end, before other programs can have changed its files.
     AtOnce,
     Later,
     /// After the hook of the boot.

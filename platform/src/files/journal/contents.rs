@@ -119,7 +119,7 @@ impl Contents {
     }
 
     /// The paths that are neither as the run has left them nor as they were before it. Values of
-    /// the kernel are not compared. If the run was killed, nobody knows what it has left: each path
+    /// the kernel are not compared. If the run was killed, what it has left is unknown: each path
     /// counts as changed with `if_unknown`, and none without.
     #[must_use]
     pub fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
