@@ -162,7 +162,7 @@ fn every_flag_in_a_command_exists() {
 fn every_property_in_a_text_exists() {
     let read = |path| fs::read_to_string(root().join(path)).unwrap();
     let schema = read("docs/schemas/manifest.json");
-    let keys = read("docs/reference/configuration.md");
+    let keys = read("docs/reference/configuration.md") + &read("docs/reference/files.md");
     // Keys of meshes, of goss, and of the tools that people come from.
     let others = "shared hub listening skip lookup_options state become";
     for (path, text) in documents() {

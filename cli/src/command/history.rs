@@ -72,10 +72,13 @@ fn to_text(record: &Record, has_details: bool) -> String {
         text += &format!("     undone{extent}: {reason}\n");
     }
     if !has_details {
+        if !record.displaced().is_empty() {
+            text += &format!("     later edits were replaced: see `ccm history {number}`\n");
+        }
         return text;
     }
-    for failure in &failures {
-        text += &format!("     {failure}\n");
+    for line in failures.iter().chain(&record.displaced()) {
+        text += &format!("     {line}\n");
     }
     for change in &record.changes.all {
         text += &change.resource;
@@ -100,6 +103,7 @@ fn to_value(record: &Record, has_details: bool) -> Value {
     }
     map.insert("reason", record.reason());
     map.insert("failures", texts(&record.failures()));
+    map.insert("displaced", texts(&record.displaced()));
     if has_details {
         let mut resources = Vec::new();
         for change in &record.changes.all {

@@ -29,6 +29,9 @@ pub(crate) struct Undo {
     /// also replace files that have changed since the run; they are kept in the backups
     #[argh(switch)]
     force: bool,
+    /// repeat the latest undo that could not restore all files
+    #[argh(switch)]
+    again: bool,
     /// how long to wait for another run to end (default: 60s)
     #[argh(option, arg_name = "DURATION")]
     lock_timeout: Option<String>,
@@ -73,11 +76,7 @@ impl Undo {
             ..Options::default()
         };
         let _lock = lock::take(&options, host, console)?;
-        let mut runs = Run::all()?.into_iter().rev();
-        let Some(run) = runs.find(|run| run.state != State::Undone) else {
-            let hint = "only runs with --undoable keep a journal";
-            return Err(Error::invalid("there is no run to undo").with_hint(hint));
-        };
+        let run = find(self.again)?;
         let number = run.number;
         if run.state == State::Running && run.is_claimed() {
             return Err(Error::invalid(format!("run {number} has not ended")));
@@ -90,6 +89,9 @@ impl Undo {
         if self.noop {
             return Ok(exit::SUCCESS);
         }
+        if self.again {
+            reject(run, &record.reason())?;
+        }
         // The watcher may have decided the same, or the trial may have been confirmed.
         while let Some(run) = Run::find(number).filter(|run| run.state != State::Undone)
             && !reject(run, back::REQUESTED)?
@@ -101,6 +103,25 @@ impl Undo {
             INCOMPLETE
         })
     }
+}
+
+/// The run to undo.
+fn find(again: bool) -> Result<Run> {
+    let runs = Run::all()?;
+    let is_next = |run: &&Run| match run.state {
+        State::Undone => again && Record::read(**run).is_ok_and(|it| it.has_files()),
+        _ => !again,
+    };
+    if again && runs.last().is_some_and(|run| run.state.is_open()) {
+        return Err(Error::invalid("the latest run is still open: end it first"));
+    }
+    runs.iter().rev().find(is_next).copied().ok_or_else(|| {
+        Error::invalid(match (again, runs.is_empty()) {
+            (true, _) => "no undo has left files to restore",
+            (false, true) => "no run has a journal: only runs with --undoable keep one",
+            (false, false) => "all runs that have a journal are undone",
+        })
+    })
 }
 
 fn refuse_if_changed(record: &Record) -> Result<()> {
@@ -131,7 +152,7 @@ fn show(record: &Record, noop: bool, diff: bool, host: &Linux, console: &Console
             (Some(reason), _) => format!("stays: {reason}"),
             (None, Some(action)) => action.into(),
             (None, None) if change.paths.is_empty() => continue,
-            (None, None) => "restore its files".into(),
+            (None, None) => "take back its files".into(),
         };
         problem::print(console, &format!("  {}  {action}\n", change.resource));
         let saved = change.paths.iter().filter(|_| diff);

@@ -5,14 +5,15 @@
 
 use std::time::Duration;
 
-use ccm_core::engine::undo::{self, Hook};
+use ccm_core::engine::undo::Hook;
 use ccm_core::host::{Clock, Files};
 use ccm_core::{Error, Result};
 use ccm_platform::journal::{Run, State, remove_leftovers};
 use ccm_platform::watcher::{Verdict, Watcher};
 use ccm_platform::{Linux, lock};
 
-use super::record::Record;
+use super::displaced::Displaced;
+use super::record::{self, Record};
 use super::{reject, remove_hook};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
@@ -29,8 +30,6 @@ const STEP_LIMIT: Duration = Duration::from_secs(120);
 const BOOT_DELAY: Duration = Duration::from_secs(20);
 /// How long the watcher waits for the run lock. Runs that find its trial end at once.
 const LOCK_PATIENCE: Duration = Duration::from_secs(5);
-/// The largest file that goes into the backups.
-const LARGEST_BACKUP: u64 = 16 << 20;
 
 /// When a run is undone.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -81,22 +80,15 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
 /// Takes all steps, and returns what is not as before.
 fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<Vec<String>> {
     let has_rebooted = occasion == Occasion::AfterBoot || record.has_rebooted();
-    let (mut files, mut host) = prepare(record, occasion, console);
-    let mut has_lost = false;
-    let mut restore = |at| match record.contents.restore(at, has_rebooted, &mut files) {
-        Ok(warning) => {
-            warning.inspect(|text| console.diagnose(Level::Warn, text, &[]));
-            Ok(())
-        }
-        Err(error) => {
-            let content = record.contents.content(at, LARGEST_BACKUP);
-            let copy = content.and_then(|it| undo::back_up_content(&it, &mut files).ok());
-            has_lost |= copy.is_none();
-            Err(match copy {
-                Some(copy) => error.with_hint(&format!("its old content is in {copy}")),
-                None => error,
-            })
-        }
+    let (mut files, mut host, displaced) = prepare(record, occasion, console);
+    let mut has_failed = false;
+    let mut restore = |at| {
+        let restored = displaced.check(record, at);
+        let restored =
+            restored.and_then(|()| record.contents.restore(at, has_rebooted, &mut files));
+        has_failed |= restored.is_err();
+        restored?.inspect(|text| console.diagnose(Level::Warn, text, &[]));
+        Ok(())
     };
     let errors = record.changes.undo(&mut restore, &mut host);
     let changes = record.changes.all.iter();
@@ -114,13 +106,18 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
         failures
             .push("a part of the journal is damaged, and what it had saved stays changed".into());
     }
+    if has_failed {
+        failures.push("the journal keeps the old files: `ccm undo --again` tries once more".into());
+    }
     // This comes before the new state, or a power cut could leave old secrets in the journal.
-    let run = record.run;
-    let mut outline = record.outline(&failures);
-    // The journal may have the only copy of a file.
-    let written = match outline.pop_if(|_| has_lost) {
-        Some(failures) => run.note(&failures),
-        None => run.replace(&outline),
+    let (run, result) = (
+        record.run,
+        record::result(&displaced.notes, Some(&failures)),
+    );
+    let written = if has_failed {
+        run.note(&result)
+    } else {
+        run.replace(&record.outline(result))
     };
     if let Err(error) = written {
         problem::warn(console, &error);
@@ -129,7 +126,7 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
 }
 
 /// Keeps the files that others have changed since the run. Returns two handles to the machine.
-fn prepare(record: &Record, occasion: Occasion, console: &Console) -> (Linux, Linux) {
+fn prepare(record: &Record, occasion: Occasion, console: &Console) -> (Linux, Linux, Displaced) {
     let mut files = Linux::new();
     if let Err(error) = files.recover() {
         problem::warn(console, &error);
@@ -143,19 +140,16 @@ fn prepare(record: &Record, occasion: Occasion, console: &Console) -> (Linux, Li
     }
     // A killed run has not said what it has left. The watcher of a trial follows at once.
     let may_be_old = occasion == Occasion::Later && record.trial().is_none();
-    for path in record.contents.changed_since(may_be_old) {
-        let text = match undo::back_up(path, &mut files) {
-            Ok(None) => continue,
-            Ok(Some(copy)) => {
-                format!("{path} may have changed since the run: it is kept as {copy}")
-            }
-            Err(error) => {
-                format!("{path} may have changed since the run, and is not kept: {error}")
-            }
-        };
-        console.diagnose(Level::Warn, &text, &[]);
+    let changed = record.contents.changed_since(may_be_old);
+    let displaced = Displaced::keep(record, &changed, &mut files);
+    for note in &displaced.notes {
+        console.diagnose(Level::Warn, note, &[]);
     }
-    (files, Linux::new().with_command_limit(STEP_LIMIT))
+    (
+        files,
+        Linux::new().with_command_limit(STEP_LIMIT),
+        displaced,
+    )
 }
 
 /// The work of `ccm undo --boot`: restores the files of a trial that a reboot has ended, and leaves
@@ -175,8 +169,14 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
     if Run::find(number) != Some(record.run) || !reject(record.run, LOST)? {
         return Ok(());
     }
-    let (mut files, mut host) = prepare(&record, Occasion::AfterBoot, console);
-    let mut restore = |at| record.contents.restore(at, true, &mut files).map(drop);
+    let (mut files, mut host, displaced) = prepare(&record, Occasion::AfterBoot, console);
+    if let Some(run) = Run::find(number).filter(|_| !displaced.notes.is_empty()) {
+        let _only_for_the_history = run.note(&record::result(&displaced.notes, None));
+    }
+    let mut restore = |at| {
+        displaced.check(&record, at)?;
+        record.contents.restore(at, true, &mut files).map(drop)
+    };
     record.changes.undo_files(&mut restore, &mut host);
     drop(claim);
     let arguments = ["undo", "--boot", "--watch", &number.to_string()];

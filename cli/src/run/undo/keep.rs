@@ -129,13 +129,18 @@ impl Setup<'_> {
                 self.take_turns(plan, &run, loader, &mut session, &mut Silent);
             });
         let mut list = session.irreversible().to_vec();
+        let advice = if list.is_empty() {
+            "--allow-irreversible accepts that."
+        } else {
+            "Give commands an `undo`, apply these first, or use --allow-irreversible."
+        };
         list.extend(no_hook.filter(|_| session.summary().changed > 0).cloned());
         if list.is_empty() {
             return Ok(());
         }
         Err(Error::invalid(format!(
             "nothing was changed, because not everything could be undone:\n  {}\n\
-             Give commands an `undo`, apply these first, or use --allow-irreversible.",
+             {advice}",
             list.join("\n  ")
         )))
     }

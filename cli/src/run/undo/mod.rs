@@ -7,13 +7,14 @@
 //! any trial stands. While [`open_trial`] finds one, runs that change something are refused.
 //!
 //! `keep` has the part of a run, `back` takes a run back, `record` reads what a journal says about
-//! its run, and `config` reads `undo.yaml`.
+//! its run, `displaced` keeps the edits of others, and `config` reads `undo.yaml`.
 //!
 //! [`Setup`]: super::Setup
 //! [`Setup::trial`]: super::Setup::trial
 
 pub(crate) mod back;
 mod config;
+mod displaced;
 mod keep;
 pub(crate) mod record;
 

@@ -40,6 +40,16 @@ pub(super) fn reason(reason: &str) -> Value {
     entry.into()
 }
 
+/// The entry with the files of others that an undo has replaced; at its end also with its failures.
+pub(super) fn result(displaced: &[String], failures: Option<&[String]>) -> Value {
+    let mut entry = Map::new();
+    entry.insert("displaced", texts(displaced));
+    if let Some(failures) = failures {
+        entry.insert("failures", texts(failures));
+    }
+    entry.into()
+}
+
 fn boot_id() -> String {
     let id = Linux::new().read("/proc/sys/kernel/random/boot_id", 64);
     String::from_utf8_lossy(&id.unwrap_or_default())
@@ -94,9 +104,21 @@ impl Record {
         entry.map(|it| it.texts("failures")).unwrap_or_default()
     }
 
-    /// Whether an undo has taken all of its steps.
+    /// What became of files that others had changed since the run.
+    pub(crate) fn displaced(&self) -> Vec<String> {
+        let entries = self.contents.entries().iter().map(Stored::new);
+        entries.flat_map(|it| it.texts("displaced")).collect()
+    }
+
+    /// Whether an undo has taken all of its steps, and no new one was decided since.
     pub(super) fn is_taken_back(&self) -> bool {
-        self.latest("failures").is_some()
+        let last = self.contents.entries().last();
+        last.is_some_and(|it| Stored::new(it).get("failures").is_some())
+    }
+
+    /// Whether the journal still has the old files.
+    pub(crate) fn has_files(&self) -> bool {
+        self.latest("kind").is_some()
     }
 
     /// Whether the run has changed nothing after all.
@@ -109,7 +131,7 @@ impl Record {
     }
 
     /// The entries that stay after an undo: no content, no command and no account.
-    pub(super) fn outline(&self, failures: &[String]) -> Vec<Value> {
+    pub(super) fn outline(&self, result: Value) -> Vec<Value> {
         let mut entries = Vec::from_iter(self.contents.entries().first().cloned());
         let mut add = |key: &str, value: Value| {
             let mut entry = Map::new();
@@ -123,7 +145,8 @@ impl Record {
             }
         }
         add("reason", self.reason().into());
-        add("failures", texts(failures));
+        add("displaced", texts(&self.displaced()));
+        entries.push(result);
         entries
     }
 }

@@ -19,14 +19,6 @@ pub fn back_up(path: &str, host: &mut dyn Host) -> Result<Option<String>> {
     backup::keep(path, host)
 }
 
-/// Puts content that an undo could not restore into the backups, and returns the path of the copy.
-///
-/// # Errors
-/// When the copy cannot be written.
-pub fn back_up_content(content: &[u8], host: &mut dyn Host) -> Result<String> {
-    backup::keep_content(content, host)
-}
-
 /// How an undo changes the path of an entry, as `--diff` shows it. `content` gives the saved content
 /// unless it is larger than a limit.
 #[must_use]

@@ -27,7 +27,7 @@ use crate::value::{NameMap, Value};
 
 pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
-pub use files::{back_up, back_up_content, difference, size};
+pub use files::{back_up, difference, size};
 
 /// What a run with a journal does about failures and about changes that cannot be undone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,7 +66,7 @@ impl Change {
             Step::Revert(_) => Some("run its undo command"),
             Step::Refresh(_) => Some("run it again"),
             Step::Service(_) | Step::Mount(_) | Step::Module(..) => Some("restore its state"),
-            Step::Accounts(_) => None,
+            Step::Accounts(_) => Some("take back its entries"),
         })
     }
 }
@@ -128,13 +128,15 @@ impl Changes {
     /// running system. Errors are left to [`Changes::undo`], which must follow.
     pub fn undo_files(&self, restore: &mut Restore<'_>, host: &mut dyn Host) {
         for change in self.all.iter().rev() {
+            let _repeated_later = change.restore_accounts(host);
             for step in change.steps.iter().rev() {
                 let _repeated_later = match step {
                     Step::Service(before) => before.set_links(false, host),
-                    Step::Accounts(lines) => lines.restore(host),
-                    Step::Revert(_) | Step::Refresh(_) | Step::Mount(_) | Step::Module(..) => {
-                        Ok(())
-                    }
+                    Step::Revert(_)
+                    | Step::Refresh(_)
+                    | Step::Mount(_)
+                    | Step::Module(..)
+                    | Step::Accounts(_) => Ok(()),
                 };
             }
             change.restore(restore, &mut Vec::new());
@@ -149,14 +151,15 @@ impl Changes {
         let mut errors = Vec::new();
         let mut services = Services::default();
         for change in self.all.iter().rev() {
+            let restored = change.restore_accounts(host);
+            errors.extend(restored.err().map(|error| change.blame(error)));
             for step in change.steps.iter().rev() {
                 let taken = match step {
                     Step::Revert(command) => command.run(host),
                     Step::Service(before) => services.change(before, false, host),
                     Step::Mount(before) => before.restore(host),
                     Step::Module(name, false) => set_module(name, false, host),
-                    Step::Accounts(lines) => lines.restore(host),
-                    Step::Refresh(_) | Step::Module(_, true) => Ok(()),
+                    Step::Refresh(_) | Step::Module(_, true) | Step::Accounts(_) => Ok(()),
                 };
                 errors.extend(taken.err().map(|error| change.blame(error)));
             }
@@ -261,6 +264,16 @@ impl Change {
             self.steps.retain(|step| matches!(step, Step::Accounts(_)));
             (self.irreversible, self.is_cancelled) = (None, true);
         }
+    }
+
+    /// The first error stops it, since the account files belong together.
+    fn restore_accounts(&self, host: &mut dyn Host) -> Result<()> {
+        for step in self.steps.iter().rev() {
+            if let Step::Accounts(lines) = step {
+                lines.restore(host)?;
+            }
+        }
+        Ok(())
     }
 
     fn restore(&self, restore: &mut Restore<'_>, errors: &mut Vec<Error>) {

@@ -43,6 +43,11 @@ impl Saved<'_> {
         };
         version::fingerprint(self.path, detail)
     }
+
+    /// The same with the content. An old mode could show what was added under the new one.
+    fn now_with_content(self) -> Fingerprint {
+        version::fingerprint(self.path, Detail::All)
+    }
 }
 
 impl Contents {
@@ -99,7 +104,11 @@ impl Contents {
     pub(super) fn fingerprints(&self) -> Record {
         let mut all = Vec::new();
         for at in 0..self.entries().len() {
-            all.extend(self.saved(at).map(Saved::now).unwrap_or_default());
+            all.extend(
+                self.saved(at)
+                    .map(Saved::now_with_content)
+                    .unwrap_or_default(),
+            );
         }
         let mut entry = Map::new();
         entry.insert("left", true);
@@ -124,9 +133,8 @@ impl Contents {
     #[must_use]
     pub fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
         let differs = |(at, saved): (usize, Saved<'_>)| {
-            let now = saved.now();
-            let is_other = now != saved.place.fingerprint;
-            is_other && self.left(at).map_or(if_unknown, |left| left != now)
+            let is_left = |left| left == saved.now_with_content();
+            !self.left(at).map_or(!if_unknown, is_left) && saved.now() != saved.place.fingerprint
         };
         let all = (0..self.entries().len()).filter_map(|at| Some((at, self.saved(at)?)));
         let all = all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger"));

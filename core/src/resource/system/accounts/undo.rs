@@ -2,15 +2,16 @@
 //!
 //! An old `/etc/passwd` as a whole would lack the account that a package has added since.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{File, Table, Tables};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::undo::{self, Stored};
-use crate::text::passwd::MEMBERS;
+use crate::text::passwd::{Entry, ID, MEMBERS, NAME};
 use crate::value::{Map, NameMap, Text, Value};
 
 /// The lines of an account file that one write has changed. Each character stands for one byte,
@@ -22,11 +23,13 @@ pub(crate) struct Lines {
     /// The number that each of the removed lines had.
     places: Vec<Value>,
     added: Vec<String>,
+    /// The names that had the number of a removed entry too, as `root` has that of `toor`.
+    sharing: Vec<String>,
 }
 
 impl Lines {
     pub(super) fn between(file: File, old: &Table, new: &Table) -> Self {
-        let (old, new) = (old.lines(), new.lines());
+        let (table, old, new) = (old, old.lines(), new.lines());
         let only_in = |one: &[Vec<u8>], other: &[Vec<u8>]| {
             let other = other.iter().map(|line| (Text::from(to_text(line)), ()));
             let other: NameMap<()> = other.collect();
@@ -34,9 +37,14 @@ impl Lines {
             let lines = lines.filter(|(_, line)| other.get(line).is_none());
             lines.map(|(at, line)| (Value::from(at), line)).unzip()
         };
-        let ((places, removed), (_, added)): ((Vec<_>, _), (Vec<_>, _)) =
+        let ((places, removed), (_, added)): ((Vec<_>, Vec<String>), (Vec<_>, _)) =
             (only_in(old, new), only_in(new, old));
+        let has_numbers = matches!(file, File::Passwd | File::Group);
+        let numbers = removed.iter().filter(|_| has_numbers);
+        let lines = numbers.flat_map(|line| table.find(ID, field(line, ID)));
+        let sharing = lines.filter_map(|at| Some(table.entry(at)?.text(NAME).into()));
         Self {
+            sharing: sharing.collect(),
             file,
             removed,
             places,
@@ -52,6 +60,7 @@ impl Lines {
         let mut map = Map::new();
         map.insert("file", self.path());
         map.insert("removed", undo::texts(&self.removed));
+        map.insert("sharing", undo::texts(&self.sharing));
         map.insert("places", self.places.clone());
         map.insert("added", undo::texts(&self.added));
         map
@@ -64,10 +73,14 @@ impl Lines {
             removed: step.texts("removed"),
             places: step.list("places").to_vec(),
             added: step.texts("added"),
+            sharing: step.texts("sharing"),
         })
     }
 
     /// Changes the file under the lock of the accounts.
+    ///
+    /// # Errors
+    /// When other accounts have come to depend on the change. The other files must then stay too.
     pub(crate) fn restore(&self, host: &mut dyn Host) -> Result<()> {
         let _lock = host.lock_accounts()?;
         let found = Tables::read(&Known::default(), host)?;
@@ -75,7 +88,51 @@ impl Lines {
         if let Some(table) = wanted.table_mut(self.file) {
             self.take_back(table.lines_mut());
         }
-        wanted.write(&[self.file], &found, host)
+        if matches!(self.file, File::Passwd | File::Group) {
+            self.check_numbers(&wanted)?;
+        }
+        for name in self.added.iter().map(|line| field(line, NAME)) {
+            // A later user of this name would inherit the groups that this one has joined since.
+            if self.file == File::Passwd && wanted.entry(File::Passwd, name).is_none() {
+                wanted.leave_all(name, &[]);
+                wanted.dismiss(name);
+            }
+        }
+        wanted.write(&File::ALL, &found, host)
+    }
+
+    /// Refuses to give a number to two names, or to remove the primary group of a user.
+    fn check_numbers(&self, wanted: &Tables) -> Result<()> {
+        for old in &self.removed {
+            let (name, number) = (field(old, NAME), field(old, ID));
+            let is_new_owner = |entry: &Entry<'_>| {
+                let other = entry.text(NAME);
+                entry.text(ID) == number
+                    && other != name
+                    && !self.sharing.iter().any(|it| it == other)
+            };
+            let has_kept_it = self.added.iter().any(|new| field(new, ID) == number);
+            if let Some(other) = wanted
+                .entries(self.file)
+                .find(is_new_owner)
+                .filter(|_| !has_kept_it)
+            {
+                let other = other.text(NAME);
+                let text =
+                    format!("{name} is not restored: its number {number} now belongs to {other}");
+                return Err(Error::invalid(text));
+            }
+        }
+        for new in self.added.iter().filter(|_| self.file == File::Group) {
+            let name = field(new, NAME);
+            if wanted.entry(File::Group, name).is_none()
+                && let Some(user) = wanted.user_of_group(field(new, ID))
+            {
+                let text = format!("the group {name} stays: it is the primary group of {user}");
+                return Err(Error::invalid(text));
+            }
+        }
+        Ok(())
     }
 
     fn take_back(&self, lines: &mut Vec<Vec<u8>>) {
@@ -132,6 +189,10 @@ fn merge_members(old: &str, new: &str, now: &str) -> String {
     let removed = old.split(',').filter(|it| !has(new, it) && !has(now, it));
     let members: Vec<&str> = kept.chain(removed).filter(|it| !it.is_empty()).collect();
     members.join(",")
+}
+
+fn field(line: &str, number: usize) -> &str {
+    line.split(':').nth(number).unwrap_or("")
 }
 
 fn to_text(line: &[u8]) -> String {

@@ -20,17 +20,13 @@ pub(crate) fn keep(file: &str, host: &mut dyn Host) -> Result<Option<String>> {
     {
         return Ok(None);
     }
-    keep_content(&host.read_unfollowed(file, MAX_BYTES)?, host).map(Some)
-}
-
-/// Stores content, and returns the path of the copy.
-pub(crate) fn keep_content(content: &[u8], host: &mut dyn Host) -> Result<String> {
     let state = host.volatile_directory();
     let state = state.ok_or_else(|| Error::invalid("neither HOME nor XDG_STATE_HOME is set"))?;
-    let copy = path::join(&[&state, "backups", &hex(&Sha256::digest(content))]);
-    host.write_state(&copy, content)?;
+    let content = host.read_unfollowed(file, MAX_BYTES)?;
+    let copy = path::join(&[&state, "backups", &hex(&Sha256::digest(&content))]);
+    host.write_state(&copy, &content)?;
     remove_oldest(&copy, host)?;
-    Ok(copy)
+    Ok(Some(copy))
 }
 
 /// Removes copies until the rest is within the limits.

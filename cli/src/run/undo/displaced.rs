@@ -1,0 +1,80 @@
+//! Files that others have changed since a run, and that its undo is about to replace.
+//!
+//! They go into the backups. One that does not fit there stays where it is.
+
+use ccm_core::engine::undo;
+use ccm_core::host::{FileKind, Files};
+use ccm_core::value::NameMap;
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+
+use super::record::Record;
+
+/// The backups drop their oldest copies above 16 MiB or 1,000 files. One undo must not push out its
+/// own, so large files may take this much, and small ones the rest.
+const MAX_BYTES: u64 = 12 << 20;
+const MAX_FILES: usize = 250;
+/// A file up to this size may be the configuration that has cut the machine off.
+const SMALL: u64 = 16 << 10;
+
+/// What became of the changed files.
+#[derive(Default)]
+pub(super) struct Displaced {
+    /// A sentence for each file that is replaced.
+    pub(super) notes: Vec<String>,
+    /// The paths that stay, each with the reason.
+    staying: NameMap<String>,
+}
+
+impl Displaced {
+    /// Copies the files into the backups.
+    pub(super) fn keep(record: &Record, paths: &[&str], files: &mut Linux) -> Self {
+        let (mut displaced, mut bytes) = (Self::default(), 0_u64);
+        for &path in paths {
+            let found = files.stat(path).ok().flatten();
+            let Some(size) = found
+                .filter(|it| it.kind == FileKind::Regular)
+                .map(|it| it.size)
+            else {
+                continue;
+            };
+            let large = if size > SMALL { size } else { 0 };
+            let copy =
+                if bytes.saturating_add(large) > MAX_BYTES || displaced.notes.len() >= MAX_FILES {
+                    Err(Error::limit("the backups have no room for it"))
+                } else {
+                    undo::back_up(path, files)
+                };
+            let start = format!("{path} may have changed since the run");
+            match copy {
+                Ok(copy) => {
+                    bytes += large;
+                    let copy = copy.unwrap_or_default();
+                    displaced
+                        .notes
+                        .push(format!("{start}: it is kept as {copy}"));
+                }
+                // The way back into the machine matters more.
+                Err(error) if size <= SMALL && record.trial().is_some() => {
+                    displaced
+                        .notes
+                        .push(format!("{start}, and is not kept: {error}"));
+                }
+                Err(error) => drop(
+                    displaced
+                        .staying
+                        .insert(path.into(), format!("{start}, and stays: {error}")),
+                ),
+            }
+        }
+        displaced
+    }
+
+    /// Refuses to restore the path of an entry if the file there has no copy.
+    pub(super) fn check(&self, record: &Record, at: usize) -> Result<()> {
+        let entry = record.contents.entries().get(at);
+        let path = entry.and_then(|it| undo::Stored::new(it).text("path"));
+        let reason = path.and_then(|path| self.staying.get(path));
+        reason.map_or(Ok(()), |text| Err(Error::invalid(text)))
+    }
+}
