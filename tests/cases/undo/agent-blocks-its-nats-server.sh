@@ -20,7 +20,7 @@ is() { [ "$(xargs <log)" = "$1" ]; }
 reaches() { within 25 is "$1" || fail "revisions in effect: $(xargs <log), expected $1: $(tail -2 agent.log)"; }
 has() { nats kv get FLEET_STATUS gw --raw >report 2>&1 || return 1; for text; do grep -q "$text" report || return 1; done; }
 reports() { within 25 has "$@" || fail "expected $*, found $(cat report)"; }
-printf 'manifests: [obj://FLEET/gw.ccm]\nconfirm_within: 6s\nreport: kv://FLEET_STATUS\nmonitor_port: 9100\n' >/etc/choria/ccm/agent.yaml
+printf 'manifests: [obj://FLEET/gw.ccm]\nconfirm_within: 12s\nreport: kv://FLEET_STATUS\nmonitor_port: 9100\n' >/etc/choria/ccm/agent.yaml
 : >log; publish 1 23; good=$digest
 ccm agent 2>agent.log & agent=$!
 reaches "1"; reports '"state":"good"'

@@ -58,8 +58,14 @@ fn boot_id() -> String {
 }
 
 impl Record {
-    pub(crate) fn read(run: Run) -> Result<Self> {
-        let contents = run.read()?;
+    /// Reads the journal of a run, also if its state has changed since it was found.
+    pub(crate) fn read(mut run: Run) -> Result<Self> {
+        let contents = loop {
+            match run.read() {
+                Ok(contents) => break contents,
+                Err(error) => run = Run::find(run.number).filter(|it| *it != run).ok_or(error)?,
+            }
+        };
         Ok(Self {
             run,
             changes: Changes::read(contents.entries()),
