@@ -39,4 +39,4 @@ written=$(find /var/lib/ccm -cnewer mark); [ -z "$written" ] || fail "written: $
 bundle 1 23; ! ccm apply gw.ccm 2>out.txt && grep -q 'older than version 2' out.txt || fail "the undo has lowered the version"
 
 publish 3 24; reaches "1 2 1 1 3"; reports '"state":"good"' "\"applied\":\"$digest"
-sleep 7; is "1 2 1 1 3" || fail "the good revision is undone"
+ccm history | tail -1 | grep -q kept || fail "the good revision is not kept: $(ccm history)"
