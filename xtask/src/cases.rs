@@ -89,7 +89,7 @@ fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
     }
     let mut runner = Command::new(shell::root().join("tests/cases/run"));
     runner.env("PATH", std::env::join_paths(path)?);
-    runner.args(["-j", "2"]);
+    runner.args(["-j", "3"]);
     for package in needs::missing_packages(&text) {
         runner.args(["-i", package]);
     }

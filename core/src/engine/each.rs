@@ -61,7 +61,9 @@ pub(super) fn read(item: &Item, reading: &Reading<'_>, all: &mut Vec<Planned>) -
     warnings.add(reading.take_warnings());
     for (key, value) in entries {
         let entry = Arc::new(Entry::new(reading.env.world(), key, value));
-        let of_entry = reading.of_entry(&entry);
+        let mut of_entry = reading.of_entry(&entry);
+        // A check compares the names in templates with each entry.
+        of_entry.is_repeated = all.len() > first && !reading.env.is_for_target();
         let resource = read(&of_entry);
         warnings.add(of_entry.take_warnings());
         let failed = |error| with_filter(error, &block).doing(context_of(&entry));

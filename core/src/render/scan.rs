@@ -39,7 +39,8 @@ pub fn expressions(text: &str) -> Result<Vec<Found>> {
         return Ok(found);
     };
     let mut searched = 0_usize;
-    let mut at = 0;
+    // The search for one character is faster than that for an opener.
+    let mut at = text.find('{').map_or(text.len(), |at| at.saturating_sub(1));
     while let Some(start) = opener(bytes, at) {
         if start > last_brace {
             break;
@@ -73,8 +74,15 @@ pub fn expressions(text: &str) -> Result<Vec<Found>> {
 /// As [`expressions`].
 pub fn has_expression(text: &str) -> Result<bool> {
     // Most texts have no brace, and looking for one character is faster.
-    let has_start = text.contains('{') && (text.contains("{{") || text.contains("${"));
-    Ok(has_start && !expressions(text)?.is_empty())
+    let bytes = text.as_bytes();
+    let first = text
+        .find('{')
+        .and_then(|at| opener(bytes, at.saturating_sub(1)));
+    let Some(start) = first else {
+        return Ok(false);
+    };
+    let is_closed = closer(bytes, start + 2, bytes.get(start) == Some(&b'{')).is_some();
+    Ok(is_closed || !expressions(text)?.is_empty())
 }
 
 /// A template whose result is the given text. Text that looks like an expression is quoted, so that

@@ -30,6 +30,9 @@ pub(crate) fn is_changed_number(node: &Node) -> bool {
 /// Finds a character that looks like a space where YAML needs a real one: in the indentation, or
 /// after the first colon. Returns its offset in the line, and a message.
 pub(crate) fn odd_space(line: &str) -> Option<(usize, String)> {
+    if line.is_ascii() {
+        return None;
+    }
     let indentation = line.len() - line.trim_start_matches([' ', '-']).len();
     let after_colon = line.find(':').map(|colon| colon + 1);
     // After `key: `, it is a value that cannot be seen.

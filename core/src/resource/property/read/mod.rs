@@ -44,6 +44,8 @@ pub struct Reading<'a> {
     warnings: RefCell<Vec<Error>>,
     /// The entry of `each` for which a resource is read.
     pub(super) entry: Option<&'a Arc<render::Entry>>,
+    /// Whether the same nodes were read for an earlier entry, and have given their warnings.
+    pub(crate) is_repeated: bool,
 }
 
 impl<'a> Reading<'a> {
@@ -56,6 +58,7 @@ impl<'a> Reading<'a> {
             strict,
             warnings: RefCell::default(),
             entry: None,
+            is_repeated: false,
         }
     }
 
@@ -400,7 +403,9 @@ impl<'a> Block<'a> {
     }
 
     fn warn_of_mistake(&self, node: &Node) {
-        if let Some(mistake) = probable_mistake(node) {
+        if (!self.reading.is_repeated || node.is_result())
+            && let Some(mistake) = probable_mistake(node)
+        {
             let site = self.reading.site(node.span);
             self.reading.warn(Error::invalid(mistake).at(site));
         }
@@ -438,7 +443,9 @@ impl<'a> Block<'a> {
         match has_expression(&text) {
             Ok(false) => Ok(Field::Ready(text)),
             Ok(true) | Err(_) => {
-                self.warn_of_templates(key, node);
+                if !self.reading.is_repeated {
+                    self.warn_of_templates(key, node);
+                }
                 Ok(Field::Deferred(Template {
                     text,
                     site: Some(self.reading.site(node.span)),
