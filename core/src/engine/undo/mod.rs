@@ -62,11 +62,11 @@ impl Change {
     /// What an undo does besides restoring files, in a few words.
     #[must_use]
     pub fn action(&self) -> Option<&'static str> {
-        self.steps.iter().find_map(|step| match step {
-            Step::Revert(_) => Some("run its undo command"),
-            Step::Refresh(_) => Some("run it again"),
-            Step::Service(_) | Step::Mount(_) | Step::Module(..) => Some("restore its state"),
-            Step::Accounts(_) => Some("take back its entries"),
+        self.steps.first().map(|step| match step {
+            Step::Revert(_) => "run its undo command",
+            Step::Refresh(_) => "run it again",
+            Step::Service(_) | Step::Mount(_) | Step::Module(..) => "restore its state",
+            Step::Accounts(_) => "take back its entries",
         })
     }
 }

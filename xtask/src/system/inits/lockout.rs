@@ -71,7 +71,7 @@ pub(super) fn test(mut trial: Trial<'_>) -> Result<Trial<'_>> {
     }
     for (manifest, end) in cases {
         trial = trial
-            .is_undone(manifest, end)
+            .expect_undo(manifest, end)
             .with_context(|| format!("{manifest}.yaml, {end:?}"))?;
     }
     let trial = trial.reboot()?;
@@ -114,7 +114,7 @@ impl Trial<'_> {
     }
 
     /// After a trial that nobody confirms, the login works and the machine is as before.
-    fn is_undone(mut self, manifest: &str, end: End) -> Result<Self> {
+    fn expect_undo(mut self, manifest: &str, end: End) -> Result<Self> {
         let before = self.machine.run(FILES)?;
         let seconds = if end == End::Timer { 8 } else { 60 };
         self.ccm(
