@@ -7,6 +7,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use core::cell::{Cell, RefCell};
+use core::panic::RefUnwindSafe;
 
 use super::{Env, World};
 use crate::error::{Error, Result};
@@ -26,6 +27,9 @@ pub(crate) struct Target {
     /// The latest error is about something that only the target knows.
     is_unknown: Cell<bool>,
 }
+
+// `World` has one in an `Rc`, and is `UnwindSafe` for its callers. Each cell is valid by itself.
+impl RefUnwindSafe for Target {}
 
 impl Target {
     pub(crate) fn new(has_sample_facts: bool) -> Self {
