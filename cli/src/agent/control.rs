@@ -104,7 +104,7 @@ pub(crate) fn run_now(
     }
 }
 
-/// The cache of a running agent, which keeps the one that it has started with.
+/// The cache directory that a running agent has used since its start.
 fn cache_dir(state: &Value) -> Option<&str> {
     state.as_map()?.get("cache_dir")?.as_text()
 }

@@ -60,7 +60,7 @@ pub enum State {
     Good,
     /// The last run or fetch has failed.
     Failed,
-    /// The revision that was seen cannot be used. The one before it stays in use.
+    /// The revision that was seen cannot be used. The previous revision stays in use.
     Refused,
     /// The revision that was seen was applied, and then undone.
     Undone,

@@ -34,7 +34,7 @@ pub(super) fn read(item: &Item, reading: &Reading<'_>, all: &mut Vec<Planned>) -
         all.push(read(reading)?);
         return Ok(());
     }
-    // The keys are checked also if there is no entry.
+    // The keys are checked even for an empty list.
     let context = |error: Error| error.doing(format!("in a resource of type {kind}"));
     let block = Block::open(body, defaults, kind, reading).map_err(context)?;
     let Some(entries) = block.entries_of_each().map_err(context)? else {

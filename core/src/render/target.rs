@@ -1,7 +1,7 @@
 //! Evaluation for another machine, as `ccm check` does it.
 //!
 //! Only the files beside the manifest are read. A template that needs anything else fails, and
-//! [`Target::take_unknown`] then tells that this is not a mistake.
+//! [`Target::take_unknown`] then reports that the error is not a mistake.
 
 use alloc::format;
 use alloc::rc::Rc;

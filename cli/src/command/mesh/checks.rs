@@ -25,7 +25,7 @@ struct Mistake<'a> {
 }
 
 /// The manifest of a machine without resources. An empty one would be refused, and the agent would
-/// go on applying the one before it.
+/// keep applying its previous manifest.
 const NOTHING: &str = "\
 # Composed by ccm mesh for a machine that runs no modules.
 ccm:
@@ -41,7 +41,7 @@ pub(super) fn manifest(composition: &Composition<'_>) -> Result<String> {
     composition.yaml()
 }
 
-/// Shows all mistakes, and returns whether there is none. Relative paths start from `directory`.
+/// Shows all mistakes, and returns true if it finds none. Relative paths start from `directory`.
 pub(super) fn passes(
     mesh: &Mesh,
     nodes: &[&str],

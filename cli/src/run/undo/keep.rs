@@ -227,7 +227,7 @@ fn prune(max_runs: usize) -> Result<()> {
 /// What a trial needs before its first change.
 struct Trial {
     time: Duration,
-    /// The hook for the next boot, or why there is none.
+    /// The hook for the next boot, or the reason why the machine cannot have one.
     hook: std::result::Result<Hook, String>,
     is_risky: bool,
     /// A handle to the machine that saves nothing.
