@@ -5,6 +5,8 @@ use crate::host::memory::{Memory, Reply};
 use crate::value::json;
 
 fn machine() -> Memory {
+    // The kernel prints an address as a number in the byte order of the machine.
+    let loopback = u32::from_ne_bytes([127, 0, 0, 1]);
     Memory::new()
         .with_file("/etc/motd", "hello\nworld 42\n")
         .with_link("/etc/link", "motd")
@@ -18,7 +20,7 @@ fn machine() -> Memory {
         )
         .with_file(
             "/proc/net/tcp",
-            "  sl  local_address rem_address   st\n   0: 0100007F:0016 00000000:0000 0A 0\n",
+            &format!("  sl  local_address rem_address   st\n   0: {loopback:08X}:0016 00000000:0000 0A 0\n"),
         )
         .with_file("/proc/net/tcp6", "")
         .with_file("/proc/7/comm", "sshd\n")

@@ -269,7 +269,7 @@ pub(super) fn dig(given: &Arguments<'_>) -> Result<Value> {
 
 /// `chunk SIZE LIST`: lists of at most this size.
 pub(super) fn chunk(given: &Arguments<'_>) -> Result<Value> {
-    let size = usize::try_from(given.number(0)).unwrap_or(0).max(1);
+    let size = given.count(0).max(1);
     let chunks = given.list(1)?.chunks(size);
     let chunks = chunks.map(|chunk| given.make_list(chunk.to_vec()));
     given.make_list(chunks.collect::<Result<_>>()?)

@@ -251,6 +251,11 @@ impl<'a> Arguments<'a> {
         data::number(self.at(index))
     }
 
+    /// A number as a count: 0 if it is negative, and the largest count if it has too many bits.
+    fn count(&self, index: usize) -> usize {
+        usize::try_from(self.number(index).max(0)).unwrap_or(usize::MAX)
+    }
+
     fn wrong(&self, wanted: &str, found: &Value) -> Error {
         Error::invalid(format!(
             "{} needs {wanted}, not {}",
@@ -408,6 +413,12 @@ mod tests {
         ] {
             assert_eq!(rendered(template), answer, "{template}");
         }
+    }
+
+    #[test]
+    fn a_width_of_more_than_32_bits_is_wider_than_any_text() {
+        let template = r#"{{ wrap 99999999999 "a b" }}|{{ substr 99999999999 -1 "ab" }}|{{ chunk 99999999999 (list 1 2) }}"#;
+        assert_eq!(rendered(template), "a b||[[1 2]]");
     }
 
     #[test]

@@ -41,7 +41,7 @@ pub(super) fn without_space(given: &Arguments<'_>) -> Result<Value> {
 /// Puts spaces before each line.
 pub(super) fn indent(given: &Arguments<'_>, before: &str) -> Result<Value> {
     let text = given.text(1);
-    let width = usize::try_from(given.number(0)).unwrap_or(0);
+    let width = given.count(0);
     let lines = text.matches('\n').count() + 1;
     let size = width.saturating_mul(lines).saturating_add(text.len());
     given.make_text(size, || {
@@ -96,7 +96,7 @@ pub(super) fn split(given: &Arguments<'_>) -> Result<Value> {
 
 pub(super) fn repeat(given: &Arguments<'_>) -> Result<Value> {
     let text = given.text(1);
-    let count = usize::try_from(given.number(0)).unwrap_or(0);
+    let count = given.count(0);
     given.make_text(text.len().saturating_mul(count), || text.repeat(count))
 }
 
@@ -110,7 +110,7 @@ pub(super) fn replace(given: &Arguments<'_>) -> Result<Value> {
 /// The characters from a start to an end; a negative end means the end of the text.
 pub(super) fn substring(given: &Arguments<'_>) -> Result<Value> {
     let text = given.text(2);
-    let start = usize::try_from(given.number(0)).unwrap_or(0);
+    let start = given.count(0);
     let end = usize::try_from(given.number(1)).unwrap_or(usize::MAX);
     let part = text.chars().take(end).skip(start);
     given.make_text(text.len(), || part.collect())

@@ -10,8 +10,7 @@ use crate::value::{Map, Text, Value};
 
 /// `abbrev WIDTH TEXT`: a text that is too long ends with `...`.
 pub(super) fn abbreviate(given: &Arguments<'_>) -> Result<Value> {
-    let (width, text) = (given.number(0), given.text(1));
-    let width = usize::try_from(width).unwrap_or(0);
+    let (width, text) = (given.count(0), given.text(1));
     given.make_text(text.len(), || match width {
         4.. if text.chars().count() > width => {
             text.chars().take(width - 3).chain("...".chars()).collect()
@@ -91,7 +90,7 @@ pub(super) fn plural(given: &Arguments<'_>) -> Result<Value> {
 
 /// `wrap WIDTH TEXT`: lines of at most this width, if their words are not longer.
 pub(super) fn wrap(given: &Arguments<'_>) -> Result<Value> {
-    let width = usize::try_from(given.number(0)).unwrap_or(0).max(1);
+    let width = given.count(0).max(1);
     let text = given.text(1);
     given.make_text(text.len(), || {
         let (mut wrapped, mut column) = (String::new(), 0);
