@@ -41,14 +41,14 @@ const USAGE: &str = "usage: cargo xtask TASK
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script
   compare [--ccm BIN] [--reference BIN]
-                           the same job with ccm, a shell script, and Puppet and Ansible if they are installed
+                           the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
   dist [--target T]… [--edition E]… [--record]
                            static binaries, packages, checksums, notes and sizes in dist/VERSION
   emulate [--target T]… [--only units|vectors|scenarios|network]… [--filter RE]
                            the tests of other processors, with qemu's user emulation
-  fleet [--agents N | --faults [--seconds N] [--seed N]] [--ccm BIN]
+  fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N]] [--ccm BIN]
                            a thousand agents and one server: the time until all of them follow a change; or
-                           agents, the server and the disk fail at random moments
+                           agents, the server and the disk fail at random moments; or the cost of idle agents
   powercut [--ccm BIN] [--quick] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
   vm [--only CASE]…        boots virtual machines that contain nothing but ccm

@@ -203,6 +203,13 @@ fn tools(managed: &Path, ccm: &Path, reference: Option<&Path>) -> Vec<Tool> {
             call: words(&["sh"]),
         },
     ];
+    tools.extend(found("cf-agent").map(|agent| Tool {
+        name: "CFEngine",
+        version: version(&agent),
+        source: promises(managed),
+        // Without `--no-lock`, a promise that was kept in the last minute is skipped.
+        call: words(&[&agent, "--no-lock", "--file"]),
+    }));
     tools.extend(reference.map(|path| Tool {
         name: "choria-io/ccm (Go)",
         version: version(&path.display().to_string()),
@@ -262,6 +269,19 @@ fn manifest(managed: &Path) -> String {
         )
     });
     format!("ccm:\n  resources:\n    - file:\n{files}")
+}
+
+fn promises(managed: &Path) -> String {
+    const START: &str = r#"body perms readable {
+  mode => "0644"; owners => { "root" }; groups => { "root" }; rxdirs => "false";
+}
+bundle agent main {
+  files:
+"#;
+    let files = each(managed, |path, content| {
+        format!("    \"{path}\" create => \"true\", content => \"{content}\", perms => readable;\n")
+    });
+    format!("{START}{files}}}\n")
 }
 
 fn classes(managed: &Path) -> String {

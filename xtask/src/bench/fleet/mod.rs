@@ -1,9 +1,11 @@
 //! `cargo xtask fleet`: many agents and one NATS server on this machine.
 //!
-//! Without `--faults` it measures how long a published change needs until all agents have applied
-//! it, how long `ccm mesh status` takes, and how far a bad revision gets. With `--faults`, see [`faults`].
+//! It measures how long a published change needs until all agents have applied it, how long
+//! `ccm mesh status` takes, and how far a bad revision gets. For the switches, see [`faults`] and
+//! [`idle`].
 
 mod faults;
+mod idle;
 mod operator;
 mod site;
 
@@ -27,6 +29,8 @@ pub struct Flags {
     agents: usize,
     #[argh(switch)]
     faults: bool,
+    #[argh(switch)]
+    idle: bool,
     #[argh(option, default = "600")]
     seconds: u64,
     #[argh(option, default = "1")]
@@ -39,6 +43,9 @@ pub fn run(flags: Flags) -> Outcome {
         return faults::run(&ccm, Duration::from_secs(flags.seconds), flags.seed);
     }
     let ccm = flags.ccm.map_or_else(bench::release, Ok)?;
+    if flags.idle {
+        return idle::run(&ccm, Duration::from_secs(flags.seconds));
+    }
     measure(Site::new(&ccm, 1)?, flags.agents)
 }
 

@@ -119,7 +119,8 @@ impl Site {
         Ok(began)
     }
 
-    fn nats(&self) -> Command {
+    /// The command `nats`, connected to the server.
+    pub fn nats(&self) -> Command {
         let mut command = Command::new(&self.server.client);
         command
             .args(&self.server.login)
@@ -134,6 +135,22 @@ impl Site {
 
     /// Starts the agent with this number, with these lines of configuration.
     pub fn agent(&self, number: usize, more: &str) -> Result<Agent> {
+        let (object, report) = match self.is_mesh {
+            true => (format!("m{number}"), "report: kv://FLEET_STATUS\n"),
+            false => ("site.tgz".to_owned(), ""),
+        };
+        let (program, source) = (self.folder.join("ccm"), format!("obj://FLEET/{object}"));
+        self.agent_of(number, &program, &source, &format!("{report}{more}"))
+    }
+
+    /// As [`Site::agent`], with another copy of the program and another source.
+    pub fn agent_of(
+        &self,
+        number: usize,
+        program: &Path,
+        source: &str,
+        more: &str,
+    ) -> Result<Agent> {
         static STARTED: AtomicUsize = AtomicUsize::new(0);
         let folder = self.folder.join(format!("agents/{number}"));
         let disk = self.disk().join(number.to_string());
@@ -144,12 +161,8 @@ impl Site {
         if !configuration.exists() {
             let data = format!("data: {{out: {}/out}}\n", disk.display());
             fs::write(folder.join("data.yaml"), data)?;
-            let (object, report) = match self.is_mesh {
-                true => (format!("m{number}"), "report: kv://FLEET_STATUS\n"),
-                false => ("site.tgz".to_owned(), ""),
-            };
             let text = format!(
-                "manifests: [\"obj://FLEET/{object}\"]\n{report}external_data_url: {}/data.yaml\ncache_dir: {}/cache\n{more}\n",
+                "manifests: [\"{source}\"]\nexternal_data_url: {}/data.yaml\ncache_dir: {}/cache\n{more}\n",
                 folder.display(),
                 disk.display()
             );
@@ -167,11 +180,12 @@ impl Site {
             command.args(["--reuid", &user, "--regid", &user, "--clear-groups"]);
         }
         command
-            .arg(self.folder.join("ccm"))
+            .arg(program)
             .args(["agent", "--config"])
             .arg(configuration)
             .env_clear()
             .env("PATH", "/usr/bin:/bin")
+            .env("SSL_CERT_FILE", self.folder.join("ca.pem"))
             .env("TMPDIR", &disk)
             .env("XDG_CONFIG_HOME", &self.folder)
             .env("XDG_STATE_HOME", &disk)
@@ -246,8 +260,13 @@ impl Agent {
 
     /// The sum of a line of `/proc/ID/status` over its processes.
     pub fn figure(&self, name: &str) -> u64 {
+        self.figure_in("status", name)
+    }
+
+    /// As [`Agent::figure`], for another file in `/proc/ID`.
+    pub fn figure_in(&self, file: &str, name: &str) -> u64 {
         let of_process = |id: u32| {
-            let status = fs::read_to_string(format!("/proc/{id}/status")).ok()?;
+            let status = fs::read_to_string(format!("/proc/{id}/{file}")).ok()?;
             let line = status.lines().find_map(|line| line.strip_prefix(name))?;
             line.split_whitespace().next()?.parse::<u64>().ok()
         };
