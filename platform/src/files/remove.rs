@@ -264,7 +264,10 @@ fn status(directory: impl AsFd + Copy, name: &CStr) -> nix::Result<(FileKind, Mo
     let flags = AtFlags::SYMLINK_NOFOLLOW | AtFlags::NO_AUTOMOUNT | DONT_SYNC;
     let wanted = StatxFlags::TYPE | StatxFlags::MNT_ID;
     match statx(directory, name, flags, wanted) {
-        Ok(status) if status.stx_mask & StatxFlags::MNT_ID.bits() != 0 => {
+        // qemu's user emulation announces the number, and leaves it 0 for all mounts.
+        Ok(status)
+            if status.stx_mask & StatxFlags::MNT_ID.bits() != 0 && status.stx_mnt_id != 0 =>
+        {
             let mount = Mount::Number(status.stx_mnt_id);
             Ok((kind(status.stx_mode.into()), mount))
         }
