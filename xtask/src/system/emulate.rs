@@ -129,6 +129,7 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
     command.args(["--config", "unstable.build-std=[\"std\", \"panic_unwind\"]"]);
     if tests.contains(&"--lib") {
         command.arg("--").args(test::crates::selection(false)?);
+        command.args(skipped(&known(target)?));
     }
     let name = target.triple.to_uppercase().replace('-', "_");
     count(command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?))
@@ -139,12 +140,15 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
 fn network(ccm: &Path, known: &[String]) -> Result<(u64, u64)> {
     let mut command = shell::cargo_for_tests("test");
     command.args(["--test", "cli", "--no-fail-fast", "--", "web::", "nats::"]);
-    command.arg("--include-ignored");
-    for name in known.iter().filter(|name| name.contains("::")) {
-        command.args(["--skip", name]);
-    }
+    command.arg("--include-ignored").args(skipped(known));
     command.env("NATS_SERVER", tools::NATS_SERVER.get()?);
     count(command.env("CCM_BINARY", ccm))
+}
+
+/// The flags that leave out the tests among the known names. The others are scenarios.
+fn skipped(known: &[String]) -> impl Iterator<Item = String> {
+    let tests = known.iter().filter(|name| name.contains("::"));
+    tests.map(|name| format!("--skip={name}"))
 }
 
 /// Runs a test command, and returns how many tests passed and failed.
