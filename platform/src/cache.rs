@@ -14,7 +14,8 @@ use ccm_core::text::{hex, path};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
-use rustix::fs::{FlockOperation, flock, syncfs};
+use nix::unistd::syncfs;
+use rustix::fs::{FlockOperation, flock};
 use sha2::{Digest, Sha256};
 
 use crate::os::errno::io_fault;

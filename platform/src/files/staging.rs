@@ -186,13 +186,7 @@ impl Staging<'_> {
 
     /// Moves everything to its place. What is on the way to `last` comes last.
     fn merge(&self, tree: &str, last: &str) -> Result<()> {
-        let fail = |errno: rustix::io::Errno| {
-            fault(
-                "syncfs",
-                self.target.path,
-                Errno::from_raw(errno.raw_os_error()),
-            )
-        };
+        let fail = |errno| fault("syncfs", self.target.path, errno);
         let place = self
             .target
             .path
@@ -202,11 +196,11 @@ impl Staging<'_> {
         self.machine.save_merge(tree, place)?;
         if self.machine.sync {
             // One call for all files is much faster than one for each.
-            rustix::fs::syncfs(&self.top).map_err(fail)?;
+            nix::unistd::syncfs(&self.top).map_err(fail)?;
         }
         merge(&self.top, &self.target.directory, place, last, Pass::Move)?;
         if self.machine.sync {
-            rustix::fs::syncfs(&self.top).map_err(fail)?;
+            nix::unistd::syncfs(&self.top).map_err(fail)?;
         }
         Ok(())
     }

@@ -14,8 +14,8 @@ use std::sync::OnceLock;
 use ccm_core::Result;
 use ccm_core::host::{Attributes, Content, Files};
 use nix::sys::statfs::statfs;
-use nix::unistd::{AccessFlags, access, geteuid};
-use rustix::fs::{FlockOperation, flock, syncfs};
+use nix::unistd::{AccessFlags, access, geteuid, syncfs};
+use rustix::fs::{FlockOperation, flock};
 
 use crate::files::remove_directory;
 use crate::os::errno::io_fault;

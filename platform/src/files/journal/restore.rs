@@ -200,7 +200,7 @@ fn restore_extended(saved: Saved<'_>, target: &Target<'_>) -> Result<()> {
         // Neither can be opened for a flush. Only a symlink as root creates it needs none.
         let rights = ["uid", "gid", "mode"].map(|key| saved.entry.number(key));
         if rights != [Some(0), Some(0), Some(0o777)] || !old.is_empty() {
-            let _the_directory_is_enough_for_most = rustix::fs::syncfs(&target.directory);
+            let _the_directory_is_enough_for_most = nix::unistd::syncfs(&target.directory);
         }
         return target.flush();
     }
