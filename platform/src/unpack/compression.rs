@@ -5,7 +5,7 @@
 
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result};
 
-use flate2::bufread::{DeflateDecoder, GzDecoder};
+use flate2::bufread::DeflateDecoder;
 use lzma_rust2::XzReader;
 
 /// A format of compressed data.
@@ -56,7 +56,7 @@ impl Compression {
     fn open<'a>(self, source: Source<'a>) -> Result<Box<dyn Stream<'a> + 'a>> {
         Ok(match self {
             Self::Deflate => Box::new(DeflateDecoder::new(source)),
-            Self::Gzip => Box::new(GzDecoder::new(source)),
+            Self::Gzip => Box::new(super::gzip::Member::open(source)?),
             // The limit is in KiB, and includes the tables of the decoder.
             Self::Xz => Box::new(XzReader::new_mem_limit(
                 source,
@@ -174,7 +174,6 @@ macro_rules! stream {
 }
 
 stream!(DeflateDecoder<Source<'a>>);
-stream!(GzDecoder<Source<'a>>);
 stream!(XzReader<Source<'a>>);
 #[cfg(feature = "bzip2")]
 stream!(bzip2::bufread::BzDecoder<Source<'a>>);
@@ -234,6 +233,17 @@ pub(crate) mod tests {
         let tail = [0xe1, 0x01, 0x98, 0xf9, 0xd0, 0x01, 0x01, 0x00];
         let stream = [&head[..], &codes, &[0; 63], &[0xf0, 0x66], &tail].concat();
         assert_eq!(all(&stream).unwrap(), vec![b'x'; 66_000]);
+    }
+
+    #[test]
+    fn every_optional_part_of_a_header_is_skipped() {
+        let head = [0x1f, 0x8b, 8, 0b1_1110, 0, 0, 0, 0, 0, 3];
+        let parts = b"\x03\0x\0yname\0comment\0\xaa\xbb";
+        let stream = [&head[..], parts, &gzip(b"text")[12..]].concat();
+        assert_eq!(all(&stream).unwrap(), b"text");
+        for length in 0..stream.len() {
+            assert!(all(&stream[..length]).is_err(), "{length}");
+        }
     }
 
     #[test]

@@ -17,9 +17,11 @@ use crate::Linux;
 use crate::os::errno::io_fault;
 
 mod archive;
+mod checksum;
 mod compression;
 mod extended;
 mod folder;
+mod gzip;
 pub(crate) mod member;
 mod placed;
 mod sparse;

@@ -4,7 +4,6 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use ccm_core::{Error, Result};
-use flate2::Crc;
 use rawzip::extra_fields::ExtraFieldId;
 use rawzip::time::UtcDateTime;
 use rawzip::{
@@ -12,6 +11,7 @@ use rawzip::{
     ZipVerification,
 };
 
+use super::checksum::Checksum;
 use super::compression::Compression;
 use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, keep_time, reason};
 use crate::{Linux, read_up_to};
@@ -147,9 +147,9 @@ fn unicode_name<'a>(entry: &'a ZipFileHeaderRecord<'_>) -> Option<&'a [u8]> {
     let mut fields = entry.extra_fields();
     let (_, field) = fields.find(|(id, _)| *id == ExtraFieldId::INFO_ZIP_UNICODE_PATH)?;
     // The checksum differs if the member was renamed by a program that does not know the field.
-    let mut crc = Crc::new();
-    crc.update(entry.file_path().as_bytes());
-    let sum = crc.sum().to_le_bytes();
+    let mut crc = Checksum::new();
+    crc.add(entry.file_path().as_bytes());
+    let sum = crc.value().to_le_bytes();
     let name = field.strip_prefix(&[1])?.strip_prefix(&sum)?;
     (!name.is_empty()).then_some(name)
 }
@@ -177,13 +177,10 @@ fn modified(entry: &ZipFileHeaderRecord<'_>) -> Option<u64> {
 }
 
 /// The content of a member, whose size and checksum are checked at its end.
-///
-/// The checksum is that of `flate2`, which gzip needs anyway. `rawzip` has its own, with another
-/// table of 16 KB.
 struct Verified<'a> {
     content: Box<dyn Read + 'a>,
     expected: ZipVerification,
-    crc: Crc,
+    crc: Checksum,
     size: u64,
 }
 
@@ -192,7 +189,7 @@ impl<'a> Verified<'a> {
         Self {
             content,
             expected,
-            crc: Crc::new(),
+            crc: Checksum::new(),
             size: 0,
         }
     }
@@ -204,11 +201,11 @@ impl Read for Verified<'_> {
             return Ok(0);
         }
         let count = self.content.read(buffer)?;
-        self.crc.update(&buffer[..count]);
+        self.crc.add(&buffer[..count]);
         self.size += count as u64;
         if count == 0 || self.size >= self.expected.uncompressed_size {
             let found = ZipVerification {
-                crc: self.crc.sum(),
+                crc: self.crc.value(),
                 uncompressed_size: self.size,
             };
             let checked = self.expected.valid(found);

@@ -1,0 +1,23 @@
+//! The CRC-32 of gzip and zip.
+//!
+//! It has a table of 1 KB. Those of `flate2` and `rawzip` are faster, and have 16 KB each.
+
+use crc::{CRC_32_ISO_HDLC, Crc, Digest};
+
+/// The checksum of the bytes that were added so far.
+pub(super) struct Checksum(Digest<'static, u32>);
+
+impl Checksum {
+    pub(super) fn new() -> Self {
+        static ALGORITHM: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
+        Self(ALGORITHM.digest())
+    }
+
+    pub(super) fn add(&mut self, bytes: &[u8]) {
+        self.0.update(bytes);
+    }
+
+    pub(super) fn value(&self) -> u32 {
+        self.0.clone().finalize()
+    }
+}
