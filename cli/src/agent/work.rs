@@ -16,7 +16,7 @@ use super::observer::Recorder;
 use super::order::{Job, Order};
 use super::report::{Counts, Report};
 use super::trial::{self, Revisions};
-use super::{fetch, is_remote, private_line};
+use super::{CAN_FETCH, fetch, is_remote, private_line};
 use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::Setup;
@@ -50,6 +50,7 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
             fetch::watch(&order, &config, &console)?;
             Ok(Report::default())
         }
+        Job::Fetch | Job::FetchData if !CAN_FETCH => Ok(Report::default()),
         Job::Fetch => fetch::manifest(&order, &config),
         Job::FetchData => fetch::data(&order, &config, &console),
         Job::Apply | Job::Check => apply(&order, &config, &console),
@@ -164,7 +165,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
 impl Worker<'_> {
     /// Applies the manifest when no trial is open any more.
     fn run_in_turn(&mut self) -> Result<Report> {
-        let has_undone = trial::resume(&Cache::at(&self.config.cache_dir), self)?;
+        let has_undone = CAN_FETCH && trial::resume(&Cache::at(&self.config.cache_dir), self)?;
         loop {
             trial::wait_for_others(self);
             if self.setup.host().stop_requested().is_some() {
@@ -185,6 +186,9 @@ impl Worker<'_> {
         let (Order { source, job, .. }, config) = (self.order, self.config);
         let url = config.external_data_url.as_deref();
         Guard::new(None, false)?.check_data(url.unwrap_or_default())?;
+        if !CAN_FETCH {
+            return self.run(Version::new(None, config));
+        }
         match Revisions::of(source, config)? {
             Some(revisions) if *job == Job::Check => return revisions.check(self),
             Some(revisions) => return revisions.apply(self),

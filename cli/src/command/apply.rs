@@ -164,7 +164,9 @@ impl Request {
                 setup.apply(&loaded, &loader, self.report)
             }
         });
-        if let Some(recipient) = &self.report_to {
+        if cfg!(feature = "nats")
+            && let Some(recipient) = &self.report_to
+        {
             let outcome = result.as_ref().map(|_| &setup.outcome);
             let mut status = fleet::status(revision, outcome, noop, console);
             status.trial = setup.trial.is_some();
