@@ -7,7 +7,7 @@
 //! as it runs.
 
 use std::fs::{File, OpenOptions};
-use std::io::{Read, Seek, Write};
+use std::io::{Seek, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::time::{Duration, Instant};
 
@@ -139,10 +139,10 @@ fn open(path: &str) -> std::io::Result<File> {
 }
 
 fn holder(file: &mut File) -> Option<i32> {
-    let mut text = String::new();
+    let mut text = Vec::new();
     file.rewind().ok()?;
-    file.take(32).read_to_string(&mut text).ok()?;
-    text.trim().parse().ok()
+    crate::read_up_to(32, file, &mut text).ok()?;
+    str::from_utf8(&text).ok()?.trim().parse().ok()
 }
 
 /// Whether a process is an ancestor of this one. Without /proc, only the parent is known.

@@ -234,7 +234,7 @@ fn lines(data: &Value, prefix: &str) -> Result<String> {
             shell_word(&text)
         ));
     }
-    lines.sort();
+    lines.sort_unstable();
     Ok(lines.concat())
 }
 

@@ -35,7 +35,7 @@ pub(crate) fn prepare(
         for kind in kinds {
             records.extend(ask(server, &name, kind, timeout)?);
         }
-        records.sort();
+        records.sort_unstable();
         Ok(records)
     })
 }

@@ -47,7 +47,7 @@ impl Probes for Linux {
         self.in_time("resolve", name, timeout, move || {
             let found = (wanted.as_str(), 0).to_socket_addrs()?;
             let mut addresses: Vec<String> = found.map(|found| found.ip().to_string()).collect();
-            addresses.sort();
+            addresses.sort_unstable();
             addresses.dedup();
             Ok(addresses)
         })

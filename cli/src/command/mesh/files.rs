@@ -125,7 +125,7 @@ impl MeshFiles {
                 }
             }
         }
-        names.sort();
+        names.sort_unstable();
         names.dedup();
         Ok(names)
     }

@@ -146,7 +146,7 @@ pub(super) fn unique(given: &Arguments<'_>) -> Result<Value> {
 
 pub(super) fn sort_texts(given: &Arguments<'_>) -> Result<Value> {
     let mut texts: Vec<_> = given.list(0)?.iter().map(shown).collect();
-    texts.sort();
+    texts.sort_unstable();
     given.make_list(texts.into_iter().map(Value::from).collect())
 }
 

@@ -274,7 +274,9 @@ macro_rules! properties {
                         let is_secret = property::is_secret!(self $(, $($when)?)?);
                         property::show(&self.$key, purpose, is_secret)
                     },)+];
-                    property::shown(Self::TABLE, &mut shown)
+                    // The table of the registry, so that the program has no second one.
+                    type Read = <$name as property::Resolved>::Read;
+                    property::shown(<Read as property::Properties>::TABLE, &mut shown)
                 }
 
                 fn secrets(&self) -> $crate::text::secret::Secrets {
