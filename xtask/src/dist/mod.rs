@@ -33,22 +33,22 @@ pub struct Edition {
     /// The name of its packages.
     pub name: &'static str,
     pub summary: &'static str,
-    /// The flags that choose its features.
-    features: &'static [&'static str],
+    /// The flags of cargo that choose its features, and how it is compiled.
+    flags: &'static [&'static str],
 }
 
 /// With everything.
 pub const WHOLE: Edition = Edition {
     name: "ccm",
     summary: "Configuration manager in one small static binary",
-    features: &[],
+    flags: &[],
 };
 
 /// For machines with very little flash.
 pub const MINI: Edition = Edition {
     name: "ccm-mini",
     summary: "Configuration manager in one small static binary, without the network",
-    features: &["--no-default-features"],
+    flags: &["--no-default-features", "--config", "cross/mini.toml"],
 };
 
 const EDITIONS: [&Edition; 2] = [&WHOLE, &MINI];

@@ -131,6 +131,8 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
         command.arg("--").args(test::crates::selection(false)?);
         command.args(skipped(&known(target)?));
     }
+    // qemu can hang in a `fork` while another thread runs.
+    command.env("RUST_TEST_THREADS", "1");
     let name = target.triple.to_uppercase().replace('-', "_");
     count(command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?))
 }
