@@ -46,9 +46,10 @@ const USAGE: &str = "usage: cargo xtask TASK
                            static binaries, packages, checksums, notes and sizes in dist/VERSION
   emulate [--target T]… [--only units|vectors|scenarios|network]… [--filter RE]
                            the tests of other processors, with qemu's user emulation
-  fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N]] [--ccm BIN]
+  fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N] | --far] [--ccm BIN]
                            a thousand agents and one server: the time until all of them follow a change; or
-                           agents, the server and the disk fail at random moments; or the cost of idle agents
+                           agents, the server and the disk fail at random moments;
+                           or the cost of idle agents; or the status of 10,000 machines on a distant server
   powercut [--ccm BIN] [--quick] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
   vm [--only CASE]…        boots virtual machines that contain nothing but ccm

@@ -1,9 +1,10 @@
 //! `cargo xtask fleet`: many agents and one NATS server on this machine.
 //!
 //! It measures how long a published change needs until all agents have applied it, how long
-//! `ccm mesh status` takes, and how far a bad revision gets. For the switches, see [`faults`] and
-//! [`idle`].
+//! `ccm mesh status` takes, and how far a bad revision gets. For the switches, see [`far`], [`faults`]
+//! and [`idle`].
 
+mod far;
 mod faults;
 mod idle;
 mod operator;
@@ -31,6 +32,8 @@ pub struct Flags {
     faults: bool,
     #[argh(switch)]
     idle: bool,
+    #[argh(switch)]
+    far: bool,
     #[argh(option, default = "600")]
     seconds: u64,
     #[argh(option, default = "1")]
@@ -45,6 +48,9 @@ pub fn run(flags: Flags) -> Outcome {
     let ccm = flags.ccm.map_or_else(bench::release, Ok)?;
     if flags.idle {
         return idle::run(&ccm, Duration::from_secs(flags.seconds));
+    }
+    if flags.far {
+        return far::run(&ccm);
     }
     measure(Site::new(&ccm, 1)?, flags.agents)
 }

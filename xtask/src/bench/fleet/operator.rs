@@ -51,6 +51,12 @@ impl Operator {
         output.is_ok_and(|output| output.status.success())
     }
 
+    /// The output of `ccm mesh status`.
+    pub fn status(&self) -> Result<String> {
+        let output = self.mesh("status").output()?;
+        Ok(String::from_utf8([output.stdout, output.stderr].concat())?)
+    }
+
     fn write_module(&self, site: &mut Site, more: &str) -> Outcome {
         site.revision += 1;
         let (revision, (owner, group)) = (site.revision, owner());
