@@ -6,6 +6,7 @@
 use alloc::format;
 
 use super::strict::Strict;
+use crate::text::ssh_key;
 use crate::value::{NameMap, Text};
 use crate::yaml::Node;
 
@@ -55,13 +56,7 @@ impl Login {
         let is_kind = ["ssh-", "ecdsa-", "sk-"]
             .iter()
             .any(|start| kind.starts_with(start));
-        // Every key starts with the length of the name of its type, in four bytes.
-        let is_key = key.starts_with("AAAA") && key.len() >= 68 && key.len() % 4 == 0;
-        if is_kind
-            && is_key
-            && has_only(kind, "-@.")
-            && has_only(key, "+/=")
-            && !line.contains('\n')
+        if is_kind && has_only(kind, "-@.") && ssh_key::is_intact(kind, key) && !line.contains('\n')
         {
             self.host_key = format!("{kind} {key}").into();
         } else {

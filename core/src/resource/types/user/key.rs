@@ -3,8 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use base64ct::{Base64, Encoding};
-
+use crate::text::ssh_key;
 use crate::value::Text;
 
 /// A public key with its options.
@@ -40,27 +39,7 @@ impl<'a> Key<'a> {
 
     /// Whether the key is complete and of the stated type.
     pub(super) fn is_intact(&self) -> bool {
-        // A key is a series of strings, each after its length (RFC 4253, 6.6). The first is its type.
-        let bytes = Base64::decode_vec(self.encoded).unwrap_or_default();
-        let Some((kind, mut rest)) = split_string(&bytes) else {
-            return false;
-        };
-        let mut count = 0;
-        while let Some((_, after)) = split_string(rest) {
-            (rest, count) = (after, count + 1);
-        }
-        // These are the names of signatures that are made with an RSA key.
-        let stated = if self.kind.starts_with("rsa-sha2-") {
-            "ssh-rsa"
-        } else {
-            self.kind
-        };
-        let least = if stated == "ssh-rsa" || stated.contains("ecdsa") {
-            2
-        } else {
-            1
-        };
-        kind == stated.as_bytes() && rest.is_empty() && count >= least
+        ssh_key::is_intact(self.kind, self.encoded)
     }
 
     /// An option because of which SSH would ignore the line.
@@ -124,12 +103,6 @@ fn split_unquoted<'a>(text: &'a str, separators: &'a [char]) -> impl Iterator<It
 fn is_encoded(word: &str) -> bool {
     let is_digit = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte);
     word.starts_with("AAAA") && word.bytes().all(is_digit)
-}
-
-/// The first string of a key, and the bytes after it.
-fn split_string(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
-    let (length, rest) = bytes.split_first_chunk()?;
-    rest.split_at_checked(u32::from_be_bytes(*length).try_into().ok()?)
 }
 
 /// How the names of the types of keys start.
