@@ -9,6 +9,7 @@ use ccm_nats::jetstream::{Entry, StreamConfig, StreamMessage, key_value_stream, 
 use ccm_nats::{Client, Deadline, Error as NatsError};
 
 use super::objects::is_missing;
+use super::stream::with_replicas;
 use super::{PART, answer_deadline, explain};
 use crate::Linux;
 
@@ -71,28 +72,33 @@ impl Buckets<'_> {
     fn prepare(&self, bucket: &str, config: &StreamConfig, replicas: Option<u8>) -> Result<()> {
         let mut config = config.clone();
         config.num_replicas = replicas.unwrap_or(1);
-        let prepared = self.ask(bucket, |client, deadline| {
-            let known = match describe(client, &config.name, "", deadline) {
+        let known = self.ask(bucket, |client, deadline| {
+            match describe(client, &config.name, "", deadline) {
                 Err(error) if is_missing(&error) => {
-                    return client.create_stream(&config, deadline).map(drop);
+                    client.create_stream(&config, deadline).map(|_| None)
                 }
-                known => known?,
-            };
-            // An update resets what it leaves out, so it has all that the server has described.
-            let mut settings = member(&known, "config");
-            let wanted = Value::from(u64::from(config.num_replicas));
-            if replicas.is_none() || settings.get("num_replicas") == Some(&wanted) {
-                return Ok(());
+                known => known.map(Some),
             }
-            settings.insert("num_replicas", wanted);
-            let body = json::to_string(&Value::Map(settings), JsonStyle::COMPACT);
-            let body = body.map_err(|_| UNREADABLE)?;
-            let update = format!("STREAM.UPDATE.{}", config.name);
+        });
+        let prepared = known.and_then(|known| match known.zip(replicas) {
+            Some((known, replicas)) => self.set_replicas(bucket, &config.name, &known, replicas),
+            None => Ok(()),
+        });
+        prepared.map_err(|error| error.doing(format!("preparing the bucket {bucket}")))
+    }
+
+    fn set_replicas(&self, bucket: &str, stream: &str, known: &Map, replicas: u8) -> Result<()> {
+        if count(&member(known, "config"), "num_replicas") == u64::from(replicas) {
+            return Ok(());
+        }
+        let settings = Value::Map(with_replicas(known, replicas)?);
+        let body = json::to_string(&settings, JsonStyle::COMPACT)?;
+        self.ask(bucket, |client, deadline| {
+            let update = format!("STREAM.UPDATE.{stream}");
             client
                 .api_json(&update, body.as_bytes(), deadline)
                 .map(drop)
-        });
-        prepared.map_err(|error| error.doing(format!("preparing the bucket {bucket}")))
+        })
     }
 
     /// All objects by name; `None` if the bucket does not exist. With `find_damage`, the server
@@ -196,6 +202,20 @@ impl Buckets<'_> {
                 }
             }
             Ok(Some(reports))
+        })
+    }
+
+    /// Removes the report with this key.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    pub fn remove_report(&self, key: &str) -> Result<()> {
+        let bucket = &self.reports;
+        let (stream, subject) = (format!("KV_{bucket}"), format!("$KV.{bucket}.{key}"));
+        self.ask(bucket, |client, deadline| {
+            client
+                .purge_stream(&stream, Some(&subject), deadline)
+                .map(drop)
         })
     }
 

@@ -21,6 +21,7 @@ mod context;
 pub mod fleet;
 mod objects;
 pub mod registry;
+mod stream;
 mod watch;
 
 pub use watch::{News, watch_objects};
@@ -243,6 +244,14 @@ fn explain(error: &NatsError, bucket: &str) -> Error {
     match error {
         NatsError::JetStream(error) if error.is_missing_stream() => {
             Error::invalid(format!("bucket not found: {bucket}"))
+        }
+        // Only a user that may ask the API learns that a bucket is missing.
+        NatsError::Refused(subject) | NatsError::NoResponders(subject)
+            if subject.contains(".STREAM.MSG.GET.") || subject.starts_with("$KV.") =>
+        {
+            Error::invalid(format!(
+                "the bucket {bucket} does not exist or does not answer ({error})"
+            ))
         }
         NatsError::Connect {
             server,

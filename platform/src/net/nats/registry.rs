@@ -11,6 +11,7 @@ use ccm_nats::jetstream::{Consumer, Start, StreamMessage};
 use ccm_nats::{Client, Deadline, Error as NatsError, Headers};
 
 use super::answer_deadline;
+use super::stream::with_replicas;
 use crate::Linux;
 
 /// The service registry on the server of this run.
@@ -87,11 +88,12 @@ impl Registry<'_> {
                     result => result.map(|info| Some(info.config)),
                 },
             )?;
-        let (operation, mut config, max_age) = match &known {
-            Some(_) => ("UPDATE", self.settings()?, max_age),
+        let known = known.map(|it| it.num_replicas);
+        let replicas = replicas.or(known).unwrap_or(1);
+        let (operation, mut config, max_age) = match known {
+            Some(_) => ("UPDATE", self.settings(replicas)?, max_age),
             None => ("CREATE", Map::new(), max_age.or(Some(MAX_AGE))),
         };
-        let replicas = replicas.or(known.map(|it| it.num_replicas)).unwrap_or(1);
         config.insert("name", self.stream());
         config.insert("subjects", vec![Value::from(subject::ALL)]);
         config.insert("num_replicas", u64::from(replicas));
@@ -116,13 +118,11 @@ impl Registry<'_> {
         Ok((vec![subject::ALL.to_owned()], replicas))
     }
 
-    /// All settings of the stream. An update resets those that it leaves out, and the server has
-    /// more of them than the client knows.
-    fn settings(&self) -> Result<Map> {
+    /// All settings of the stream, with this number of replicas.
+    fn settings(&self, replicas: u8) -> Result<Map> {
         let info = json::parse(&String::from_utf8_lossy(&self.call("INFO", "")?))?;
-        let config = info.as_map().and_then(|info| info.get("config")?.as_map());
-        let missing = || self.doing(Error::invalid("the server did not describe the stream"));
-        config.cloned().ok_or_else(missing)
+        with_replicas(info.as_map().unwrap_or(&Map::new()), replicas)
+            .map_err(|error| self.doing(error))
     }
 
     /// Sends a request about the stream.

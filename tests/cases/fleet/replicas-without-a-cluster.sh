@@ -1,0 +1,10 @@
+# Buckets and the registry exist on a single server, and are to get three replicas.
+# Right: that is refused, and all of them are there after a restart of the server.
+. "$DATA/lib.sh"; server; single=$!
+machines a; runs true; publish || fail "set-up: $(cat out.txt)"
+ccm registration init >out.txt 2>&1 || fail "set-up: $(cat out.txt)"
+! publish --replicas 3 && shows 'need a cluster' || fail "publish has accepted it"
+! ccm registration init --replicas 3 >out.txt 2>&1 && shows 'need a cluster' || fail "init has accepted it"
+kill $single; wait $single; server
+status; shows '^1 silent'
+ccm registration query >out.txt 2>&1 || fail "$(cat out.txt)"
