@@ -143,18 +143,21 @@ fn check_seal(loaded: &Loaded, stored: Option<&Kept>, guard: &Guard) -> Result<(
     }
 }
 
-/// The addresses at which a manifest is looked for. An object that is named after a host name with
-/// a domain may be stored without it, since `ccm mesh publish` uses the names of the record.
+/// The addresses at which a manifest is looked for. An object that is named after the host may be
+/// stored without the domain and in lower case, since `ccm mesh publish` uses the names of the
+/// record.
 fn addresses(source: &str, host_name: &str) -> Vec<String> {
-    let without_domain = || {
-        let (short, _) = host_name.split_once('.')?;
+    let short = host_name.split('.').next().unwrap_or(host_name);
+    let renamed = |new: &str| {
         let (bucket, name) = source.strip_prefix("obj://")?.split_once('/')?;
         let ending = name.strip_prefix(host_name)?;
         (ending.is_empty() || ending.starts_with('.'))
-            .then(|| format!("obj://{bucket}/{short}{ending}"))
+            .then(|| format!("obj://{bucket}/{new}{ending}"))
     };
     let mut addresses = vec![source.to_owned()];
-    addresses.extend(without_domain());
+    addresses.extend(renamed(short));
+    addresses.extend(renamed(&short.to_ascii_lowercase()));
+    addresses.dedup();
     addresses
 }
 
@@ -252,5 +255,11 @@ mod tests {
         assert_eq!(other("obj://F/gw.example.network"), None);
         assert_eq!(other("https://F/gw.example.net"), None);
         assert_eq!(addresses("obj://F/gw.ccm", "gw").len(), 1);
+    }
+
+    #[test]
+    fn a_host_name_with_capitals_is_also_looked_for_in_lower_case() {
+        let found = addresses("obj://F/NAS.ccm", "NAS");
+        assert_eq!(found, ["obj://F/NAS.ccm", "obj://F/nas.ccm"]);
     }
 }

@@ -107,8 +107,10 @@ impl Verdict {
             State::Undone => (Standing::Undone, cause(&status)),
             State::Good if has_applied && status.trial => pending("on trial"),
             State::Good if has_applied => (Standing::Current, String::new()),
+            State::Waiting if has_seen && !status.reason.is_empty() => pending(&status.reason),
             State::Good | State::Waiting if has_seen => pending("not applied yet"),
-            State::Good | State::Waiting => pending("not fetched yet"),
+            // A machine that is in the middle of its run has not reported either.
+            State::Good | State::Waiting => pending("no report of this revision yet"),
         };
         let is_final = match standing {
             Standing::Current | Standing::Paused => true,

@@ -258,13 +258,13 @@ impl Apply {
         let request = self.request();
         console.choose(request.options.format);
         let host = &Linux::new().with_nats_context(request.options.context.clone());
-        let node = match self.node {
-            Some(node) => node,
-            None => host_name()?,
-        };
         let files = root::outside(|| MeshFiles::find(self.mesh, self.modules, host, console))?;
         let Some(mesh) = root::outside(|| files.read(host, console))? else {
             return Ok(exit::FAILURE);
+        };
+        let node = match self.node {
+            Some(node) => node,
+            None => own_name(&mesh)?,
         };
         let composition = mesh.compose(&node, &mesh.network())?;
         if composition.resources.is_empty() {
@@ -287,9 +287,11 @@ impl Apply {
     }
 }
 
-/// The name of this machine, without its domain.
-fn host_name() -> Result<String> {
+/// The name of this machine without its domain, in the spelling of the record.
+fn own_name(mesh: &ccm_core::roster::Mesh) -> Result<String> {
     let name = environment::host_name();
     let name = name.ok_or_else(|| Error::invalid("this machine has no host name: give --node"))?;
-    Ok(name.split('.').next().unwrap_or(&name).to_owned())
+    let name = name.split('.').next().unwrap_or(&name);
+    let known = (mesh.record().names()).find(|known| known.eq_ignore_ascii_case(name));
+    Ok(known.unwrap_or(name).to_owned())
 }

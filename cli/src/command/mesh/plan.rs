@@ -8,7 +8,7 @@
 //! says. Only a bundle that this key has signed is believed there: otherwise the server could make
 //! us sign the largest version, and no update would ever be accepted again.
 
-use ccm_core::agent::fleet::revision;
+use ccm_core::agent::fleet::{self, Status, revision};
 use ccm_core::text::diff;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
@@ -137,6 +137,30 @@ impl<'a> Publisher<'a> {
         let old = bundle::unverified_manifest(&stored);
         let old = old.unwrap_or_else(|| String::from_utf8_lossy(&stored).into_owned());
         Ok(diff::unified(&old, manifest))
+    }
+
+    /// The machines that return to the revision of their last report. An unsigned manifest has the
+    /// same revision each time, so the report would count although the machine may have applied
+    /// another one since then, and died of it.
+    pub(super) fn returning(&self, items: &[Item<'_>]) -> Result<NameMap<()>> {
+        let is_replaced = |item: &&Item<'_>| {
+            let stored = self.objects.get(&item.name);
+            self.key.is_none() && stored.is_some_and(|object| object.revision != item.revision)
+        };
+        let mut replaced = items.iter().filter(is_replaced).peekable();
+        let mut returning = NameMap::default();
+        if replaced.peek().is_none() {
+            return Ok(returning);
+        }
+        let reports = self.buckets.reports(&[])?.unwrap_or_default();
+        for item in replaced {
+            let report = reports.get(&fleet::key(item.node));
+            let status = report.and_then(|report| Status::decode(&report.content).ok());
+            if status.is_some_and(|status| status.seen.as_ref() == Some(&item.revision)) {
+                returning.insert(item.node.into(), ());
+            }
+        }
+        Ok(returning)
     }
 
     /// Stores the objects of a machine that differ.

@@ -1,6 +1,7 @@
 //! `ccm mesh publish`: the manifest of every machine in a bucket, where each machine finds its own.
 
 use argh::{ArgsInfo, FromArgs};
+use ccm_core::agent::fleet;
 use ccm_core::roster::{Mesh, Record};
 use ccm_core::text::nearest::hint;
 use ccm_core::value::NameMap;
@@ -72,8 +73,8 @@ pub(super) struct Publish {
     bucket: String,
 }
 
-/// The folder beside a published manifest, for the check: no files travel with it.
-const NO_FILES: &str = "/nonexistent";
+/// The folder beside a published manifest, for the check. Errors show its name.
+const NO_FILES: &str = "/files-are-not-published";
 
 impl Publish {
     pub(super) fn run(self, console: &Console) -> Result<u8> {
@@ -87,6 +88,12 @@ impl Publish {
             return Ok(exit::FAILURE);
         };
         let nodes = self.selected(mesh.record())?;
+        if self.prune && mesh.record().machines.is_empty() {
+            return Err(Error::invalid(format!(
+                "{} has no machines: --prune would remove all manifests",
+                files.record
+            )));
+        }
         if !self.no_check && !checks::passes(&mesh, &nodes, NO_FILES, host, console)? {
             return Ok(exit::FAILURE);
         }
@@ -97,7 +104,17 @@ impl Publish {
         if !self.noop {
             self.prepare(&publisher, stages.is_some(), console)?;
             publisher.store_versions(&items)?;
-            let publish = |item: &Item<'_>| self.publish(&publisher, item, console);
+            // A user that may not read the reports can still publish.
+            let returning = match publisher.returning(&items) {
+                Err(error) if stages.is_some() => return Err(error),
+                returning => returning.unwrap_or_default(),
+            };
+            let publish = |item: &Item<'_>| {
+                if returning.get(item.node).is_some() {
+                    publisher.buckets.remove_report(&fleet::key(item.node))?;
+                }
+                self.publish(&publisher, item, console)
+            };
             match stages {
                 Some(stages) => stages.roll_out(&publisher, &items, &publish, console)?,
                 None => items.iter().try_for_each(publish)?,

@@ -1,0 +1,19 @@
+# An empty record, damaged host keys, and a report for a bucket that does not exist.
+# Right: each gets a clear message, and no manifest is lost.
+. "$DATA/lib.sh"; server
+need ssh
+echo 'ccm: {resources: []}' >m.yaml
+ccm apply m.yaml --report-to kv://FLEET_STATUS >out.txt 2>&1; shows 'bucket FLEET_STATUS does not exist'
+
+machines a; runs true; publish || fail "set-up: $(cat out.txt)"
+: >mesh.yaml
+! publish --prune && shows 'has no machines' || fail "an empty record is accepted"
+status; shows '^1 silent'
+
+accepts() { echo "machines: {a: {host_key: \"$1\"}}" >mesh.yaml; ccm mesh check >out.txt 2>&1; }
+for kind in rsa ecdsa ed25519; do
+    ssh-keygen -q -t $kind -N '' -f $kind
+    accepts "$(cat $kind.pub)" || fail "$kind: $(cat out.txt)"
+done
+! accepts "$(cut -c1-200 rsa.pub)" || fail "a key that was cut off is accepted"
+! accepts "ssh-rsa $(cut -d' ' -f2 ed25519.pub)" || fail "a key of another type is accepted"
