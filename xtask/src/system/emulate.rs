@@ -29,6 +29,8 @@ const TESTS: [(&str, &[&str]); 2] = [
 /// Factor for time limits. With a larger one, signals would come after the end of the commands that
 /// they interrupt.
 const SLOW: &str = "2";
+/// The targets whose programs this machine can start without the emulator.
+const RUNS_NATIVELY: [&str; 2] = ["x86_64-unknown-linux-musl", "i686-unknown-linux-musl"];
 /// A suite that was not selected, in the table of results.
 const NOT_RUN: &str = "not run";
 
@@ -204,14 +206,32 @@ fn emulator(target: &Target) -> Result<String> {
 /// Writes a script that runs the binary in the emulator.
 fn wrapper(target: &Target, binary: &Path) -> Result<PathBuf> {
     let path = binary.with_file_name("ccm-emulated");
-    let script = format!(
-        "#!/bin/sh\nexec {} {} \"$@\"\n",
-        emulator(target)?,
-        binary.display()
-    );
+    let start = format!("{} {} \"$@\"", emulator(target)?, binary.display());
+    let mut script = String::from("#!/bin/sh\n");
+    if !RUNS_NATIVELY.contains(&target.triple) {
+        let prefix = with_handler(target, binary)?;
+        script += &format!("case \" $* \" in *' agent '*) exec {prefix} {start} ;; esac\n");
+    }
+    script += &format!("exec {start}\n");
     write(&path, script.as_bytes(), 0o755)?;
     shell::output(Command::new(&path).arg("--version"))?;
     Ok(path)
+}
+
+/// The start of a command in whose namespace the kernel gives such binaries to the emulator. The
+/// agent needs that, since it starts its own program. Linux has such namespaces from 6.7 on.
+fn with_handler(target: &Target, binary: &Path) -> Result<String> {
+    const FOLDER: &str = "/proc/sys/fs/binfmt_misc";
+    // The ELF header, up to the kind of processor.
+    let header = fs::read(binary)?.into_iter().take(20);
+    let magic: String = header.map(|byte| format!("\\x{byte:02x}")).collect();
+    let emulator = emulator(target)?;
+    let program = emulator.split(' ').next().unwrap_or_default();
+    Ok(format!(
+        "/usr/bin/unshare --map-root-user --mount /bin/sh -c \
+         '/bin/mount -t binfmt_misc none {FOLDER} && printf %s \"$0\" >{FOLDER}/register && exec \"$@\"' \
+         ':ccm:M::{magic}::{program}:P'"
+    ))
 }
 
 /// Scenarios and tests that fail because of the emulator. Each line of the file has a target or
