@@ -20,7 +20,7 @@ fn machine() -> Memory {
         )
         .with_file(
             "/proc/net/tcp",
-            &format!("  sl  local_address rem_address   st\n   0: {loopback:08X}:0016 00000000:0000 0A 0\n"),
+            format!("  sl  local_address rem_address   st\n   0: {loopback:08X}:0016 00000000:0000 0A 0\n"),
         )
         .with_file("/proc/net/tcp6", "")
         .with_file("/proc/7/comm", "sshd\n")
