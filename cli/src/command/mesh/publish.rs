@@ -102,10 +102,11 @@ impl Publish {
         // All of them first: a mistake must not leave half a mesh behind.
         let items = self.plan(&publisher, &mesh, &nodes, console)?;
         if !self.noop {
-            self.prepare(&publisher, stages.is_some(), console)?;
+            let has_reports = self.prepare(&publisher, stages.is_some(), console)?;
             publisher.store_versions(&items)?;
             // A user that may not read the reports can still publish.
-            let returning = match publisher.returning(&items) {
+            let reporting = if has_reports { &*items } else { &[] };
+            let returning = match publisher.returning(reporting) {
                 Err(error) if stages.is_some() => return Err(error),
                 returning => returning.unwrap_or_default(),
             };
@@ -197,16 +198,19 @@ impl Publish {
     }
 
     /// Creates the buckets. The one for reports is optional, unless a roll-out waits for reports.
-    fn prepare(&self, publisher: &Publisher<'_>, waits: bool, console: &Console) -> Result<()> {
+    /// Returns whether it is there.
+    fn prepare(&self, publisher: &Publisher<'_>, waits: bool, console: &Console) -> Result<bool> {
         if publisher.objects.is_empty() || self.replicas.is_some() {
             publisher.buckets.prepare_manifests(self.replicas)?;
         }
         match publisher.buckets.prepare_reports(self.replicas) {
-            Err(error) if waits => return Err(error),
-            Err(error) => problem::warn(console, &error),
-            Ok(()) => {}
+            Err(error) if waits => Err(error),
+            Err(error) => {
+                problem::warn(console, &error);
+                Ok(false)
+            }
+            Ok(()) => Ok(true),
         }
-        Ok(())
     }
 
     fn publish(&self, publisher: &Publisher<'_>, item: &Item<'_>, console: &Console) -> Result<()> {
