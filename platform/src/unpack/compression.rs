@@ -238,12 +238,22 @@ pub(crate) mod tests {
     #[test]
     fn every_optional_part_of_a_header_is_skipped() {
         let head = [0x1f, 0x8b, 8, 0b1_1110, 0, 0, 0, 0, 0, 3];
-        let parts = b"\x03\0x\0yname\0comment\0\xaa\xbb";
-        let stream = [&head[..], parts, &gzip(b"text")[12..]].concat();
+        let head = [&head[..], b"\x03\0x\0yname\0comment\0"].concat();
+        let checksum = rawzip::crc32(&head).to_le_bytes();
+        let stream = [&head[..], &checksum[..2], &gzip(b"text")[12..]].concat();
+        let mut damaged = stream.clone();
+        damaged[4] = 1;
+        assert!(all(&damaged).unwrap_err().to_string().contains("header"));
         assert_eq!(all(&stream).unwrap(), b"text");
         for length in 0..stream.len() {
             assert!(all(&stream[..length]).is_err(), "{length}");
         }
+    }
+
+    #[test]
+    fn a_name_without_an_end_is_refused() {
+        let stream = [&gzip(b"")[..10], &vec![b'n'; 70_000]].concat();
+        assert!(all(&stream).unwrap_err().to_string().contains("too long"));
     }
 
     #[test]

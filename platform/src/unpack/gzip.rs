@@ -2,7 +2,7 @@
 //!
 //! `flate2` could read these too, but its checksum has a table of 16 KB.
 
-use std::io::{BufRead, Error, ErrorKind, Read, Result};
+use std::io::{Error, ErrorKind, Read, Result};
 
 use flate2::bufread::DeflateDecoder;
 
@@ -20,22 +20,7 @@ pub(super) struct Member<'a> {
 impl<'a> Member<'a> {
     /// Reads the header.
     pub(super) fn open(mut source: Source<'a>) -> Result<Self> {
-        let [0x1f, 0x8b, DEFLATE, flags @ ..RESERVED, ..] = bytes::<10>(&mut source)? else {
-            return Err(Error::new(ErrorKind::InvalidData, "invalid gzip header"));
-        };
-        if flags & HAS_EXTRA != 0 {
-            let length = u16::from_le_bytes(bytes(&mut source)?);
-            source.read_exact(&mut vec![0; length.into()])?;
-        }
-        for text in [HAS_NAME, HAS_COMMENT] {
-            if flags & text != 0 {
-                source.skip_until(0)?;
-            }
-        }
-        // Nothing in the header is used, so its own checksum is not verified.
-        if flags & HAS_HEADER_CHECKSUM != 0 {
-            bytes::<2>(&mut source)?;
-        }
+        skip_header(&mut source)?;
         Ok(Self {
             data: DeflateDecoder::new(source),
             checksum: Checksum::new(),
@@ -69,6 +54,51 @@ impl<'a> Stream<'a> for Member<'a> {
     }
 }
 
+/// Reads the header, of which nothing is used, and verifies its checksum if it has one.
+fn skip_header(source: &mut Source<'_>) -> Result<()> {
+    let invalid = || Error::new(ErrorKind::InvalidData, "invalid gzip header");
+    let mut checksum = Checksum::new();
+    let mut next = || {
+        let [byte] = bytes(source)?;
+        checksum.add(&[byte]);
+        Ok::<_, Error>(byte)
+    };
+    let [0x1f, 0x8b, DEFLATE, flags @ ..RESERVED] = [next()?, next()?, next()?, next()?] else {
+        return Err(invalid());
+    };
+    for _time_and_system in 0..6 {
+        next()?;
+    }
+    if flags & HAS_EXTRA != 0 {
+        for _ in 0..u16::from_le_bytes([next()?, next()?]) {
+            next()?;
+        }
+    }
+    for text in [HAS_NAME, HAS_COMMENT] {
+        if flags & text != 0 {
+            skip_text(&mut next)?;
+        }
+    }
+    let expected = checksum.value() as u16;
+    if flags & HAS_HEADER_CHECKSUM != 0 && u16::from_le_bytes(bytes(source)?) != expected {
+        return Err(invalid());
+    }
+    Ok(())
+}
+
+/// Reads up to the zero byte that ends a name or a comment.
+fn skip_text(next: &mut dyn FnMut() -> Result<u8>) -> Result<()> {
+    for _ in 0..=LONGEST_TEXT {
+        if next()? == 0 {
+            return Ok(());
+        }
+    }
+    Err(Error::new(
+        ErrorKind::InvalidData,
+        "a text in the gzip header is too long",
+    ))
+}
+
 fn bytes<const N: usize>(source: &mut Source<'_>) -> Result<[u8; N]> {
     let mut bytes = [0; N];
     source.read_exact(&mut bytes)?;
@@ -77,6 +107,8 @@ fn bytes<const N: usize>(source: &mut Source<'_>) -> Result<[u8; N]> {
 
 /// The only method of compression.
 const DEFLATE: u8 = 8;
+/// The most bytes of a name or a comment.
+const LONGEST_TEXT: usize = 65_535;
 
 const HAS_HEADER_CHECKSUM: u8 = 2;
 const HAS_EXTRA: u8 = 4;
