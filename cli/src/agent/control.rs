@@ -12,7 +12,7 @@ use ccm_platform::cache::Cache;
 use ccm_platform::supervisor;
 
 use super::order::Settings;
-use super::{CAN_FETCH, choose_state, prepare, run_file, trial, view};
+use super::{choose_state, prepare, run_file, trial, view};
 use crate::console::logger::Console;
 use crate::exit;
 
@@ -88,7 +88,7 @@ pub(crate) fn run_now(
             if retry {
                 let (config, sources) = prepare(settings, console)?;
                 let cache = Cache::at(cache_dir(&state).unwrap_or(&config.cache_dir));
-                for source in sources.iter().filter(|_| CAN_FETCH) {
+                for source in &sources {
                     trial::allow_again(&cache, source)?;
                 }
             }

@@ -12,9 +12,9 @@ use ccm_platform::source::{self, Loaded, Revision};
 use ccm_platform::{Linux, supervisor};
 
 use super::order::Order;
+use super::problem_line;
 use super::report::Report;
 use super::work::context;
-use super::{CAN_FETCH, problem_line};
 use crate::console::logger::Console;
 use crate::run::guard::Guard;
 use crate::run::inputs;
@@ -49,7 +49,7 @@ impl Seen {
 
     /// Reads the member `seen` of an order or a report.
     pub(super) fn read(message: &Map) -> Option<Self> {
-        let map = message.get("seen").filter(|_| CAN_FETCH)?.as_map()?;
+        let map = message.get("seen")?.as_map()?;
         let text = |key| map.get(key).and_then(Value::as_text).map(str::to_owned);
         let flag = |key| matches!(map.get(key), Some(Value::Bool(true)));
         let mut revision = Revision::default();

@@ -180,11 +180,11 @@ impl Metrics {
         let plain = METRICS
             .iter()
             .filter(|(name, ..)| !labelled.iter().any(|part| name.contains(part)));
-        let mut metrics = Self::default();
-        for (name, ..) in plain {
-            metrics.0.entry((*name).to_owned()).or_default();
-        }
-        metrics
+        Self(
+            plain
+                .map(|(name, ..)| ((*name).to_owned(), (0, 0.0)))
+                .collect(),
+        )
     }
 
     /// Counts an event.

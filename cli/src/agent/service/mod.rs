@@ -19,7 +19,7 @@ use super::fetch::Seen;
 use super::metrics::Metrics;
 use super::order::{Job, Order, Settings};
 use super::view::{self, View};
-use super::{CAN_FETCH, control, is_remote, prepare, problem_line, run_file, socket};
+use super::{control, is_remote, prepare, problem_line, run_file, socket};
 use crate::console::logger::{Console, Level, Pairs};
 
 mod fleet;
@@ -370,10 +370,12 @@ impl<'a> Service<'a> {
                 Work::Fetch(_) | Work::Apply(..) | Work::Watch | Work::Report => Vec::new(),
             },
             seen: match work {
-                Work::Fetch(Target::Manifest(at)) if CAN_FETCH => self.manifests[at].known(),
-                Work::Fetch(_) | Work::Apply(..) | Work::Check(_) | Work::Watch | Work::Report => {
-                    None
-                }
+                Work::Fetch(Target::Manifest(manifest)) => self.manifests[manifest].known(),
+                Work::Fetch(Target::Data)
+                | Work::Apply(..)
+                | Work::Check(_)
+                | Work::Watch
+                | Work::Report => None,
             },
             facts: self.facts.clone().filter(|_| is_run),
         };
