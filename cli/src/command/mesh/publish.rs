@@ -102,24 +102,7 @@ impl Publish {
         // All of them first: a mistake must not leave half a mesh behind.
         let items = self.plan(&publisher, &mesh, &nodes, console)?;
         if !self.noop {
-            let has_reports = self.prepare(&publisher, stages.is_some(), console)?;
-            publisher.store_versions(&items)?;
-            // A user that may not read the reports can still publish.
-            let reporting = if has_reports { &*items } else { &[] };
-            let returning = match publisher.returning(reporting) {
-                Err(error) if stages.is_some() => return Err(error),
-                returning => returning.unwrap_or_default(),
-            };
-            let publish = |item: &Item<'_>| {
-                if returning.get(item.node).is_some() {
-                    publisher.buckets.remove_report(&fleet::key(item.node))?;
-                }
-                self.publish(&publisher, item, console)
-            };
-            match stages {
-                Some(stages) => stages.roll_out(&publisher, &items, &publish, console)?,
-                None => items.iter().try_for_each(publish)?,
-            }
+            self.store(&publisher, &items, stages, console)?;
         }
         self.other_endings(&publisher, &nodes, console)?;
         self.leftovers(&publisher, mesh.record(), console)?;
@@ -197,8 +180,36 @@ impl Publish {
         Ok(items)
     }
 
+    /// Stores the manifests, at once or in stages.
+    fn store(
+        &self,
+        publisher: &Publisher<'_>,
+        items: &[Item<'_>],
+        stages: Option<Stages>,
+        console: &Console,
+    ) -> Result<()> {
+        let has_reports = self.prepare(publisher, stages.is_some(), console)?;
+        publisher.store_versions(items)?;
+        let returning = match has_reports.then(|| publisher.returning(items)) {
+            Some(Ok(returning)) => returning,
+            Some(Err(error)) if stages.is_some() => return Err(error),
+            // Without stages, a user that cannot read the reports can still publish.
+            Some(Err(_)) | None => NameMap::default(),
+        };
+        let publish = |item: &Item<'_>| {
+            if returning.get(item.node).is_some() {
+                publisher.buckets.remove_report(&fleet::key(item.node))?;
+            }
+            self.publish(publisher, item, console)
+        };
+        match stages {
+            Some(stages) => stages.roll_out(publisher, items, &publish, console),
+            None => items.iter().try_for_each(publish),
+        }
+    }
+
     /// Creates the buckets. The one for reports is optional, unless a roll-out waits for reports.
-    /// Returns whether it is there.
+    /// Returns whether the bucket for reports is available.
     fn prepare(&self, publisher: &Publisher<'_>, waits: bool, console: &Console) -> Result<bool> {
         if publisher.objects.is_empty() || self.replicas.is_some() {
             publisher.buckets.prepare_manifests(self.replicas)?;
