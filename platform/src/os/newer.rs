@@ -1,8 +1,8 @@
 //! System calls that old kernels do not have. Callers do without them.
 //!
 //! On big-endian MIPS they always count as missing: there, `rustix` searches the C library for
-//! these functions by name, which crashes in a static program. It does so for `syncfs` and others
-//! too, which `nix` has. `cargo xtask dist` refuses a binary that contains such a search.
+//! these functions by name, which crashes in a static program. It also searches for `syncfs` and
+//! others: call those through `nix`. `cargo xtask dist` refuses a MIPS binary with such a search.
 
 #[cfg(all(target_arch = "mips", target_endian = "big"))]
 pub(crate) use missing::{getrandom, renameat_with, statx};

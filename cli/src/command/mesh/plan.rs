@@ -139,9 +139,9 @@ impl<'a> Publisher<'a> {
         Ok(diff::unified(&old, manifest))
     }
 
-    /// The machines that return to the revision of their last report. An unsigned manifest has the
-    /// same revision each time, so the report would count although the machine may have applied
-    /// another one since then, and died of it.
+    /// The machines whose last report names the revision that they are about to get again. Such a
+    /// report is out of date: the machine may have applied the revision in between, and crashed.
+    /// Signed manifests never repeat a revision.
     pub(super) fn returning(&self, items: &[Item<'_>]) -> Result<NameMap<()>> {
         let is_replaced = |item: &&Item<'_>| {
             let stored = self.objects.get(&item.name);
