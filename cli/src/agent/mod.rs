@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::render::{Env, World};
-use ccm_core::text::address::{self, has_scheme};
+use ccm_core::text::address::{has_scheme, is_remote};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
@@ -46,8 +46,8 @@ use crate::run::guard::Guard;
 use crate::run::{inputs, register};
 use service::{End, Service};
 
-/// Whether this edition can fetch from servers. If not, the compiler leaves out all that follows
-/// from a fetch, and a run refuses the address of a server as `ccm apply` does.
+/// Whether this edition can fetch from servers. If not, the compiler leaves out fetches and trials
+/// of revisions, and runs use what the other edition has left in the cache.
 const CAN_FETCH: bool = cfg!(any(feature = "http", feature = "nats"));
 
 /// How long a new agent waits for an old one to end.
@@ -173,11 +173,6 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
         }
     }
     Ok((config, sources))
-}
-
-/// Whether a source is fetched into the cache.
-fn is_remote(source: &str) -> bool {
-    CAN_FETCH && address::is_remote(source)
 }
 
 /// Makes sure that no second agent uses the same cache.

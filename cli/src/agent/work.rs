@@ -50,7 +50,9 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
             fetch::watch(&order, &config, &console)?;
             Ok(Report::default())
         }
-        Job::Fetch | Job::FetchData if !CAN_FETCH => Ok(Report::default()),
+        Job::Fetch | Job::FetchData if !CAN_FETCH => {
+            source::check_address(&order.source).map(|()| Report::default())
+        }
         Job::Fetch => fetch::manifest(&order, &config),
         Job::FetchData => fetch::data(&order, &config, &console),
         Job::Apply | Job::Check => apply(&order, &config, &console),
@@ -186,11 +188,11 @@ impl Worker<'_> {
         let (Order { source, job, .. }, config) = (self.order, self.config);
         let url = config.external_data_url.as_deref();
         Guard::new(None, false)?.check_data(url.unwrap_or_default())?;
-        if !CAN_FETCH {
-            return self.run(Version::new(None, config));
-        }
         match Revisions::of(source, config)? {
-            Some(revisions) if *job == Job::Check => return revisions.check(self),
+            // Without the network, no server can confirm a trial.
+            Some(revisions) if *job == Job::Check || !CAN_FETCH => {
+                return revisions.run_confirmed(self);
+            }
             Some(revisions) => return revisions.apply(self),
             None if !is_remote(source) => return self.run(Version::new(None, config)),
             None => {}

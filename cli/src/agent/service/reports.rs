@@ -13,7 +13,7 @@ use ccm_platform::{now, random_number};
 
 use super::{Manifest, Service, Work, Worker};
 use crate::agent::report::Report;
-use crate::agent::{CAN_FETCH, is_remote, view};
+use crate::agent::{is_remote, view};
 use crate::console::logger::{Level, shown};
 
 impl Service<'_> {
@@ -41,7 +41,6 @@ impl Service<'_> {
             self.metrics.merge(samples);
         }
         match work {
-            Work::Watch | Work::Report | Work::Fetch(_) if !CAN_FETCH => {}
             Work::Watch => self.watcher_ended(&report),
             Work::Report => self.reported(report.error),
             Work::Fetch(target) => self.fetched(target, began, &report),

@@ -9,6 +9,7 @@ mod notes;
 
 use ccm_core::agent::Config;
 use ccm_core::agent::fleet::revision;
+use ccm_core::text::address::is_remote;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::{Cache, Kept};
 use ccm_platform::journal::Run;
@@ -16,7 +17,6 @@ use ccm_platform::journal::Run;
 use self::decide::Trial;
 pub(super) use self::decide::{resume, wait_for_others};
 use self::notes::{Open, Undone};
-use super::is_remote;
 use super::report::Report;
 use super::work::{Version, Worker, failed};
 use crate::run::options::Data;
@@ -59,8 +59,8 @@ impl<'a> Revisions<'a> {
         }))
     }
 
-    /// Runs the health checks of the revision in use.
-    pub(super) fn check(&self, worker: &mut Worker<'_>) -> Result<Report> {
+    /// Runs the revision in use, and tries no new one.
+    pub(super) fn run_confirmed(&self, worker: &mut Worker<'_>) -> Result<Report> {
         worker.run(self.confirmed()?)
     }
 

@@ -33,6 +33,8 @@ pub struct Flags {
 
 pub fn run(flags: Flags) -> Outcome {
     let managers = choose(MANAGERS, |manager| manager.name, &flags.only)?;
+    // Both editions are built into the same file.
+    let mini = fs::read(dist::build(dist::target(TARGET)?, &dist::MINI)?)?;
     let ccm = shell::ccm(Some(flags.ccm.map_or_else(build, Ok)?))?;
     let folder = shell::target().join("packages");
     let [now, later] = write_releases(&ccm, &folder)?;
@@ -59,6 +61,7 @@ pub fn run(flags: Flags) -> Outcome {
     }
     if flags.only.is_empty() {
         write_labels(&now, &folder.join("labels"))?;
+        dist::write(&folder.join(dist::MINI.name), &mini, 0o755)?;
         cases::run_with_files(&shell::root().join("tests/packages"), &ccm, &folder)?;
     }
     ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
