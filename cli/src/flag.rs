@@ -16,3 +16,12 @@ pub(crate) fn whole_number<N: FromStr>(text: &str) -> Result<N, String> {
     let number = text.parse();
     number.map_err(|_| "it must be a whole number, and not too large".into())
 }
+
+/// Reads the name of a bucket, for `#[argh(from_str_fn(bucket_name))]`.
+#[cfg(feature = "nats")]
+pub(crate) fn bucket_name(text: &str) -> Result<String, String> {
+    if ccm_core::text::address::has_scheme(text) {
+        return Err("it must be the name alone, such as FLEET, not an address".into());
+    }
+    Ok(text.to_owned())
+}

@@ -1,4 +1,4 @@
-# An empty record, damaged host keys, and a report for a bucket that does not exist.
+# An empty record, damaged host keys, wrong arguments, and a report for a bucket that does not exist.
 # Right: each gets a clear message, and no manifest is lost.
 . "$DATA/lib.sh"; server
 need ssh
@@ -9,6 +9,8 @@ machines a; runs true; publish || fail "set-up: $(cat out.txt)"
 : >mesh.yaml
 ! publish --prune && shows 'has no machines' || fail "an empty record is accepted"
 status; shows '^1 silent'
+for command in status publish; do ccm mesh $command obj://FLEET >out.txt 2>&1; shows 'the name alone'; done
+publish --batch 1 --max-failed 10%; shows 'must be a whole number'
 
 accepts() { echo "machines: {a: {host_key: \"$1\"}}" >mesh.yaml; ccm mesh check >out.txt 2>&1; }
 for kind in rsa ecdsa ed25519; do

@@ -16,6 +16,7 @@ use super::stages::Stages;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
 use crate::exit;
+use crate::flag::{bucket_name, whole_number};
 
 /// Composes for every machine, checks the manifests, and stores them in an object bucket of a NATS
 /// server. With --batch or --wait it follows the reports of the machines, and exits 1 if too many
@@ -27,7 +28,7 @@ pub(super) struct Publish {
     #[argh(option, arg_name = "SECRET")]
     key: Option<String>,
     /// the lowest version for the bundles (default for new ones: the time in milliseconds)
-    #[argh(option, arg_name = "N")]
+    #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     counter: Option<u64>,
     /// publish without a key although the bucket has signed manifests, and remove those
     #[argh(switch)]
@@ -48,7 +49,7 @@ pub(super) struct Publish {
     #[argh(option, arg_name = "DURATION")]
     wait: Option<String>,
     /// go on while at most this many machines have failed (default: 0)
-    #[argh(option, arg_name = "N")]
+    #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     max_failed: Option<usize>,
     /// remove the manifests of machines that the record does not have
     #[argh(switch)]
@@ -57,7 +58,7 @@ pub(super) struct Publish {
     #[argh(switch)]
     no_check: bool,
     /// the number of servers of a cluster that keep the buckets (default: 1 for a new bucket)
-    #[argh(option, arg_name = "N")]
+    #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     replicas: Option<u8>,
     /// the record (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
@@ -69,7 +70,7 @@ pub(super) struct Publish {
     #[argh(option, arg_name = "NAME")]
     context: Option<String>,
     /// the bucket, which is created if it does not exist, and so is BUCKET_STATUS for reports
-    #[argh(positional)]
+    #[argh(positional, from_str_fn(bucket_name))]
     bucket: String,
 }
 

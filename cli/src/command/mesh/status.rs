@@ -16,6 +16,7 @@ use super::plan;
 use crate::console::logger::Console;
 use crate::console::problem;
 use crate::exit;
+use crate::flag::bucket_name;
 
 /// Shows each machine of a bucket as current, pending, failed, refused, undone, paused or silent,
 /// the problems first. Exits 0 only if all are current.
@@ -36,7 +37,7 @@ pub(super) struct Status {
     #[argh(option, arg_name = "NAME")]
     context: Option<String>,
     /// the bucket of `ccm mesh publish`; the reports are in BUCKET_STATUS
-    #[argh(positional)]
+    #[argh(positional, from_str_fn(bucket_name))]
     bucket: String,
 }
 
