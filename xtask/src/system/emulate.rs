@@ -127,8 +127,9 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
     command
         .arg("--target-dir")
         .arg(shell::target().join("emulate"));
-    // A failing test unwinds.
-    command.args(["--config", "unstable.build-std=[\"std\", \"panic_unwind\"]"]);
+    // A failing test unwinds. The vectors do not use `test`, but without it all is compiled again.
+    let libraries = r#"unstable.build-std=["std", "panic_unwind", "test"]"#;
+    command.args(["--config", libraries]);
     if tests.contains(&"--lib") {
         command.arg("--").args(test::crates::selection(false)?);
         command.args(skipped(&known(target)?));
