@@ -1,5 +1,5 @@
 # ccm-mini replaces ccm on a machine whose agent has fetched its manifest from a server.
-# Right: the stored version is still applied, but never a revision that was undone.
+# Right: the stored version is still applied, but never a revision that was undone or not confirmed.
 need python3
 mkdir -p www /etc/choria/ccm
 echo '- file: {name: /srv/motd, ensure: present, content: good}' | manifest www/m.yaml
@@ -25,3 +25,10 @@ touch -d tomorrow www/m.yaml
 until_agent ccm grep -q 'undid it' agent.log
 rm /srv/motd
 until_agent /files/ccm-mini grep -qs good /srv/motd
+
+echo 'confirm_within: 6s' >>/etc/choria/ccm/agent.yaml
+echo '- file: {name: /srv/motd, ensure: present, content: unconfirmed}' | manifest www/m.yaml
+touch -d '2 days' www/m.yaml
+until_agent ccm grep -q unconfirmed /srv/motd
+until_agent /files/ccm-mini grep -q 'Applied the manifest' agent.log
+grep -q good /srv/motd || fail "a revision counts as confirmed because its agent was stopped"

@@ -46,8 +46,8 @@ use crate::run::guard::Guard;
 use crate::run::{inputs, register};
 use service::{End, Service};
 
-/// Whether this edition can fetch from servers. If not, the compiler leaves out fetches and trials
-/// of revisions, and runs use what the other edition has left in the cache.
+/// Whether this edition can fetch from servers. If not, the compiler leaves out fetches and new
+/// trials, and runs use what the other edition has left in the cache.
 const CAN_FETCH: bool = cfg!(any(feature = "http", feature = "nats"));
 
 /// How long a new agent waits for an old one to end.
