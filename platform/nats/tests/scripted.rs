@@ -228,6 +228,20 @@ fn a_consumer_that_was_given_to_a_dead_server_is_created_again() -> Test {
 }
 
 #[test]
+fn an_update_that_overlaps_its_own_stream_is_sent_again() -> Test {
+    const OVERLAP: &str = r#"{"error":{"code":400,"err_code":10065}}"#;
+    let answers = Mutex::new(vec!["{}", OVERLAP]);
+    let mut client = script::client(move |peer, request| {
+        let answer = answers.lock().unwrap().pop();
+        peer.send(&request.reply, "", answer.unwrap_or(OVERLAP))
+    })?;
+    assert_eq!(client.api_json("STREAM.UPDATE.S", b"{}", soon())?, b"{}");
+    let lasting = client.api_json("STREAM.UPDATE.S", b"{}", soon());
+    assert!(matches!(lasting, Err(Error::JetStream(error)) if error.err_code == 10065));
+    Ok(())
+}
+
+#[test]
 fn an_announced_server_takes_over_with_the_credentials_of_the_configured_one() -> Test {
     let (sender, logins) = std::sync::mpsc::channel();
     let other = script::serve(move |stream| {
