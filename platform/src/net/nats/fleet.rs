@@ -61,7 +61,8 @@ impl Buckets<'_> {
         self.prepare(self.manifests, &object_stream(self.manifests), replicas)
     }
 
-    /// The same for the bucket for reports.
+    /// The same for the bucket for reports. Without `replicas`, a new one gets as many as the bucket
+    /// for manifests, or one if the cluster refuses that.
     ///
     /// # Errors
     /// If no server answers, or it refuses.
@@ -70,13 +71,11 @@ impl Buckets<'_> {
     }
 
     fn prepare(&self, bucket: &str, config: &StreamConfig, replicas: Option<u8>) -> Result<()> {
-        let mut config = config.clone();
-        config.num_replicas = replicas.unwrap_or(1);
         let known = self.ask(bucket, |client, deadline| {
             match describe(client, &config.name, "", deadline) {
-                Err(error) if is_missing(&error) => {
-                    client.create_stream(&config, deadline).map(|_| None)
-                }
+                Err(error) if is_missing(&error) => self
+                    .create(client, config, replicas, deadline)
+                    .map(|()| None),
                 known => known.map(Some),
             }
         });
@@ -85,6 +84,28 @@ impl Buckets<'_> {
             None => Ok(()),
         });
         prepared.map_err(|error| error.doing(format!("preparing the bucket {bucket}")))
+    }
+
+    fn create(
+        &self,
+        client: &mut Client,
+        config: &StreamConfig,
+        replicas: Option<u8>,
+        deadline: Deadline,
+    ) -> ccm_nats::Result<()> {
+        let mut config = config.clone();
+        if replicas.is_none()
+            && let Ok(manifests) = client.stream_info(&format!("OBJ_{}", self.manifests), deadline)
+        {
+            config.num_replicas = manifests.config.num_replicas;
+            match client.create_stream(&config, deadline) {
+                // A server is down.
+                Err(NatsError::JetStream(_)) => {}
+                created => return created.map(drop),
+            }
+        }
+        config.num_replicas = replicas.unwrap_or(1);
+        client.create_stream(&config, deadline).map(drop)
     }
 
     fn set_replicas(&self, bucket: &str, stream: &str, known: &Map, replicas: u8) -> Result<()> {
