@@ -188,6 +188,10 @@ fn traced<'a>(
 }
 
 impl Files for Traced<'_> {
+    fn disk_errors(&self) -> usize {
+        self.host.disk_errors()
+    }
+
     fn stat(&self, path: &str) -> Result<Option<Stat>> {
         self.saw("status read", path, |host| host.stat(path), status)
     }

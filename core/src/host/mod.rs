@@ -105,6 +105,11 @@ pub trait Files {
     /// When the path cannot be examined.
     fn is_mount_point(&self, path: &str) -> Result<bool>;
 
+    /// How many operations have failed because of a disk or a damaged file system.
+    fn disk_errors(&self) -> usize {
+        0
+    }
+
     /// The names in a directory, sorted, without `.` and `..`.
     ///
     /// # Errors

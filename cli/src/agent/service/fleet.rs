@@ -60,7 +60,7 @@ impl Service<'_> {
 
     /// Notes the end of the worker that reports.
     pub(super) fn reported(&mut self, error: Option<String>) {
-        if self.ending.is_some() {
+        if !cfg!(feature = "nats") || self.ending.is_some() {
             return;
         }
         let reporting = &mut self.reporting;

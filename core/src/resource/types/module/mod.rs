@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{FileKind, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
@@ -120,6 +120,7 @@ impl Resource for Module {
             return next_boot::unless_persistent(self.persist, &cx.common.name, host);
         }
         let lists = lists_with_module(cx.known.layout(host).packaged_modules, cx, host);
+        let lists = lists.unwrap_or_default();
         let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
         let remedy = "an empty file of that name in /etc/modules-load.d hides it";
         packaged
@@ -184,7 +185,7 @@ impl Module {
                 let is_listed = line_in(&own, first_name, name, cx.known, host)?.is_some();
                 Vec::from_iter((!is_listed).then_some(own))
             }
-            Ensure::Absent => lists_with_module(places, cx, host),
+            Ensure::Absent => lists_with_module(places, cx, host)?,
         };
         let line = (self.ensure == Ensure::Present).then_some(name);
         let edit =
@@ -202,18 +203,19 @@ fn lists_with_module(
     places: &[BootFiles],
     cx: &Context<'_, Module>,
     host: &dyn Host,
-) -> Vec<String> {
-    let lists = |path: &String| {
-        matches!(
-            line_in(path, first_name, &cx.common.name, cx.known, host),
-            Ok(Some(_))
-        )
-    };
-    places
-        .iter()
-        .flat_map(|files| files.paths(None, host))
-        .filter(lists)
-        .collect()
+) -> Result<Vec<String>> {
+    let mut lists = Vec::new();
+    for files in places {
+        for path in files.paths(None, host) {
+            let is_file = host
+                .stat_target(&path)?
+                .is_some_and(|it| it.kind == FileKind::Regular);
+            if is_file && line_in(&path, first_name, &cx.common.name, cx.known, host)?.is_some() {
+                lists.push(path);
+            }
+        }
+    }
+    Ok(lists)
 }
 
 /// The file that gets a new module: in the first place that exists, else in the last.
