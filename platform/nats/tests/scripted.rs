@@ -230,7 +230,7 @@ fn a_consumer_that_was_given_to_a_dead_server_is_created_again() -> Test {
 #[test]
 fn an_update_that_overlaps_its_own_stream_is_sent_again() -> Test {
     const OVERLAP: &str = r#"{"error":{"code":400,"err_code":10065}}"#;
-    let answers = Mutex::new(vec!["{}", OVERLAP]);
+    let answers = Arc::new(Mutex::new(vec!["{}", OVERLAP]));
     let mut client = script::client(move |peer, request| {
         let answer = answers.lock().unwrap().pop();
         peer.send(&request.reply, "", answer.unwrap_or(OVERLAP))
