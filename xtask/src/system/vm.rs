@@ -43,7 +43,7 @@ pub const PC: &Machine = &Machine {
 };
 
 /// A MIPS board. With `nokaslr`, because the kernel would move itself up to 16 MB higher, beyond
-/// its 32 MB.
+/// its 34 MB.
 const MALTA: &Machine = &Machine {
     triple: "mipsel-unknown-linux-musl",
     zig: &["mipsel-linux-musleabi", "-mcpu=mips32r2+soft_float"],
@@ -82,9 +82,9 @@ const WORKS: &[&str] = &[
     "== facts: exit 0",
     "== noop: exit 0",
     "== first: exit 0",
-    "Changed Resources: 4",
+    "Done: 4 changed in",
     "== second: exit 0",
-    "Stable Resources: 3",
+    "Done: 1 changed, 3 unchanged in",
     "== /etc/motd mode 0644: Managed by ccm on linux",
     "== /etc/app/app.conf mode 0600: listen = 8080",
     "== the service runs",
@@ -94,9 +94,9 @@ const WORKS: &[&str] = &[
 /// Console output of a boot that applies manifests with many files.
 const FIGURES: &[&str] = &[
     "== hundred: exit 0",
-    "Stable Resources: 100\n",
+    "Done: 100 unchanged in",
     "== thousand: exit 0",
-    "Stable Resources: 1000\n",
+    "Done: 1000 unchanged in",
     "== done",
 ];
 
@@ -130,7 +130,7 @@ const CASES: &[Case] = &[
     Case {
         name: "router",
         machine: MALTA,
-        memory: "32",
+        memory: "34",
         extra: &[],
         shows: WORKS,
     },
@@ -145,7 +145,7 @@ const CASES: &[Case] = &[
     Case {
         name: "later",
         machine: MALTA,
-        memory: "32",
+        memory: "34",
         extra: &[],
         shows: LATER,
     },
