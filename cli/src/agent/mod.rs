@@ -47,7 +47,7 @@ use crate::run::{inputs, register};
 use service::{End, Service};
 
 /// Whether this edition can fetch from servers. If not, the compiler leaves out fetches and new
-/// trials, and runs use what the other edition has left in the cache.
+/// trials. The agent then applies what `ccm` has left in the cache.
 const CAN_FETCH: bool = cfg!(any(feature = "http", feature = "nats"));
 
 /// How long a new agent waits for an old one to end.
