@@ -9,11 +9,14 @@ context() {
     echo "{\"url\": \"${urls%,}\"}" >$contexts/$name.json
 }
 context CCM 1 2 3
-for n in 1 2 3; do
+# start_member NUMBER FLAG...
+start_member() {
+    local n=$1; shift
     nats-server -a 127.0.0.1 -p 422$n -m 822$n -n n$n -js -sd store$n --cluster_name c --cluster nats://127.0.0.1:622$n \
-        --routes nats://127.0.0.1:6221,nats://127.0.0.1:6222,nats://127.0.0.1:6223 2>n$n.log &
+        --routes nats://127.0.0.1:6221,nats://127.0.0.1:6222,nats://127.0.0.1:6223 "$@" 2>n$n.log &
     servers[n]=$!; disown
-done
+}
+for n in 1 2 3; do start_member $n; done
 for n in 1 2 3; do within 30 curl -sfo /dev/null 127.0.0.1:822$n/healthz || fail "setup: no cluster"; done
 
 # admin ARGUMENT...: the nats command, until it succeeds.

@@ -57,7 +57,7 @@ pub(super) struct Publish {
     /// publish without checking the manifests as `ccm check` does
     #[argh(switch)]
     no_check: bool,
-    /// the number of servers of a cluster that keep the buckets (default: 1 for a new bucket)
+    /// the number of servers of a cluster that keep the buckets (default: as BUCKET has, or 1)
     #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     replicas: Option<u8>,
     /// the record (default: mesh.yaml)

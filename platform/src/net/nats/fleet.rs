@@ -99,7 +99,7 @@ impl Buckets<'_> {
         {
             config.num_replicas = manifests.config.num_replicas;
             match client.create_stream(&config, deadline) {
-                // A server is down.
+                // Too few servers can take a new stream.
                 Err(NatsError::JetStream(_)) => {}
                 created => return created.map(drop),
             }
