@@ -33,8 +33,8 @@ pub struct Flags {
 
 pub fn run(flags: Flags) -> Outcome {
     let managers = choose(MANAGERS, |manager| manager.name, &flags.only)?;
-    // Both editions are built into the same file.
-    let mini = fs::read(dist::build(dist::target(TARGET)?, &dist::MINI)?)?;
+    // Both editions are built into the same file. Only the cases need the small one.
+    let mini = flags.only.is_empty().then(read_mini).transpose()?;
     let ccm = shell::ccm(Some(flags.ccm.map_or_else(build, Ok)?))?;
     let folder = shell::target().join("packages");
     let [now, later] = write_releases(&ccm, &folder)?;
@@ -59,7 +59,7 @@ pub fn run(flags: Flags) -> Outcome {
             }
         }
     }
-    if flags.only.is_empty() {
+    if let Some(mini) = mini {
         write_labels(&now, &folder.join("labels"))?;
         dist::write(&folder.join(dist::MINI.name), &mini, 0o755)?;
         cases::run_with_files(&shell::root().join("tests/packages"), &ccm, &folder)?;
@@ -97,6 +97,11 @@ fn write_labels(release: &Release, out: &Path) -> Outcome {
         package.write_all(out)?;
     }
     Ok(())
+}
+
+/// Builds `ccm-mini`, and returns its bytes.
+fn read_mini() -> Result<Vec<u8>> {
+    Ok(fs::read(dist::build(dist::target(TARGET)?, &dist::MINI)?)?)
 }
 
 /// Builds `ccm` as the packages contain it.
