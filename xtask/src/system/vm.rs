@@ -5,7 +5,7 @@
 //! memory of each command is shown.
 
 use std::fs;
-use std::io::Read;
+use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, anyhow, ensure};
 
 use crate::dist::archive::{Entry, Style, gzip, tar};
+use crate::dist::{Edition, MINI, WHOLE};
 use crate::support::debian::Suite;
 use crate::support::flags::choose;
 use crate::support::{left_out, shell};
@@ -71,6 +72,7 @@ const SUITE: &str = "bookworm";
 struct Case {
     name: &'static str,
     machine: &'static Machine,
+    edition: &'static Edition,
     /// In MiB.
     memory: &'static str,
     extra: &'static [&'static str],
@@ -115,6 +117,7 @@ const CASES: &[Case] = &[
     Case {
         name: "plain",
         machine: PC,
+        edition: &WHOLE,
         memory: "128",
         extra: &[],
         shows: WORKS,
@@ -123,6 +126,7 @@ const CASES: &[Case] = &[
     Case {
         name: "small",
         machine: PC,
+        edition: &WHOLE,
         memory: "96",
         extra: &[],
         shows: WORKS,
@@ -130,13 +134,23 @@ const CASES: &[Case] = &[
     Case {
         name: "router",
         machine: MALTA,
+        edition: &WHOLE,
         memory: "34",
+        extra: &[],
+        shows: WORKS,
+    },
+    Case {
+        name: "router-mini",
+        machine: MALTA,
+        edition: &MINI,
+        memory: "32",
         extra: &[],
         shows: WORKS,
     },
     Case {
         name: "armv7",
         machine: ARM,
+        edition: &WHOLE,
         memory: "64",
         extra: &[],
         shows: WORKS,
@@ -145,6 +159,7 @@ const CASES: &[Case] = &[
     Case {
         name: "later",
         machine: MALTA,
+        edition: &WHOLE,
         memory: "34",
         extra: &[],
         shows: LATER,
@@ -152,6 +167,7 @@ const CASES: &[Case] = &[
     Case {
         name: "figures-armv7",
         machine: ARM,
+        edition: &WHOLE,
         memory: "128",
         extra: &[],
         shows: FIGURES,
@@ -159,6 +175,7 @@ const CASES: &[Case] = &[
     Case {
         name: "figures-x86_64",
         machine: PC,
+        edition: &WHOLE,
         memory: "128",
         extra: &[],
         shows: FIGURES,
@@ -166,6 +183,7 @@ const CASES: &[Case] = &[
     Case {
         name: "noproc",
         machine: PC,
+        edition: &WHOLE,
         memory: "128",
         extra: &[],
         shows: WORKS,
@@ -173,6 +191,7 @@ const CASES: &[Case] = &[
     Case {
         name: "epoch",
         machine: PC,
+        edition: &WHOLE,
         memory: "128",
         extra: &["-rtc", "base=1970-01-01T00:00:00"],
         shows: WORKS,
@@ -180,6 +199,7 @@ const CASES: &[Case] = &[
     Case {
         name: "readonly",
         machine: PC,
+        edition: &WHOLE,
         memory: "128",
         extra: &[],
         shows: &[
@@ -195,6 +215,9 @@ const CASES: &[Case] = &[
 
 /// Time limit of a boot. Emulated processors are slow.
 const LIMIT: Duration = Duration::from_secs(900);
+
+/// The last words of a MIPS kernel that cannot restart after a panic. qemu keeps running.
+const HALTED: &[u8] = b"Reboot failed -- System halted";
 
 const MANIFEST: &str = r#"data:
   port: 8000
@@ -234,8 +257,8 @@ pub fn run(flags: Flags) -> Outcome {
         }
         let folder = folder(machine)?;
         let kernel = kernel(&folder, machine)?;
-        let initramfs = initramfs(&folder, machine)?;
         for case in cases {
+            let initramfs = initramfs(&folder, machine, case.edition)?;
             let started = Instant::now();
             let guest = Guest {
                 machine,
@@ -314,8 +337,8 @@ pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf> {
 }
 
 /// An initramfs with init, `ccm` and manifests. It has no shell and no libraries.
-fn initramfs(folder: &Path, machine: &Machine) -> Result<PathBuf> {
-    let ccm = dist::build(dist::target(machine.triple)?, &dist::WHOLE)?;
+fn initramfs(folder: &Path, machine: &Machine, edition: &Edition) -> Result<PathBuf> {
+    let ccm = dist::build(dist::target(machine.triple)?, edition)?;
     let init = init(folder, machine)?;
     let file = |path: &str, data: &[u8]| Entry {
         path: path.to_owned(),
@@ -496,22 +519,27 @@ impl Guest<'_> {
     }
 }
 
-/// Runs qemu until the machine is off or the time limit is over, and returns the console output.
+/// Runs qemu until the machine is off or halted, or the time limit is over. Returns the console
+/// output.
 fn console(command: &mut Command) -> Result<String> {
     let mut child = command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::inherit())
         .spawn()?;
-    let mut pipe = child.stdout.take().context("no console")?;
+    let mut pipe = BufReader::new(child.stdout.take().context("no console")?);
     let reader = std::thread::spawn(move || {
         let mut bytes = Vec::new();
-        let _short = pipe.read_to_end(&mut bytes);
+        while pipe
+            .read_until(b'\n', &mut bytes)
+            .is_ok_and(|count| count > 0)
+            && !bytes.trim_ascii_end().ends_with(HALTED)
+        {}
         String::from_utf8_lossy(&bytes).replace('\r', "")
     });
     let started = Instant::now();
     while child.try_wait()?.is_none() {
-        if started.elapsed() > LIMIT {
+        if reader.is_finished() || started.elapsed() > LIMIT {
             let _ended = child.kill();
             let _reaped = child.wait();
             break;
