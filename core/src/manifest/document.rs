@@ -36,7 +36,7 @@ pub struct Document {
     pub fail_on_error: bool,
     /// The resources, or the file that creates them.
     pub resources: Resources,
-    /// Warnings about unknown keys.
+    /// Warnings about unknown keys, and about a second YAML document.
     pub warnings: Vec<Error>,
 }
 
@@ -131,6 +131,9 @@ impl Document {
         faults: &mut Vec<Error>,
     ) -> Result<Self> {
         let yaml = yaml::read(source, &Limits::default())?;
+        if let Some(warning) = yaml.ignored() {
+            warnings.push(warning);
+        }
         let source = yaml.source().clone();
         let at = |span| source.at(span);
         let root = yaml.root();
@@ -481,6 +484,20 @@ mod tests {
                 .len(),
             1
         );
+    }
+
+    #[test]
+    fn a_second_document_gives_a_warning_unless_it_is_empty() {
+        let warnings = |rest: &str| {
+            let document = read(&format!("---\nccm: {{resources: [~]}}\n{rest}")).unwrap();
+            document.warnings.len()
+        };
+        for rest in ["", "...\n", "---\n", "---\n# the end\n---\n"] {
+            assert_eq!(warnings(rest), 0, "{rest}");
+        }
+        for rest in ["---\nccm: {}\n", "...\n- a\n", "---\n---\na: 1\n---\nb\n"] {
+            assert_eq!(warnings(rest), 1, "{rest}");
+        }
     }
 
     #[test]

@@ -94,7 +94,7 @@ impl<'a> Builder<'a> {
     }
 
     /// The document, after all events.
-    pub(super) fn finish(self) -> Document {
+    pub(super) fn finish(self, ignored: Option<Span>) -> Document {
         let empty = || Node {
             span: Span::point(self.source.text().len()),
             content: Content::Scalar {
@@ -108,6 +108,7 @@ impl<'a> Builder<'a> {
             root: self.root.unwrap_or_else(empty),
             comments: self.comments.into(),
             merges: self.merges.into(),
+            ignored,
         }
     }
 

@@ -33,6 +33,7 @@ mod write;
 
 use alloc::sync::Arc;
 
+use crate::error::Error;
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, show};
 
@@ -74,6 +75,8 @@ pub struct Document {
     comments: Arc<[Comment]>,
     /// The positions of all `<<`, in source order.
     merges: Arc<[u32]>,
+    /// The first text in a later document.
+    ignored: Option<Span>,
 }
 
 impl Document {
@@ -87,6 +90,13 @@ impl Document {
     #[must_use]
     pub fn source(&self) -> &Source {
         &self.source
+    }
+
+    /// A warning if the source has more documents, and something is written in them.
+    #[must_use]
+    pub fn ignored(&self) -> Option<Error> {
+        let site = self.source.at(self.ignored?);
+        Some(Error::invalid("only the first YAML document is read: remove the line ---").at(site))
     }
 
     /// All comments, in source order.

@@ -27,7 +27,7 @@ pub fn read(source: &Source, limits: &Limits) -> Result<Document> {
         check_counts(source, limits)?;
     }
     let mut builder = Builder::new(source, limits);
-    let mut first = true;
+    let (mut first, mut ignored) = (true, None);
     let mut events = parser::Events::of(text, usize::from(limits.depth));
     while let Some(event) = events
         .advance()
@@ -36,10 +36,15 @@ pub fn read(source: &Source, limits: &Limits) -> Result<Document> {
         match event.kind {
             parser::Kind::DocumentEnd => first = false,
             _ if first => builder.take(&event, &events)?,
+            // A document with nothing in it is one scalar without text.
+            parser::Kind::Scalar(_) if event.start < event.end => {
+                let (start, end) = (event.start, event.end);
+                ignored = ignored.or(Some(Span { start, end }));
+            }
             _ => {}
         }
     }
-    Ok(builder.finish())
+    Ok(builder.finish(ignored))
 }
 
 /// Counts the values and comments of the first document in a long text, so that too many are

@@ -1,4 +1,4 @@
-# An empty record, damaged host keys, wrong arguments, and a report for a bucket that does not exist.
+# An empty record, one of two documents, damaged host keys, wrong arguments, and a report for a bucket that does not exist.
 # Right: each gets a clear message, and no manifest is lost.
 . "$DATA/lib.sh"; server
 need ssh
@@ -8,6 +8,9 @@ ccm apply m.yaml --report-to kv://FLEET_STATUS >out.txt 2>&1; shows 'bucket FLEE
 machines a; runs true; publish || fail "set-up: $(cat out.txt)"
 : >mesh.yaml
 ! publish --prune && shows 'has no machines' || fail "an empty record is accepted"
+printf 'machines: {b: {}}\n---\nmachines: {a: {}}\n' >mesh.yaml
+ccm mesh check >out.txt 2>&1 && shows 'only the first YAML document.*mesh.yaml:3' || fail "check: $(cat out.txt)"
+! publish --prune && shows 'only the first YAML document' || fail "half a record is accepted"
 status; shows '^1 silent'
 for command in status publish; do ccm mesh $command obj://FLEET >out.txt 2>&1; shows 'the name alone'; done
 publish --batch 1 --max-failed 10%; shows 'must be a whole number'

@@ -19,6 +19,8 @@ pub(super) struct MeshFiles {
     pub(super) record: String,
     /// The folder of modules. Without it there are only the built-in ones.
     modules: Option<String>,
+    /// Whether a part of the record that is not read is an error instead of a warning.
+    pub(super) must_be_whole: bool,
 }
 
 impl MeshFiles {
@@ -49,8 +51,11 @@ impl MeshFiles {
             Some(folder) => Some(folder),
             None => standard("modules", host, console)?,
         };
-        let record = String::new();
-        Ok(Self { record, modules })
+        Ok(Self {
+            record: String::new(),
+            modules,
+            must_be_whole: false,
+        })
     }
 
     /// Reads the mesh. If it has errors, shows all of them and returns `None`.
@@ -61,6 +66,11 @@ impl MeshFiles {
             &source::data_source(&loaded.name, &loaded.text),
             &Limits::default(),
         )?;
+        match document.ignored() {
+            Some(error) if self.must_be_whole => return Err(error),
+            Some(warning) => problem::warn(console, &warning),
+            None => {}
+        }
         let known = self.names(host)?;
         let mesh = Record::read_with_logins(&document).and_then(|(record, logins)| {
             let modules = self.used(&record, &known, host)?;

@@ -84,7 +84,8 @@ impl Publish {
         let host = &Linux::new().with_nats_context(self.context.clone());
         let key = self.key.as_deref().map(|path| secret_key(host, path));
         let key = key.transpose()?;
-        let files = MeshFiles::find(self.mesh.clone(), self.modules.clone(), host, console)?;
+        let mut files = MeshFiles::find(self.mesh.clone(), self.modules.clone(), host, console)?;
+        files.must_be_whole = self.prune;
         let Some(mesh) = files.read(host, console)? else {
             return Ok(exit::FAILURE);
         };
