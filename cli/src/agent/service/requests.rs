@@ -39,7 +39,11 @@ impl Service<'_> {
         }
         match &paused {
             Some(reason) => self.log(Level::Warn, "Paused", &[("reason", reason.clone())]),
-            None => self.log(Level::Info, "Resumed", &[]),
+            None => {
+                self.log(Level::Info, "Resumed", &[]);
+                // The machine may have been changed by hand, so the last run says nothing about it.
+                self.agent.run_all(self.began.elapsed());
+            }
         }
         self.agent.pause(paused.is_some());
         self.paused = paused;
