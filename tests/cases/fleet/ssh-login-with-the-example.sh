@@ -1,5 +1,5 @@
 # The record has the host key and the account of a machine, and another one runs the ssh module of examples/mesh.
-# Right: `ssh nas` logs in as that account without a question, and refuses a server with another key.
+# Right: `ssh nas` logs in as that account without a question, and refuses a server with another key, even one that the user has stored.
 # Evidence: ssh_config(5), StrictHostKeyChecking and HostKeyAlias; sshd(8), SSH_KNOWN_HOSTS FILE FORMAT
 need sshd ssh ssh-keygen useradd
 for name in key host other; do ssh-keygen -q -t ed25519 -N '' -C "root@$name" -f "$name"; done
@@ -17,11 +17,12 @@ routes: {files: nas}
 RECORD
     ccm mesh apply --node gw --modules /checkout/examples/mesh/modules >out.txt 2>&1
 }
-who() { ssh -i key -o BatchMode=yes -o UserKnownHostsFile=/dev/null "$1" whoami 2>ssh.txt; }
+who() { ssh -i key -o BatchMode=yes "$1" whoami 2>ssh.txt; }
 
 record ops "$(cat host.pub)" || fail "$(cat out.txt)"
 for name in nas nas.internal files; do [ "$(who $name)" = ops ] || fail "no login on $name: $(cat ssh.txt)"; done
 record ops "$(cat other.pub)" || fail "$(cat out.txt)"
+mkdir -p ~root/.ssh; echo "nas.internal $(cat host.pub)" >~root/.ssh/known_hosts
 ! who nas && grep -q 'Host key verification failed' ssh.txt || fail "a server with another key was accepted"
 
 ! record '"ops ProxyCommand"' "$(cat host.pub)" && grep -q 'account of nas.*mesh.yaml:3' out.txt || fail "account: $(cat out.txt)"

@@ -18,5 +18,6 @@ facts:
       {{- if .HostKey }}
         HostKeyAlias {{ .FQDN }}
         StrictHostKeyChecking yes
+        UserKnownHostsFile /dev/null
       {{- end }}
       {{ end -}}
