@@ -136,8 +136,13 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
     }
     // qemu can hang in a `fork` while another thread runs.
     command.env("RUST_TEST_THREADS", "1");
-    let name = target.triple.to_uppercase().replace('-', "_");
-    count(command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?))
+    // In qemu 7.2 for i686, a thread that returns from a signal handler has the thread-local
+    // storage of the newest thread, and the tests crash.
+    if !RUNS_NATIVELY.contains(&target.triple) {
+        let name = target.triple.to_uppercase().replace('-', "_");
+        command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?);
+    }
+    count(&mut command)
 }
 
 /// Runs the tests of HTTPS and NATS, except the known ones. Only `ccm` is emulated, not the
