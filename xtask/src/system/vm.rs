@@ -44,7 +44,7 @@ pub const PC: &Machine = &Machine {
 };
 
 /// A MIPS board. With `nokaslr`, because the kernel would move itself up to 16 MB higher, beyond
-/// its 34 MB.
+/// the end of its memory.
 const MALTA: &Machine = &Machine {
     triple: "mipsel-unknown-linux-musl",
     zig: &["mipsel-linux-musleabi", "-mcpu=mips32r2+soft_float"],
