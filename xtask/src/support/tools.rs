@@ -65,7 +65,7 @@ impl Tool {
 }
 
 /// The commit of the last release.
-pub const RELEASED: &str = "a662cb8315212337e91e17d6ae29dbbc291d23f9";
+pub const RELEASED: &str = "cadb7479d4ddcd96fd7f52f6792db603e2637d50";
 
 /// Unpacks the source of the last release from the git history, and returns its directory.
 pub fn released_source() -> Result<PathBuf> {
