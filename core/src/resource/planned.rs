@@ -17,8 +17,8 @@ use super::system::paths::at_new_home;
 use super::turn::{self, Ask, Notes, Taken};
 use super::types::apply;
 use super::{
-    Common, Context, Deltas, Details, Fields, Known, Occasion, Provider, Purpose, Reading,
-    Reference, Resource, Type, offer,
+    Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Provider, Purpose, Reading,
+    Reference, Resource, Type, Writes, offer,
 };
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -66,6 +66,8 @@ impl Debug for Ready {
 /// The properties of any type, as they were read.
 pub(super) trait Waiting {
     fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>>;
+    /// As `resolve`, but templates in files that cannot be rendered are left out.
+    fn preview(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>>;
     fn shown(&self, purpose: Purpose) -> Fields;
     fn secrets(&self) -> Secrets;
     fn claims(&self) -> Vec<(&'static str, String)>;
@@ -76,6 +78,13 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
     fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>> {
         let mut resolved = Properties::resolve(self, env)?;
         resolved.render(common, env)?;
+        Ok(Arc::new(resolved))
+    }
+
+    fn preview(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>> {
+        let mut resolved = Properties::resolve(self, env)?;
+        // The turn of the resource reports the error.
+        let _ = resolved.render(common, env);
         Ok(Arc::new(resolved))
     }
 
@@ -109,6 +118,7 @@ pub(super) trait Acting: Any {
         host: &mut dyn Host,
     ) -> Result<Taken>;
     fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
+    fn writes(&self, of: &Common, known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()>;
     fn unseen(&self) -> Cow<'static, str>;
     fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
     fn shown(&self) -> Fields;
@@ -152,6 +162,23 @@ impl<R: Resource> Acting for R {
             known,
         };
         Ok(self.details(&cx, &self.observe(&cx, host)?, host))
+    }
+
+    fn writes(
+        &self,
+        common: &Common,
+        known: &Known,
+        host: &dyn Host,
+        to: &mut Writes,
+    ) -> Result<()> {
+        let asked = common.provider.as_deref();
+        let cx = Context {
+            common,
+            provider: known.choice.of(R::PROVIDERS, asked, R::NAME, host)?,
+            occasion: Occasion::default(),
+            known,
+        };
+        Resource::writes(self, &cx, host, to)
     }
 
     fn unseen(&self) -> Cow<'static, str> {
@@ -257,18 +284,37 @@ impl Planned {
     /// When an expression fails.
     pub fn resolve(&self, env: &Env<'_>) -> Result<Ready> {
         let env = &self.common.env(env);
-        let mut common = self.common.clone();
-        if self.kind.is_path
-            && let Some(name) = at_new_home(&common.name, env)?
-        {
-            Arc::make_mut(&mut common).name = name.into();
-        }
+        let common = self.at_home(env)?;
         Ok(Ready {
             kind: self.kind,
             own: self.own.resolve(&common, env)?,
             common,
             deltas: Deltas::default(),
         })
+    }
+
+    /// The common properties, with a `~name` in the name replaced.
+    fn at_home(&self, env: &Env<'_>) -> Result<Arc<Common>> {
+        let mut common = self.common.clone();
+        if self.kind.is_path
+            && let Some(name) = at_new_home(&common.name, env)?
+        {
+            Arc::make_mut(&mut common).name = name.into();
+        }
+        Ok(common)
+    }
+
+    /// As [`Ready::writes`], before its turn. With [`World::for_paths`], no content is evaluated.
+    pub(crate) fn writes(&self, world: &World, known: &Known, host: &dyn Host) -> Writes {
+        let env = &self.common.env(&Env::new(world, host));
+        let mut writes = Writes::default();
+        // A user who does not exist yet has no files.
+        if let Ok(common) = self.at_home(env) {
+            let own = self.own.preview(&common, env);
+            let listed = own.and_then(|own| own.writes(&common, known, host, &mut writes));
+            note_failure(listed, self.kind, &common, &mut writes);
+        }
+        writes
     }
 
     /// The secrets in the properties, as far as they are known.
@@ -294,6 +340,13 @@ impl Planned {
 pub(crate) fn title(kind: &Type, name: &str, alias: Option<&str>) -> String {
     let end = if alias.is_some() { " (alias)" } else { "" };
     [kind.name, "#", alias.unwrap_or(name), end].concat()
+}
+
+/// A resource that cannot list its paths may write anything at its own. Its turn reports the error.
+fn note_failure(listed: Result<()>, kind: &Type, common: &Common, writes: &mut Writes) {
+    if listed.is_err() && kind.is_path {
+        writes.add(&*common.name, Extent::Unknown);
+    }
 }
 
 /// `type#name`, without the user info of an address.
@@ -342,6 +395,15 @@ impl Ready {
     #[must_use]
     pub fn unseen(&self) -> Cow<'static, str> {
         self.own.unseen()
+    }
+
+    /// The paths that the resource writes: see [`Resource::writes`].
+    #[must_use]
+    pub fn writes(&self, known: &Known, host: &dyn Host) -> Writes {
+        let mut writes = Writes::default();
+        let listed = self.own.writes(&self.common, known, host, &mut writes);
+        note_failure(listed, self.kind, &self.common, &mut writes);
+        writes
     }
 
     /// See [`Resource::creates`].

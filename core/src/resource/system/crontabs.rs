@@ -25,7 +25,7 @@ pub(crate) fn remove_table(user: &str, known: &Known, host: &mut dyn Host) -> Re
 /// Adds a user to the file that BusyBox looks for each minute. It reads the tables of these users
 /// again, and removes the file.
 pub(crate) fn announce(folder: &str, user: &str, host: &mut dyn Host) -> Result<()> {
-    let mut file = TextFile::at(&format!("{folder}/cron.update"), host)?;
+    let mut file = TextFile::at(&format!("{folder}/{UPDATES}"), host)?;
     file.attributes = Attributes::of_mode(0o600);
     let add = |old: &[u8]| {
         let mut new = old.to_vec();
@@ -40,3 +40,6 @@ pub(crate) fn announce(folder: &str, user: &str, host: &mut dyn Host) -> Result<
     }
     Ok(())
 }
+
+/// The name of the file of [`announce`].
+pub(crate) const UPDATES: &str = "cron.update";

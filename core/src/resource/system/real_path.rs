@@ -6,6 +6,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::RefCell;
 
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
@@ -14,6 +15,16 @@ use crate::text::path;
 /// Resolves a path to compare it with another one.
 pub(crate) fn of(path: &str, host: &dyn Host) -> Result<String> {
     resolve(path, &|_, _| Ok(()), host)
+}
+
+/// Resolves a path, and lists the symlinks on the way.
+pub(crate) fn with_links(path: &str, host: &dyn Host) -> Result<(String, Vec<String>)> {
+    let links = RefCell::new(Vec::new());
+    let note = |link: &str, _| {
+        links.borrow_mut().push(link.into());
+        Ok(())
+    };
+    Ok((resolve(path, &note, host)?, links.take()))
 }
 
 /// Resolves a path that is about to be changed.

@@ -187,6 +187,11 @@ impl<'a> Edits<'a> {
         Ok(())
     }
 
+    /// The paths of the files that are edited.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|(file, _)| &*file.path)
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -11,7 +11,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, REMOVAL_OF, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, REMOVAL_OF, Resource, Writes, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -68,6 +68,10 @@ impl Resource for Group {
         check_name(&common.name).map_err(|text| common.name_fault(text))
     }
 
+    fn writes(&self, _: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        Tables::list(&FILES, host, to)
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &*cx.common.name;
         let found = Tables::read(cx.known, host)?;
@@ -92,8 +96,7 @@ impl Resource for Group {
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {
         let _lock = host.lock_accounts()?;
         let State { found, wanted, .. } = self.observe(cx, host)?;
-        // The group comes last, so that the next run finds its old number after an interruption.
-        wanted.write(&[File::Passwd, File::Gshadow, File::Group], &found, host)?;
+        wanted.write(&FILES, &found, host)?;
         Ok(Done::default())
     }
 
@@ -198,3 +201,6 @@ impl Group {
         Ok(())
     }
 }
+
+/// The group comes last, so that the next run finds its old number after an interruption.
+const FILES: [File; 3] = [File::Passwd, File::Gshadow, File::Group];

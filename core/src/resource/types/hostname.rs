@@ -14,7 +14,9 @@ use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::system::{entries, next_boot};
-use crate::resource::{Common, Context, Deltas, Details, Difference, Done, Offer, Resource};
+use crate::resource::{
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes,
+};
 use crate::value::Text;
 
 properties! {
@@ -82,6 +84,14 @@ impl Resource for Hostname {
             "{:?} is not a valid hostname: use up to 64 letters, digits and -, with . between labels",
             common.name
         )))
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        match cx.known.layout(host).settings {
+            _ if !self.persist => Ok(()),
+            Settings::Files => to.followed(STORED, host),
+            Settings::Uci => to.followed(&uci::path("system"), host),
+        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

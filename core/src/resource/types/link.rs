@@ -10,7 +10,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::real_path;
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, Writes, member};
 use crate::text::path;
 use crate::value::Text;
 
@@ -81,6 +81,11 @@ impl Resource for Link {
         let target = read.target.as_deref();
         let target = target.map(|target| ("target", target.into()));
         target.into_iter().collect()
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.file(&*cx.common.name);
+        Ok(())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -13,7 +13,7 @@ use super::text_file::TextFile;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::undo::Step;
-use crate::resource::{Difference, Known};
+use crate::resource::{Difference, Known, Writes};
 use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
 use crate::value::{Map, NameMap, Text};
 
@@ -119,6 +119,13 @@ impl Tables {
             host.write(&path, Content::Bytes(&self.text(file)), &attributes)?;
         }
         Ok(())
+    }
+
+    /// Lists the paths of some files.
+    pub(crate) fn list(files: &[File], host: &dyn Host, to: &mut Writes) -> Result<()> {
+        files
+            .iter()
+            .try_for_each(|file| to.followed(file.path(), host))
     }
 
     /// What [`Tables::write`] would change. Files with hashes of passwords are only named.

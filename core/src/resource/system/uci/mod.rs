@@ -44,7 +44,7 @@ impl UciFile {
         let file = TextFile {
             redact: Some(redact::file),
             is_shared: true,
-            ..TextFile::at(&format!("/etc/config/{name}"), host)?
+            ..TextFile::at(&path(name), host)?
         };
         let config = file.parsed(known, host, &Config::parse)?;
         Ok(Self { file, config })
@@ -69,6 +69,11 @@ impl UciFile {
         }
         Ok(())
     }
+}
+
+/// The path of the file with a name such as `network`.
+pub(crate) fn path(name: &str) -> String {
+    format!("/etc/config/{name}")
 }
 
 /// An option of the system's own section.

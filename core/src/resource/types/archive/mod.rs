@@ -14,8 +14,11 @@ use crate::host::{Archive as Source, FileKind, Host, Stat};
 use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
+use crate::resource::system::managed::with_parents;
 use crate::resource::system::sources::Copied;
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Writes, member,
+};
 use crate::text::{address, path};
 use crate::value::{Map, Text};
 
@@ -121,6 +124,28 @@ impl Resource for Archive {
             Ensure::Present => copied.check(env),
             Ensure::Absent => Ok(()),
         }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.file(&*cx.common.name);
+        if let Some(directory) = self
+            .extract_parent
+            .as_deref()
+            .filter(|_| self.ensure == Ensure::Present)
+        {
+            let directory = path::clean(directory);
+            // The directories on the way to `creates` are known to have files of the archive.
+            let creates = path::clean(self.creates.as_deref().unwrap_or("/"));
+            let inner = with_parents(&creates).skip(1);
+            for inner in inner.filter(|it| {
+                it.strip_prefix(&directory)
+                    .is_some_and(|rest| rest.starts_with('/'))
+            }) {
+                to.add(inner, Extent::Unpacked);
+            }
+            to.add(directory, Extent::Unpacked);
+        }
+        Ok(())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -13,9 +13,9 @@ use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
-use crate::resource::system::processes;
+use crate::resource::system::{crontabs, processes};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
 };
 use crate::value::Text;
 
@@ -97,6 +97,17 @@ impl Resource for Cron {
         schedule::translate(schedule, Dialect::Debian)
             .map(drop)
             .ok_or_else(|| block.fault("schedule", schedule::expected()))
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let daemon = Daemon::of(cx.known, host);
+        let own_file = format!("{}/{}", daemon::FOLDER, cx.common.name);
+        let Some(folder) = daemon.tables.filter(|_| !daemon.reads_folder) else {
+            return to.followed(&own_file, host);
+        };
+        // Copies of the job in other files are removed, but these files are not its own.
+        to.file(format!("{folder}/{}", crontabs::UPDATES));
+        to.followed(&format!("{folder}/{}", self.user), host)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -25,7 +25,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource};
+use crate::resource::{Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Writes};
 use crate::text::path;
 use crate::value::{Map, Text};
 
@@ -230,6 +230,31 @@ impl Resource for File {
     fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
         settings::check(self)?;
         self.check_copied(env)
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let extent = match self.ensure {
+            Ensure::Directory => Extent::Directory,
+            Ensure::Present | Ensure::Absent => Extent::File,
+        };
+        let name = &*cx.common.name;
+        if self.follow && extent == Extent::File {
+            return to.followed(name, host);
+        }
+        to.add(name, extent);
+        let top = &*place::followed(self, cx.common, host)?.name.clone();
+        if top != name {
+            to.add(top, extent);
+        }
+        tree::list(self, host, &mut |below, kind| {
+            let is_directory = kind == FileKind::Directory;
+            let extent = if is_directory {
+                Extent::Subdirectory
+            } else {
+                Extent::File
+            };
+            to.add(path::join(&[top, below]), extent);
+        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -145,6 +145,32 @@ pub(super) fn copy(
     Ok(())
 }
 
+/// Visits everything in the source of a directory that is copied, with its path below the source.
+pub(super) fn list(
+    wanted: &File,
+    host: &dyn Host,
+    visit: &mut dyn FnMut(&str, FileKind),
+) -> Result<()> {
+    let Some(Source(source)) = wanted.source.as_ref().filter(|_| wanted.is_tree()) else {
+        return Ok(());
+    };
+    let mut left = Vec::from([String::new()]);
+    while let Some(directory) = left.pop() {
+        for name in host.list(&path::join(&[source, &directory]))? {
+            let below = format!("{directory}{name}");
+            let Some(found) = host.stat(&path::join(&[source, &below]))? else {
+                continue;
+            };
+            visit(&below, found.kind);
+            // The copy refuses more levels.
+            if found.kind == FileKind::Directory && below.matches('/').count() < DEPTH {
+                left.push(below + "/");
+            }
+        }
+    }
+    Ok(())
+}
+
 /// The mode that a new directory takes from its source. A private directory stays private.
 pub(super) fn copied_mode(wanted: &File, managed: &Managed, host: &dyn Host) -> Option<u32> {
     let is_copied = wanted.is_tree() && wanted.mode.is_none();

@@ -17,7 +17,7 @@ use crate::resource::system::diff::Difference;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, member};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, Writes, member};
 use crate::text::path;
 use crate::value::Text;
 
@@ -154,6 +154,10 @@ impl Resource for Line {
         known.map_or(Ok(()), |line| {
             check_text(line).map_err(|text| block.fault("line", text))
         })
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.followed(self.path(cx), host)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

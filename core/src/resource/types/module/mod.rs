@@ -15,7 +15,7 @@ use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{command, entries, next_boot};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
 };
 use crate::value::Text;
 
@@ -71,6 +71,16 @@ impl Resource for Module {
         }
         let text = format!("{:?} is not the name of a module", &*common.name);
         Err(common.name_fault(text))
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let places = cx.known.layout(host).modules;
+        let paths = match self.ensure {
+            _ if !self.persist => Vec::new(),
+            Ensure::Present => [own_list(&cx.common.name, places, host)?].into(),
+            Ensure::Absent => lists_with_module(places, cx, host)?,
+        };
+        paths.iter().try_for_each(|path| to.followed(path, host))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

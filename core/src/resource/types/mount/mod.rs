@@ -18,7 +18,8 @@ use crate::resource::system::layout::Settings;
 use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Undo, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Undo, Writes,
+    member,
 };
 use crate::text::mount_table::Entry;
 use crate::value::Text;
@@ -129,6 +130,14 @@ impl Resource for Mount {
             }
         }
         Ok(())
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.add(&*cx.common.name, Extent::Directory);
+        if cx.known.layout(host).settings == Settings::Uci {
+            openwrt::list(host, to)?;
+        }
+        to.followed(FSTAB, host)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -11,10 +11,10 @@ use alloc::vec::Vec;
 use super::{fstab, live, options};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Known;
 use crate::resource::system::entries;
 use crate::resource::system::text_file::{Edits, TextFile};
-use crate::resource::system::uci::{Change, Selector, Setting, UciFile, Wanted};
+use crate::resource::system::uci::{self, Change, Selector, Setting, UciFile, Wanted};
+use crate::resource::{Known, Writes};
 use crate::text::mount_table::Entry;
 use crate::text::{lines, shell};
 
@@ -51,6 +51,12 @@ pub(super) fn plan<'a>(
     };
     let edit = move |old: &[u8]| Ok(with_command(old, path, command.as_deref()));
     edits.add_if_needed(script, Box::new(edit), host)
+}
+
+/// Lists the files that [`plan`] may edit.
+pub(super) fn list(host: &dyn Host, to: &mut Writes) -> Result<()> {
+    to.followed(&uci::path("fstab"), host)?;
+    to.followed(SCRIPT, host)
 }
 
 /// A warning if the default would replace the options that a disk has.

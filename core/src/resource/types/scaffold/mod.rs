@@ -19,7 +19,7 @@ use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Writes, member,
 };
 use crate::text::path;
 use crate::value::{Map, Text, Value};
@@ -115,6 +115,24 @@ impl Resource for Scaffold {
 
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
         tree::render(self, &common.name, env)
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let target = &*cx.common.name;
+        let mut names: BTreeSet<String> = self.source.files().keys().cloned().collect();
+        to.add(target, Extent::Directory);
+        if self.ensure == Ensure::Absent {
+            names.extend(Record::read(target, host)?.names().map(String::from));
+        } else if !self.source.is_rendered() {
+            to.add(target, Extent::Unknown);
+        }
+        for name in self.source.directories() {
+            to.add(path::join(&[target, name]), Extent::Subdirectory);
+        }
+        for name in &names {
+            to.file(path::join(&[target, name]));
+        }
+        Ok(())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -23,11 +23,16 @@ pub struct Templates {
     /// The rendered files by their names in the target directory.
     files: BTreeMap<String, Vec<u8>>,
     directories: BTreeSet<String>,
+    is_rendered: bool,
 }
 
 impl Templates {
     pub(super) fn is_missing(&self) -> bool {
         self.directory.is_empty()
+    }
+
+    pub(super) fn is_rendered(&self) -> bool {
+        self.is_rendered
     }
 
     pub(super) fn directory(&self) -> &str {
@@ -129,6 +134,7 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
         files, directories, ..
     } = rendering.made;
     (scaffold.source.files, scaffold.source.directories) = (files, directories);
+    scaffold.source.is_rendered = true;
     Ok(())
 }
 

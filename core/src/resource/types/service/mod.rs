@@ -20,7 +20,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
 use crate::resource::undo::{Step, Undo};
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Resource};
+use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Resource, Writes};
 use crate::value::Text;
 
 mod action;
@@ -164,6 +164,16 @@ impl Resource for Service {
                 r"service name {name:?} can have letters, digits and ._+:~-@\, and cannot start with - or ."
             );
             return Err(common.name_fault(fault));
+        }
+        Ok(())
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        if self.enable.is_some() || self.mask.is_some() {
+            let unit = unit::Unit::find(&cx.common.name, cx.provider, host)?;
+            for link in cx.provider.rules.link_paths(self, &unit, host)? {
+                to.file(link);
+            }
         }
         Ok(())
     }

@@ -8,11 +8,11 @@ use alloc::vec::Vec;
 use super::Sysctl;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Context;
 use crate::resource::property::Ensure;
 use crate::resource::system::entries::{self, Entries};
 use crate::resource::system::next_boot;
 use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::{Context, Writes};
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 
 /// What the next boot needs.
@@ -50,6 +50,29 @@ pub(super) fn plan(wanted: &Sysctl, cx: &Context<'_, Sysctl>, host: &dyn Host) -
         parameter.override_later(&wanted.file)?;
     }
     Ok(parameter.boot)
+}
+
+/// Lists the files that have the line of the parameter, and those that must change.
+pub(super) fn list(
+    wanted: &Sysctl,
+    cx: &Context<'_, Sysctl>,
+    host: &dyn Host,
+    to: &mut Writes,
+) -> Result<()> {
+    if wanted.ensure == Ensure::Present && !wanted.persist {
+        return Ok(());
+    }
+    to.followed(&wanted.file, host)?;
+    let last = cx.known.layout(host).last_parameters;
+    let key = kernel_parameter::path(&cx.common.name);
+    if !cx.known.parsed(last, host, &parse)?.get(&key).is_empty() {
+        to.followed(last, host)?;
+    }
+    plan(wanted, cx, host)?
+        .edits
+        .paths()
+        .for_each(|path| to.file(path));
+    Ok(())
 }
 
 impl Parameter<'_> {

@@ -11,7 +11,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::next_boot;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
 };
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 
@@ -77,6 +77,10 @@ impl Resource for Sysctl {
             (Ensure::Present, None) => Err(block.fault("value", "value is required")),
             _ => Ok(()),
         }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        boot::list(self, cx, host, to)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Self::State> {

@@ -14,7 +14,7 @@ use crate::resource::system::real_path::require_trust;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
 };
 use crate::text::path;
 
@@ -79,6 +79,24 @@ impl Resource for Timezone {
             &*common.name
         );
         Err(common.name_fault(text))
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let is_uci = cx.known.layout(host).settings == Settings::Uci;
+        if is_uci {
+            to.followed(&uci::path("system"), host)?;
+        }
+        to.file(LOCALTIME);
+        to.file(last_link(host)?);
+        for path in [NAME, RULE] {
+            let file = TextFile::at(path, host)?;
+            if file.path.contains("zoneinfo") {
+                to.file(path);
+            } else if file.exists || is_uci && path == RULE {
+                to.followed(path, host)?;
+            }
+        }
+        Ok(())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -15,10 +15,10 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{
-    Change, Config, Selector, Setting, UciFile, Wanted, shown, terms,
+    self, Change, Config, Selector, Setting, UciFile, Wanted, shown, terms,
 };
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
 };
 use crate::value::{NameMap, Text, Value};
 use crate::yaml::Node;
@@ -199,6 +199,10 @@ impl Resource for Uci {
             return Err(Error::invalid(text).at(common.place("options")));
         }
         Ok(())
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.followed(&uci::path(path_of(cx.common)?.file), host)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -36,6 +36,22 @@ impl<'a> Login<'a> {
         }
     }
 
+    /// A user as a resource will leave it. The user need not be in the tables yet, nor its groups.
+    pub(super) fn planned(
+        name: &'a str,
+        wanted: &'a User,
+        new_home: &'a str,
+        tables: &'a Tables,
+    ) -> Self {
+        let mut login = Self::of(name, tables);
+        if tables.entry(File::Passwd, name).is_none() {
+            login.home = new_home;
+        }
+        login.home = wanted.home.as_deref().unwrap_or(login.home);
+        login.owner.uid = wanted.uid.map(i32::unsigned_abs).or(login.owner.uid);
+        login
+    }
+
     /// The files in which the servers of this machine look for keys.
     pub(super) fn key_paths(&self, known: &Known, host: &dyn Host) -> Vec<String> {
         let special = known

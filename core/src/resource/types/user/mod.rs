@@ -14,9 +14,10 @@ use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
 use crate::resource::system::crontabs;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Writes, member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
+use crate::text::path;
 use crate::value::Text;
 
 mod account;
@@ -136,6 +137,35 @@ impl Resource for User {
             return Err(block.fault("password", text));
         }
         key::check(&read.authorized_keys).map_err(|text| block.fault("authorized_keys", text))
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let name = &*cx.common.name;
+        Tables::list(&File::ALL, host, to)?;
+        let tables = Tables::read(cx.known, host)?;
+        let new_home = format!("/home/{name}");
+        let login = Login::planned(name, self, &new_home, &tables);
+        if self.ensure == Ensure::Absent {
+            for folder in cx.known.layout(host).cron_tables {
+                to.file(format!("{folder}/{name}"));
+            }
+            if self.remove_home {
+                to.add(login.home, Extent::Directory);
+            }
+            return Ok(());
+        }
+        if self.home.is_some() || self.needs_home(login.home) {
+            to.add(path::clean(login.home), Extent::Directory);
+        }
+        if !self.authorized_keys.is_empty() || self.only_keys {
+            for path in login.key_paths(cx.known, host) {
+                to.followed(&path, host)?;
+                if self.only_keys {
+                    to.followed(&format!("{path}2"), host)?;
+                }
+            }
+        }
+        Ok(())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

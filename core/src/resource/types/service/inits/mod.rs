@@ -1,12 +1,14 @@
 //! The init systems. Each has a module with its row of [`INITS`] and its [`Rules`].
 
+use alloc::string::String;
+use alloc::vec::Vec;
 use core::fmt::Debug;
 use core::panic::RefUnwindSafe;
 
 use super::action::Verb;
 use super::init::{Init, Report};
-use super::own;
 use super::unit::Unit;
+use super::{Service, own};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Done;
@@ -95,6 +97,9 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
         self.boots(unit, None, host)
     }
+
+    /// The paths of the links and files that `enable` and `mask` make or remove, also by a command.
+    fn link_paths(&self, wanted: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>>;
 
     /// As [`Rules::enable`], without a command where that is possible.
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()>;

@@ -15,7 +15,7 @@ use crate::resource::types::service::init::Answer::{
 use crate::resource::types::service::init::Sign::{Code, Holds};
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::{Unit, exists, text_of};
-use crate::resource::types::service::{links, process};
+use crate::resource::types::service::{Service, links, process};
 
 pub(super) const INIT: Init = Init {
     offer: Offer {
@@ -108,6 +108,13 @@ impl Rules for OpenRc {
         let levels = linked_levels(&unit.name, host);
         let report = in_levels(&levels.join(" "));
         self.boots(unit, Some(report), host)
+    }
+
+    fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
+        let mut levels = linked_levels(&unit.name, host);
+        levels.push("default".into());
+        let link = |level: &String| format!("{RUNLEVELS}/{level}/{}", unit.name);
+        Ok(levels.iter().map(link).collect())
     }
 
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {

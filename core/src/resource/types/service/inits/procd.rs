@@ -20,7 +20,7 @@ use crate::resource::types::service::init::{Boots, Init, Question, Report};
 use crate::resource::types::service::links::make;
 use crate::resource::types::service::script::Script;
 use crate::resource::types::service::unit::{Unit, order};
-use crate::resource::types::service::{mark, process};
+use crate::resource::types::service::{Service, mark, process};
 use crate::text::path;
 use crate::value::{Map, Value, json};
 
@@ -88,6 +88,20 @@ impl Rules for Procd {
             }
             _ => Report::linked(!links.is_empty()),
         })
+    }
+
+    fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
+        let script = unit.read_script(host);
+        let mut names = Vec::new();
+        for (letter, key) in [('S', "START"), ('K', "STOP")] {
+            names.extend(
+                script
+                    .value(key)
+                    .map(|order| format!("{letter}{order}{}", unit.name)),
+            );
+            names.extend(links(unit, letter, host));
+        }
+        Ok(names.iter().map(|name| format!("{LINKS}/{name}")).collect())
     }
 
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::Rules;
@@ -16,7 +17,7 @@ use crate::resource::types::service::init::Answer::{
 use crate::resource::types::service::init::Sign::{Holds, Word};
 use crate::resource::types::service::init::{Boots, Init, Question, Report};
 use crate::resource::types::service::unit::{POLL_INTERVAL, Unit, has_passed, text_of};
-use crate::resource::types::service::{links, own, process};
+use crate::resource::types::service::{Service, links, own, process};
 use crate::resource::{Done, Offer};
 
 pub(super) const INIT: Init = Init {
@@ -93,6 +94,12 @@ impl Rules for Runit {
             return Ok(links::NOT_FOUND);
         }
         self.boots(unit, None, host)
+    }
+
+    fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
+        let link = link(unit, host)?;
+        let down = format!("{SERVICES}/{}/down", unit.name);
+        Ok([format!("{link}/down"), link, down].into())
     }
 
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {

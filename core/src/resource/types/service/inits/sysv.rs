@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::Rules;
 use crate::error::{Error, Result};
@@ -11,7 +12,7 @@ use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::{Unit, order};
-use crate::resource::types::service::{mark, process};
+use crate::resource::types::service::{Service, mark, process};
 use crate::resource::{Done, Offer};
 
 pub(super) const INIT: Init = Init {
@@ -52,6 +53,8 @@ const RUNLEVELS: [&str; 5] = [
     "/etc/rc4.d",
     "/etc/rc5.d",
 ];
+/// The directories with links that only stop services.
+const OTHER_RUNLEVELS: [&str; 3] = ["/etc/rc0.d", "/etc/rc1.d", "/etc/rc6.d"];
 
 #[derive(Debug)]
 struct SysV;
@@ -101,6 +104,21 @@ impl Rules for SysV {
             Some(path) => unit.run(&format!("mv <script> {path}"), host),
             None => unit.enable(enable, host),
         }
+    }
+
+    fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
+        let mut paths: Vec<String> = [true, false]
+            .into_iter()
+            .filter_map(|enable| renamed(unit, enable))
+            .collect();
+        for folder in RUNLEVELS.iter().chain(&OTHER_RUNLEVELS) {
+            let names = host.list(folder).unwrap_or_default();
+            let own = names
+                .iter()
+                .filter(|name| order(name, &unit.name).is_some());
+            paths.extend(own.map(|name| format!("{folder}/{name}")));
+        }
+        Ok(paths)
     }
 
     /// Only `update-rc.d` can order scripts by their dependencies.

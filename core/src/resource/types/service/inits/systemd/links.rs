@@ -10,6 +10,7 @@ use super::install::{self, KEYS};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::resource::system::real_path;
+use crate::resource::types::service::Service;
 use crate::resource::types::service::init::SCRIPTS;
 use crate::resource::types::service::inits::sysv;
 use crate::resource::types::service::links::{leads_somewhere, make};
@@ -111,6 +112,26 @@ pub(super) fn disable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// The paths of the links that [`enable`], [`disable`] and [`mask`] make or remove.
+pub(super) fn paths(service: &Service, name: &str, host: &dyn Host) -> Result<Vec<String>> {
+    let name = file::full_name(name);
+    let mut paths = Vec::from_iter(service.mask.map(|_| format!("{LOCAL}/{name}")));
+    let Some(enable) = service.enable else {
+        return Ok(paths);
+    };
+    let files = match with_others(&name, host) {
+        Some(files) => files.into_iter().map(|(file, _)| file).collect(),
+        None => Vec::from([UnitFile::read(&name, host)]),
+    };
+    for file in &files {
+        if enable {
+            paths.extend(wanted(file)?);
+        }
+        paths.extend(links_to(file, LOCAL, host));
+    }
+    Ok(paths)
 }
 
 /// Makes or removes the mask of a unit.

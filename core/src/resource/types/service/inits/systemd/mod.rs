@@ -19,7 +19,7 @@ use crate::resource::types::service::init::Answer::{
 use crate::resource::types::service::init::Sign::{Holds, Word};
 use crate::resource::types::service::init::{Boots, Init, Question, Report};
 use crate::resource::types::service::unit::Unit;
-use crate::resource::types::service::{mark, own};
+use crate::resource::types::service::{Service, mark, own};
 use crate::resource::{Done, Offer};
 
 mod file;
@@ -133,6 +133,10 @@ impl Rules for Systemd {
 
     fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
         self.boots(unit, boots_named(links::word(&unit.name, host)), host)
+    }
+
+    fn link_paths(&self, wanted: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
+        links::paths(wanted, &unit.name, host)
     }
 
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {

@@ -1,0 +1,84 @@
+//! The paths that a resource writes: see [`Resource::writes`](super::Resource::writes).
+//!
+//! `purge` leaves them alone, a trial asks whether they are new, and a changed unit file among them
+//! has the init system read its files again.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::system::managed::with_parents;
+use super::system::real_path;
+use crate::error::Result;
+use crate::host::{FileKind, Host};
+
+/// The paths that a resource may create, change or remove. They need not exist.
+///
+/// The directories above them are left out. So are ccm's own state, and what commands write.
+#[derive(Debug, Default)]
+pub struct Writes(Vec<(String, Extent)>);
+
+/// What a resource writes at a path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Extent {
+    /// A file or a symlink.
+    File,
+    /// A directory that the manifest names. `purge` of a directory above it does not look inside.
+    Directory,
+    /// A directory that comes with others, as in a copied tree. Its files are listed too.
+    Subdirectory,
+    /// A directory with files whose names only an archive knows.
+    Unpacked,
+    /// A directory with files that cannot be listed, because the resource has an error.
+    Unknown,
+}
+
+impl Writes {
+    /// Whether a path is one of these, is above one, or is in a directory whose files are not listed.
+    #[must_use]
+    pub fn covers(&self, path: &str) -> bool {
+        self.iter().any(|(own, extent)| {
+            let is_open = matches!(extent, Extent::Unpacked | Extent::Unknown);
+            with_parents(own).any(|it| it == path)
+                || is_open && with_parents(path).any(|it| it == own)
+        })
+    }
+
+    /// All paths, also those of directories.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, Extent)> {
+        self.0.iter().map(|(path, extent)| (&**path, *extent))
+    }
+
+    /// The paths of files and symlinks.
+    pub fn files(&self) -> impl Iterator<Item = &str> {
+        let files = self.iter().filter(|(_, extent)| *extent == Extent::File);
+        files.map(|(path, _)| path)
+    }
+
+    pub(crate) fn add(&mut self, path: impl Into<String>, extent: Extent) {
+        self.0.push((path.into(), extent));
+    }
+
+    /// Adds a file or a symlink.
+    pub(crate) fn file(&mut self, path: impl Into<String>) {
+        self.add(path, Extent::File);
+    }
+
+    /// Adds a file that is changed through symlinks, and these symlinks.
+    pub(crate) fn followed(&mut self, path: &str, host: &dyn Host) -> Result<()> {
+        self.file(path);
+        if host
+            .stat(path)?
+            .is_some_and(|it| it.kind == FileKind::Symlink)
+        {
+            let (real, links) = real_path::with_links(path, host)?;
+            for link in links.into_iter().filter(|link| link != path) {
+                match host.stat_target(&link)?.map(|it| it.kind) {
+                    Some(FileKind::Directory) => self.add(link, Extent::Directory),
+                    _ => self.file(link),
+                }
+            }
+            self.file(real);
+        }
+        Ok(())
+    }
+}
