@@ -2,6 +2,7 @@
 //!
 //! The host saves each file before it changes it. The engine adds entries for everything else.
 
+use super::Host;
 use crate::error::Result;
 use crate::value::Value;
 
@@ -22,4 +23,34 @@ pub trait Journal {
 
     /// Ends the turn of a resource.
     fn end_turn(&self);
+}
+
+/// A machine together with the files that a journal has saved from it.
+pub trait Rollback {
+    /// The machine.
+    fn host(&mut self) -> &mut dyn Host;
+
+    /// Restores the path of an entry, given its number.
+    ///
+    /// # Errors
+    /// The operation that failed.
+    fn restore(&mut self, at: usize) -> Result<()>;
+}
+
+/// Whether a path holds state of ccm, which a journal does not save. An undo never lowers the
+/// version of a bundle, for example. `directories` are the state directories, and `exists` says
+/// whether something is at the path.
+pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
+    // These say which files a resource has written.
+    const RECORDS: [&str; 2] = ["/scaffolds", "/archives"];
+    let is_in = |directory: &str| match path.strip_prefix(directory) {
+        Some(rest) if RECORDS.iter().any(|it| rest.starts_with(it)) => false,
+        Some(rest) => rest.is_empty() || rest.starts_with('/'),
+        // Directories on the way are made for it.
+        None => {
+            let rest = directory.strip_prefix(path);
+            rest.is_some_and(|it| it.starts_with('/')) && !exists()
+        }
+    };
+    directories.iter().any(|it| is_in(it)) || is_in("/var/run/ccm-jobs")
 }

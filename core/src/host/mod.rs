@@ -23,7 +23,7 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
-pub use journal::Journal;
+pub use journal::{Journal, Rollback, is_own_state};
 pub use probes::{DnsQuestion, HttpAnswer, HttpRequest, Probes};
 
 /// All traits together.

@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 
 use super::wildcard;
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Host, Rollback};
 use crate::resource::Known;
 use crate::resource::service::{self, later};
 use crate::resource::undo::{Step, set_module};
@@ -83,6 +83,19 @@ pub struct Changes {
 
 /// Restores the file of an entry, given its number.
 pub type Restore<'a> = dyn FnMut(usize) -> Result<()> + 'a;
+
+/// A machine whose files are restored through another handle.
+struct Handles<'a, 'b>(&'a mut dyn Host, &'a mut Restore<'b>);
+
+impl Rollback for Handles<'_, '_> {
+    fn host(&mut self) -> &mut dyn Host {
+        self.0
+    }
+
+    fn restore(&mut self, at: usize) -> Result<()> {
+        self.1(at)
+    }
+}
 
 impl Changes {
     /// Reads the entries of a journal.
@@ -148,9 +161,15 @@ impl Changes {
 
     /// Takes all steps. Returns those that have failed, and the changes that cannot be undone.
     pub fn undo(&self, restore: &mut Restore<'_>, host: &mut dyn Host) -> Vec<Error> {
+        self.undo_on(&mut Handles(host, restore))
+    }
+
+    /// As [`Changes::undo`], for a machine that restores its own files.
+    pub fn undo_on(&self, machine: &mut dyn Rollback) -> Vec<Error> {
         let mut errors = Vec::new();
         let mut services = Services::default();
         for change in self.all.iter().rev() {
+            let host = machine.host();
             let restored = change.restore_accounts(host);
             errors.extend(restored.err().map(|error| change.blame(error)));
             for step in change.steps.iter().rev() {
@@ -163,8 +182,9 @@ impl Changes {
                 };
                 errors.extend(taken.err().map(|error| change.blame(error)));
             }
-            change.restore(restore, &mut errors);
+            change.restore(&mut |at| machine.restore(at), &mut errors);
         }
+        let host = machine.host();
         // What was read before the files came back does not hold any more.
         services.known = Known::default();
         let paths = self.all.iter().flat_map(|change| &change.paths);

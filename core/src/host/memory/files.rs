@@ -2,18 +2,23 @@
 
 use alloc::borrow::ToOwned;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
+use super::journal::Detail;
 use super::{Memory, parent, refused};
 use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{
-    Archive, Attributes, Check, Clock, Content, Download, FileKind, FileVersion, Files, Modeless,
-    Special, Stat, Timestamp, Unpack, Written,
+    Archive, Attributes, Check, Clock, Content, Download, FileKind, FileVersion, Files, Journal,
+    Modeless, Special, Stat, Timestamp, Unpack, Written,
 };
 use crate::text::hex;
+
+/// The state directory.
+pub(super) const STATE: &str = "/var/lib/ccm";
 
 /// A file, directory, symlink or something else.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +40,7 @@ pub(super) enum What {
 
 impl Memory {
     /// Resolves the symlinks in a path; the last one only with `follow_last`.
-    fn resolve(&self, path: &str, follow_last: bool) -> Result<String> {
+    pub(super) fn resolve(&self, path: &str, follow_last: bool) -> Result<String> {
         let mut left: Vec<String> = path
             .split('/')
             .rev()
@@ -113,7 +118,7 @@ impl Memory {
     }
 
     /// The resolved path of a change, if the change is allowed and the directory exists.
-    fn target(&self, operation: &'static str, path: &str) -> Result<String> {
+    pub(super) fn target(&self, operation: &'static str, path: &str) -> Result<String> {
         let real = self.resolve(path, false)?;
         if self.read_only {
             return Err(refused(operation, path, Cause::ReadOnly));
@@ -170,7 +175,7 @@ impl Memory {
         true
     }
 
-    fn children(&self, path: &str) -> impl Iterator<Item = &str> {
+    pub(super) fn children(&self, path: &str) -> impl Iterator<Item = &str> {
         let prefix = if path == "/" {
             path.to_owned()
         } else {
@@ -186,6 +191,14 @@ impl Memory {
 }
 
 impl Entry {
+    pub(super) fn is_directory(&self) -> bool {
+        self.what == What::Directory
+    }
+
+    pub(super) fn without_time(&self) -> (&What, u32, u32, u32) {
+        (&self.what, self.uid, self.gid, self.mode)
+    }
+
     fn stat(&self) -> Stat {
         let (kind, size) = match &self.what {
             What::File(bytes) => (FileKind::Regular, bytes.len()),
@@ -267,6 +280,7 @@ impl Files for Memory {
         check: Option<&Check<'_>>,
     ) -> Result<Written> {
         let real = self.target("write", path)?;
+        self.save(&real, Detail::All);
         let old = self.entries.get(&real);
         if old.is_some_and(|old| old.what == What::Directory) {
             return Err(refused("write", path, Cause::IsDirectory));
@@ -295,6 +309,7 @@ impl Files for Memory {
         self.apply(&real, &mut entry, attributes);
         if let Some(check) = check {
             let temporary = format!("{real}.new");
+            self.writer.iter().for_each(|it| it.pass_over(&temporary));
             self.entries.insert(temporary.clone(), entry.clone());
             let checked = check(self, &temporary);
             self.entries.remove(&temporary);
@@ -323,7 +338,8 @@ impl Files for Memory {
         let members: Option<Vec<_>> = text.lines().map(|line| line.split_once(": ")).collect();
         let members = members.ok_or_else(|| Error::invalid("it is not an archive"))?;
         for (name, content) in members {
-            let path = format!("{}/{name}", how.into);
+            let path = self.resolve(&format!("{}/{name}", how.into), false)?;
+            self.save_with_directories(&path);
             self.place_file(&path, content);
             self.journal.push(format!("unpack {path}"));
         }
@@ -333,14 +349,20 @@ impl Files for Memory {
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {
         let path = format!("/tmp/private/{name}");
         self.place_file(&path, text);
+        // The file is gone after this call, so nothing of it is saved.
+        let writer = self.writer.take();
         let changed = change(self, &path);
-        let text = self.bytes(&path, true)?.to_vec();
+        self.writer = writer;
+        let text = self.bytes(&path, true).map(<[u8]>::to_vec);
         self.entries.remove(&path);
-        changed.map(|()| text)
+        if self.children(parent(&path)).next().is_none() {
+            self.entries.remove(parent(&path));
+        }
+        changed.and(text)
     }
 
     fn state_directory(&self) -> Option<String> {
-        Some("/var/lib/ccm".to_owned())
+        Some(STATE.to_owned())
     }
 
     fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool> {
@@ -351,6 +373,7 @@ impl Files for Memory {
         if matches!(entry.what, What::Link(_)) {
             return Err(refused("chmod", path, Cause::Symlink));
         }
+        self.save(&real, Detail::Attributes);
         let is_stored = self.apply(&real, &mut entry, attributes);
         if is_stored {
             self.journal.push(format!("attributes {real}"));
@@ -372,6 +395,7 @@ impl Files for Memory {
             modified: self.now(),
         };
         self.apply(&real, &mut entry, attributes);
+        self.save(&real, Detail::All);
         self.journal.push(format!("directory {real}"));
         self.entries.insert(real, entry);
         Ok(())
@@ -402,6 +426,7 @@ impl Files for Memory {
         if old == Some(&What::Directory) {
             return Err(refused("symlink", path, Cause::IsDirectory));
         }
+        self.save(&real, Detail::All);
         self.journal.push(format!("link {real}"));
         self.put(&real, What::Link(target.to_owned()), 0o777);
         Ok(())
@@ -421,6 +446,7 @@ impl Files for Memory {
         ) {
             return Err(refused("remove", path, Cause::IsDirectory));
         }
+        self.save(&real, Detail::All);
         self.journal.push(format!("remove {real}"));
         self.entries.remove(&real);
         Ok(())
@@ -442,10 +468,11 @@ impl Files for Memory {
         if !below.is_empty() && !recursive {
             return Err(refused("rmdir", path, Cause::NotEmpty));
         }
-        for path in &below {
+        // A directory is saved after its content, so that it is restored before it.
+        for path in below.iter().rev().chain([&real]) {
+            self.save(path, Detail::All);
             self.entries.remove(path);
         }
-        self.entries.remove(&real);
         self.journal.push(format!("remove {real}"));
         Ok(())
     }
@@ -476,5 +503,9 @@ impl Files for Memory {
         self.is_modeless(path).then(|| Modeless {
             was_reported: self.modeless_reported.replace(true),
         })
+    }
+
+    fn journal(&self) -> Option<Rc<dyn Journal>> {
+        Some(self.writer.clone()?)
     }
 }

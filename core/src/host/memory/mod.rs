@@ -1,13 +1,14 @@
 //! A host in memory for tests: files, accounts, scripted commands, and a clock that only moves when
 //! something waits.
 //!
-//! Each change is recorded in a journal, so that a test can check that a second run changes
-//! nothing. Paths must be absolute, without `.` and `..`.
+//! Each change is listed, so that a test can check that a second run changes nothing. With
+//! [`Memory::keep_journal`] a run can be undone. Paths must be absolute, without `.` and `..`.
 
 use alloc::borrow::ToOwned;
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
@@ -24,6 +25,7 @@ use script::Scripted;
 pub use script::Reply;
 
 mod files;
+mod journal;
 mod script;
 
 /// A host in memory.
@@ -46,6 +48,9 @@ pub struct Memory {
     modeless: Option<String>,
     modeless_reported: Cell<bool>,
     journal: Vec<String>,
+    /// The journal of the current run, and that of the last one.
+    writer: Option<Rc<journal::Writer>>,
+    saved: journal::Saved,
     calls: RefCell<Vec<String>>,
     runs: u64,
     /// How many entries were written.
@@ -83,6 +88,8 @@ impl Memory {
             modeless: None,
             modeless_reported: Cell::new(false),
             journal: Vec::new(),
+            writer: None,
+            saved: journal::Saved::default(),
             calls: RefCell::new(Vec::new()),
             runs: 0,
             writes: 0,
@@ -303,6 +310,24 @@ impl Memory {
             Some(What::File(bytes)) => core::str::from_utf8(bytes).ok(),
             _ => None,
         }
+    }
+
+    /// Every path with its kind, content, owner, group and mode, to compare machines.
+    #[must_use]
+    pub fn snapshot(&self) -> BTreeMap<String, String> {
+        let describe = |entry: &Entry| {
+            let what = match &entry.what {
+                What::File(bytes) => format!("file \"{}\"", bytes.escape_ascii()),
+                What::Directory => "directory".to_owned(),
+                What::Link(target) => format!("link to {target}"),
+                What::Special => "special".to_owned(),
+            };
+            format!("{}:{} {:04o} {what}", entry.uid, entry.gid, entry.mode)
+        };
+        let entries = self.entries.iter();
+        entries
+            .map(|(path, entry)| (path.clone(), describe(entry)))
+            .collect()
     }
 
     /// Owner, group and mode of what is at a path.

@@ -5,7 +5,7 @@ use std::fs::{DirBuilder, File, OpenOptions};
 use std::os::unix::fs::DirBuilderExt;
 use std::rc::Rc;
 
-use ccm_core::host::{Files, Journal};
+use ccm_core::host::{Files, Journal, is_own_state};
 use ccm_core::value::{NameMap, Value};
 use ccm_core::{Error, Result};
 use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
@@ -148,25 +148,11 @@ impl Linux {
     }
 }
 
-/// Whether a path is temporary, or holds state of ccm that an undo must not take back. Undo never
-/// lowers the version of a bundle, for example.
+/// Whether a path is temporary, or holds state of ccm that an undo must not take back.
 fn is_own(path: &str) -> bool {
-    // These say which files a resource has written.
-    const RECORDS: [&str; 2] = ["/scaffolds", "/archives"];
-    let is_in = |folder: &str| match path.strip_prefix(folder) {
-        Some(rest) if RECORDS.iter().any(|it| rest.starts_with(it)) => false,
-        Some(rest) => rest.is_empty() || rest.starts_with('/'),
-        // Directories on the way are made for it.
-        None => {
-            folder
-                .strip_prefix(path)
-                .is_some_and(|it| it.starts_with('/'))
-                && !exists(path)
-        }
-    };
     let own = [trusted::state(), state::usual_directory()];
-    let mut own = own.iter().flatten().map(String::as_str);
-    own.any(is_in) || is_in("/var/run/ccm-jobs") || path.split('/').any(temporary::is_temporary)
+    let own: Vec<&str> = own.iter().flatten().map(String::as_str).collect();
+    is_own_state(path, &own, &|| exists(path)) || path.split('/').any(temporary::is_temporary)
 }
 
 fn exists(path: &str) -> bool {
