@@ -35,6 +35,16 @@ fn cannot_fetch<T>(name: &str, from: &Val) -> Result<T> {
     Err(ExprFault::Fetch(name.into(), from.kind()).into())
 }
 
+/// The key that a whole number stands for in a map. YAML's `7:` is the key `"7"`.
+pub(super) fn number_as_key(map: &Val, key: &Val) -> Option<Val> {
+    match (map, key) {
+        (Val::Plain(Value::Map(_)) | Val::Map(_), Val::Plain(Value::Int(int))) => {
+            Some(int.digits().as_str().into())
+        }
+        _ => None,
+    }
+}
+
 /// The value of `base[key]`, or of `base.name` with the name as key.
 pub(super) fn fetch(base: &Val, key: &Val) -> Result<Val> {
     if let Val::Plain(Value::Text(name)) = key
@@ -42,6 +52,8 @@ pub(super) fn fetch(base: &Val, key: &Val) -> Result<Val> {
     {
         return Ok(method);
     }
+    let digits = number_as_key(base, key);
+    let key = digits.as_ref().unwrap_or(key);
     match base {
         Val::Plain(Value::Map(map)) => match key {
             Val::Plain(Value::Text(name)) => match member(map, name) {

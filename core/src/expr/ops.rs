@@ -484,6 +484,8 @@ pub(super) fn contains(needle: &Val, container: &Val, fuel: &Fuel) -> Result<boo
         }
         _ => {}
     }
+    let digits = super::access::number_as_key(container, needle);
+    let needle = digits.as_ref().unwrap_or(needle);
     if let Some(key) = needle.as_text() {
         fuel.compare(key)?;
     }

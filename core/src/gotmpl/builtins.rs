@@ -209,6 +209,9 @@ fn index<'a>(value: &Val<'a>, indexes: &[Val<'a>]) -> Result<Val<'a>> {
             }
             Val::Map(map) if !map.is_record() => match index {
                 Val::Text(key) => key_of(map, key),
+                // YAML's `7:` is the key "7".
+                Val::Int(key) => map.field(&format!("{key}")).unwrap_or(Val::Nil),
+                Val::Uint(key) => map.field(&format!("{key}")).unwrap_or(Val::Nil),
                 Val::Absent | Val::Nil => return wrong("nil is not a key of a map"),
                 other => return wrong(&format!("{} is not a key of a map", other.kind())),
             },

@@ -200,6 +200,10 @@ impl<'t> Runtime<'t> {
         if let (Val::Plain(Value::Text(name)), true) = (index, is_map(base)) {
             return self.member(base, name, span);
         }
+        // YAML's `7:` is the key "7". A number that is written in a template is a float.
+        if is_map(base) && matches!(index, Val::Plain(Value::Int(_) | Value::Float(_))) {
+            return self.member(base, &index.joined(), span);
+        }
         let number = |length: usize| -> Result<usize> {
             let at = match index {
                 Val::Plain(Value::Int(int)) => int.as_i64(),

@@ -130,8 +130,8 @@ impl Val {
         }
     }
 
-    /// The text that `+` appends to another text. Unlike in an action, a float can have an
-    /// exponent.
+    /// The text that `+` appends to another text. Unlike in an action, a float that is not a
+    /// whole number can have an exponent.
     pub(super) fn joined(&self) -> Text {
         match self {
             Self::Plain(value) | Self::Inside(value) => show::text(value),

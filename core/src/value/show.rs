@@ -2,7 +2,8 @@
 //! this.
 //!
 //! Null is `<nil>`, a list `[1 2]`, a map `map[a:1 b:2]` in key order. Text has no quotes, at any
-//! depth. A float has its shortest form, with an exponent from 1e6 (in JSON from 1e21).
+//! depth. A float has its shortest form, with an exponent from 1e6 (in JSON from 1e21). Unlike in
+//! Go, a whole number below 2^53 has all its digits.
 
 use alloc::string::{String, ToString};
 use core::fmt::{self, Display, Write};
@@ -17,7 +18,7 @@ impl Display for Value {
             Self::Null => f.write_str("<nil>"),
             Self::Bool(value) => value.fmt(f),
             Self::Int(int) => int.fmt(f),
-            Self::Float(number) => f.write_str(&float::shortest(*number)),
+            Self::Float(number) => f.write_str(&float_text(*number)),
             Self::Text(text) => f.write_str(text),
             Self::List(items) => {
                 f.write_char('[')?;
@@ -37,6 +38,18 @@ impl Display for Value {
                 f.write_char(']')
             }
         }
+    }
+}
+
+/// The text of a float. A size that comes from a division is one, and few programs read
+/// `4.194304e+06` as a number.
+pub(crate) fn float_text(number: f64) -> String {
+    /// From here on, a float cannot hold every whole number.
+    const EXACT: f64 = (1_u64 << 53) as f64;
+    if number.abs() < EXACT && number == number as i64 as f64 {
+        float::format(number, float::Form::Fixed, None)
+    } else {
+        float::shortest(number)
     }
 }
 
@@ -142,12 +155,15 @@ mod tests {
     }
 
     #[test]
-    fn floats_print_with_an_exponent_from_a_million_on() {
+    fn whole_floats_print_with_all_their_digits_while_these_are_exact() {
         let cases = [
             (2.0, "2"),
             (123_456.0, "123456"),
-            (1e6, "1e+06"),
-            (12_345_678.0, "1.2345678e+07"),
+            (1e6, "1000000"),
+            (-12_345_678.0, "-12345678"),
+            (9_007_199_254_740_991.0, "9007199254740991"),
+            (9_007_199_254_740_992.0, "9.007199254740992e+15"),
+            (1_234_567.5, "1.2345675e+06"),
             (1e-4, "0.0001"),
         ];
         for (number, text) in

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 
 use crate::text::float::{self, Form};
+use crate::value::show;
 
 pub(super) fn is_verb(verb: char) -> bool {
     matches!(
@@ -16,6 +17,7 @@ pub(super) fn text(value: f64, verb: char, precision: Option<usize>) -> String {
     let form = match verb {
         'e' | 'E' => Form::Exponent,
         'f' | 'F' => Form::Fixed,
+        'v' if precision.is_none() => return show::float_text(value),
         'b' if value.is_finite() => return binary(value),
         'x' | 'X' if value.is_finite() => return hexadecimal(value, precision, verb == 'X'),
         _ => Form::General,
