@@ -110,6 +110,14 @@ impl Level<'_> {
     }
 }
 
+/// Why no override fits a level into which a list or a map was printed.
+pub(super) fn not_one_name(kind: &str) -> String {
+    format!(
+        "it has a {kind} where one name is needed, so no override is used; write a level for each \
+         override, such as \"{{{{ 'web' in Facts.groups ? 'group:web' : '' }}}}\""
+    )
+}
+
 /// Maximum number of levels.
 const LEVELS: usize = 10_000;
 

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Part, Resolved};
-use crate::render::{expressions, probable_mistake};
+use crate::render::{TextKind, argument_warning, expressions, probable_mistake, script_argument};
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
 use crate::yaml::{Node, Style};
 
@@ -16,6 +16,16 @@ impl Resolved {
         }
         if let Some(mistake) = mistake(part) {
             self.warn(mistake, part.site());
+        }
+        if let Some(outer) = part.text().and_then(script_argument) {
+            // What follows the number may be a part of a password.
+            let outer = if part.source().is_private() {
+                "${1}"
+            } else {
+                outer
+            };
+            let warning = argument_warning(outer, TextKind::Other, part.site());
+            self.warnings.push(warning);
         }
         for item in part.items().unwrap_or_default() {
             self.warn_of_values(item);

@@ -197,6 +197,10 @@ impl Document {
         }
         if let Self::Yaml(document) = self {
             rules::collect(document, asked, &mut resolved);
+            // A manifest has given this warning when it was read.
+            if root.get("ccm").is_none() {
+                resolved.warnings.extend(document.ignored());
+            }
         }
         Ok(resolved)
     }
@@ -220,9 +224,9 @@ impl Document {
                 continue;
             }
             resolved.note_nils(env, self.source());
-            let (name, counts) = env
-                .matched(level.text, fuel)
-                .map_err(|fault| level.blame(fault))?;
+            let filled = env.level(level.text, fuel);
+            let filled = filled.map_err(|fault| level.blame(fault))?;
+            let (name, counts) = (filled.text, filled.matched);
             if !counts && let Some((fact, reason)) = level.unknown_path(env.world()) {
                 resolved.warn_of_level(level, Some(reason));
                 let warning = resolved.warnings.pop();
@@ -236,7 +240,8 @@ impl Document {
                 continue;
             }
             let Some(over) = hierarchy.overrides.get(name.as_str()) else {
-                resolved.warn_of_level(level, hierarchy.near_miss(level, &name));
+                let reason = filled.collection.map(hierarchy::not_one_name);
+                resolved.warn_of_level(level, reason.or_else(|| hierarchy.near_miss(level, &name)));
                 continue;
             };
             let over = over.expand_map(env, fuel, &name)?;

@@ -178,13 +178,14 @@ impl Env<'_> {
         } else {
             Printed::AsNil
         };
-        let pass = Pass::new(fuel, null);
+        let pass = Pass::of_other(fuel, null);
         if !self.names_template(given, ".templ") {
             return self
                 .typed_with(given, &pass)
                 .map_err(|fault| fault.doing("in template()"));
         }
         let source = self.template_file(given, fuel)?;
+        self.warn_of_argument(&source)?;
         self.typed_with(
             source.text(),
             &Pass {

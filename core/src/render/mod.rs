@@ -30,6 +30,7 @@ use core::cell::RefCell;
 pub(crate) use each::Entry;
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
+pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub use functions::Offered;
 pub use nearest::Known;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
@@ -52,6 +53,7 @@ mod compile;
 mod each;
 mod field;
 mod files;
+mod foreign;
 mod functions;
 mod nearest;
 mod registrations;
@@ -75,6 +77,8 @@ pub struct World {
     located: RefCell<String>,
     missing: Missing,
     nil: Nil,
+    /// Warnings about the template files that were evaluated.
+    warnings: RefCell<Vec<String>>,
     /// The machine that templates are evaluated for, if that is not this one.
     target: Option<Rc<Target>>,
     compiled: Compiled,
@@ -135,6 +139,7 @@ impl World {
             located: RefCell::default(),
             missing,
             nil: Nil::Printed,
+            warnings: RefCell::default(),
             target: None,
             compiled: Compiled::default(),
             compiled_for_each: Compiled::default(),
@@ -240,6 +245,11 @@ impl World {
             Nil::Noted(noted) => noted.take(),
             Nil::Printed => Vec::new(),
         }
+    }
+
+    /// The warnings about template files since the last call.
+    pub(crate) fn take_warnings(&self) -> Vec<String> {
+        self.warnings.take()
     }
 
     /// The roots of paths: `facts`, `data` and `environ`.
@@ -366,7 +376,7 @@ impl<'a> Env<'a> {
     /// # Errors
     /// As [`Env::typed`].
     pub fn typed_from(&self, text: &str, fuel: &Fuel) -> Result<Value> {
-        let value = self.typed_with(text, &Pass::new(fuel, Printed::AsNil))?;
+        let value = self.typed_with(text, &Pass::of_other(fuel, Printed::AsNil))?;
         // A value that shares its parts takes little memory now, but its full size when it is
         // walked later.
         fuel.allocate(usize::try_from(value.extent().weight).unwrap_or(usize::MAX))?;
@@ -409,8 +419,13 @@ impl<'a> Env<'a> {
     /// # Errors
     /// As [`Env::typed`].
     pub fn matched(&self, text: &str, fuel: &Fuel) -> Result<(String, bool)> {
-        let filled = self.filled(text, &Pass::new(fuel, Printed::AsNil))?;
+        let filled = self.level(text, fuel)?;
         Ok((filled.text, filled.matched))
+    }
+
+    /// As [`Env::matched`], with all that is known of the result.
+    pub(crate) fn level(&self, text: &str, fuel: &Fuel) -> Result<Filled> {
+        self.filled(text, &Pass::of_other(fuel, Printed::AsNil))
     }
 
     /// Evaluates an expression without braces that must result in a boolean: `if` and `unless` of a
@@ -479,6 +494,7 @@ impl<'a> Env<'a> {
             return Ok(Filled {
                 text: text.to_owned(),
                 matched: !text.is_empty(),
+                collection: None,
             });
         }
         let mut filled = Filled::default();
@@ -495,6 +511,10 @@ impl<'a> Env<'a> {
                 Value::Null => self.null_in_text(text, expression, pass)?,
                 Value::List(_) | Value::Map(_) if pass.null == Printed::OnlyScalars => {
                     whole::as_text(&value)?;
+                }
+                Value::List(_) | Value::Map(_) => {
+                    filled.matched = true;
+                    filled.collection = Some(value.kind());
                 }
                 Value::Text(text) => filled.matched |= !text.is_empty(),
                 _ => filled.matched = true,
@@ -523,11 +543,8 @@ impl<'a> Env<'a> {
         self.evaluate_with(inner, pass.fuel).map_err(|fault| {
             let fault = pass.sited(fault, expression);
             let outer = text.get(expression.outer.clone()).unwrap_or("");
-            match scan::foreign_syntax(outer) {
-                Some(syntax) => fault.doing(format!(
-                    "{outer} is an expression here; for {syntax} write {}, or template: false in a file",
-                    literal(outer)
-                )),
+            match foreign::hint(outer, pass.kind) {
+                Some(hint) => fault.doing(hint),
                 None => match scan::instead_of_statement(inner, text) {
                     Some(hint) => fault.with_hint(hint),
                     None => fault,
@@ -580,6 +597,7 @@ struct Pass<'p> {
     null: Printed,
     /// The file, if the whole file is the text.
     origin: Option<&'p Source>,
+    kind: TextKind,
 }
 
 impl<'p> Pass<'p> {
@@ -588,6 +606,15 @@ impl<'p> Pass<'p> {
             fuel,
             null,
             origin: None,
+            kind: TextKind::Property,
+        }
+    }
+
+    /// Settings for data or a template file.
+    fn of_other(fuel: &'p Fuel, null: Printed) -> Self {
+        Self {
+            kind: TextKind::Other,
+            ..Self::new(fuel, null)
         }
     }
 
@@ -602,8 +629,12 @@ impl<'p> Pass<'p> {
     }
 }
 
+/// A text with the results of its expressions.
 #[derive(Default)]
-struct Filled {
-    text: String,
-    matched: bool,
+pub(crate) struct Filled {
+    pub(crate) text: String,
+    /// See [`Env::matched`].
+    pub(crate) matched: bool,
+    /// `list` or `map`, if one was printed.
+    pub(crate) collection: Option<&'static str>,
 }

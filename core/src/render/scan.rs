@@ -99,24 +99,6 @@ pub fn literal(text: &str) -> Cow<'_, str> {
     format!("{{{{ {} }}}}", quote(text.as_bytes(), quoting)).into()
 }
 
-/// What an expression really is, if it looks like a part of another language: `${HOME}`, `${1:-x}`
-/// and `${#list[@]}` in a shell, `{{.Names}}` in Go, `{{print $1}}` in awk.
-pub(super) fn foreign_syntax(outer: &str) -> Option<&'static str> {
-    if let Some(inner) = outer.strip_prefix("{{") {
-        let inner = inner.trim_start();
-        let is_foreign = inner.starts_with('.') || inner.contains('$') && !inner.contains("$env");
-        return is_foreign.then_some("plain text");
-    }
-    let inner = outer.strip_prefix("${")?.strip_suffix('}')?;
-    let name = inner.trim_start_matches(['#', '!']);
-    let rest = name.trim_start_matches(|letter: char| letter.is_alphanumeric() || letter == '_');
-    let operators = [
-        ':', '-', '+', '=', '?', '%', '#', '/', '[', '^', ',', '@', '*',
-    ];
-    let is_parameter = !inner.contains(' ') && (rest.is_empty() || rest.starts_with(operators));
-    is_parameter.then_some("a shell variable")
-}
-
 /// What to write instead, if an expression that has failed looks like a statement of Jinja or Go.
 pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'static str> {
     let first = expression.split_whitespace().next()?;
@@ -290,19 +272,6 @@ mod tests {
         assert_eq!(found("{{ Data.port }}"), None);
         assert_eq!(found("{\"a\": {\"b\": 1}} {{ Data.port }}"), None);
         assert_eq!(found("a {{ b"), None);
-    }
-
-    #[test]
-    fn other_languages_are_recognised() {
-        for text in ["${HOME}", "${1:-x}", "${#list[@]}", "${name%.*}"] {
-            assert_eq!(foreign_syntax(text), Some("a shell variable"), "{text}");
-        }
-        for text in ["{{.Names}}", "{{ print $1 }}"] {
-            assert_eq!(foreign_syntax(text), Some("plain text"), "{text}");
-        }
-        for text in ["${ Facts.x }", "${Facts.x}", "{{HOME}}", "${a + b}"] {
-            assert_eq!(foreign_syntax(text), None, "{text}");
-        }
     }
 
     #[test]

@@ -4,8 +4,9 @@ use alloc::borrow::Cow;
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Env, literal};
+use super::{Env, Pass, Printed, literal};
 use crate::error::{Error, RenderFault, Result};
+use crate::names::Fuel;
 use crate::value::{Map, Text, Value};
 
 /// Maximum nesting depth of data. YAML and JSON have lower limits.
@@ -57,8 +58,13 @@ impl Env<'_> {
 
     fn walk(&self, value: &Value, nulls: Nulls, depth: usize) -> Result<Value> {
         match value {
-            Value::Text(text) if nulls == Nulls::Removed => self.strict_typed(text),
-            Value::Text(text) => self.typed(text),
+            Value::Text(text) => {
+                let null = match nulls {
+                    Nulls::Kept => Printed::AsNil,
+                    Nulls::Removed => Printed::Refused,
+                };
+                self.typed_with(text, &Pass::of_other(&Fuel::new(), null))
+            }
             Value::List(items) => self.walk_list(items, nulls, depth).map(Value::list),
             Value::Map(map) => self.walk_map(map, nulls, depth).map(Value::Map),
             plain => Ok(plain.clone()),

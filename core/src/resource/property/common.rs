@@ -88,6 +88,7 @@ impl Common {
         kind: &Type,
         block: &Block<'_>,
     ) -> Result<Self> {
+        block.warn_of_arguments(name.map(|name| &**name), &site);
         let name = match name {
             Some(name) => block.key_text(name, &site)?,
             None => block.text("name")?.unwrap_or_default(),

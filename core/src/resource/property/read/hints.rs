@@ -6,10 +6,12 @@ use alloc::string::String;
 
 use super::{Block, Keys};
 use crate::error::Error;
+use crate::render::{TextKind, argument_warning, script_argument};
 use crate::resource::Type;
 use crate::resource::excerpt::is_secret;
 use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
 use crate::resource::property::tables::HEALTH_CHECK;
+use crate::span::Site;
 use crate::text::secret::Secrets;
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space_hint};
 use crate::yaml::{Entry, Node, Style};
@@ -81,6 +83,39 @@ impl Block<'_> {
         secrets.add(node.text().filter(|_| is_secret(key)).unwrap_or(""));
         let error = error.reworded(|text| secrets.hide(text).into_owned());
         self.reading.warn(self.failed(key, node, error));
+    }
+
+    /// Warns of the arguments of a script, such as `${1}`, in the name and all properties.
+    pub(crate) fn warn_of_arguments(&self, name: Option<&str>, site: &Site) {
+        if self.reading.is_repeated {
+            return;
+        }
+        let warn = |text: Option<&str>, kind, span| {
+            // An expression that is not valid gives an error with the same hint.
+            let is_valid = |outer: &&str| self.reading.env.compile_text(outer).is_ok();
+            if let Some(outer) = text.and_then(script_argument).filter(is_valid) {
+                let site = self.reading.site(span);
+                self.reading.warn(argument_warning(outer, kind, Some(site)));
+            }
+        };
+        warn(name, TextKind::Property, site.span);
+        for Entry { key, value, .. } in self.own.iter().chain(self.inherited()) {
+            let kind = match &**key {
+                "content" | "values" if matches!(self.flag("template"), Ok(Some(false))) => {
+                    continue;
+                }
+                "control" => continue,
+                "data" | "each" => TextKind::Other,
+                _ => TextKind::Property,
+            };
+            value.each_scalar(&mut |scalar| warn(scalar.text(), kind, scalar.span));
+        }
+    }
+
+    /// The defaults that the map does not replace.
+    fn inherited(&self) -> impl Iterator<Item = &Entry> {
+        let beneath = self.beneath.iter();
+        beneath.filter(|entry| super::find(self.own, &entry.key).is_none())
     }
 
     /// Warns of numbers in a map of data that lose their digits.

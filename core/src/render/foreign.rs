@@ -1,0 +1,153 @@
+//! Parts of other languages that look like expressions, such as the variables of a shell.
+//!
+//! Most of them fail as expressions, and the error gets a hint. The arguments of a script are
+//! valid, so they give a warning.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use super::Env;
+use super::scan::{Found, expressions, literal};
+use crate::error::{Error, Result};
+use crate::span::{Site, Source, Span};
+
+/// The kind of text that an expression is in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TextKind {
+    /// A property. Those of a file have the switch `template`.
+    Property,
+    /// Data, or a template file.
+    Other,
+}
+
+/// What to write instead, if an expression with its braces looks like a part of another language.
+pub(super) fn hint(outer: &str, kind: TextKind) -> Option<String> {
+    let (syntax, quoted) = (syntax(outer)?, literal(outer));
+    let switch = match kind {
+        TextKind::Property => ", or template: false in a file",
+        TextKind::Other => "",
+    };
+    Some(format!(
+        "{outer} is an expression here; for {syntax} write {quoted}{switch}"
+    ))
+}
+
+/// What an expression really is: `${HOME}`, `${1:-x}` and `${#list[@]}` in a shell, `{{.Names}}` in
+/// Go, `{{print $1}}` in awk.
+fn syntax(outer: &str) -> Option<&'static str> {
+    if let Some(inner) = outer.strip_prefix("{{") {
+        let inner = inner.trim_start();
+        let is_foreign = inner.starts_with('.') || inner.contains('$') && !inner.contains("$env");
+        return is_foreign.then_some("plain text");
+    }
+    let inner = outer.strip_prefix("${")?.strip_suffix('}')?;
+    let name = inner.trim_start_matches(['#', '!']);
+    let rest = name.trim_start_matches(|letter: char| letter.is_alphanumeric() || letter == '_');
+    // A default or a message can have blanks: `${1:?no name given}`.
+    let has_default = [":-", ":=", ":?", ":+"]
+        .iter()
+        .any(|it| rest.starts_with(it));
+    let is_parameter = rest.is_empty() || inner == "$" || rest.starts_with(OPERATORS);
+    (has_default || is_parameter && !inner.contains(' ')).then_some("a shell variable")
+}
+
+/// Whether an expression with its braces is probably an argument of a script: `${1}`, `${10}`,
+/// `${1-5}`, `${2//a/b}`. `${60*60}`, `${8000+80}` and `${1+Data.port}` are meant as sums.
+fn is_script_argument(outer: &str) -> bool {
+    let Some(inner) = outer.strip_prefix("${") else {
+        return false;
+    };
+    let rest = inner.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let is_sum = || {
+        let names = ["Data", "Facts", "Environ", "Item", "Key", "lookup("];
+        rest.starts_with('*') || names.iter().any(|name| rest.contains(name))
+    };
+    match inner.len() - rest.len() {
+        0 => false,
+        1 | 2 => syntax(outer).is_some() && !is_sum(),
+        _ => rest == "}",
+    }
+}
+
+/// The first argument of a script in a text, with its braces.
+pub(crate) fn script_argument(text: &str) -> Option<&str> {
+    if !text.contains("${") {
+        return None;
+    }
+    let outer = |found: Found| text.get(found.outer);
+    let mut all = expressions(text).ok()?.into_iter().filter_map(outer);
+    all.find(|outer| is_script_argument(outer))
+}
+
+/// The warning for the result of [`script_argument`]. `site` is the position of the text that has it.
+#[cold]
+pub(crate) fn argument_warning(outer: &str, kind: TextKind, site: Option<Site>) -> Error {
+    let warning = Error::invalid(hint(outer, kind).unwrap_or_default());
+    let own = Source::anonymous(outer).at(Span::new(0, outer.len()));
+    match site {
+        Some(site) => warning.at(site.narrowed(&own)),
+        None => warning,
+    }
+}
+
+impl Env<'_> {
+    /// Warns of an argument of a script in a template file. In a check, that is an error.
+    pub(super) fn warn_of_argument(&self, file: &Source) -> Result<()> {
+        let valid = |outer: &&str| self.compile_text(outer).is_ok();
+        let Some(outer) = script_argument(file.text()).filter(valid) else {
+            return Ok(());
+        };
+        let at = file.text().find(outer).unwrap_or(0);
+        let site = file.at(Span::new(at, at + outer.len()));
+        let warning = argument_warning(outer, TextKind::Other, Some(site));
+        if self.is_for_target() {
+            return Err(warning);
+        }
+        let (text, mut warnings) = (warning.to_string(), self.world.warnings.borrow_mut());
+        if warnings.len() < MOST_WARNINGS && !warnings.contains(&text) {
+            warnings.push(text);
+        }
+        Ok(())
+    }
+}
+
+/// The template files of one resource give no more warnings than this.
+const MOST_WARNINGS: usize = 10;
+
+/// What can follow the name of a shell variable in braces.
+const OPERATORS: [char; 13] = [
+    ':', '-', '+', '=', '?', '%', '#', '/', '[', '^', ',', '@', '*',
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_languages_are_recognised() {
+        let variables = ["${HOME}", "${#list[@]}", "${name%.*}", "${1:?no name}"];
+        for text in variables
+            .into_iter()
+            .chain(["${#}", "${@}", "${$}", "${?}"])
+        {
+            assert_eq!(syntax(text), Some("a shell variable"), "{text}");
+        }
+        for text in ["{{.Names}}", "{{ print $1 }}"] {
+            assert_eq!(syntax(text), Some("plain text"), "{text}");
+        }
+        for text in ["${ Facts.x }", "${Facts.x}", "{{HOME}}", "${a + b}"] {
+            assert_eq!(syntax(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn arguments_of_scripts_are_told_from_sums() {
+        for text in ["${0}", "${10}", "${100}", "${1-5}", "${1%2}", "${2//a/b}"] {
+            assert_eq!(script_argument(&format!("${{ 1 }} {text}")), Some(text));
+        }
+        let sums = ["${60*60}", "${8000+80}", "${1+Data.port}", "${1 - 5}"];
+        for text in sums.into_iter().chain(["${1.5}", "{{1}}", "{{ '${1}' }}"]) {
+            assert_eq!(script_argument(text), None, "{text}");
+        }
+    }
+}
