@@ -144,7 +144,8 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
     }
     // A refusal is the error of each fetch and run, so that the status shows it.
     let url = config.external_data_url.as_deref().unwrap_or_default();
-    if let Ok(Some(warning)) = Guard::new(None, false).and_then(|guard| guard.check_data(url)) {
+    let guard = Guard::new(None, false).inspect(|guard| guard.warn_of_policy(console));
+    if let Ok(Some(warning)) = guard.and_then(|guard| guard.check_data(url)) {
         console.diagnose(Level::Warn, &problem_line(&warning), &[]);
     }
     let is_template = |text: &str| text.contains("{{") || text.contains("${");

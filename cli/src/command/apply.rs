@@ -123,6 +123,7 @@ impl Apply {
             request.report_to = Some(recipient.map_err(|error| error.doing("--report-to"))?);
         }
         let guard = Guard::new(self.key, self.allow_rollback)?.on_node(self.node);
+        guard.warn_of_policy(console);
         request.run(guard, console, |setup, loader| {
             loader.load(setup.host(), console, "", &self.manifest)
         })

@@ -112,7 +112,7 @@ impl Parse {
         let facts = gathered(self.env_facts, self.facts.as_deref(), facts, console)?;
         let options = Options {
             data_key: None,
-            data_overrides: self.overrides(&host)?,
+            data_overrides: self.overrides(&host, console)?,
         };
         let world = World::sandbox(Value::Map(facts)).with_environ(inputs::environ(true, console)?);
         let resolved = document.resolve(&Env::timed(&world, &host), &options)?;
@@ -141,10 +141,10 @@ impl Parse {
 
     /// The data of `--data-file`, and over it each `-D`. Keys of `-D` are taken as they are, and
     /// values are text.
-    fn overrides(&self, host: &Linux) -> Result<Map> {
+    fn overrides(&self, host: &Linux, console: &Console) -> Result<Map> {
         let file = self.data_file.as_ref();
         let mut data = file
-            .map(|file| inputs::map(file, host))
+            .map(|file| inputs::map(file, host, console))
             .transpose()?
             .unwrap_or_default();
         for pair in &self.data {
@@ -200,7 +200,7 @@ fn gathered(
         facts = merge::shallow(facts, variables.collect());
     }
     if let Some(file) = file {
-        facts = merge::shallow(facts, inputs::map(file, &Linux::new())?);
+        facts = merge::shallow(facts, inputs::map(file, &Linux::new(), console)?);
     }
     for argument in arguments {
         let (key, value) = inputs::pair(argument).map_err(|error| error.doing("facts"))?;

@@ -28,6 +28,8 @@ use crate::console::problem;
 pub(crate) struct Guard {
     trust: Trust,
     policy: Policy,
+    /// The parts of the policy that are not read.
+    ignored: Vec<Error>,
     allow_rollback: bool,
     /// The name of this machine, if it is not its host name.
     node: Option<String>,
@@ -50,17 +52,25 @@ struct Policy {
 impl Guard {
     /// Reads the policy. Both the policy and a key on the command line can require signatures.
     pub(crate) fn new(key: Option<String>, allow_rollback: bool) -> Result<Self> {
-        let mut policy = Policy::default();
+        let (mut policy, mut ignored) = (Policy::default(), Vec::new());
         for directory in trusted::directories() {
-            policy = root::outside(|| policy.with_file_in(&directory))?;
+            policy = root::outside(|| policy.with_file_in(&directory, &mut ignored))?;
         }
         let required = key.is_some() || policy.require_signature == Some(true);
         Ok(Self {
             trust: Trust { required, key },
             policy,
+            ignored,
             allow_rollback,
             ..Self::default()
         })
+    }
+
+    /// Warns of the parts of the policy that are not read.
+    pub(crate) fn warn_of_policy(&self, console: &Console) {
+        for warning in &self.ignored {
+            problem::warn(console, warning);
+        }
     }
 
     /// For manifests that are not applied here: the policy and the versions of this machine do not
@@ -216,12 +226,13 @@ fn is_called(host: &str, name: &str) -> bool {
 
 impl Policy {
     /// This policy together with that of a configuration directory. The stricter setting wins.
-    fn with_file_in(mut self, directory: &str) -> Result<Self> {
+    fn with_file_in(mut self, directory: &str, ignored: &mut Vec<Error>) -> Result<Self> {
         let Some(text) = trusted::text(directory, "policy.yaml", POLICY)? else {
             return Ok(self);
         };
         let source = Source::new(format!("{directory}/policy.yaml"), text);
         let document = yaml::read(&source, &Limits::default())?;
+        ignored.extend(document.ignored());
         let root = document.root();
         let wrong = |site| {
             let text = format!(

@@ -21,7 +21,7 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
     let known = options.gathered.clone();
     let mut facts = known.unwrap_or_else(|| gathered(console));
     if let Some(file) = &options.facts {
-        let given = read(console, file, || outside(|| map(file, host)))?;
+        let given = read(console, file, || outside(|| map(file, host, console)))?;
         if outside(|| Ok(source::is_private(file)))? {
             console.private.add(&given);
         }
@@ -85,13 +85,13 @@ pub(crate) fn nest(map: &mut Map, key: &str, value: &str) {
 }
 
 /// Reads a YAML or JSON file that must hold a map.
-pub(crate) fn map(file: &str, host: &Linux) -> Result<Map> {
+pub(crate) fn map(file: &str, host: &Linux, console: &Console) -> Result<Map> {
     let loaded = source::load_data(host, file)?;
     let source = source::data_source(&loaded.name, &loaded.text);
     let value = if source.text().trim_start().starts_with(['{', '[']) {
         json::read(&source)?
     } else {
-        yaml::read(&source, &Limits::default())?.root().to_value()
+        read_yaml(&source, console)?.root().to_value()
     };
     match value {
         Value::Map(map) => Ok(map),
@@ -101,6 +101,15 @@ pub(crate) fn map(file: &str, host: &Linux) -> Result<Map> {
             other.kind()
         ))),
     }
+}
+
+/// Reads YAML, and warns of a second document.
+pub(crate) fn read_yaml(source: &Source, console: &Console) -> Result<yaml::Document> {
+    let document = yaml::read(source, &Limits::default())?;
+    if let Some(warning) = document.ignored() {
+        problem::warn(console, &warning);
+    }
+    Ok(document)
 }
 
 /// The external data, which overrides the data of every manifest. It is resolved with its own

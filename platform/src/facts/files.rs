@@ -39,7 +39,7 @@ pub struct Merged {
     pub facts: Map,
     /// The files that they came from.
     pub files: Vec<String>,
-    /// Why other files were skipped.
+    /// Why other files, or parts of these, were skipped.
     pub warnings: Vec<Error>,
     /// Which files are ignored because of their names.
     pub ignored: Vec<String>,
@@ -107,7 +107,8 @@ impl Merged {
 
     fn add(&mut self, directory: &OwnedFd, name: &str, path: String) {
         match load(directory, name, &path) {
-            Ok(Some(more)) => {
+            Ok(Some((more, ignored))) => {
+                self.warnings.extend(ignored);
                 self.facts = merge::deep_maps(std::mem::take(&mut self.facts), more);
                 self.files.push(path);
             }
@@ -145,8 +146,9 @@ fn entries(directory: &OwnedFd) -> nix::Result<(OwnedFd, Vec<String>)> {
     Ok((inner, names))
 }
 
-/// Reads a file; `None` if it does not exist or is a directory.
-fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<Map>> {
+/// Reads a file; `None` if it does not exist or is a directory. The error is a warning about a
+/// second YAML document.
+fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<(Map, Option<Error>)>> {
     let Some(text) = trusted::text_in(directory, name, path, LARGEST)? else {
         return Ok(None);
     };
@@ -156,15 +158,18 @@ fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<Map>> {
     parse(&crate::source::data_source(path, &text), is_json).map(Some)
 }
 
-fn parse(source: &Source, is_json: bool) -> Result<Map> {
-    let value = if is_json {
-        json::read(source)
+fn parse(source: &Source, is_json: bool) -> Result<(Map, Option<Error>)> {
+    let read = if is_json {
+        json::read(source).map(|value| (value, None))
     } else {
-        yaml::read(source, &yaml::Limits::default()).map(|document| document.root().to_value())
+        let document = yaml::read(source, &yaml::Limits::default());
+        document.map(|document| (document.root().to_value(), document.ignored()))
     };
-    match value.map_err(|error| error.doing(format!("reading {}", source.name())))? {
-        Value::Map(map) => Ok(map),
-        Value::Null => Ok(Map::new()),
+    let (value, ignored) =
+        read.map_err(|error| error.doing(format!("reading {}", source.name())))?;
+    match value {
+        Value::Map(map) => Ok((map, ignored)),
+        Value::Null => Ok((Map::new(), ignored)),
         other => Err(Error::invalid(format!(
             "{} holds a {}, where facts are a map",
             source.name(),

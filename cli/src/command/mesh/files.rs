@@ -12,7 +12,7 @@ use ccm_platform::{Linux, facts, trusted};
 
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
-use crate::run::load;
+use crate::run::{inputs, load};
 
 pub(super) struct MeshFiles {
     /// The path of the record.
@@ -73,7 +73,7 @@ impl MeshFiles {
         }
         let known = self.names(host)?;
         let mesh = Record::read_with_logins(&document).and_then(|(record, logins)| {
-            let modules = self.used(&record, &known, host)?;
+            let modules = self.used(&record, &known, host, console)?;
             let names: Vec<&str> = known.iter().map(String::as_str).collect();
             Mesh::with_logins(record, &logins, modules, &names)
         });
@@ -99,6 +99,7 @@ impl MeshFiles {
         record: &Record,
         known: &[String],
         host: &Linux,
+        console: &Console,
     ) -> core::result::Result<Vec<Module>, Vec<Error>> {
         let machines = record.machines.iter();
         let mut used: Vec<&str> = machines
@@ -110,7 +111,11 @@ impl MeshFiles {
         let (mut modules, mut faults) = (Vec::new(), Vec::new());
         for name in used {
             let manifest = self.manifest(name, host).map_err(|error| vec![error]);
-            match manifest.and_then(|source| Module::parse(name, &source)) {
+            let read = |source| match inputs::read_yaml(&source, console) {
+                Ok(document) => Module::read(name, &document),
+                Err(error) => Err(vec![error.doing(format!("module {name}"))]),
+            };
+            match manifest.and_then(read) {
                 Ok(module) => modules.push(module),
                 Err(more) => faults.extend(more),
             }

@@ -3,10 +3,12 @@
 use ccm_core::engine::undo::size;
 use ccm_core::error::{Cause, Kind};
 use ccm_core::span::Source;
-use ccm_core::yaml;
 use ccm_core::{Error, Result};
 use ccm_platform::journal::Limits;
 use ccm_platform::trusted;
+
+use crate::console::logger::Console;
+use crate::run::inputs::read_yaml;
 
 /// The settings of undo.
 #[derive(Clone, Copy, Default)]
@@ -18,13 +20,14 @@ pub(super) struct Config {
 
 impl Config {
     /// The keys of a user's file replace those of the system's.
-    pub(super) fn read() -> Result<Self> {
+    pub(super) fn read(console: &Console) -> Result<Self> {
         let mut config = Self::default();
         for directory in trusted::directories() {
             match trusted::text(&directory, "undo.yaml", LARGEST) {
-                Ok(Some(text)) => {
-                    config.add(&Source::new(format!("{directory}/undo.yaml"), text))?
-                }
+                Ok(Some(text)) => config.add(
+                    &Source::new(format!("{directory}/undo.yaml"), text),
+                    console,
+                )?,
                 // The directory of the system may be for root only.
                 Err(error) if !is_denied(&error) => return Err(error),
                 _ => {}
@@ -33,8 +36,8 @@ impl Config {
         Ok(config)
     }
 
-    fn add(&mut self, source: &Source) -> Result<()> {
-        let document = yaml::read(source, &yaml::Limits::default())?;
+    fn add(&mut self, source: &Source, console: &Console) -> Result<()> {
+        let document = read_yaml(source, console)?;
         let root = document.root();
         let Some(entries) = root.entries() else {
             if root.to_value() == ccm_core::value::Value::Null {

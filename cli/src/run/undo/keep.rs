@@ -78,7 +78,7 @@ impl Setup<'_> {
             return wish.policy().map_or(Ok(()), |_| Err(Error::invalid(text)));
         }
         super::settle(console)?;
-        let Config { always, limits } = Config::read()?;
+        let Config { always, limits } = Config::read(console)?;
         let Some(policy) = wish.policy().or(always.then_some(Policy::Record)) else {
             return Ok(());
         };
