@@ -21,7 +21,7 @@ pub(crate) struct Ended {
 }
 
 /// A call that runs in a folder, which is also its temporary and run directory. It has no HOME, and
-/// so no configuration of a user.
+/// so no configuration of a user. `tests/support/isolate` hides the directories of the machine.
 pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
     static ONCE: Once = Once::new();
     ONCE.call_once(signals::heed);
@@ -33,7 +33,9 @@ pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
     command
         .env("PATH", "/usr/bin:/bin")
         .env("TMPDIR", folder.path(""))
-        .env("XDG_RUNTIME_DIR", folder.path(""));
+        .env("XDG_RUNTIME_DIR", folder.path(""))
+        // Without it, NATS contexts are searched in the home of the account.
+        .env("XDG_CONFIG_HOME", folder.path("config"));
     command
 }
 
@@ -52,12 +54,11 @@ fn program() -> OsString {
     }
 }
 
-/// A call by a user whose configuration and state are in the folder. Those of root are the
-/// machine's.
+/// A call by a user whose configuration and state are in the folder. The tests of one run share
+/// those of root.
 pub(crate) fn user(folder: &Folder, arguments: &[&str]) -> Command {
     let mut command = command(folder, arguments);
     command
-        .env("XDG_CONFIG_HOME", folder.path("config"))
         .env("XDG_STATE_HOME", folder.path("state"))
         .stdin(Stdio::null());
     if is_root() {
@@ -141,4 +142,13 @@ pub(crate) fn owner() -> String {
     let folder = Folder::new();
     let stat = std::fs::metadata(Path::new(&folder.file("probe", ""))).unwrap();
     format!("owner: \"{}\", group: \"{}\"", stat.uid(), stat.gid())
+}
+
+#[test]
+fn the_tests_are_isolated_from_the_ccm_of_this_machine() {
+    assert!(
+        std::env::var_os("CCM_TEST_ISOLATED").is_some(),
+        "run the tests with cargo, or through tests/support/isolate"
+    );
+    assert!(!Path::new("/etc/choria/ccm").exists());
 }

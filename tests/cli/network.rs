@@ -71,8 +71,7 @@ impl Page {
         let node = line.split_once("obj://FLEET/").unwrap_or_default().1;
         let node = node.split('.').next().unwrap_or_default();
         if words[0] == "apply" {
-            // All machines of the page are this one. Root keeps the versions of bundles outside of
-            // this test.
+            // All machines of the page are this one. Root has one state directory for all of them.
             words.extend(["--allow-rollback", "--node", node]);
         }
         self.call(user, command(&self.folder, &words))

@@ -106,13 +106,13 @@ fn commands_succeed_if_ccm_was_started_with_chld_ignored() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_program_without_open_streams_and_dev_null_starts() {
     let folder = Folder::new();
     let program = env!("CARGO_BIN_EXE_ccm");
     // Only root may change the root directory, and it needs the libraries of the program there.
     let script = format!(
-        "[ $(id -u) = 0 ] || exit 0
-        for file in {program} $(ldd {program} | grep -o '/[^ ]*'); do
+        "for file in {program} $(ldd {program} | grep -o '/[^ ]*'); do
             mkdir -p .${{file%/*}} && cp -L $file .$file || exit 1
         done
         exec chroot . {program} --version <&- >&- 2>&-"

@@ -13,6 +13,7 @@ mount -t tmpfs none $root/run
 
 install -m 0755 "$ccm" $root/usr/local/bin/ccm
 rm -rf $root/var/lib/cloud $root/etc/cloud/cloud.cfg.d $root/etc/ccm
+chroot $root sh -s -- --remove <"${0%/*}/own-files"
 mkdir -p $root/var/lib/cloud/seed/nocloud
 cp "$user_data" $root/var/lib/cloud/seed/nocloud/user-data
 printf 'instance-id: one\nlocal-hostname: cloudy\n' >$root/var/lib/cloud/seed/nocloud/meta-data

@@ -78,8 +78,11 @@ fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
         text += &String::from_utf8_lossy(&std::fs::read(case)?);
         text += &std::fs::read_to_string(case.with_file_name("lib.sh")).unwrap_or_default();
     }
-    if wants_all && text.contains("ccm-released") {
-        needs::get("ccm-released");
+    for release in [tools::FIRST, tools::RELEASED] {
+        release.remove_stale(&shell::tools())?;
+        if wants_all && text.contains(release.program) {
+            needs::get(release.program);
+        }
     }
     let mut path = shell::search_path();
     for (name, tool) in [("nats", tools::NATS), ("nats-server", tools::NATS_SERVER)] {

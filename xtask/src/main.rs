@@ -24,7 +24,7 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 
-use crate::support::{flags, left_out};
+use crate::support::{flags, isolation, left_out};
 
 /// The result of a task.
 type Outcome = anyhow::Result<()>;
@@ -44,7 +44,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
   dist [--target T]… [--edition E]… [--record]
                            static binaries, packages, checksums, notes and sizes in dist/VERSION
-  emulate [--target T]… [--only units|vectors|scenarios|network]… [--filter RE]
+  emulate [--target T]… [--edition E]… [--only units|vectors|scenarios|network]… [--filter RE]
                            the tests of other processors, with qemu's user emulation
   fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N] | --far] [--ccm BIN]
                            a thousand agents and one server: the time until all of them follow a change; or
@@ -71,7 +71,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            as `dist`, if version, changelog and checkout are ready for a release
   rust-src                 installs the source of the standard library, which dist compiles
   vectors [DIR]            test vectors (default tests/vectors)
-  scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
+  scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--no-network] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
                            black-box scenarios (default tests/scenarios)";
 
 fn main() -> ExitCode {
@@ -96,6 +96,9 @@ fn main() -> ExitCode {
 
 fn run(task: &str, rest: &[&str]) -> Outcome {
     match task {
+        "bench" | "compare" | "fleet" | "pictures" if !isolation::is_active() => {
+            isolation::task(task, rest)
+        }
         "bench" => bench::run(flags::read(rest)?),
         "cases" => cases::run(flags::read(rest)?),
         "compare" => bench::compare::run(flags::read(rest)?),
@@ -120,6 +123,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "test" => test::run(flags::read(rest)?),
         "vectors" => vectors::run(flags::read(rest)?),
         "scenarios" => scenarios::run(flags::read(rest)?),
+        scenarios::player::TASK => scenarios::player::run(),
         "vm" => system::vm::run(flags::read(rest)?),
         _ => bail!("unknown task\n{USAGE}"),
     }

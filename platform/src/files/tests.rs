@@ -346,13 +346,12 @@ fn a_trusted_link_on_the_way_is_followed() {
 }
 
 #[test]
+#[ignore = "needs xattr"]
 fn extended_attributes_survive_new_content() {
     let folder = Folder::new();
     let path = folder.file("f", "old");
     let flags = rustix::fs::XattrFlags::empty();
-    if rustix::fs::setxattr(path.as_str(), "user.note", b"kept", flags).is_err() {
-        return; // This file system has none.
-    }
+    rustix::fs::setxattr(path.as_str(), "user.note", b"kept", flags).unwrap();
     machine()
         .write(&path, Content::Bytes(b"new"), &MODE_640)
         .unwrap();

@@ -36,7 +36,8 @@ const GROWING: [(&str, &[&str]); 5] = [
 pub fn run() -> Outcome {
     let tool = tool()?;
     let folder = shell::target().join("compat");
-    let source = tools::released_source()
+    let source = tools::RELEASED
+        .source()
         .context("unpacking the release, which needs the whole Git history")?;
     let released = describe(&source, &folder.join("released"))?;
     let current = describe(&shell::root(), &folder.join("current"))?;

@@ -33,6 +33,8 @@ pub struct Edition {
     /// The name of its packages.
     pub name: &'static str,
     pub summary: &'static str,
+    /// Whether it is a client of HTTP and NATS.
+    pub has_network: bool,
     /// The flags of cargo that choose its features, and how it is compiled.
     flags: &'static [&'static str],
 }
@@ -41,6 +43,7 @@ pub struct Edition {
 pub const WHOLE: Edition = Edition {
     name: "ccm",
     summary: "Configuration manager in one small static binary",
+    has_network: true,
     flags: &[],
 };
 
@@ -48,6 +51,7 @@ pub const WHOLE: Edition = Edition {
 pub const MINI: Edition = Edition {
     name: "ccm-mini",
     summary: "Configuration manager in one small static binary, without the network",
+    has_network: false,
     flags: &["--no-default-features", "--config", "cross/mini.toml"],
 };
 
@@ -72,9 +76,20 @@ pub struct Flags {
     record: bool,
 }
 
+/// The editions of these names; all when there are none. `mini` is short for `ccm-mini`.
+pub fn editions(names: &[String]) -> Result<Vec<&'static Edition>> {
+    let whole_name = |name: &String| match name.as_str() {
+        "mini" => MINI.name.to_owned(),
+        name => name.to_owned(),
+    };
+    let names: Vec<String> = names.iter().map(whole_name).collect();
+    let chosen = choose(&EDITIONS, |edition| edition.name, &names)?;
+    Ok(chosen.into_iter().copied().collect())
+}
+
 pub fn run(flags: Flags) -> Outcome {
     let targets = targets(&flags.target)?;
-    let editions = choose(&EDITIONS, |edition| edition.name, &flags.edition)?;
+    let editions = editions(&flags.edition)?;
     ensure!(needs::get("xz"), "needs xz: {}", needs::advice("xz"));
     let release = release(&shell::build_ccm()?)?;
     let out = shell::root().join("dist").join(&release.version);

@@ -10,6 +10,7 @@ mod format;
 mod http;
 mod look;
 mod net;
+pub mod player;
 mod prestate;
 mod process;
 mod running;
@@ -17,14 +18,13 @@ mod scenario;
 mod text;
 
 use std::collections::BTreeSet;
-use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context, Result, anyhow, ensure};
+use serde::{Deserialize, Serialize};
 
 use crate::Outcome;
-use crate::support::{flags, left_out, needs, shell};
+use crate::support::{flags, isolation, left_out, shell};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -34,6 +34,8 @@ pub struct Flags {
     ccm: Option<PathBuf>,
     #[argh(option)]
     have: Option<String>,
+    #[argh(switch)]
+    no_network: bool,
     #[argh(option)]
     filter: Option<regex::Regex>,
     #[argh(option, default = "4")]
@@ -52,10 +54,6 @@ pub struct Flags {
 pub struct Options {
     pub ccm: PathBuf,
     tools: process::Tools,
-    /// The features of the program, separated by commas, if it does not have all.
-    pub have: Option<String>,
-    pub filter: Option<regex::Regex>,
-    pub jobs: usize,
     pub keep: bool,
     pub verbose: bool,
     pub slow: f64,
@@ -66,6 +64,7 @@ pub struct Options {
 }
 
 /// How a scenario ended.
+#[derive(Deserialize, Serialize)]
 pub enum Verdict {
     Passed,
     Failed(Vec<String>),
@@ -84,8 +83,7 @@ pub struct Tally {
 }
 
 pub fn run(flags: Flags) -> Outcome {
-    let (folder, options) = options(flags)?;
-    let tally = all(&folder, &options, &known("scenarios.txt"))?;
+    let tally = all(flags, &known("scenarios.txt"))?;
     ensure!(tally.failed == 0, "some scenarios do not hold");
     Ok(())
 }
@@ -93,13 +91,13 @@ pub fn run(flags: Flags) -> Outcome {
 /// All scenarios through a program that runs another machine's `ccm`; `more` stand for gaps of the
 /// emulation.
 pub fn emulated(ccm: &Path, arguments: &[&str], more: &[String]) -> Result<Tally> {
-    let (folder, options) = options(Flags {
+    let flags = Flags {
         ccm: Some(ccm.to_owned()),
         ..flags::read(arguments)?
-    })?;
+    };
     let mut known = known("scenarios.txt");
     known.extend(more.iter().cloned());
-    all(&folder, &options, &known)
+    all(flags, &known)
 }
 
 /// A scenario of either format.
@@ -121,19 +119,26 @@ impl Scenario {
     fn uses(&self) -> &[String] {
         match self {
             Self::Plain(scenario) => &scenario.uses,
-            Self::Net(_) => &[],
+            Self::Net(scenario) => &scenario.uses,
         }
+    }
+
+    /// Whether the program must be a client of HTTP or NATS.
+    fn needs_network(&self) -> bool {
+        let is_client = |used: &String| ["http", "kv", "nats"].contains(&used.as_str());
+        self.uses().iter().any(is_client)
+            || matches!(self, Self::Net(scenario) if scenario.has_server())
     }
 }
 
-/// Reads the scenarios of all files of a folder.
-fn read(folder: &Path) -> Result<Vec<Scenario>> {
+/// Reads the scenarios of all files of a folder. Each comes with its line.
+fn read(folder: &Path) -> Result<Vec<(String, Scenario)>> {
     let mut scenarios = Vec::new();
     for path in shell::files(folder, "jsonl")? {
         for (number, line) in (1..).zip(std::fs::read_to_string(&path)?.lines()) {
             if !line.trim().is_empty() {
-                scenarios
-                    .push(parse(line).with_context(|| format!("{}:{number}", path.display()))?);
+                let place = || format!("{}:{number}", path.display());
+                scenarios.push((line.to_owned(), parse(line).with_context(place)?));
             }
         }
     }
@@ -154,19 +159,37 @@ fn parse(line: &str) -> Result<Scenario> {
     })
 }
 
-fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tally> {
-    let mut scenarios = read(folder)?;
-    scenarios.retain(|scenario| options.wants(scenario));
+fn all(flags: Flags, known: &BTreeSet<String>) -> Result<Tally> {
+    ensure!(flags.jobs > 0, "--jobs must be at least 1");
+    let ours = shell::root().join("tests/scenarios");
+    let mut scenarios = read(flags.folder.as_ref().unwrap_or(&ours))?;
+    scenarios.retain(|(_, scenario)| flags.wants(scenario));
     let wanted = scenarios.len();
-    if let Some(have) = &options.have {
-        let has = |used: &String| have.split(',').any(|name| name == used);
-        scenarios.retain(|scenario| scenario.uses().iter().all(has));
-    }
+    scenarios.retain(|(_, scenario)| flags.has_features_of(scenario));
     let mut tally = Tally {
         left_out: wanted - scenarios.len(),
         ..Tally::default()
     };
-    for (scenario, verdict) in scenarios.iter().zip(play(&scenarios, options)?) {
+    if !left_out::can_run("all scenarios", &[isolation::NEED]) {
+        return Ok(tally);
+    }
+    let (lines, scenarios): (Vec<String>, Vec<Scenario>) = scenarios.into_iter().unzip();
+    // Nothing can be installed during the isolation.
+    for scenario in &scenarios {
+        if let Scenario::Net(scenario) = scenario {
+            scenario.missing();
+        }
+    }
+    let verdicts = player::verdicts(&player::Job {
+        lines,
+        ccm: shell::ccm(flags.ccm)?,
+        jobs: if flags.verbose { 1 } else { flags.jobs },
+        keep: flags.keep,
+        verbose: flags.verbose,
+        slow: flags.slow,
+        temporary: flags.tmp,
+    })?;
+    for (scenario, verdict) in scenarios.iter().zip(verdicts) {
         let [id, _, what] = scenario.names();
         match (verdict, known.contains(id)) {
             (Verdict::Passed, false) => tally.passed += 1,
@@ -186,77 +209,27 @@ fn all(folder: &Path, options: &Options, known: &BTreeSet<String>) -> Result<Tal
         }
     }
     println!(
-        "{} left out by --have, {} known gaps, {} skipped",
+        "{} left out by --have or --no-network, {} known gaps, {} skipped",
         tally.left_out, tally.gaps, tally.skipped
     );
     println!("{} passed, {} failed", tally.passed, tally.failed);
     Ok(tally)
 }
 
-/// Runs scenarios, several at a time, and gives their verdicts in the same order.
-fn play(scenarios: &[Scenario], options: &Options) -> Result<Vec<Verdict>> {
-    // Tools are built before the first scenario measures time.
-    for scenario in scenarios {
-        if let Scenario::Net(scenario) = scenario {
-            scenario.missing();
-        }
-    }
-    let next = AtomicUsize::new(0);
-    let run = |scenario: &Scenario| match scenario {
-        Scenario::Plain(scenario) => scenario::run(scenario, options, &options.tools),
-        Scenario::Net(scenario) => net::run(scenario, options),
-    };
-    let work = || {
-        let mut verdicts = Vec::new();
-        loop {
-            let index = next.fetch_add(1, Ordering::Relaxed);
-            let Some(scenario) = scenarios.get(index) else {
-                return verdicts;
-            };
-            let verdict = std::panic::catch_unwind(AssertUnwindSafe(|| run(scenario)));
-            let panicked = |_| Verdict::Failed(vec!["the runner panicked".to_owned()]);
-            verdicts.push((index, verdict.unwrap_or_else(panicked)));
-        }
-    };
-    let mut verdicts: Vec<(usize, Verdict)> = std::thread::scope(|scope| {
-        let workers: Vec<_> = (0..options.jobs).map(|_| scope.spawn(work)).collect();
-        workers
-            .into_iter()
-            .flat_map(|worker| worker.join().unwrap_or_default())
-            .collect()
-    });
-    verdicts.sort_by_key(|(index, _)| *index);
-    Ok(verdicts.into_iter().map(|(_, verdict)| verdict).collect())
-}
-
-impl Options {
+impl Flags {
     fn wants(&self, scenario: &Scenario) -> bool {
         let [id, group, _] = scenario.names();
         let matches = |filter: &regex::Regex| filter.is_match(id) || filter.is_match(group);
         self.filter.as_ref().is_none_or(matches)
     }
-}
 
-fn options(flags: Flags) -> Result<(PathBuf, Options)> {
-    ensure!(flags.jobs > 0, "--jobs must be at least 1");
-    let have_namespaces = needs::get("mounts");
-    let tools = process::Tools::new(&flags.tmp)?;
-    let options = Options {
-        ccm: tools.reachable(shell::ccm(flags.ccm)?)?,
-        tools,
-        have: flags.have,
-        filter: flags.filter,
-        jobs: if flags.verbose { 1 } else { flags.jobs },
-        keep: flags.keep,
-        verbose: flags.verbose,
-        slow: flags.slow,
-        have_namespaces,
-        private_run: have_namespaces && Path::new("/usr/bin/setpriv").exists(),
-        temporary: flags.tmp,
-    };
-    process::adopt_orphans();
-    let ours = shell::root().join("tests/scenarios");
-    Ok((flags.folder.unwrap_or(ours), options))
+    fn has_features_of(&self, scenario: &Scenario) -> bool {
+        let has_all = |have: &String| {
+            let has = |used: &String| have.split(',').any(|name| name == used);
+            scenario.uses().iter().all(has)
+        };
+        self.have.as_ref().is_none_or(has_all) && !(self.no_network && scenario.needs_network())
+    }
 }
 
 fn known(name: &str) -> BTreeSet<String> {

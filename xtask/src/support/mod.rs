@@ -2,6 +2,7 @@
 
 pub mod debian;
 pub mod flags;
+pub mod isolation;
 pub mod left_out;
 pub mod machine;
 pub mod needs;

@@ -7,23 +7,27 @@ use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, Once, PoisonError};
 
-use self::Source::{ByHand, ForCases, Go, History, Package, Permission};
-use super::shell;
-use super::tools::{self, Tool};
+use self::Source::{Attributes, ByHand, ForCases, Go, History, Isolation, Package, Permission};
+use super::tools::{self, Release, Tool};
+use super::{isolation, shell};
 use crate::Outcome;
 
 /// Where a need comes from.
 #[derive(Clone, Copy)]
 enum Source {
-    /// Root has it if this shell command succeeds.
+    /// `tests/support/isolate` works here.
+    Isolation,
+    /// Root has it if this shell command succeeds in the isolation.
     Permission(&'static str),
     /// A Debian package that brings no daemon. Root installs it on this machine.
     Package(&'static str),
     /// A Debian package that is installed only in the throw-away copies of cases.
     ForCases(&'static str),
+    /// The file system of temporary files has extended attributes.
+    Attributes,
     Go(&'static Tool),
-    /// The last release, built from the git history.
-    History,
+    /// A release, built from the git history.
+    History(&'static Release),
     /// The developer gets it in this way. Only `test --system` asks for it.
     ByHand(&'static str),
 }
@@ -32,6 +36,7 @@ const OVERLAY: &str = "unshare -muinpf sh -ec 'mount -t tmpfs none /mnt; cd /mnt
     mount -t overlay -o lowerdir=/,upperdir=u,workdir=w overlay r; mount -t proc proc r/proc'";
 
 const NEEDS: &[(&str, Source)] = &[
+    (isolation::NEED, Isolation),
     ("root", Permission("true")),
     ("mounts", Permission("unshare -mu mount -t tmpfs none /mnt")),
     ("netns", Permission("unshare -n true")),
@@ -41,9 +46,11 @@ const NEEDS: &[(&str, Source)] = &[
         "kernel-settings",
         Permission("test -w /proc/sys/kernel/hostname"),
     ),
+    ("xattr", Attributes),
     ("nats", Go(&tools::NATS)),
     ("nats-server", Go(&tools::NATS_SERVER)),
-    ("ccm-released", History),
+    (tools::FIRST.program, History(&tools::FIRST)),
+    (tools::RELEASED.program, History(&tools::RELEASED)),
     ("age", Package("age")),
     ("busybox", Package("busybox-static")),
     // Only this build has crond. No program has its name, so cases that name it always get it.
@@ -137,7 +144,7 @@ pub fn is_known(need: &str) -> bool {
 
 /// Whether tests with this need belong to `test --system`.
 pub fn is_for_system(need: &str) -> bool {
-    matches!(source(need), Some(History | ByHand(_)))
+    matches!(source(need), Some(History(_) | ByHand(_)))
 }
 
 /// Whether this machine has it, after one attempt to get it.
@@ -152,18 +159,32 @@ pub fn get(need: &str) -> bool {
 fn attempt(need: &str) -> bool {
     let is_root = nix::unistd::geteuid().is_root();
     let outcome = match source(need) {
+        Some(Isolation) => shell::output(&mut isolation::command("true")).map(drop),
         Some(Permission(probe)) => {
-            return is_root && shell::output(Command::new("sh").args(["-c", probe])).is_ok();
+            // Root who cannot be isolated becomes another user.
+            let probe = format!("[ $(id -u) = 0 ] && {probe}");
+            return is_root && shell::output(isolation::command("sh").args(["-c", &probe])).is_ok();
         }
+        Some(History(release)) => release.get(),
+        Some(Attributes) => set_attribute(),
         Some(Go(tool)) => tool.get().map(drop),
         _ if shell::have(need) => Ok(()),
-        Some(History) => tools::build_released(),
-        Some(Package(package)) if is_root && shell::have("apt-get") => install(package),
+        Some(Package(package)) if is_root && shell::have("apt-get") && !isolation::is_active() => {
+            install(package)
+        }
         Some(Package(_) | ForCases(_) | ByHand(_)) | None => return false,
     };
     outcome
         .inspect_err(|reason| eprintln!("cannot get {need}: {reason:#}"))
         .is_ok()
+}
+
+fn set_attribute() -> Outcome {
+    let path = std::env::temp_dir().join(format!("ccm-xattr-{}", std::process::id()));
+    std::fs::File::create_new(&path)?;
+    let outcome = xattr::set(&path, "user.probe", b"1");
+    std::fs::remove_file(path)?;
+    Ok(outcome?)
 }
 
 fn install(package: &str) -> Outcome {
@@ -191,7 +212,7 @@ pub fn missing_packages(text: &str) -> Vec<&'static str> {
     let packages = missing.filter_map(|(name, source)| match source {
         Package(package) => text.contains(name).then_some(*package),
         ForCases(package) => Some(*package),
-        Permission(_) | Go(_) | History | ByHand(_) => None,
+        Isolation | Permission(_) | Attributes | Go(_) | History(_) | ByHand(_) => None,
     });
     packages.collect()
 }
@@ -199,10 +220,11 @@ pub fn missing_packages(text: &str) -> Vec<&'static str> {
 /// What the developer can do about a missing need.
 pub fn advice(need: &str) -> String {
     match source(need) {
-        Some(Permission(_)) => "run as root; a container must be privileged".to_owned(),
+        Some(Isolation | Permission(_)) => "run as root; a container must be privileged".to_owned(),
         Some(Package(package) | ForCases(package)) => format!("apt-get install {package}"),
+        Some(Attributes) => "set TMPDIR to a disk with extended attributes".to_owned(),
         Some(Go(tool)) => tool.advice(),
-        Some(History) => "it is built from the history: git fetch --unshallow".to_owned(),
+        Some(History(_)) => "it is built from the history: git fetch --unshallow".to_owned(),
         Some(ByHand(how)) => how.to_owned(),
         None => "install it, or use a machine that has it".to_owned(),
     }

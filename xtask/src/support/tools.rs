@@ -1,7 +1,8 @@
 //! Programs that the tests need and few machines have, built into `target/tools`.
 
 use std::fs;
-use std::path::PathBuf;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result};
@@ -64,31 +65,83 @@ impl Tool {
     }
 }
 
-/// The commit of the last release.
-pub const RELEASED: &str = "cadb7479d4ddcd96fd7f52f6792db603e2637d50";
-
-/// Unpacks the source of the last release from the git history, and returns its directory.
-pub fn released_source() -> Result<PathBuf> {
-    let source = shell::target().join("released").join(RELEASED);
-    let tarball = source.with_extension("tar");
-    fs::create_dir_all(&source)?;
-    let mut git = Command::new("git");
-    git.current_dir(shell::root());
-    shell::output(git.args(["archive", RELEASED, "--output"]).arg(&tarball))?;
-    tar::Archive::new(fs::File::open(tarball)?).unpack(&source)?;
-    Ok(source)
+/// A released version of ccm.
+pub struct Release {
+    /// The name under which cases call it.
+    pub program: &'static str,
+    commit: &'static str,
 }
 
-/// Builds the last release as `ccm-released`.
-pub fn build_released() -> Result<()> {
-    let source = released_source()?;
-    let mut cargo = shell::cargo();
-    cargo.args(["build", "--quiet", "--locked", "--package", "ccm"]);
-    shell::run(cargo.args(["--target-dir", "target"]).current_dir(&source))?;
-    fs::create_dir_all(shell::tools())?;
-    fs::copy(
-        source.join("target/debug/ccm"),
-        shell::tools().join("ccm-released"),
-    )?;
-    Ok(())
+/// The last release.
+pub const RELEASED: Release = Release {
+    program: "ccm-released",
+    commit: "cadb7479d4ddcd96fd7f52f6792db603e2637d50",
+};
+
+/// The first release.
+pub const FIRST: Release = Release {
+    program: "ccm-0.1.0",
+    commit: "a662cb8315212337e91e17d6ae29dbbc291d23f9",
+};
+
+impl Release {
+    /// Unpacks the source from the git history, and returns its directory.
+    pub fn source(&self) -> Result<PathBuf> {
+        let source = shell::target().join("released").join(self.commit);
+        let tarball = source.with_extension("tar");
+        fs::create_dir_all(&source)?;
+        let mut git = Command::new("git");
+        git.current_dir(shell::root());
+        shell::output(git.args(["archive", self.commit, "--output"]).arg(&tarball))?;
+        tar::Archive::new(fs::File::open(tarball)?).unpack(&source)?;
+        Ok(source)
+    }
+
+    /// Builds the program, unless it is on the search path. It is a link to a file that is named
+    /// by the commit, since the version that a binary prints does not tell the releases apart.
+    pub fn get(&self) -> Result<()> {
+        self.remove_stale(&shell::tools())?;
+        if shell::have(self.program) {
+            return Ok(());
+        }
+        let source = self.source()?;
+        let mut cargo = shell::cargo();
+        cargo.args(["build", "--quiet", "--locked", "--package", "ccm"]);
+        shell::run(cargo.args(["--target-dir", "target"]).current_dir(&source))?;
+        let folder = shell::tools();
+        fs::create_dir_all(&folder)?;
+        fs::copy(source.join("target/debug/ccm"), folder.join(self.commit))?;
+        Ok(symlink(self.commit, folder.join(self.program))?)
+    }
+
+    /// Removes the program from a folder, unless it was built from this commit.
+    pub fn remove_stale(&self, folder: &Path) -> Result<()> {
+        let path = folder.join(self.program);
+        let is_current = fs::read_link(&path).is_ok_and(|file| file == Path::new(self.commit));
+        if path.symlink_metadata().is_ok() && !(is_current && path.exists()) {
+            fs::remove_file(path)?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_build_of_the_released_commit_stays() {
+        let folder = std::env::temp_dir().join(format!("ccm-tools-{}", std::process::id()));
+        fs::create_dir(&folder).unwrap();
+        let program = folder.join(RELEASED.program);
+        let stays = || RELEASED.remove_stale(&folder).is_ok() && program.exists();
+        fs::write(&program, "").unwrap();
+        assert!(!stays());
+        for (release, is_kept) in [(FIRST, false), (RELEASED, true)] {
+            fs::write(folder.join(release.commit), "").unwrap();
+            symlink(release.commit, &program).unwrap();
+            assert_eq!(stays(), is_kept);
+        }
+        fs::remove_dir_all(folder).unwrap();
+    }
 }

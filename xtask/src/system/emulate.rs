@@ -1,9 +1,9 @@
-//! `cargo xtask emulate [--target T]…`: runs the tests of other processors with qemu's user
-//! emulation.
+//! `cargo xtask emulate [--target T]… [--edition E]…`: runs the tests of other processors with
+//! qemu's user emulation.
 //!
 //! First the tests and vectors of the crates, then all scenarios and the tests of HTTPS and NATS
 //! with the binary that `dist` builds. Scenarios and tests that fail because of the emulator are
-//! listed in `tests/known/emulated.txt`.
+//! listed in `tests/known/emulated.txt`. `ccm-mini` runs the scenarios that need no network.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,9 +11,9 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail, ensure};
 
-use crate::dist::{Target, WHOLE, build, cargo, targets, write};
+use crate::dist::{Edition, Target, WHOLE, build, cargo, editions, targets, write};
 use crate::support::flags::choose;
-use crate::support::{shell, tools};
+use crate::support::{isolation, shell, tools};
 use crate::{Outcome, scenarios, test};
 
 /// The test suites, in the order in which they run.
@@ -39,6 +39,8 @@ pub struct Flags {
     #[argh(option)]
     target: Vec<String>,
     #[argh(option)]
+    edition: Vec<String>,
+    #[argh(option)]
     only: Vec<String>,
     #[argh(option)]
     filter: Option<String>,
@@ -46,32 +48,42 @@ pub struct Flags {
 
 pub fn run(flags: Flags) -> Outcome {
     let suites = choose(SUITES, |name| name, &flags.only)?;
-    let chosen = |suite: &str| suites.iter().any(|name| **name == suite);
+    let editions = match flags.edition.is_empty() {
+        true => vec![&WHOLE],
+        false => editions(&flags.edition)?,
+    };
     let (mut table, mut failed) = (Vec::new(), Vec::new());
     for target in targets(&flags.target)? {
-        match machine(target, &chosen, flags.filter.as_deref()) {
-            Ok((line, good)) => {
-                println!("{line}");
-                table.push(line);
-                failed.extend((!good).then_some(target.triple));
-            }
-            Err(reason) => {
-                table.push(format!("| {} | {reason:#} |", target.triple));
-                failed.push(target.triple);
-            }
+        for edition in &editions {
+            // The other suites test the libraries with all features, or the network.
+            let chosen = |suite: &str| {
+                suites.contains(&&suite) && (edition.has_network || suite == "scenarios")
+            };
+            ensure!(
+                SUITES.iter().any(|suite| chosen(suite)),
+                "{} only has the suite scenarios",
+                edition.name
+            );
+            let (cells, good) = machine(target, edition, &chosen, flags.filter.as_deref())
+                .unwrap_or_else(|reason| (format!("{reason:#}"), false));
+            let line = format!("| {} | {} | {cells} |", target.triple, edition.name);
+            println!("{line}");
+            table.push(line);
+            failed.extend((!good).then(|| format!("{} for {}", edition.name, target.triple)));
         }
     }
     println!(
-        "\n| target | tests | vectors | scenarios | network |\n|---|---|---|---|---|\n{}",
+        "\n| target | edition | tests | vectors | scenarios | network |\n|---|---|---|---|---|---|\n{}",
         table.join("\n")
     );
     ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
     Ok(())
 }
 
-/// Runs the suites of a target. Returns its line in the table, and whether all tests passed.
+/// Runs the suites of a target. Returns its cells in the table, and whether all tests passed.
 fn machine(
     target: &Target,
+    edition: &Edition,
     chosen: &dyn Fn(&str) -> bool,
     filter: Option<&str>,
 ) -> Result<(String, bool)> {
@@ -86,9 +98,10 @@ fn machine(
         cells.push(format!("{passed} passed, {failed} failed"));
     }
     if chosen("scenarios") {
-        let ccm = wrapper(target, &build(target, &WHOLE)?)?;
+        let ccm = wrapper(target, &build(target, edition)?)?;
         let mut arguments = vec!["--slow", SLOW, "--jobs", "3"];
         arguments.extend(filter.into_iter().flat_map(|filter| ["--filter", filter]));
+        arguments.extend((!edition.has_network).then_some("--no-network"));
         let tally = scenarios::emulated(&ccm, &arguments, &known(target)?)?;
         good &= tally.failed == 0;
         cells.push(format!(
@@ -99,17 +112,14 @@ fn machine(
         cells.push(NOT_RUN.to_owned());
     }
     if chosen("network") {
-        let ccm = wrapper(target, &build(target, &WHOLE)?)?;
+        let ccm = wrapper(target, &build(target, edition)?)?;
         let (passed, failed) = network(&ccm, &known(target)?)?;
         good &= failed == 0;
         cells.push(format!("{passed} passed, {failed} failed"));
     } else {
         cells.push(NOT_RUN.to_owned());
     }
-    Ok((
-        format!("| {} | {} |", target.triple, cells.join(" | ")),
-        good,
-    ))
+    Ok((cells.join(" | "), good))
 }
 
 /// Runs tests of the crates, and returns how many passed and failed.
@@ -140,7 +150,8 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
     // storage of the newest thread, and the tests crash.
     if !RUNS_NATIVELY.contains(&target.triple) {
         let name = target.triple.to_uppercase().replace('-', "_");
-        command.env(format!("CARGO_TARGET_{name}_RUNNER"), emulator(target)?);
+        let runner = format!("{} {}", isolation::script().display(), emulator(target)?);
+        command.env(format!("CARGO_TARGET_{name}_RUNNER"), runner);
     }
     count(&mut command)
 }

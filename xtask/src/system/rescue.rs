@@ -14,6 +14,7 @@ use super::vm::{self, Guest, PC};
 use crate::Outcome;
 use crate::bench::site;
 use crate::support::flags::choose;
+use crate::support::isolation;
 use crate::support::machine::{self, Machine};
 use crate::support::{left_out, shell};
 
@@ -223,7 +224,7 @@ impl Rig {
 
     /// Runs a command of `ccm` with `--root`.
     fn on(&self, root: &Path, words: &[&str], code: i32) -> Result<String> {
-        let mut command = Command::new("unshare");
+        let mut command = isolation::command("unshare");
         command.args(["--mount", "sh", "-c", GUARD]).arg(root);
         command.arg(&self.ccm).args(&words[..1]);
         command.args(["--detailed-exitcodes", "--root"]).arg(root);

@@ -8,7 +8,7 @@ use anyhow::{Result, ensure};
 use regex::Regex;
 
 use crate::Outcome;
-use crate::support::{left_out, needs, shell, tools};
+use crate::support::{isolation, left_out, needs, shell, tools};
 
 /// Compares our NATS client with another one. It is not a member of the workspace, and says why.
 const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";
@@ -20,6 +20,9 @@ pub fn build() -> Outcome {
 /// Runs the tests of the program; with `system` also those that need rare programs.
 pub fn run(system: bool) -> Outcome {
     let mut cargo = shell::cargo_for_tests("test");
+    if !left_out::can_run("the tests of cli and platform", &[isolation::NEED]) {
+        cargo.args(["--exclude", "ccm", "--exclude", "ccm-platform"]);
+    }
     cargo.args(["--tests", "--no-fail-fast", "--"]);
     cargo.args(selection(system)?);
     if needs::get("nats-server") {

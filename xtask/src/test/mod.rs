@@ -1,7 +1,8 @@
 //! `cargo xtask test`: all tests, after getting what they need.
 //!
 //! Every part runs, also after another has failed. What this machine cannot run is listed at the
-//! end. To add a part, add a row to [`USUAL`] or [`SYSTEM`].
+//! end. A part also fails if it changes the files of this machine's own ccm. To add a part, add a
+//! row to [`USUAL`] or [`SYSTEM`].
 
 pub mod crates;
 
@@ -9,8 +10,9 @@ use std::time::Instant;
 
 use anyhow::ensure;
 
-use crate::bench::{fleet, linear};
+use crate::bench::linear;
 use crate::support::flags::{choose, read};
+use crate::support::isolation::{self, Snapshot};
 use crate::support::left_out;
 use crate::system::{initramfs, inits, packages, reboot, rescue, vm};
 use crate::{Outcome, cases, compat, powercut, scenarios};
@@ -31,7 +33,7 @@ type Part = (&'static str, &'static [&'static str], fn() -> Outcome);
 const USUAL: &[Part] = &[
     ("build", &[], crates::build),
     ("crates", &[], || crates::run(false)),
-    ("doc-tests", &[], crates::documentation),
+    ("doc-tests", &[isolation::NEED], crates::documentation),
     ("xtask", &[], crates::xtask),
     // The limits of time are those of the released program on an idle machine.
     ("scenarios", &[], || scenarios::run(read(&["--slow", "3"])?)),
@@ -48,7 +50,7 @@ const SYSTEM: &[Part] = &[
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
     ("compat", &[], compat::run),
     ("nats-clients", &["nats-server"], crates::nats_clients),
-    ("fleet", &["mounts", "nats-server", "nats"], || fleet::run(read(&["--faults"])?)),
+    ("fleet", &["mounts", "nats-server", "nats"], || isolation::task("fleet", &["--faults"])),
     ("packages", &["root", ZIG], || packages::run(read(&[])?)),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
@@ -87,8 +89,10 @@ fn play((name, needs, run): &Part) -> anyhow::Result<String> {
     if !left_out::can_run(&format!("the whole part {name}"), needs) {
         return Ok("left out".to_owned());
     }
-    let before = left_out::count();
-    run()?;
+    let (before, files) = (left_out::count(), Snapshot::take()?);
+    let outcome = run();
+    files.check_same(&Snapshot::take()?)?;
+    outcome?;
     Ok(match left_out::count() - before {
         0 => "passed".to_owned(),
         count => format!("passed, but {count} left out"),

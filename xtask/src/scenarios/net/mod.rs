@@ -37,6 +37,8 @@ pub struct Scenario {
     /// The reference does something else.
     #[serde(rename = "differs")]
     _differs: IgnoredAny,
+    /// Features of the program that it needs besides those for its servers.
+    pub uses: Vec<String>,
     /// `root`, `netns`, `mountns` or `ip`.
     needs: Vec<String>,
     /// Files in the working directory.
@@ -164,6 +166,10 @@ pub fn run(scenario: &Scenario, options: &Options) -> Verdict {
 }
 
 impl Scenario {
+    pub fn has_server(&self) -> bool {
+        self.nats.is_some() || !self.http.is_empty()
+    }
+
     /// Gets what the scenario needs, and returns the first need that stays missing.
     pub fn missing(&self) -> Option<&str> {
         let named = self.needs.iter().map(|need| match need.as_str() {
