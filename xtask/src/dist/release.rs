@@ -1,6 +1,6 @@
 //! `cargo xtask release VERSION`: what [`super::run`] builds, after checking that the version, the
-//! changelog and the checkout are those of a release. Workflows call it with the name of the tag,
-//! such as `v1.2.3`.
+//! changelog, the compilers and the checkout are those of a release. Workflows call it with the name
+//! of the tag, such as `v1.2.3`.
 
 use std::fs;
 use std::process::Command;
@@ -8,7 +8,7 @@ use std::process::Command;
 use anyhow::{Context, Result, bail, ensure};
 
 use crate::Outcome;
-use crate::support::shell;
+use crate::support::{compilers, shell};
 
 /// Heads the changes since the last release.
 const UNRELEASED: &str = "Unreleased";
@@ -28,6 +28,7 @@ pub struct Flags {
 pub fn run(flags: Flags) -> Outcome {
     let version = flags.version.strip_prefix('v').unwrap_or(&flags.version);
     check(version, &super::version()?, &changelog()?)?;
+    compilers::check()?;
     let mut git = Command::new("git");
     git.args(["status", "--porcelain"])
         .current_dir(shell::root());

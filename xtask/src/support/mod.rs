@@ -1,5 +1,6 @@
 //! What several tasks use: other programs, tools, servers and machines.
 
+pub mod compilers;
 pub mod debian;
 pub mod flags;
 pub mod isolation;
