@@ -1,6 +1,41 @@
 //! The part of ccm that makes the decisions. It has no I/O: text and the state of the machine come
 //! from the caller.
 //!
+//! # Applying a manifest
+//!
+//! ```
+//! use ccm_core::engine::{self, Loaded, Plan, Run, Session, Stage};
+//! use ccm_core::host::{Files, memory::Memory};
+//! use ccm_core::{span::Source, value::json};
+//!
+//! let text = "
+//! ccm:
+//!   resources:
+//!     - file: {name: /etc/motd, ensure: present, content: 'This is {{ Facts.name }}'}
+//! ";
+//! let loaded = Loaded::new(Source::new("motd.yaml", text));
+//! let run = Run::new(&loaded.identity, json::parse(r#"{"name": "gateway"}"#)?);
+//! let mut host = Memory::new();
+//! let mut session = Session::memory(&host);
+//! let plan = Plan::read(&loaded, &run, &host, &session)?;
+//!
+//! let mut events = Vec::new();
+//! let tally = engine::apply(&plan, &run, &mut Stage::new(&mut host, &mut session, &mut events));
+//!
+//! assert_eq!((tally.changed, tally.failed), (1, 0));
+//! assert_eq!(events[0].title(), "file#/etc/motd");
+//! assert_eq!(host.read("/etc/motd", 100)?, b"This is gateway");
+//! # Ok::<(), ccm_core::Error>(())
+//! ```
+//!
+//! Start with [`engine`], which runs manifests, and [`host`], which has the traits of a machine.
+//! The package `ccm-platform` implements them for Linux. [`render`] and [`hiera`] evaluate
+//! templates and layered data without a run.
+//!
+//! Resource types cannot be added from outside: [`resource::TYPES`] is a fixed list.
+//!
+//! # Modules
+//!
 //! A module may only use the modules above it. `cargo xtask tidy` checks this:
 //!
 //! 1. [`span`]: sources of text, and positions in them

@@ -1,11 +1,10 @@
 //! `jet_manifests.jsonl`: manifests with `resources_jet_file`, read with `ccm apply --render`.
 
-use ccm_core::engine::{Mode, Plan, Rendered, Run, Session};
+use ccm_core::engine::{Loaded, Plan, Rendered, Run, Session};
 use ccm_core::host::memory::Memory;
-use ccm_core::manifest::{Document, Inputs, Manifest, Unknown};
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
-use ccm_core::value::{Map, json};
+use ccm_core::value::json;
 use ccm_core::{Result, hiera, yaml};
 
 use crate::{Case, Folder, each};
@@ -52,27 +51,15 @@ fn rendered(case: &Case) -> Result<String> {
         }
         None => None,
     };
+    let loaded = Loaded {
+        directory: "/m".into(),
+        ..Loaded::new(Source::new("manifest.yaml", text("manifest")))
+    };
     let run = Run {
-        mode: Mode::default(),
-        facts,
-        environ: Map::new(),
-        overlay: None,
-        unknown: Unknown::Refuse,
-        chain: Vec::new(),
-        within: None,
+        overlay: overlay.map(Into::into),
+        ..Run::new(&loaded.identity, facts)
     };
-    let document = Document::read(&Source::new("manifest.yaml", text("manifest")), run.unknown)?;
-    let inputs = Inputs {
-        facts: &run.facts,
-        environ: &run.environ,
-        directory: "/m",
-        unpacked: false,
-        given: None,
-        overlay: overlay.as_ref(),
-        host: &host,
-    };
-    let manifest = Manifest::resolve(document, &inputs)?;
-    let plan = Plan::of(manifest, &run, &host, &Session::memory(&host))?;
+    let plan = Plan::read(&loaded, &run, &host, &Session::memory(&host))?;
     // The exact output. The command ends it with an empty line.
     yaml::write(&Rendered(&plan))
         .map(|text| text + "\n")

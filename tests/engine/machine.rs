@@ -7,7 +7,6 @@ use ccm_core::engine::{
     self, Event, Loaded, Mode, Note, Observer, Plan, Run, Session, Stage, Tally,
 };
 use ccm_core::host::memory::{Memory, Reply};
-use ccm_core::manifest::{Document, Inputs, Manifest, Unknown};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
@@ -72,13 +71,7 @@ impl Case {
             .files
             .get(name)
             .ok_or_else(|| Error::invalid(format!("{name} does not exist")))?;
-        Ok(Loaded {
-            source: Source::new(name, text.as_str()),
-            directory: String::new(),
-            unpacked: false,
-            identity: name.into(),
-            digest: None,
-        })
+        Ok(Loaded::new(Source::new(name, text.as_str())))
     }
 
     /// Reads, plans and applies `m.yaml`.
@@ -114,25 +107,9 @@ impl Case {
     pub(crate) fn plan(&self, session: &Session, mode: Mode, host: &Memory) -> Result<(Plan, Run)> {
         let run = Run {
             mode,
-            facts: Value::Map(Map::new()),
-            environ: Map::new(),
-            overlay: None,
-            unknown: Unknown::Refuse,
-            chain: vec!["m.yaml".into()],
-            within: None,
+            ..Run::new("m.yaml", Value::Map(Map::new()))
         };
-        let document = Document::read(&self.load("m.yaml")?.source, run.unknown)?;
-        let (facts, environ) = (&run.facts, &run.environ);
-        let inputs = Inputs {
-            facts,
-            environ,
-            directory: "",
-            unpacked: false,
-            given: None,
-            overlay: None,
-            host,
-        };
-        let plan = Plan::of(Manifest::resolve(document, &inputs)?, &run, host, session)?;
+        let plan = Plan::read(&self.load("m.yaml")?, &run, host, session)?;
         Ok((plan, run))
     }
 
@@ -149,15 +126,12 @@ impl Case {
         }
         let load = |_: &str, name: &str| self.load(name);
         let mut stage = Stage {
-            host,
-            session,
-            observer,
             load: &load,
-            begin: &|_| Ok(()),
             register: &|entry| {
                 self.registered.borrow_mut().push(entry.subject());
                 Ok(())
             },
+            ..Stage::new(host, session, observer)
         };
         Ok(engine::apply(&plan, &run, &mut stage))
     }

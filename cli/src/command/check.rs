@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::Result;
+use ccm_core::engine::Run;
 use ccm_core::engine::check::{self, Finding};
-use ccm_core::engine::{Mode, Run};
-use ccm_core::manifest::Unknown;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
@@ -84,13 +83,9 @@ impl Check {
             let facts = self.facts_of(file, &host, console)?;
             let resolve = |data| inputs::resolve_overlay(data, &facts, &environ, &host, console);
             Ok(Run {
-                mode: Mode::default(),
                 overlay: data.as_ref().map(resolve).transpose()?.map(Arc::new),
-                facts,
                 environ: environ.clone(),
-                unknown: Unknown::Refuse,
-                chain: vec![loaded.identity.as_str().into()],
-                within: None,
+                ..Run::new(&loaded.identity, facts)
             })
         };
         let files = self.facts.iter().map(Some);

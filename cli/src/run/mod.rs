@@ -21,7 +21,7 @@ use std::time::Duration;
 
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
 use ccm_core::host::{Host, Processes};
-use ccm_core::manifest::{Document, Inputs, Manifest, Unknown};
+use ccm_core::manifest::Unknown;
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::RunLock;
@@ -141,7 +141,6 @@ impl<'a> Setup<'a> {
                 health_only: options.monitor_only,
                 diff: options.diff,
             },
-            facts,
             environ,
             overlay: overlay.map(Arc::new),
             unknown: match ccm_platform::environment::NO_SCHEMA_VALIDATION
@@ -151,29 +150,13 @@ impl<'a> Setup<'a> {
                 Some("1") => Unknown::Warn,
                 _ => Unknown::Refuse,
             },
-            chain: vec![identity.into()],
-            within: None,
+            ..Run::new(identity, facts)
         })
     }
 
     /// Reads a manifest and all its resources.
     fn plan(&self, loaded: &Loaded, run: &Run, session: &Session) -> Result<Plan> {
-        let document = Document::read(&loaded.source, run.unknown)?;
-        let inputs = Inputs {
-            facts: &run.facts,
-            environ: &run.environ,
-            directory: &loaded.directory,
-            unpacked: loaded.unpacked,
-            given: None,
-            overlay: run.overlay.as_deref(),
-            host: &self.host,
-        };
-        let plan = Plan::of(
-            Manifest::resolve(document, &inputs)?,
-            run,
-            &self.host,
-            session,
-        )?;
+        let plan = Plan::read(loaded, run, &self.host, session)?;
         for warning in &plan.warnings {
             problem::warn(self.console, warning);
         }
@@ -362,12 +345,10 @@ impl<'a> Setup<'a> {
             &mut self.host
         };
         let mut stage = Stage {
-            host: machine,
-            session,
-            observer,
             load: &load,
             begin: &begin,
             register: &|entry| registrar.publish(entry),
+            ..Stage::new(machine, session, observer)
         };
         engine::apply(plan, run, &mut stage);
     }

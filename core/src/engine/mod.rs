@@ -89,6 +89,25 @@ pub struct Stage<'a> {
     pub register: &'a dyn Fn(&Entry) -> Result<()>,
 }
 
+impl<'a> Stage<'a> {
+    /// A stage on which `apply` and `register_when_stable` fail. To allow them, set
+    /// [`Stage::load`] and [`Stage::register`].
+    pub fn new(
+        host: &'a mut dyn Host,
+        session: &'a mut Session,
+        observer: &'a mut dyn Observer,
+    ) -> Self {
+        Self {
+            host,
+            session,
+            observer,
+            load: &|_, _| Err(Error::invalid("this run cannot load other manifests")),
+            begin: &|_| Ok(()),
+            register: &|_| Err(Error::invalid("this run has no service registry")),
+        }
+    }
+}
+
 /// A manifest that was loaded.
 #[derive(Debug, Clone)]
 pub struct Loaded {
@@ -102,6 +121,20 @@ pub struct Loaded {
     pub identity: String,
     /// The SHA-256 of the tarball that it came from, in lower-case hex.
     pub digest: Option<String>,
+}
+
+impl Loaded {
+    /// A manifest without a directory. The name of the source is its identity.
+    #[must_use]
+    pub fn new(source: Source) -> Self {
+        Self {
+            identity: source.name().into(),
+            source,
+            directory: String::new(),
+            unpacked: false,
+            digest: None,
+        }
+    }
 }
 
 /// Receives events and notes while a run goes on.
@@ -129,6 +162,15 @@ pub trait Observer {
     fn wants_status(&self) -> bool {
         false
     }
+}
+
+/// Collects the events, and drops the notes.
+impl Observer for Vec<Event> {
+    fn event(&mut self, event: &Event, _within: Option<&str>) {
+        self.push(event.clone());
+    }
+
+    fn note(&mut self, _note: &Note<'_>) {}
 }
 
 /// What an observer learns besides events.
@@ -202,6 +244,21 @@ pub struct Run {
 impl Run {
     /// The maximum number of nested manifests.
     pub const DEPTH: usize = 10;
+
+    /// A real run of the manifest with this [`Loaded::identity`]. It has no environment variables
+    /// and no external data, and refuses unknown keys.
+    #[must_use]
+    pub fn new(identity: &str, facts: Value) -> Self {
+        Self {
+            mode: Mode::default(),
+            facts,
+            environ: Map::new(),
+            overlay: None,
+            unknown: Unknown::Refuse,
+            chain: Vec::from([identity.into()]),
+            within: None,
+        }
+    }
 }
 
 /// Counts the outcomes of one manifest, without those of its child manifests.

@@ -2,8 +2,7 @@
 //! without their facts and their external data.
 
 use ccm_core::engine::check::Check;
-use ccm_core::engine::{Loaded, Mode, Run};
-use ccm_core::manifest::Unknown;
+use ccm_core::engine::{Loaded, Run};
 use ccm_core::roster::{Composition, Mesh};
 use ccm_core::span::Source;
 use ccm_core::value::NameMap;
@@ -62,20 +61,13 @@ pub(super) fn passes(
         let identity = format!("mesh:{node}");
         options.fact = vec![format!("host.info.hostname={node}")];
         let run = Run {
-            mode: Mode::default(),
-            overlay: None,
-            facts: inputs::facts(&options, host, console)?,
             environ: environ.clone(),
-            unknown: Unknown::Refuse,
-            chain: vec![identity.as_str().into()],
-            within: None,
+            ..Run::new(&identity, inputs::facts(&options, host, console)?)
         };
+        let text = manifest(&mesh.compose(node, &network)?)?;
         let loaded = Loaded {
-            source: Source::new(&*identity, manifest(&mesh.compose(node, &network)?)?),
             directory: directory.into(),
-            unpacked: false,
-            identity,
-            digest: None,
+            ..Loaded::new(Source::new(&*identity, text))
         };
         let mut check = Check::with_unknown_data();
         check.add_machine(&loaded, Ok(run), true, (host, &load));
