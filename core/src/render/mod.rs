@@ -81,6 +81,8 @@ pub struct World {
     warnings: RefCell<Vec<String>>,
     /// The machine that templates are evaluated for, if that is not this one.
     target: Option<Rc<Target>>,
+    /// Whether only the templates of paths are needed.
+    is_for_paths: bool,
     compiled: Compiled,
     /// The expressions of resources with `each`, which have more variables.
     compiled_for_each: Compiled,
@@ -141,6 +143,7 @@ impl World {
             nil: Nil::Printed,
             warnings: RefCell::default(),
             target: None,
+            is_for_paths: false,
             compiled: Compiled::default(),
             compiled_for_each: Compiled::default(),
         }
@@ -183,6 +186,19 @@ impl World {
             .in_directory(self.directory.clone())
             .with_unpacked(self.unpacked)
             .for_target(self.target.clone())
+    }
+
+    /// A copy that is used to find the paths of resources before their turn. Content stays as it is
+    /// written, since it may need what earlier resources make.
+    pub(crate) fn for_paths(&self) -> Self {
+        Self {
+            is_for_paths: true,
+            ..self.with_data(self.roots()[1].1.clone())
+        }
+    }
+
+    pub(crate) fn is_for_paths(&self) -> bool {
+        self.is_for_paths
     }
 
     /// The gathered facts.

@@ -60,12 +60,16 @@ impl PropertyType for Field<Text> {
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Text> {
         // The content of a file prints lists and maps, as in the reference.
         let text = match key {
+            _ if key != "source" && env.world().is_for_paths() => Ok(self.as_ref().into()),
             "content" => Self::resolve(self, env),
             _ => self.scalar(env),
         };
         text.map_err(|error| error.doing(resolving(key)))
     }
     fn resolve_items(&self, key: &'static str, env: &Env<'_>) -> Result<Vec<Text>> {
+        if env.world().is_for_paths() {
+            return Ok(Vec::new());
+        }
         self.items(env).map_err(|error| error.doing(resolving(key)))
     }
     fn show(&self, _: Purpose) -> Option<Value> {
