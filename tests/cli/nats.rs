@@ -176,3 +176,27 @@ fn a_dead_server_is_reported_in_time_with_its_address() {
     site.refused(&["hiera", "parse", "kv://CFG/x"], &address);
     assert!(start.elapsed() < Duration::from_secs(15));
 }
+
+/// Imitates nats-server 2.9.10, which does not answer a read of a stream that is missing. The case
+/// `fleet/old-server` has the real one.
+#[test]
+fn an_error_names_the_version_of_an_old_server() {
+    use std::io::{BufRead, BufReader, Write};
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!(r#"{{"url":"{}"}}"#, listener.local_addr().unwrap());
+    std::thread::spawn(move || {
+        let (mut stream, _) = listener.accept().unwrap();
+        let greeting = r#"INFO {"version":"2.9.10","max_payload":1048576,"headers":true}"#;
+        write!(stream, "{greeting}\r\n").unwrap();
+        let lines = BufReader::new(stream.try_clone().unwrap()).lines();
+        for _ in lines.map_while(Result::ok).filter(|line| line == "PING") {
+            stream.write_all(b"PONG\r\n").unwrap();
+        }
+    });
+    let folder = Folder::new();
+    let context = folder.file("old.json", url);
+    let ended = super::call::ccm(&folder, &["mesh", "status", "F", "--context", &context]);
+    assert_eq!(ended.code, 1);
+    let hint = "the server is nats-server 2.9.10, and ccm needs 2.11 or newer";
+    assert!(ended.stderr.contains(hint), "{}", ended.stderr);
+}

@@ -180,6 +180,10 @@ impl Init {
             ("replicas", replicas.to_string()),
         ];
         console.user(Level::Info, "Registration stream ready", &pairs);
+        if let Some(warning) = host.old_nats_server() {
+            let text = format!("{warning}: older ones ignore the ttl of an entry");
+            console.diagnose(Level::Warn, &text, &[]);
+        }
         Ok(())
     }
 }

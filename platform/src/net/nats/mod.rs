@@ -22,6 +22,7 @@ pub mod fleet;
 mod objects;
 pub mod registry;
 mod stream;
+mod version;
 mod watch;
 
 pub use watch::{News, watch_objects};
@@ -143,10 +144,11 @@ impl Nats {
     fn with_client<T>(&self, act: impl FnOnce(&mut Client) -> Result<T>) -> Result<T> {
         let mut client = self.client.lock().unwrap_or_else(PoisonError::into_inner);
         crate::root::outside(|| {
-            act(match &mut *client {
+            let client = match &mut *client {
                 Some(client) => client,
                 none => none.insert(context::client(&self.settings)?),
-            })
+            };
+            act(client).map_err(|error| version::add_to(error, client))
         })
     }
 
