@@ -9,7 +9,7 @@ use ccm_nats::jetstream::{Entry, StreamConfig, StreamMessage, key_value_stream, 
 use ccm_nats::{Client, Deadline, Error as NatsError};
 
 use super::objects::is_missing;
-use super::stream::with_replicas;
+use super::stream::{self, count, member, with_replicas};
 use super::{PART, answer_deadline, explain};
 use crate::Linux;
 
@@ -98,14 +98,14 @@ impl Buckets<'_> {
             && let Ok(manifests) = client.stream_info(&format!("OBJ_{}", self.manifests), deadline)
         {
             config.num_replicas = manifests.config.num_replicas;
-            match client.create_stream(&config, deadline) {
+            match stream::create(client, &config, deadline) {
                 // Too few servers can take a new stream.
                 Err(NatsError::JetStream(_)) => {}
-                created => return created.map(drop),
+                created => return created,
             }
         }
         config.num_replicas = replicas.unwrap_or(1);
-        client.create_stream(&config, deadline).map(drop)
+        stream::create(client, &config, deadline)
     }
 
     fn set_replicas(&self, bucket: &str, stream: &str, known: &Map, replicas: u8) -> Result<()> {
@@ -201,9 +201,7 @@ impl Buckets<'_> {
             };
             let now = described.get("ts").and_then(Value::as_text);
             let now = now.and_then(Timestamp::parse_rfc3339);
-            let now = now.ok_or(NatsError::Reply(
-                "no time: reports need a newer nats-server",
-            ))?;
+            let now = now.ok_or(NatsError::Reply("no time, which the age of a report needs"))?;
             let mut messages = Vec::new();
             if keys.is_empty() {
                 messages = client.last_messages(&stream, &format!("$KV.{bucket}.>"), deadline)?;
@@ -283,20 +281,6 @@ fn count_chunks(
     };
     let counts = member(&member(&described, "state"), "subjects");
     Ok((counts.len() as u64 >= count(&described, "total")).then_some(counts))
-}
-
-fn member(map: &Map, name: &str) -> Map {
-    map.get(name)
-        .and_then(Value::as_map)
-        .cloned()
-        .unwrap_or_default()
-}
-
-fn count(map: &Map, name: &str) -> u64 {
-    match map.get(name) {
-        Some(Value::Int(count)) => count.as_u64().unwrap_or(0),
-        _ => 0,
-    }
 }
 
 /// The time at which the server has stored a message.

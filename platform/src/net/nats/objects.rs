@@ -6,7 +6,7 @@ use ccm_core::Result;
 use ccm_nats::jetstream::object_stream;
 use ccm_nats::{Client, Error as NatsError};
 
-use super::{PART, explain};
+use super::{PART, explain, stream};
 use crate::Linux;
 
 /// The pause before an object is sent again.
@@ -58,9 +58,9 @@ impl Linux {
                 Err(error) if is_missing(&error) => self
                     .nats
                     .ask(client, |client, end| {
-                        client.create_stream(&object_stream(bucket), end)
+                        stream::create(client, &object_stream(bucket), end)
                     })
-                    .and_then(|_| put(client)),
+                    .and_then(|()| put(client)),
                 result => result,
             };
             stored.map(drop).map_err(|error| explain(&error, bucket))

@@ -11,7 +11,7 @@ use ccm_nats::jetstream::{Consumer, Start, StreamMessage};
 use ccm_nats::{Client, Deadline, Error as NatsError, Headers};
 
 use super::answer_deadline;
-use super::stream::with_replicas;
+use super::stream::{create_with, with_replicas};
 use crate::Linux;
 
 /// The service registry on the server of this run.
@@ -90,9 +90,9 @@ impl Registry<'_> {
             )?;
         let known = known.map(|it| it.num_replicas);
         let replicas = replicas.or(known).unwrap_or(1);
-        let (operation, mut config, max_age) = match known {
-            Some(_) => ("UPDATE", self.settings(replicas)?, max_age),
-            None => ("CREATE", Map::new(), max_age.or(Some(MAX_AGE))),
+        let (mut config, max_age) = match known {
+            Some(_) => (self.settings(replicas)?, max_age),
+            None => (Map::new(), max_age.or(Some(MAX_AGE))),
         };
         config.insert("name", self.stream());
         config.insert("subjects", vec![Value::from(subject::ALL)]);
@@ -113,8 +113,11 @@ impl Registry<'_> {
             // It must not be longer than the age. The server chooses one that fits.
             config.remove("duplicate_window");
         }
-        let body = json::to_string(&Value::Map(config), JsonStyle::COMPACT)?;
-        self.call(operation, &body)?;
+        if known.is_some() {
+            self.call("UPDATE", &json::to_string(&config, JsonStyle::COMPACT)?)?;
+        } else {
+            self.ask(|client, deadline| create_with(client, config, deadline))?;
+        }
         Ok((vec![subject::ALL.to_owned()], replicas))
     }
 

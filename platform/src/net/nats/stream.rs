@@ -1,7 +1,68 @@
-//! The settings of a stream that exists, for an update.
+//! Creates streams, and prepares their updates.
 
+use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
+use ccm_nats::jetstream::StreamConfig;
+use ccm_nats::{Client, Deadline, Error as NatsError};
+
+/// The code of JetStream for "account requires a stream config to have max bytes set".
+const NEEDS_SIZE: u32 = 10113;
+
+/// The size of a stream that must have one, if its account has room.
+const SIZE: u64 = 64 << 20;
+
+/// The server reserves the size of a stream. Each stream takes at most this part of its account,
+/// since a fleet has three: for manifests, reports and the registry.
+const SHARE: u64 = 4;
+
+/// Creates a stream. It has no size limit, unless its account demands one.
+pub(super) fn create(
+    client: &mut Client,
+    config: &StreamConfig,
+    deadline: Deadline,
+) -> ccm_nats::Result<()> {
+    let text = json::to_string(config, JsonStyle::COMPACT).unwrap_or_default();
+    create_with(client, object(text.as_bytes()), deadline)
+}
+
+/// As [`create`], for settings that a [`StreamConfig`] cannot express.
+pub(super) fn create_with(
+    client: &mut Client,
+    mut settings: Map,
+    deadline: Deadline,
+) -> ccm_nats::Result<()> {
+    let name = settings.get("name").and_then(Value::as_text);
+    let operation = format!("STREAM.CREATE.{}", name.unwrap_or_default());
+    let send = |client: &mut Client, settings: &Map| {
+        let body = json::to_string(settings, JsonStyle::COMPACT).unwrap_or_default();
+        client.api_json(&operation, body.as_bytes(), deadline)
+    };
+    match send(client, &settings) {
+        Err(NatsError::JetStream(error)) if error.err_code == NEEDS_SIZE => {}
+        created => return created.map(drop),
+    }
+    // A user that may not ask for the limits of its account gets the usual size.
+    let account = object(&client.api_json("INFO", b"", deadline).unwrap_or_default());
+    let replicas = count(&settings, "num_replicas").max(1);
+    settings.insert("max_bytes", size(&account, replicas));
+    send(client, &settings).map(drop)
+}
+
+/// The size for a new stream that fits the limits of an account.
+fn size(account: &Map, replicas: u64) -> u64 {
+    let tier = member(&member(account, "tiers"), &format!("R{replicas}"));
+    // Only the limits of a tier count a stream once, however many replicas it has.
+    let (limits, copies) = if tier.is_empty() {
+        (member(account, "limits"), replicas)
+    } else {
+        (member(&tier, "limits"), 1)
+    };
+    let share = count(&limits, "max_storage") / copies / SHARE;
+    let limits = [share, count(&limits, "storage_max_stream_bytes")];
+    let limits = limits.into_iter().filter(|limit| *limit > 0);
+    limits.fold(SIZE, u64::min)
+}
 
 /// The settings in the server's description of a stream, with another number of replicas. An update
 /// resets what it leaves out, and the server has more settings than the client knows.
@@ -23,4 +84,44 @@ pub(super) fn with_replicas(described: &Map, replicas: u8) -> Result<Map> {
     let mut settings = member("config").ok_or_else(missing)?.clone();
     settings.insert("num_replicas", u64::from(replicas));
     Ok(settings)
+}
+
+/// The members of a JSON object; none for other text.
+fn object(text: &[u8]) -> Map {
+    match json::parse(&String::from_utf8_lossy(text)) {
+        Ok(Value::Map(map)) => map,
+        _ => Map::new(),
+    }
+}
+
+/// A member that is an object; empty if it is missing.
+pub(super) fn member(map: &Map, name: &str) -> Map {
+    map.get(name)
+        .and_then(Value::as_map)
+        .cloned()
+        .unwrap_or_default()
+}
+
+/// A member that is a number; 0 if it is missing or negative.
+pub(super) fn count(map: &Map, name: &str) -> u64 {
+    match map.get(name) {
+        Some(Value::Int(count)) => count.as_u64().unwrap_or(0),
+        _ => 0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_size_fits_the_limits_of_the_account() {
+        let of = |account: &str, replicas| size(&object(account.as_bytes()), replicas);
+        assert_eq!(of("", 1), SIZE);
+        assert_eq!(of(r#"{"limits":{"max_storage":-1}}"#, 1), SIZE);
+        assert_eq!(of(r#"{"limits":{"max_storage":1200}}"#, 3), 100);
+        assert_eq!(of(r#"{"limits":{"storage_max_stream_bytes":7}}"#, 3), 7);
+        let tiers = r#"{"tiers":{"R3":{"limits":{"max_storage":1200}}}}"#;
+        assert_eq!(of(tiers, 3), 300);
+    }
 }
