@@ -1,9 +1,11 @@
 //! The list of the objects of a bucket, and their removal.
 
+use std::time::Duration;
+
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
 
 use super::ObjectInfo;
-use super::object::{chunks_of, description, stream_of};
+use super::object::{UNKNOWN_TIME, chunks_of, description, stream_of};
 use crate::client::Client;
 use crate::deadline::Deadline;
 use crate::error::{Error, Result};
@@ -21,6 +23,9 @@ pub struct ListedObject {
     /// The number of chunks that it must have.
     pub chunks: u64,
 }
+
+/// The longest time for the announcement of a removal.
+const ANNOUNCEMENT: Duration = Duration::from_secs(2);
 
 impl Client {
     /// The objects of a bucket, without those that were deleted.
@@ -49,7 +54,8 @@ impl Client {
         Ok(objects)
     }
 
-    /// Removes an object with its chunks, also if its description cannot be read.
+    /// Removes an object with its chunks, also if its description cannot be read. Its subscribers
+    /// are notified.
     ///
     /// # Errors
     /// When the bucket does not exist, or the server refuses.
@@ -58,8 +64,17 @@ impl Client {
             Err(Error::Reply(_)) => None,
             info => info?,
         };
-        let stream = stream_of(bucket);
-        self.purge_stream(&stream, Some(&description(bucket, name)?), deadline)?;
+        let (stream, subject) = (stream_of(bucket), description(bucket, name)?);
+        let deleted = ObjectInfo {
+            name: name.to_owned(),
+            bucket: bucket.to_owned(),
+            mtime: UNKNOWN_TIME.to_owned(),
+            deleted: true,
+            ..ObjectInfo::default()
+        };
+        // A purge sends no message. A full bucket refuses this one, and must still be emptied.
+        let _ = self.put_description(&subject, &deleted, ANNOUNCEMENT);
+        self.purge_stream(&stream, Some(&subject), deadline)?;
         if let Some(info) = info.filter(|info| info.chunks > 0) {
             self.purge_stream(&stream, Some(&chunks_of(&info)), deadline)?;
         }
