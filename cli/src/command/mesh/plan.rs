@@ -39,8 +39,8 @@ pub(super) struct Item<'a> {
     pub(super) revision: String,
     /// The content; `None` if both objects have it already.
     pub(super) content: Option<Vec<u8>>,
-    /// The version of the bundle.
-    version: u64,
+    /// The version of the bundle; 0 if the manifest is not signed.
+    pub(super) version: u64,
 }
 
 /// The object with a line `REVISION VERSION` for each bundle. It only saves downloads: a bundle is

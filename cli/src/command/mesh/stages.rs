@@ -34,6 +34,8 @@ enum Size {
 struct Tally {
     current: usize,
     failed: usize,
+    /// The highest [`Item::version`] that a machine has undone.
+    undone: Option<u64>,
 }
 
 /// Up to this many reports are read one by one. For more, the whole bucket is read.
@@ -86,14 +88,16 @@ impl Stages {
                 _ => format!("batch {number} of {count}"),
             };
             self.wait_for(publisher, batch, &stage, &mut tally, console)?;
-            let Tally { current, failed } = tally;
+            let Tally {
+                current, failed, ..
+            } = tally;
             let all = items.len();
             let text = format!("{stage}: {current} of {all} current, {failed} failed");
             console.user(Level::Info, &text, &[]);
             if failed > self.max_failed {
                 return Err(Error::invalid(format!(
-                    "the roll-out has stopped: {failed} failed, {left} not published; \
-                     the same command resumes it"
+                    "the roll-out has stopped: {failed} failed, {left} not published; {}",
+                    tally.advice()
                 )));
             }
         }
@@ -123,7 +127,7 @@ impl Stages {
                     let judged = std::mem::take(&mut open).into_iter().zip(verdicts);
                     for (item, verdict) in judged {
                         if verdict.is_final || is_over {
-                            tally.add(item.node, &verdict, console);
+                            tally.add(item, &verdict, console);
                         } else {
                             open.push(item);
                         }
@@ -157,23 +161,37 @@ fn verdicts(publisher: &Publisher<'_>, items: &[&Item<'_>]) -> Result<Vec<Verdic
 }
 
 impl Tally {
-    fn add(&mut self, node: &str, verdict: &Verdict, console: &Console) {
+    fn add(&mut self, item: &Item<'_>, verdict: &Verdict, console: &Console) {
         if verdict.standing == Standing::Current {
             self.current += 1;
             return;
         }
         self.failed += 1;
+        if verdict.standing == Standing::Undone && verdict.is_final {
+            self.undone = self.undone.max(Some(item.version));
+        }
         let late = if verdict.is_final {
             ""
         } else {
             " when the time was over"
         };
         let text = format!(
-            "{node} {}{late}: {}",
+            "{} {}{late}: {}",
+            item.node,
             verdict.standing.name(),
             verdict.reason
         );
         console.user(Level::Error, &text, &[]);
+    }
+
+    /// How the operator goes on after the roll-out has stopped.
+    fn advice(&self) -> String {
+        let retry = match self.undone {
+            None => return "the same command resumes it".to_owned(),
+            Some(0) => "run `ccm agent run --retry` on that machine and resume".to_owned(),
+            Some(version) => format!("resume with --counter {}", version.saturating_add(1)),
+        };
+        format!("an agent does not repeat what it has undone: change the manifest, or {retry}")
     }
 }
 
