@@ -97,11 +97,11 @@ impl Verdict {
         let has_applied = status.applied.as_deref() == Some(revision);
         let pending = |reason: &str| (Standing::Pending, reason.into());
         let (standing, reason) = match status.state {
-            State::Paused => (Standing::Paused, cause(&status)),
             state if age > max_age => {
                 let reason = format!("no recent report; the last one said {}", state.name());
                 (Standing::Silent, reason)
             }
+            State::Paused => (Standing::Paused, cause(&status)),
             State::Failed => (Standing::Failed, cause(&status)),
             State::Refused => (Standing::Refused, cause(&status)),
             State::Undone => (Standing::Undone, cause(&status)),
@@ -170,6 +170,13 @@ mod tests {
         assert_eq!(judged(good, 180).0, "current");
         assert_eq!(judged(good, 181), ("silent", false));
         assert_eq!(Verdict::of("new", None, None).standing, Standing::Silent);
+    }
+
+    #[test]
+    fn a_paused_machine_becomes_silent_too() {
+        let paused = r#""state":"paused","interval":60"#;
+        assert_eq!(judged(paused, 180), ("paused", true));
+        assert_eq!(judged(paused, 181), ("silent", false));
     }
 
     #[test]
