@@ -92,6 +92,7 @@ pub(crate) fn status(
         }
     }
     status.seen = revision;
+    status.version = Some(env!("CARGO_PKG_VERSION").to_owned());
     status
 }
 
@@ -107,7 +108,7 @@ pub(crate) fn note_failure(failures: &mut Vec<String>, event: &Event) {
             text += &format!("; {}", checked.output);
         }
     }
-    let line = hide_credentials(&text).replace(char::is_control, " ");
+    let line = hide_credentials(&fleet::without_colours(&text)).replace(char::is_control, " ");
     failures.push(line.chars().take(MAX_REASON).collect());
 }
 

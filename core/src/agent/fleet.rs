@@ -47,6 +47,8 @@ pub struct Status {
     pub reason: String,
     /// The resources that failed, each with its error. The caller hides the secrets of the run.
     pub errors: Vec<String>,
+    /// The version of the ccm that reports. Version 0.2.0 leaves it out.
+    pub version: Option<String>,
 }
 
 /// The state of a machine in its own view.
@@ -104,12 +106,12 @@ pub fn bucket(manifests: &str) -> String {
     format!("{manifests}_STATUS")
 }
 
-/// A text as one line that is safe for a terminal: without control characters, without characters
-/// that change the direction of text, and of limited length.
+/// A text as one line that is safe for a terminal: without colour codes and control characters,
+/// without characters that change the direction of text, and of limited length.
 #[must_use]
 pub fn printable(text: &str) -> String {
     let mut line = String::new();
-    for letter in text.trim().chars() {
+    for letter in without_colours(text).trim().chars() {
         if line.len() >= LONGEST_TEXT {
             line.push('…');
             break;
@@ -122,6 +124,23 @@ pub fn printable(text: &str) -> String {
         line.push(if is_unsafe { ' ' } else { letter });
     }
     line
+}
+
+/// A text without the codes that set colours on a terminal, such as `ESC[1;31m`.
+#[must_use]
+pub fn without_colours(text: &str) -> String {
+    const START: &str = "\u{1b}[";
+    let mut parts = text.split(START);
+    let mut plain = String::from(parts.next().unwrap_or_default());
+    for part in parts {
+        let rest = part.trim_start_matches(|letter| matches!(letter, '0'..='9' | ';' | ':'));
+        // gcc and grep clear the rest of the line after each colour.
+        match rest.strip_prefix(['m', 'K']) {
+            Some(rest) => plain.push_str(rest),
+            None => plain.extend([START, part]),
+        }
+    }
+    plain
 }
 
 impl State {
@@ -183,9 +202,13 @@ impl Status {
         let mut map = Map::new();
         map.insert("state", self.state.name());
         map.insert("trial", self.trial);
-        for (name, revision) in [("seen", &self.seen), ("applied", &self.applied)] {
-            if let Some(revision) = revision {
-                map.insert(name, clean(revision));
+        for (name, text) in [
+            ("seen", &self.seen),
+            ("applied", &self.applied),
+            ("version", &self.version),
+        ] {
+            if let Some(text) = text {
+                map.insert(name, clean(text));
             }
         }
         for (name, number) in [
@@ -241,6 +264,7 @@ impl Status {
             skipped: number("skipped"),
             reason: text("reason").unwrap_or_default(),
             errors: errors.filter_map(Value::as_text).map(printable).collect(),
+            version: text("version"),
         })
     }
 }
@@ -266,6 +290,7 @@ mod tests {
                 skipped: 1,
                 reason: "a".into(),
                 errors: vec!["b".into()],
+                version: Some("1.2.3".into()),
             };
             assert_eq!(Status::decode(status.encode().as_bytes()).unwrap(), status);
         }
@@ -277,6 +302,7 @@ mod tests {
         let status = Status {
             seen: Some(long.clone()),
             applied: Some(long.clone()),
+            version: Some("1.2.3".into()),
             reason: format!("https://me:hunter2@host/ {long}"),
             errors: vec![long; 100],
             ..Status::default()
@@ -293,6 +319,12 @@ mod tests {
         assert_eq!(Status::decode(text).unwrap().reason, "a [2J   b");
         let error = Status::decode(br#"{"state":"\u001b"}"#).unwrap_err();
         assert!(!format!("{error}").contains('\u{1b}'));
+    }
+
+    #[test]
+    fn nothing_is_left_of_a_colour_code() {
+        let text = "\u{1b}[01;31m\u{1b}[Kerror\u{1b}[m: [1m";
+        assert_eq!(printable(text), "error: [1m");
     }
 
     #[test]

@@ -84,6 +84,7 @@ impl Service<'_> {
 
     fn status(&self) -> Status {
         let mut status = Status::default();
+        status.version = Some(env!("CARGO_PKG_VERSION").to_owned());
         status.interval = self.config.interval.as_secs();
         let is_of_fleet = |manifest: &&Manifest| {
             let object = manifest.source.strip_prefix("obj://");

@@ -8,12 +8,12 @@ use ccm_core::agent::standing::{Standing, Verdict};
 use ccm_core::host::{Clock, Processes};
 use ccm_core::text::time::duration;
 use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, Value};
+use ccm_core::value::{Map, NameMap, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 
 use super::plan;
-use crate::console::logger::Console;
+use crate::console::logger::{Console, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::flag::bucket_name;
@@ -41,6 +41,14 @@ pub(super) struct Status {
     bucket: String,
 }
 
+/// One look at the two buckets.
+struct Fleet {
+    /// The machines in the order of their names.
+    rows: Vec<Row>,
+    /// The names of recent reports that belong to no machine of the bucket.
+    unknown: Vec<String>,
+}
+
 /// A machine of the bucket.
 struct Row {
     name: String,
@@ -49,10 +57,14 @@ struct Row {
     /// The age of its report in seconds.
     age: Option<u64>,
     verdict: Verdict,
+    /// The version of its ccm, if that is not the version of this one.
+    other_version: Option<String>,
 }
 
 /// The pause between two looks of `--watch`.
 const POLL: Duration = Duration::from_secs(2);
+/// A warning has at most this many names.
+const MOST_NAMES: usize = 10;
 
 impl Status {
     pub(super) fn run(self, console: &Console) -> Result<u8> {
@@ -64,8 +76,9 @@ impl Status {
             host.watch_signals()?;
             console.out.heed(&host);
         }
-        let mut rows = self.read(&host, max_age)?;
-        self.show(&rows, &|_| true, console)?;
+        let mut fleet = self.read(&host, max_age)?;
+        self.show(&fleet, &|_| true, console)?;
+        self.warn_of_unknown(&fleet.unknown, console);
         let mut was_lost = false;
         while self.watch && host.stop_requested().is_none() {
             console.out.flush();
@@ -74,8 +87,8 @@ impl Status {
             match new {
                 _ if host.stop_requested().is_some() => break,
                 Ok(new) => {
-                    self.show_changes(&rows, &new, console)?;
-                    (rows, was_lost) = (new, false);
+                    self.show_changes(&fleet, &new, console)?;
+                    (fleet, was_lost) = (new, false);
                 }
                 Err(error) if !std::mem::replace(&mut was_lost, true) => {
                     problem::warn(console, &error);
@@ -83,15 +96,14 @@ impl Status {
                 Err(_) => {}
             }
         }
-        Ok(if are_current(&rows) {
+        Ok(if are_current(&fleet.rows) {
             exit::SUCCESS
         } else {
             exit::FAILURE
         })
     }
 
-    /// The machines in the order of their names.
-    fn read(&self, host: &Linux, max_age: Option<u64>) -> Result<Vec<Row>> {
+    fn read(&self, host: &Linux, max_age: Option<u64>) -> Result<Fleet> {
         let bucket = &self.bucket;
         let buckets = host.buckets(bucket);
         let objects = buckets.objects(false)?;
@@ -104,27 +116,62 @@ impl Status {
         }
         let reports = buckets.reports(&[])?.ok_or_else(|| no_reports(bucket))?;
         let mut rows = Vec::with_capacity(machines.len());
+        let mut known = NameMap::default();
         for (node, object) in machines {
-            let report = reports.get(&fleet::key(node));
+            let key = fleet::key(node);
+            let report = reports.get(&key);
+            known.insert(key.into(), ());
             let report = report.map(|report| (&*report.content, report.age));
             rows.push(Row {
                 name: printable(node),
                 revision: object.revision.clone(),
                 age: report.map(|(_, age)| age),
                 verdict: Verdict::of(&object.revision, report, max_age),
+                other_version: None,
             });
         }
-        Ok(rows)
+        note_versions(&mut rows);
+        let mut unknown = Vec::new();
+        for (key, report) in reports.iter().filter(|(key, _)| known.get(key).is_none()) {
+            // The last report of a machine that has left the fleet stays in the bucket for ever.
+            let verdict = Verdict::of("", Some((&report.content, report.age)), max_age);
+            if verdict.status.is_some() && verdict.standing != Standing::Silent {
+                unknown.push(printable(key));
+            }
+        }
+        Ok(Fleet { rows, unknown })
     }
 
-    fn show_changes(&self, old: &[Row], new: &[Row], console: &Console) -> Result<()> {
+    fn warn_of_unknown(&self, names: &[String], console: &Console) {
+        if names.is_empty() || self.json {
+            return;
+        }
+        let (first, rest) = names.split_at(names.len().min(MOST_NAMES));
+        let more = match rest.len() {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        let text = format!(
+            "there are reports from {}{more}, but {} has no such machine: \
+             a host name must be the name in the record",
+            first.join(", "),
+            self.bucket
+        );
+        console.diagnose(Level::Warn, &text, &[]);
+    }
+
+    fn show_changes(&self, old: &Fleet, new: &Fleet, console: &Console) -> Result<()> {
         let has_changed = |row: &Row| {
-            let at = old.binary_search_by(|known| known.name.cmp(&row.name));
-            let known = at.ok().and_then(|at| old.get(at));
+            let at = old.rows.binary_search_by(|known| known.name.cmp(&row.name));
+            let known = at.ok().and_then(|at| old.rows.get(at));
             known.is_none_or(|known| known.essence() != row.essence())
         };
-        if old.len() != new.len() || new.iter().any(has_changed) {
+        let has_other_names = old.unknown != new.unknown;
+        if has_other_names || old.rows.len() != new.rows.len() || new.rows.iter().any(has_changed) {
             self.show(new, &has_changed, console)?;
+        }
+        if has_other_names {
+            self.warn_of_unknown(&new.unknown, console);
         }
         Ok(())
     }
@@ -132,7 +179,7 @@ impl Status {
     /// Shows the rows that are wanted, and the totals. JSON always has all rows.
     fn show(
         &self,
-        rows: &[Row],
+        Fleet { rows, unknown }: &Fleet,
         is_wanted: &dyn Fn(&Row) -> bool,
         console: &Console,
     ) -> Result<()> {
@@ -160,6 +207,8 @@ impl Status {
             all.insert("ok", are_current(rows));
             all.insert("counts", counts);
             all.insert("machines", machines);
+            let unknown = unknown.iter().map(|name| Value::from(&**name));
+            all.insert("unknown", Value::list(unknown.collect()));
             let style = if self.watch {
                 JsonStyle::COMPACT
             } else {
@@ -175,7 +224,8 @@ impl Status {
 }
 
 impl Row {
-    /// Name, standing, the start of the applied revision, the age of the report, and the reason.
+    /// Name, standing, the start of the applied revision, the age of the report, the reason, and
+    /// another version of ccm.
     fn line(&self, width: usize) -> String {
         let status = self.verdict.status.as_ref();
         let applied = status.and_then(|status| status.applied.as_deref());
@@ -186,18 +236,30 @@ impl Row {
             Some(age @ ..172_800) => format!("{}h", age / 3600),
             Some(age) => format!("{}d", age / 86_400),
         };
+        let mut remark = self.verdict.reason.clone();
+        if let Some(version) = &self.other_version {
+            remark += &format!(" (ccm {version})");
+        }
         format!(
             "{:width$}  {:7}  {:8.8}  {age:>4}  {}",
             self.name,
             self.verdict.standing.name(),
             applied.unwrap_or("-"),
-            self.verdict.reason
+            remark.trim_start()
         )
     }
 
     /// The parts whose change `--watch` shows.
-    fn essence(&self) -> (Standing, &str, &str) {
-        (self.verdict.standing, &self.verdict.reason, &self.revision)
+    fn essence(&self) -> (Standing, &str, &str, Option<&str>) {
+        let Verdict {
+            standing, reason, ..
+        } = &self.verdict;
+        (*standing, reason, &self.revision, self.version())
+    }
+
+    /// The version of ccm that the machine has reported.
+    fn version(&self) -> Option<&str> {
+        self.verdict.status.as_ref()?.version.as_deref()
     }
 
     fn to_value(&self) -> Value {
@@ -213,6 +275,18 @@ impl Row {
             map.insert("report", status.to_map());
         }
         map.into()
+    }
+}
+
+/// Notes the machines that run another version of ccm. Reports without a version stand out only
+/// beside reports that have one.
+fn note_versions(rows: &mut [Row]) {
+    if rows.iter().all(|row| row.version().is_none()) {
+        return;
+    }
+    for row in rows.iter_mut().filter(|row| row.verdict.status.is_some()) {
+        let version = row.version().unwrap_or("0.2.0 or older");
+        row.other_version = (version != env!("CARGO_PKG_VERSION")).then(|| version.to_owned());
     }
 }
 
