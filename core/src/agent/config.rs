@@ -184,7 +184,7 @@ pub const KEYS: &[Key] = &[
     Key {
         name: "external_data_url",
         default: "",
-        about: "data that overrides that of each manifest: a file, `http:`, `https:`, `kv://BUCKET/KEY`",
+        about: "data that overrides that of each manifest: a file, `http:`, `https:`, `kv://BUCKET/KEY`, `obj://BUCKET/NAME`",
         read: |config, key, node| {
             config.external_data_url = optional(key, node)?;
             Ok(())
