@@ -54,12 +54,20 @@ const ALIASES: [(&str, &str, &str); 11] = [
     ("session", "start", "new"),
 ];
 
+/// The aliases of the subcommands of a command, each with the name that it stands for.
+pub(crate) fn aliases(
+    command: &'static Command,
+) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let own = ALIASES
+        .iter()
+        .filter(|(above, _, _)| *above == command.name);
+    own.map(|(_, alias, name)| (*alias, *name))
+}
+
 /// The subcommand with this name or alias.
 pub(crate) fn below(command: &'static Command, word: &str) -> Option<&'static Command> {
-    let alias = ALIASES
-        .iter()
-        .find(|(above, alias, _)| *above == command.name && *alias == word);
-    let name = alias.map_or(word, |(_, _, name)| name);
+    let alias = aliases(command).find(|(alias, _)| *alias == word);
+    let name = alias.map_or(word, |(_, name)| name);
     commands(command).find(|below| below.name == name)
 }
 

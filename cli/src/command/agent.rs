@@ -37,6 +37,9 @@ pub(crate) struct Agent {
     action: Vec<String>,
 }
 
+/// The words that can follow `ccm agent`.
+pub(crate) const ACTIONS: [&str; 4] = ["status", "run", "pause", "resume"];
+
 /// The configuration that is used if none is named.
 const CONFIG: &str = "/etc/choria/ccm/agent.yaml";
 
@@ -70,7 +73,7 @@ impl Agent {
             Some("resume") => agent::resume(settings, console),
             Some(other) => Err(Error::invalid(format!(
                 "unknown action {other}{}: the actions are status, run, pause and resume",
-                hint(other, ["status", "run", "pause", "resume"])
+                hint(other, ACTIONS)
             ))),
         }
     }

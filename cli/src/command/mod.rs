@@ -6,7 +6,7 @@
 //! results to `console.out` and log entries with `console.user` and `console.diagnose`; return
 //! errors.
 
-mod agent;
+pub(crate) mod agent;
 mod apply;
 mod bundle;
 mod check;

@@ -2,9 +2,14 @@
 //! what can follow: the fixed values of a flag or an argument, flags after a dash, subcommands, and
 //! files otherwise.
 
-use super::{Position, TOPICS};
+use super::Position;
 use crate::flag::Flag;
-use crate::syntax;
+use crate::syntax::{self, HELP, VERSION};
+
+/// The case for an alias in bash and zsh.
+const ALIAS: &str = "            ('@ALIAS@') at='@NAME@' ;;\n";
+/// The same in fish.
+const FISH_ALIAS: &str = "            case '@ALIAS@'\n                set at '@NAME@'\n";
 
 /// For bash, without the package bash-completion. Bash takes `=` as a word of its own.
 pub(super) fn bash(positions: &[Position]) -> String {
@@ -15,7 +20,7 @@ _ccm() {
         word=${COMP_WORDS[i]}
         case "$at $word" in
             @COMMANDS@) at="$at $word" ;;
-            @VALUED@) [[ ${COMP_WORDS[i + 1]} == '=' ]] && ((i++)); ((i++)) ;;
+@ALIASES@            @VALUED@) [[ ${COMP_WORDS[i + 1]} == '=' ]] && ((i++)); ((i++)) ;;
             *' '-*) ;;
             *) ((arguments++)) ;;
         esac
@@ -43,17 +48,19 @@ complete -o default -F _ccm ccm
     let mut all = String::new();
     for position in positions {
         let flags: Vec<String> = position.flags.iter().copied().flat_map(spellings).collect();
+        let words: Vec<&str> = commands(position).iter().map(|(name, _)| *name).collect();
         all += &format!(
             "        '{}') flags='{}' words='{}' ;;\n",
             position.path,
             flags.join(" "),
-            words(position).join(" ")
+            words.join(" ")
         );
     }
     fill(
         SCRIPT,
         &[
             ("COMMANDS", known(positions, "|")),
+            ("ALIASES", aliases(positions, ALIAS)),
             ("POSITIONS", all),
             ("ARGUMENTS", argument_values(positions, case)),
             ("VALUES", flag_values(positions, case)),
@@ -73,7 +80,7 @@ _ccm() {
         word=$words[i]
         case "$at $word" in
             (@COMMANDS@) at="$at $word" ;;
-            (@VALUED@) ((i++)) ;;
+@ALIASES@            (@VALUED@) ((i++)) ;;
             (*' '-*) ;;
             (*) ((arguments++)) ;;
         esac
@@ -118,8 +125,8 @@ fi
             }
         }
         all += ")\n            commands=(";
-        for command in syntax::commands(position.command) {
-            all += &described(command.name, command.description);
+        for (name, about) in commands(position) {
+            all += &described(name, about);
         }
         all += ") ;;\n";
     }
@@ -127,6 +134,7 @@ fi
         SCRIPT,
         &[
             ("COMMANDS", known(positions, "|")),
+            ("ALIASES", aliases(positions, ALIAS)),
             ("POSITIONS", all),
             ("ARGUMENTS", argument_values(positions, case)),
             ("VALUES", flag_values(positions, case)),
@@ -150,7 +158,7 @@ function __ccm_at
         switch "$at $word"
             case @COMMANDS@
                 set at "$at $word"
-            case @VALUED@
+@ALIASES@            case @VALUED@
                 set is_value yes
             case '* -*'
             case '*'
@@ -165,18 +173,15 @@ end
         SCRIPT,
         &[
             ("COMMANDS", known(positions, " ")),
+            ("ALIASES", aliases(positions, FISH_ALIAS)),
             // fish replaces a star outside of quotes by names of files.
             ("VALUED", valued(positions, "'* ", " ")),
         ],
     );
     for position in positions {
         let at = format!("complete -c ccm -n '__ccm_at \"{}\"'", position.path);
-        for command in syntax::commands(position.command) {
-            script += &format!(
-                "{at} -f -a {} -d {}\n",
-                command.name,
-                quoted(command.description)
-            );
+        for (name, about) in commands(position) {
+            script += &format!("{at} -f -a {name} -d {}\n", quoted(about));
         }
         if let Some((number, words)) = &position.choice {
             script += &format!(
@@ -241,17 +246,27 @@ fn known(positions: &[Position], between: &str) -> String {
     patterns.join(between)
 }
 
-/// The words that can follow. After `ccm` alone these are also `help`, `version` and the topics.
-fn words(position: &Position) -> Vec<&'static str> {
-    let commands = syntax::commands(position.command).map(|command| command.name);
-    let mut words: Vec<&str> = commands.collect();
-    if position.path.is_empty() {
-        words.extend(["help", "version"]);
-        words.extend(TOPICS.map(|(name, _)| name));
-        words.sort_unstable();
-        words.dedup();
+/// A case for each alias of a command, which leads to the position of that command.
+fn aliases(positions: &[Position], case: &str) -> String {
+    let mut cases = String::new();
+    for Position { path, command, .. } in positions {
+        for (alias, name) in syntax::aliases(command) {
+            let (alias, name) = (format!("{path} {alias}"), format!("{path} {name}"));
+            cases += &fill(case, &[("ALIAS", alias), ("NAME", name)]);
+        }
     }
-    words
+    cases
+}
+
+/// The commands that can follow, with their descriptions. After `ccm` alone these are also `help`
+/// and `version`.
+fn commands(position: &Position) -> Vec<(&'static str, &'static str)> {
+    let commands = syntax::commands(position.command);
+    let mut commands: Vec<_> = commands.map(|it| (it.name, it.description)).collect();
+    if position.path.is_empty() {
+        commands.extend([("help", HELP.description), ("version", VERSION.description)]);
+    }
+    commands
 }
 
 /// The flags that take a value, as patterns: `*' --facts'|*' -D'`.

@@ -94,7 +94,8 @@ fn agent() -> String {
         "keep this machine in the state that manifests describe",
     );
     page.section("SYNOPSIS");
-    page.text("`ccm agent` [flags]\n\n`ccm agent status` [`--json`]");
+    page.text("`ccm agent` [flags]\n\n`ccm agent status` [`--json`] [`--exit-code`]\n\n`ccm agent run` [`--json`] [`--retry`]");
+    page.text("\n`ccm agent pause` reason\n\n`ccm agent resume`");
     page.section("DESCRIPTION");
     page.text(AGENT);
     if let Some(agent) = syntax::below(&CCM, "agent") {
