@@ -11,6 +11,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: .ci/release "$GITHUB_REF_NAME"
+        env:
+          CCM_MAINTAINER: ${{ vars.CCM_MAINTAINER }}
       - run: gh release create "$GITHUB_REF_NAME" --notes-file dist/*/NOTES.md dist/*/*
         env:
           GH_TOKEN: ${{ github.token }}

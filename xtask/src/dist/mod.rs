@@ -6,6 +6,7 @@
 
 pub mod archive;
 mod build;
+mod debian;
 mod package;
 pub mod release;
 mod sbom;
@@ -57,11 +58,18 @@ pub const MINI: Edition = Edition {
 
 const EDITIONS: [&Edition; 2] = [&WHOLE, &MINI];
 
+/// The holders of the copyright.
+const AUTHORS: &str = "the ccm developers";
+/// The variable in which a packager names the maintainer of the packages.
+const MAINTAINER: &str = "CCM_MAINTAINER";
+
 /// What all packages of a release have in common.
 pub struct Release {
     pub version: String,
     /// The time of the commit in seconds since 1970. It is the time of every file.
     pub time: u64,
+    /// `NAME <ADDRESS>` of the packager. The project has no address, so the default is a name alone.
+    pub maintainer: String,
     /// The files besides the binary: manual pages, completions, licence and README.
     pub extras: Vec<archive::Entry>,
 }
@@ -92,6 +100,9 @@ pub fn run(flags: Flags) -> Outcome {
     let editions = editions(&flags.edition)?;
     ensure!(needs::get("xz"), "needs xz: {}", needs::advice("xz"));
     let release = release(&shell::build_ccm()?)?;
+    if release.maintainer == AUTHORS {
+        eprintln!("the packages get no maintainer's address: set {MAINTAINER} to 'NAME <ADDRESS>'");
+    }
     let out = shell::root().join("dist").join(&release.version);
     fs::create_dir_all(&out).with_context(|| out.display().to_string())?;
     let mut sizes = sizes::Sizes::new();
@@ -128,11 +139,27 @@ pub fn run(flags: Flags) -> Outcome {
 
 /// The release of this commit. `ccm` is a binary for this machine.
 pub fn release(ccm: &Path) -> Result<Release> {
+    let time = commit_time();
     Ok(Release {
         version: version()?,
-        time: commit_time(),
-        extras: extras(ccm)?,
+        time,
+        maintainer: maintainer(std::env::var(MAINTAINER).unwrap_or_default().trim())?,
+        extras: extras(ccm, time)?,
     })
+}
+
+fn maintainer(given: &str) -> Result<String> {
+    if given.is_empty() {
+        return Ok(AUTHORS.to_owned());
+    }
+    let address = given
+        .split_once(" <")
+        .and_then(|(_, rest)| rest.strip_suffix('>'));
+    ensure!(
+        address.is_some_and(|address| address.contains('@')) && !given.contains(char::is_control),
+        "{MAINTAINER} must be 'NAME <ADDRESS>', found {given:?}"
+    );
+    Ok(given.to_owned())
 }
 
 fn version() -> Result<String> {
@@ -156,7 +183,7 @@ fn commit_time() -> u64 {
 }
 
 /// The files besides the binary. The program itself prints its manual pages and its completions.
-fn extras(ccm: &Path) -> Result<Vec<archive::Entry>> {
+fn extras(ccm: &Path, time: u64) -> Result<Vec<archive::Entry>> {
     let printed = |flag: &str| shell::output(std::process::Command::new(ccm).arg(flag));
     let file = |name: &str| fs::read(shell::root().join(name)).with_context(|| name.to_string());
     let entry = |path: &str, data: Vec<u8>| archive::Entry {
@@ -169,7 +196,9 @@ fn extras(ccm: &Path) -> Result<Vec<archive::Entry>> {
         let path = format!("usr/share/man/man{section}/{name}.gz");
         entry(&path, archive::gzip(text.as_bytes()))
     };
-    let manuals = reference::pages(ccm, "--help-man-pages")?;
+    let mut dated = std::process::Command::new(ccm);
+    dated.env("SOURCE_DATE_EPOCH", time.to_string());
+    let manuals = reference::pages(dated, "--help-man-pages")?;
     let mut entries: Vec<_> = manuals.into_iter().map(manual).collect();
     entries.extend([
         entry(
@@ -220,4 +249,21 @@ fn checksums(out: &Path) -> Outcome {
 /// Lower-case hex.
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_maintainer_has_a_name_and_an_address_or_is_not_given() {
+        assert_eq!(maintainer("").unwrap(), AUTHORS);
+        assert_eq!(
+            maintainer("A <a@example.org>").unwrap(),
+            "A <a@example.org>"
+        );
+        for wrong in ["A", "a@example.org", "A <>", "A\nB <a@example.org>"] {
+            assert!(maintainer(wrong).is_err(), "{wrong}");
+        }
+    }
 }

@@ -7,10 +7,8 @@ use sha2::{Digest, Sha256};
 
 use super::archive::{Entry, Style, ar, gzip, tar};
 use super::service::{APK, DPKG, OPENRC, OPKG, PROCD, SYSTEMD, Service};
-use super::{Edition, Release, Target, WHOLE, hex, write};
+use super::{Edition, Release, Target, WHOLE, debian, hex, write};
 use crate::Outcome;
-
-const MAINTAINER: &str = "ccm developers <ccm@localhost>";
 
 /// An edition for a target, to be packed.
 pub struct Package<'a> {
@@ -120,20 +118,24 @@ impl Package<'_> {
     }
 
     fn deb(&self) -> Result<Vec<u8>> {
-        let data = self.data(self.entries(), &SYSTEMD, Style::Dotted)?;
+        let entries = debian::files(self.entries(), self.edition.name, self.release)?;
+        let sums = debian::md5sums(entries.iter().chain(&SYSTEMD.files()));
+        let data = self.data(entries, &SYSTEMD, Style::Dotted)?;
         let fields = format!(
-            "Package: {}\nVersion: {}\nArchitecture: {}\nMaintainer: {MAINTAINER}\nInstalled-Size: {}\n{}\
+            "Package: {}\nVersion: {}\nArchitecture: {}\nMaintainer: {}\nInstalled-Size: {}\n{}\
              Section: admin\nPriority: optional\nDescription: {}\n \
              Brings a machine to the state that a YAML manifest describes, on systems\n \
              where larger tools do not fit or do not start.\n",
             self.edition.name,
             self.release.version,
             self.target.debian,
+            self.release.maintainer,
             data.installed,
             self.relations("Provides: {ccm}\nConflicts: {ccm}\nReplaces: {ccm}\n"),
             self.edition.summary,
         );
         let mut control = SYSTEMD.scripts(DPKG);
+        control.push(Entry::new("md5sums", 0o644, sums));
         control.push(Entry::new("control", 0o644, fields));
         let members = [
             ("debian-binary", b"2.0\n".to_vec()),
@@ -147,11 +149,12 @@ impl Package<'_> {
     fn ipk(&self, arch: &str, data: &Data) -> Result<Vec<u8>> {
         let fields = format!(
             "Package: {}\nVersion: {}\nDepends:\n{}Source: ccm\nLicense: Apache-2.0\nSection: admin\n\
-             Architecture: {}\nMaintainer: {MAINTAINER}\nInstalled-Size: {}\nDescription: {}\n",
+             Architecture: {}\nMaintainer: {}\nInstalled-Size: {}\nDescription: {}\n",
             self.edition.name,
             self.release.version,
             self.relations("Provides: {ccm}\nConflicts: {ccm}\n"),
             arch,
+            self.release.maintainer,
             self.binary.len(),
             self.edition.summary,
         );
@@ -169,10 +172,15 @@ impl Package<'_> {
     /// Version 2 of the format, which apk 2 and 3 read: two gzip streams, one after the other. It is
     /// not signed, so `apk` needs `--allow-untrusted`.
     fn apk(&self, arch: &str, service: &Service, data: &Data) -> Result<Vec<u8>> {
-        let Release { version, time, .. } = self.release;
+        let Release {
+            version,
+            time,
+            maintainer,
+            ..
+        } = self.release;
         let info = format!(
             "pkgname = {}\npkgver = {version}-r0\npkgdesc = {}\nbuilddate = {time}\n\
-             packager = {MAINTAINER}\nsize = {}\narch = {}\norigin = ccm\n{}\
+             packager = {maintainer}\nsize = {}\narch = {}\norigin = ccm\n{}\
              license = Apache-2.0\ndatahash = {}\n",
             self.edition.name,
             self.edition.summary,

@@ -64,7 +64,8 @@ pub fn notes(version: &str) -> Result<String> {
     Ok(format!("{}\n", section.trim()))
 }
 
-fn changelog() -> Result<String> {
+/// The text of `CHANGELOG.md`.
+pub fn changelog() -> Result<String> {
     let path = shell::root().join("CHANGELOG.md");
     fs::read_to_string(&path).with_context(|| path.display().to_string())
 }

@@ -18,7 +18,7 @@ pub fn run() -> Outcome {
         ("reference", "--help-reference"),
         ("schemas", "--help-schemas"),
     ] {
-        for (name, text) in pages(&program, flag)? {
+        for (name, text) in pages(Command::new(&program), flag)? {
             write(&docs.join(folder).join(name), &text)?;
         }
     }
@@ -26,8 +26,8 @@ pub fn run() -> Outcome {
 }
 
 /// The pages that a program prints for a flag: file names and texts.
-pub fn pages(program: &Path, flag: &str) -> Result<Vec<(String, String)>> {
-    let printed = shell::output(Command::new(program).arg(flag))?;
+pub fn pages(mut program: Command, flag: &str) -> Result<Vec<(String, String)>> {
+    let printed = shell::output(program.arg(flag))?;
     let page = |page: &str| {
         let (name, text) = page.split_once('\n').unwrap_or((page, ""));
         (name.to_owned(), text.to_owned())

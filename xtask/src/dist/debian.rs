@@ -1,0 +1,73 @@
+//! The files that Debian's policy demands of a package. lintian judges them in `tests/packages`.
+
+use std::process::Command;
+
+use anyhow::Result;
+use md5::{Digest, Md5};
+
+use super::archive::{Entry, gzip};
+use super::{AUTHORS, Release, hex, release};
+use crate::support::shell;
+
+/// The files of a package with this name, from those that all formats have.
+pub fn files(mut entries: Vec<Entry>, name: &str, release: &Release) -> Result<Vec<Entry>> {
+    let documents = format!("usr/share/doc/{name}/");
+    for entry in &mut entries {
+        if entry.path.ends_with("/copyright") {
+            entry.data = copyright(&date(release, "+%Y")?).into();
+        }
+        entry.path = entry.path.replace("usr/share/doc/ccm/", &documents);
+    }
+    let news = release::changelog()?;
+    let changelog = changelog(name, release)?;
+    for (file, text) in [("NEWS.gz", news), ("changelog.gz", changelog)] {
+        let path = format!("{documents}{file}");
+        entries.push(Entry::new(&path, 0o644, gzip(text.as_bytes())));
+    }
+    let overrides =
+        format!("# ccm runs where no libraries are.\n{name}: statically-linked-binary\n");
+    let path = format!("usr/share/lintian/overrides/{name}");
+    entries.push(Entry::new(&path, 0o644, overrides));
+    Ok(entries)
+}
+
+/// The checksums that `dpkg --verify` compares.
+pub fn md5sums<'a>(entries: impl Iterator<Item = &'a Entry>) -> String {
+    let line = |entry: &Entry| format!("{}  {}\n", hex(&Md5::digest(&entry.data)), entry.path);
+    entries.map(line).collect()
+}
+
+/// Debian has the text of the licence, and forbids a copy.
+fn copyright(year: &str) -> String {
+    format!(
+        "Copyright {year} {AUTHORS}\n\n\
+         Licensed under the Apache License, Version 2.0. On Debian systems its text is in\n\
+         /usr/share/common-licenses/Apache-2.0.\n\n\
+         The binary contains libraries by others. The bill of materials of the release,\n\
+         ccm-VERSION.cdx.json, names them with their licences.\n"
+    )
+}
+
+/// A changelog in Debian's format, which leads to ours.
+fn changelog(name: &str, release: &Release) -> Result<String> {
+    let Release {
+        version,
+        maintainer,
+        ..
+    } = release;
+    // The format needs the brackets, also without an address.
+    let brackets = if maintainer.ends_with('>') { "" } else { " <>" };
+    Ok(format!(
+        "{name} ({version}) unstable; urgency=medium\n\n  \
+         * Release {version}. NEWS.gz describes the changes.\n\n \
+         -- {maintainer}{brackets}  {}\n",
+        date(release, "-R")?
+    ))
+}
+
+/// The time of a release in a format of `date`.
+fn date(release: &Release, format: &str) -> Result<String> {
+    let time = format!("@{}", release.time);
+    let printed = shell::output(Command::new("date").args(["-u", "-d", &time, format]))?;
+    Ok(printed.trim().to_owned())
+}
