@@ -62,6 +62,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("gzip", Package("gzip")),
     ("ip", Package("iproute2")),
     ("kill", Package("procps")),
+    ("lintian", Package("lintian")),
     ("minisign", Package("minisign")),
     ("mmdebstrap", Package("mmdebstrap")),
     ("shellcheck", Package("shellcheck")),
@@ -111,6 +112,10 @@ const NEEDS: &[(&str, Source)] = &[
     (
         "mkinitramfs",
         ByHand("apt-get install initramfs-tools-core"),
+    ),
+    (
+        "nats-server-2.9",
+        ByHand("unpack Debian 12's nats-server with dpkg -x, and put it into PATH with this name"),
     ),
     (
         "no-binfmt",
