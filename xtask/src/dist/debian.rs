@@ -9,6 +9,14 @@ use super::archive::{Entry, gzip};
 use super::{AUTHORS, Release, hex, release};
 use crate::support::shell;
 
+/// What lintian reports although it is intended.
+const OVERRIDES: &str = "\
+# ccm runs on systems whose libraries are missing or broken.
+statically-linked-binary
+# An agent that cannot be restarted must not fail the upgrade that may repair it.
+maintainer-script-ignores-errors
+";
+
 /// The files of a package with this name, from those that all formats have.
 pub fn files(mut entries: Vec<Entry>, name: &str, release: &Release) -> Result<Vec<Entry>> {
     let documents = format!("usr/share/doc/{name}/");
@@ -24,10 +32,8 @@ pub fn files(mut entries: Vec<Entry>, name: &str, release: &Release) -> Result<V
         let path = format!("{documents}{file}");
         entries.push(Entry::new(&path, 0o644, gzip(text.as_bytes())));
     }
-    let overrides =
-        format!("# ccm runs where no libraries are.\n{name}: statically-linked-binary\n");
     let path = format!("usr/share/lintian/overrides/{name}");
-    entries.push(Entry::new(&path, 0o644, overrides));
+    entries.push(Entry::new(&path, 0o644, OVERRIDES));
     Ok(entries)
 }
 
