@@ -9,4 +9,5 @@ remove() {
     entry rm $port --force --context $1 && echo $port >>ports
 }
 survives KILL remove
-! ccm registration query --json | jq '.[].port' | grep -xFf ports || fail "an entry is still there"
+ccm registration query --json >entries.json || fail "the query exits $?"
+! jq '.[].port' entries.json | grep -xFf ports || fail "an entry is still there"

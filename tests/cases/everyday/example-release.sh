@@ -22,7 +22,7 @@ version 1.2.0; applies "${site[@]}" --noop; applies "${site[@]}"; stable "${site
 started 1.2.0 hello; systemctl -q is-enabled hello || fail "not enabled"
 version 1.3.0; applies "${site[@]}"; stable "${site[@]}"
 started 1.2.0 hello 1.3.0 hello
-version 1.4.0; ! ccm apply "${site[@]}" >out.txt 2>&1 && grep -q checksum out.txt || fail "damaged: $(cat out.txt)"
+version 1.4.0; exits 4 ccm apply "${site[@]}" >out.txt 2>&1 && grep -q checksum out.txt || fail "damaged: $(cat out.txt)"
 started 1.2.0 hello 1.3.0 hello
 kill $server
 version 1.2.0; applies "${site[@]}"; stable "${site[@]}"

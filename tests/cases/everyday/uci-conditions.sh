@@ -44,7 +44,9 @@ config rule
 config rule
 	option name 'DNS, port 53'
 END
-for resource in 'name: "f.@zone[a=1,a=2]"' 'name: "f.@zone[a=1,b=]"' 'name: "f.@zone[a=1,b-c=2]"' 'name: "f.@zone[a=1,b=2]", options: {b: 3}'; do
-    echo "- uci: {$resource}" | manifest
-    ! ccm apply m.yaml >out.txt 2>&1 || fail "$resource is accepted"
+for conditions in a=1,a=2 a=1,b= a=1,b-c=2; do
+    echo "- uci: {name: \"f.@zone[$conditions]\"}" | manifest
+    refuses 1 m.yaml:3:
 done
+echo '- uci: {name: "f.@zone[a=1,b=2]", options: {b: 3}}' | manifest
+refuses 4 'must keep the value'

@@ -17,29 +17,30 @@ config rule
 #config rule
 #	option name example
 END
+# refused CODE TEXT RESOURCE
 refused() {
-    cp $file before; echo "- uci: $2" | manifest
-    ! ccm apply m.yaml >out.txt 2>&1 && grep -qF "$1" out.txt && grep -q 'm.yaml:3:' out.txt || fail "$2: $(cat out.txt)"
-    cmp -s before $file && ! grep -q hunter2 out.txt || fail "$2: changed the file or showed the key"
+    cp $file before; echo "- uci: $3" | manifest
+    exits "$1" ccm apply m.yaml >out.txt 2>&1 && grep -qF "$2" out.txt && grep -q 'm.yaml:3:' out.txt || fail "$3: $(cat out.txt)"
+    cmp -s before $file && ! grep -q hunter2 out.txt || fail "$3: changed the file or showed the key"
 }
-refused 'several sections match' '{name: "f.@rule[name=twice]", options: {key: hunter2}}'
-refused 'section lan has the type zone' '{name: f.lan, kind: rule, options: {name: lan, key: hunter2}}'
-refused 'kind differs' '{name: "f.@rule[name=a]", kind: zone}'
-refused 'must keep the value' '{name: "f.@rule[name=a]", options: {name: b}}'
-refused 'must keep the value' '{name: "f.@rule[name=a]", options: {name: null}}'
-refused 'must keep the value' '{name: "f.@zone[network=iot].network", values: [home]}'
-refused 'does not exist' '{name: "f.@rule[name=typo].enabled", value: "0"}'
-refused 'does not exist' '{name: f.wan, options: {a: 1}}'
-refused 'does not exist' '{name: "f.@zone[3]", kind: zone, options: {a: 1}}'
-refused 'single line' '{name: f.lan, options: {key: "hunter2\n\toption evil 1"}}'
-refused 'single line' '{name: f.lan, options: {key: [a, "hunter2\0"]}}'
-refused 'letters, digits and _' '{name: f.lan, options: {"a 1; option b": hunter2}}'
-refused 'letters, digits and _' '{name: f.lan, options: {a-b: 1}}'
-refused 'a list of these' '{name: f.lan, options: {key: {a: hunter2}}}'
-refused 'is null' '{name: f.lan, options: {key: "{{ Data.typo }}"}}'
-refused 'name of a section' '{name: f.lan.a, options: {a: 1}}'
-refused '@type[option=value]' '{name: "f.@rule[name=]"}'
-refused '@type[option=value]' '{name: "f.@rule[name=a\nb]"}'
+refused 4 'several sections match' '{name: "f.@rule[name=twice]", options: {key: hunter2}}'
+refused 4 'section lan has the type zone' '{name: f.lan, kind: rule, options: {name: lan, key: hunter2}}'
+refused 1 'kind differs' '{name: "f.@rule[name=a]", kind: zone}'
+refused 4 'must keep the value' '{name: "f.@rule[name=a]", options: {name: b}}'
+refused 4 'must keep the value' '{name: "f.@rule[name=a]", options: {name: null}}'
+refused 4 'must keep the value' '{name: "f.@zone[network=iot].network", values: [home]}'
+refused 4 'does not exist' '{name: "f.@rule[name=typo].enabled", value: "0"}'
+refused 4 'does not exist' '{name: f.wan, options: {a: 1}}'
+refused 4 'does not exist' '{name: "f.@zone[3]", kind: zone, options: {a: 1}}'
+refused 4 'single line' '{name: f.lan, options: {key: "hunter2\n\toption evil 1"}}'
+refused 4 'single line' '{name: f.lan, options: {key: [a, "hunter2\0"]}}'
+refused 1 'letters, digits and _' '{name: f.lan, options: {"a 1; option b": hunter2}}'
+refused 1 'letters, digits and _' '{name: f.lan, options: {a-b: 1}}'
+refused 1 'a list of these' '{name: f.lan, options: {key: {a: hunter2}}}'
+refused 4 'is null' '{name: f.lan, options: {key: "{{ Data.typo }}"}}'
+refused 1 'name of a section' '{name: f.lan.a, options: {a: 1}}'
+refused 1 '@type[option=value]' '{name: "f.@rule[name=]"}'
+refused 1 '@type[option=value]' '{name: "f.@rule[name=a\nb]"}'
 
 manifest <<'M'
 - uci:

@@ -3,8 +3,8 @@
 mkdir -p /etc/choria/ccm
 says() { echo "- file: {name: /srv/motd, ensure: present, content: $1}" | manifest; }
 says one; echo "manifests: [$PWD/m.yaml]" >/etc/choria/ccm/agent.yaml
-! ccm agent run 2>/dev/null || fail "run succeeds without an agent"
-! ccm agent pause 2>/dev/null || fail "a pause needs no reason"
+exits 1 ccm agent run 2>/dev/null || fail "run succeeds without an agent"
+exits 1 ccm agent pause 2>/dev/null || fail "a pause needs no reason"
 ccm agent 2>agent.log & agent=$!
 within 5 test -e /srv/motd || fail "set-up: nothing applied"
 ccm agent pause "trying a modem" >/dev/null || fail "pause fails"
@@ -13,7 +13,7 @@ says two
 kill $agent; wait $agent; ccm agent 2>agent.log &
 ! within 2 grep -q two /srv/motd || fail "a restart ends the pause"
 ccm agent status | grep -q 'Paused: trying a modem' || fail "the status has no reason"
-! ccm agent run 2>out.txt && grep -q 'trying a modem' out.txt || fail "run ignores the pause"
+exits 1 ccm agent run 2>out.txt && grep -q 'trying a modem' out.txt || fail "run ignores the pause"
 ccm agent resume >/dev/null
 within 5 grep -q two /srv/motd || fail "not applied after the pause"
 ccm agent pause "by hand" >/dev/null; echo other >/srv/motd; ccm agent resume >/dev/null

@@ -40,8 +40,8 @@ key=cron
 echo '- file: {name: /srv/cron, ensure: present, content: one}' | manifest
 applies m.yaml --node cron --report-to kv://FLEET_STATUS
 reports '"state":"good"' "\"applied\":\"$(sha256sum <m.yaml | cut -c1-64)"
-ccm apply gw --node cron --report-to kv://FLEET_STATUS >/dev/null 2>&1; reports '"state":"failed"' 'exec#job'
-ccm apply obj://FLEET/none --node cron --report-to kv://FLEET_STATUS 2>/dev/null; reports '"state":"failed"' 'not found'
+ends 4 ccm apply gw --node cron --report-to kv://FLEET_STATUS; reports '"state":"failed"' 'exec#job'
+ends 1 ccm apply obj://FLEET/none --node cron --report-to kv://FLEET_STATUS; reports '"state":"failed"' 'not found'
 kill $server; wait $server
 applies m.yaml --report-to kv://FLEET_STATUS
 grep -q 'status is not reported' out.txt || fail "no warning without a server"

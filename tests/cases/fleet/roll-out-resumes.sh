@@ -10,15 +10,15 @@ untouched() { publish --key fleet.key --noop; [ "$(grep -c 'would be published' 
 runs 'true 2'
 publish --key fleet.key --noop --diff; shows '^-.*command: "?true"?$'; shows '^\+.*command: true 2'
 untouched 4 "a dry run has published"
-! stages && shows 'a pending when the time was over' && shows '1 failed, 3 not published' || fail "silence is success"
+exits 1 stages && shows 'a pending when the time was over' && shows '1 failed, 3 not published' || fail "silence is success"
 first=$(revision a)
-reports a good '"trial":true'; ! stages && shows 'on trial' || fail "a trial is not waited for"
-reports a failed '"reason":"exit 1"'; ! stages && shows 'a failed: exit 1' || fail "a failure is passed"
+reports a good '"trial":true'; exits 1 stages && shows 'on trial' || fail "a trial is not waited for"
+reports a failed '"reason":"exit 1"'; exits 1 stages && shows 'a failed: exit 1' || fail "a failure is passed"
 untouched 3 "a failing machine was passed"
-! stages --max-failed 1 && shows '2 failed, 2 not published' || fail "--max-failed"
+exits 1 stages --max-failed 1 && shows '2 failed, 2 not published' || fail "--max-failed"
 reports a good; reports b good
 (for name in c d; do within 20 grep -q "$name.ccm published" out.txt; reports $name good; done) &
 publish --key fleet.key --batch 1 --wait 20s || fail "not resumed: $(cat out.txt)"
 shows 'batch 2 of 2: 4 of 4 current, 0 failed'
 [ "$(revision a)" = "$first" ] || fail "a was signed again"
-! publish --key fleet.key --only a,e && shows 'no machine "e"' || fail "an unknown machine is accepted"
+exits 1 publish --key fleet.key --only a,e && shows 'no machine "e"' || fail "an unknown machine is accepted"

@@ -13,5 +13,5 @@ within 30 status || fail "not current: $(cat out.txt a.log)"
 writes two; publish --batch 1 --wait 30s || fail "$(cat out.txt)"
 [ $(($(stat -c %Y /srv/b) - $(stat -c %Y /srv/a))) -ge 4 ] || fail "b did not wait for the trial of a"
 writes three ', {exec: {name: /bin/false}}'
-! publish --batch 1 --wait 30s && shows 'a undone: ' && shows '1 not published' || fail "$(cat out.txt)"
+exits 1 publish --batch 1 --wait 30s && shows 'a undone: ' && shows '1 not published' || fail "$(cat out.txt)"
 grep -q two /srv/a && grep -q two /srv/b || fail "a: $(cat /srv/a), b: $(cat /srv/b)"

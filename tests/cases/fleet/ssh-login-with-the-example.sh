@@ -25,8 +25,8 @@ record ops "$(cat other.pub)" || fail "$(cat out.txt)"
 mkdir -p ~root/.ssh; echo "nas.internal $(cat host.pub)" >~root/.ssh/known_hosts
 ! who nas && grep -q 'Host key verification failed' ssh.txt || fail "a server with another key was accepted"
 
-! record '"ops ProxyCommand"' "$(cat host.pub)" && grep -q 'account of nas.*mesh.yaml:3' out.txt || fail "account: $(cat out.txt)"
-! record ops "$(cut -d' ' -f2 host.pub)" && grep -q 'host_key of nas.*mesh.yaml:3' out.txt || fail "host_key: $(cat out.txt)"
+exits 1 record '"ops ProxyCommand"' "$(cat host.pub)" && grep -q 'account of nas.*mesh.yaml:3' out.txt || fail "account: $(cat out.txt)"
+exits 1 record ops "$(cut -d' ' -f2 host.pub)" && grep -q 'host_key of nas.*mesh.yaml:3' out.txt || fail "host_key: $(cat out.txt)"
 
 # A template that prints whole entries gives the same bytes with a key as without.
 record ops "$(cat host.pub)"

@@ -11,6 +11,6 @@ for format in --format=gnu --posix\ --sparse-version={0.0,0.1,1.0}; do
     rm -rf theirs; mkdir theirs; tar xf a.tar -C theirs --strip-components 1
     unpack --strip 1 && diff -r --no-dereference ours theirs || fail "differs from tar with $format"
 done
-! unpack --strip 9 || fail "nothing is left, and that is a success"
+exits 4 unpack --strip 9 || fail "nothing is left, and that is a success"
 ln -s /srv/shared app/data; tar cf a.tar app
-! unpack && unpack --outside-links && [ -L ours/app/data ] || fail "outside_links"
+exits 4 unpack && unpack --outside-links && [ -L ours/app/data ] || fail "outside_links"

@@ -8,7 +8,7 @@ for pair in gzip:gz xz:xz zstd:zst bzip2:bz2; do
     ccm ensure archive /srv/true.$end true.$end --extract /srv/$end && /srv/$end/true || fail "true.$end"
     head -c 9000 /dev/urandom | $program >bad.$end
     printf damage | dd of=bad.$end bs=1 seek=5000 conv=notrunc status=none
-    ! ccm ensure archive /srv/bad.$end bad.$end --extract /srv/bad && [ ! -e /srv/bad ] || fail "bad.$end is accepted"
+    exits 4 ccm ensure archive /srv/bad.$end bad.$end --extract /srv/bad && [ ! -e /srv/bad ] || fail "bad.$end is accepted"
     rm -rf /srv/site; tar caf site.tar.$end manifest.yaml
     applies site.tar.$end; stable - <site.tar.$end
     [ "$(stat -c %a /srv/site)" = 755 ] || fail "the copy has the mode of the private folder"

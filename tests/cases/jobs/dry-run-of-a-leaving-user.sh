@@ -6,7 +6,7 @@ with_new_key old; applies
 with_new_key new; applies --noop --diff m.yaml
 grep -q '1 added, 1 removed' out.txt || fail "the loss of a key is not shown"
 echo '- group: [ann: {ensure: absent}]' | manifest
-! ccm apply --noop m.yaml || fail "the group of a user that stays would be removed"
+exits 4 ccm apply --noop m.yaml || fail "the group of a user that stays would be removed"
 printf -- '- user: [ann: {ensure: absent, remove_home: true}]\n- group: [ann: {ensure: absent}]\n' | manifest
 applies --noop --diff m.yaml
 grep -q 'remove /home/ann' out.txt || fail "the loss of the home is not shown"

@@ -12,4 +12,4 @@ applies; sed -i s/root/nobody/ m.yaml
 warns 'keep their owner'
 printf 'none /srv/t tmpfs size=1m 0 0\rproc /proc proc defaults 0 0\r' >/etc/fstab
 echo '- mount: [/srv/t: {ensure: present, device: none, fstype: tmpfs}]' | manifest
-! ccm apply m.yaml && grep -q proc /etc/fstab || fail "an entry is lost"
+exits 4 ccm apply m.yaml && grep -q proc /etc/fstab || fail "an entry is lost"

@@ -7,5 +7,5 @@ within 30 ccm registration init || fail "set-up"
 entry="--cluster c --protocol http --service web --port 80 --address"
 ccm registration create $entry ::1
 ccm registration rm --force $entry 0::1 2>&1 | grep -q 'no such entry' || fail "the entry stays without a warning"
-! ccm registration rm --force $entry ::1 2>&1 | grep -q 'no such entry' || fail "a removal warns"
+ends 0 ccm registration rm --force $entry ::1; ! grep -q 'no such entry' out.txt || fail "a removal warns"
 CCM_CLIENT_CERT=own.pem ccm registration query 2>&1 | grep -q CCM_CLIENT_KEY || fail "the certificate is ignored without a warning"

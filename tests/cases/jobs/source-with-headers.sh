@@ -6,7 +6,7 @@ busybox httpd -p 127.0.0.1:8080 -h www -c "$PWD/httpd.conf"
 token=$(printf me:secret | base64)
 tool() { echo "- file: [/srv/tool: {ensure: present, source: 'http://127.0.0.1:8080/tool', headers: {Authorization: Basic $token}, ${1:-}}]" | manifest; }
 tool; applies --noop m.yaml; applies; stable
-! ccm apply --json --debug m.yaml 2>&1 | grep "$token" || fail "the token is shown"
+rm /srv/tool; applies --format json --debug m.yaml; ! grep "$token" out.txt || fail "the token is shown"
 tool "checksum: $(echo two | sha256sum | cut -c-64)"
-! ccm apply m.yaml && grep -q one /srv/tool || fail "a wrong checksum is accepted"
+exits 4 ccm apply m.yaml && grep -q one /srv/tool || fail "a wrong checksum is accepted"
 echo two >www/tool; applies; rm www/tool; stable

@@ -15,6 +15,6 @@ runs 'true 2'; signs; [ "$(version)" -le "$(date +%s%3N)" ] || fail "the server 
 signs --counter 9000000000000; runs 'true 3'; signs
 [ "$(version)" = 9000000000001 ] || fail "version $(version) follows 9000000000000"
 
-! publish && shows 'give --key, or --unsigned' || fail "published without the key"
+exits 1 publish && shows 'give --key, or --unsigned' || fail "published without the key"
 publish --unsigned && shows 'gw.ccm removed' && publish && shows 'gw.yaml unchanged' || fail "$(cat out.txt)"
 signs; shows 'gw.yaml is not signed and no longer updated'

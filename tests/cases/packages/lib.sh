@@ -112,7 +112,7 @@ packages() { echo '- package:'; printf '    - %s\n' "defaults: {provider: $manag
 wants() { packages "$@" | manifest; }
 says() { grep -qE "$1" out.txt || fail "the output lacks '$1': $(grep '#' out.txt)"; }
 # refused PATTERN [ARGUMENTS]: the run fails with that error.
-refused() { ! ccm apply m.yaml "${@:2}" >out.txt 2>&1 || fail "apply $2 exits 0 instead of: $1"; says "$1"; }
+refused() { ends 4 ccm apply m.yaml "${@:2}"; says "$1"; }
 changes() { grep -oE '[a-z]+#[^ ]+ (changed|refreshed)' out.txt; }
 # converges: the dry run names the resources that the run then changes, and the next run is stable.
 converges() {

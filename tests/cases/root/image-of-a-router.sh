@@ -19,5 +19,5 @@ applies --root disk site.2.ccm
 grep -qx attic disk/etc/banner || fail "the name is not that of UCI"
 grep -q cellar disk/etc/config/system && [ ! -e disk/etc/hostname ] || fail "the new name is not in UCI"
 [ -n "$(ls disk/etc/ccm-state)" ] && grep -q ccm-state disk/lib/upgrade/keep.d/* || fail "the state is not kept"
-! ccm apply --root disk site.1.ccm || fail "an older bundle is accepted"
+exits 1 ccm apply --root disk site.1.ccm || fail "an older bundle is accepted"
 [ -z "$(ls -A disk/tmp)" ] && [ "$(ls disk)" = "$before" ] || fail "left on the disk: $(ls -A disk disk/tmp)"

@@ -18,7 +18,7 @@ for twice in 1 2; do mount --bind /etc/resolv.conf disk/etc/resolv.conf; done
 manifest <<<'- file: [{/etc/resolv.conf: {ensure: present, content: "nameserver 127.0.0.4\n"}}]'
 # In a user namespace, if this machine allows one, the mount cannot be removed.
 mkdir /run/whole && mount -t proc proc /run/whole
-! unshare -r ccm apply --root disk m.yaml || fail "a covered file was written"
+exits 4 unshare -r ccm apply --root disk m.yaml || fail "a covered file was written"
 applies --root disk m.yaml
 grep -q 127.0.0.2 /etc/resolv.conf || fail "the file of the rescue system was overwritten"
 while umount disk/etc/resolv.conf 2>/dev/null; do :; done

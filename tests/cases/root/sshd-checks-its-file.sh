@@ -6,5 +6,5 @@ mkdir /run/{upper,work} disk
 mount -t overlay overlay -o lowerdir=/,upperdir=/run/upper,workdir=/run/work disk || { echo "needs overlayfs"; exit 77; }
 manifest <<<'- file: [{/etc/ssh/sshd_config: {ensure: present, content: "{{ Facts.word }} ann\n", validate: "sshd -t -f %"}}]'
 applies --root disk --fact word=AllowUsers m.yaml
-! ccm apply --root disk --fact word=AllowUser m.yaml || fail "a bad file is accepted"
+exits 4 ccm apply --root disk --fact word=AllowUser m.yaml || fail "a bad file is accepted"
 grep -qx 'AllowUsers ann' disk/etc/ssh/sshd_config || fail "the good file is not on the disk"

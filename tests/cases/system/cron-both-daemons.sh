@@ -20,7 +20,7 @@ rm -f /etc/cron.d/* /etc/crontab
 printf '# by hand\n@daily root true' >/etc/cron.d/debian2
 jobs_for debian; cron
 long() { ccm ensure cron long --schedule @yearly --command "$(printf "%0$1d" 0)" >out.txt 2>&1; }
-long 998 && ! long 999 || fail "the limit of a command is not 998 bytes: $(cat out.txt)"
+long 998 && exits 4 long 999 || fail "the limit of a command is not 998 bytes: $(cat out.txt)"
 
 rm /usr/sbin/cron; cp "$(command -v busybox)" crond; install crond /bin/busybox; ln -s /bin/busybox /usr/sbin/crond
 mkdir /etc/crontabs; printf '# b\xfcro\n' | tee old >/etc/crontabs/root; chown daemon /etc/crontabs/root

@@ -14,4 +14,4 @@ EOF
 applies --noop m.yaml; applies; stable
 (cd /srv/mira && cat link made/a x/templates/a told && grep EDITOR .profile) >/dev/null || fail "something is not in the home"
 echo '- line: {name: x, path: ~nemo/x, line: x, create: true}' | manifest
-! ccm apply m.yaml >out.txt 2>&1 && grep -q 'unknown user nemo' out.txt || fail "$(cat out.txt)"
+exits 4 ccm apply m.yaml >out.txt 2>&1 && grep -q 'unknown user nemo' out.txt || fail "$(cat out.txt)"

@@ -24,11 +24,11 @@ done
 wants ann team 'uid: 4321'; applies; stable; both ann rsa "a new uid"
 
 chmod 777 /home/ann
-! ccm apply m.yaml >out.txt 2>&1 && grep -q go-w out.txt || fail "an open home is not reported"
+exits 4 ccm apply m.yaml >out.txt 2>&1 && grep -q go-w out.txt || fail "an open home is not reported"
 chmod 700 /home/ann
 
 head -c 60 key.pub >short; wants ann short 'only_keys: true'
-! ccm apply m.yaml >out.txt 2>&1 || fail "half a key replaces the others"
+exits 4 ccm apply m.yaml >out.txt 2>&1 || fail "half a key replaces the others"
 both ann rsa "half a key"
 
 chown ann /home/ann/.ssh/authorized_keys2; enters ann key 2222 || fail "set-up: authorized_keys2"

@@ -18,7 +18,7 @@ mount -o remount,bind,ro router/etc
 chroot router ccm agent & agent=$!
 on apply /case/site.1.ccm && on apply /case/site.2.ccm && within 30 test -e applied || fail "a read-only /etc is in the way"
 mount -o remount,bind,rw router/etc
-! on apply --noop /case/site.1.ccm || fail "a dry run does not see the state in RAM"
+exits 1 on apply --noop /case/site.1.ccm || fail "a dry run does not see the state in RAM"
 on apply --noop /case/site.2.ccm && [ ! -e /etc/ccm-state ] || fail "a dry run writes"
 mkdir -p /etc/.ccm-state.new/bundles # of a copy that was interrupted
 on ensure exec /bin/true
@@ -29,7 +29,7 @@ kill $agent $server; wait
 find $(cat /lib/upgrade/keep.d/ccm-state) -type f | tar -cf kept.tar -T -
 rm -rf applied router/tmp/lib /etc/ccm-state /lib/upgrade/keep.d/*
 tar -C / -xf kept.tar
-! on apply /case/site.1.ccm || fail "the version of the bundle is lost"
+exits 1 on apply /case/site.1.ccm || fail "the version of the bundle is lost"
 on apply /case/site.3.ccm
 [ -d router/tmp/lib/ccm/backups ] && [ ! -e /etc/ccm-state/backups ] || fail "backups fill the flash"
 [ "$(stat -c %a /etc/ccm-state router/tmp/lib | xargs)" = "700 755" ] || fail "a directory has the wrong mode"

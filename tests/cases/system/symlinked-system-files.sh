@@ -19,4 +19,4 @@ for link in $links; do [ "$(readlink $link)" = "/data/${link##*/}" ] || fail "$l
 findmnt --fstab /srv/a && [ "$(date +%Z)" = JST ] || fail "the system does not see the changes"
 ln -s /data/app /home/ann/app; chown -hR 1234 /home/ann
 echo '- line: [/home/ann/app: {line: planted}]' | manifest
-! ccm apply m.yaml && ! grep -q planted /data/app || fail "the link of a user is followed"
+exits 4 ccm apply m.yaml && ! grep -q planted /data/app || fail "the link of a user is followed"

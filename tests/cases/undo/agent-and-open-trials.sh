@@ -9,7 +9,7 @@ reaches "1"; sleep 1; kill $agent; wait $agent
 ccm history | grep -q trial || fail "set-up: no open trial: $(ccm history)"
 ccm agent 2>agent.log &
 ccm_runs() { ccm agent run >status.txt 2>&1; }
-within 10 ccm_runs && is "1" && ! ccm history | grep -qE 'trial|undone' || fail "not confirmed: $(ccm history) $(cat status.txt)"
+within 10 ccm_runs && is "1" && ends 0 ccm history && ! grep -qE 'trial|undone' out.txt || fail "not confirmed: $(ccm history) $(cat status.txt)"
 
 echo '- file: {name: /srv/by-hand, ensure: present, content: x}' | manifest
 applies m.yaml --confirm-within 6s

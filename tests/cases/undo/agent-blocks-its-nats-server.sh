@@ -36,7 +36,7 @@ kill $agent; wait $agent; echo '# by hand' >/srv/rules; ccm agent 2>agent.log &
 reaches "1 2 1 1"
 touch mark; sleep 0.1; ccm agent run >out.txt; grep -q 'State: undone' out.txt && is "1 2 1 1" || fail "applied again: $(cat out.txt)"
 written=$(find /var/lib/ccm -cnewer mark); [ -z "$written" ] || fail "written: $written"
-bundle 1 23; ! ccm apply gw.ccm 2>out.txt && grep -q 'older than version 2' out.txt || fail "the undo has lowered the version"
+bundle 1 23; exits 1 ccm apply gw.ccm 2>out.txt && grep -q 'older than version 2' out.txt || fail "the undo has lowered the version"
 
 publish 3 24; reaches "1 2 1 1 3"; reports '"state":"good"' "\"applied\":\"$digest"
 ccm history | tail -1 | grep -q kept || fail "the good revision is not kept: $(ccm history)"

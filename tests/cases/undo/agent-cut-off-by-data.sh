@@ -18,6 +18,6 @@ publish() { echo "data: {n: $1, how: $2}" >www/data.yaml; }
 printf 'manifests: [%s]\nexternal_data_url: %s\nconfirm_within: 3s\n' $PWD/m.yaml $web/data.yaml >/etc/choria/ccm/agent.yaml
 publish 1 replace; ccm agent 2>agent.log &
 reaches "1"; state good
-publish 2 del; ! ccm agent run >/dev/null || fail "run succeeds"; reaches "1 2 1"; state undone
-rm /srv/step; ccm agent run >/dev/null; reaches "1 2 1 1"
+publish 2 del; exits 4 ccm agent run >/dev/null || fail "run succeeds"; reaches "1 2 1"; state undone
+rm /srv/step; ends 4 ccm agent run; reaches "1 2 1 1"
 publish 3 replace; ccm agent run >/dev/null || fail "run fails"; reaches "1 2 1 1 3"; state good

@@ -12,5 +12,5 @@ worker=$(pgrep -P $agent); watcher=$(pgrep -P $worker) || fail "set-up: no watch
 kill -KILL $agent $worker $watcher; wait $agent
 ccm agent 2>agent.log &
 reaches "1 2 1"; state undone
-ccm agent run >/dev/null; is "1 2 1" || fail "applied again: $(xargs <log)"
+ends 4 ccm agent run; is "1 2 1" || fail "applied again: $(xargs <log)"
 [ ! -e /var/lib/ccm/source/trial ] || fail "the trial stays open"

@@ -5,5 +5,5 @@ need busybox
 printf 'manifests: [%s]\nconfirm_within: 6s\n' $web/m.yaml >/etc/choria/ccm/agent.yaml
 publish 1 true; ccm agent 2>agent.log &
 reaches "1"; state good
-publish 2 "kill $server 2>/dev/null; true"; ccm agent run >/dev/null; reaches "1 2 1"; state undone
+publish 2 "kill $server 2>/dev/null; true"; ends 4 ccm agent run; reaches "1 2 1"; state undone
 serve; reaches "1 2 1 2"; state good

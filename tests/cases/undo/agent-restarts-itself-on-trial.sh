@@ -23,5 +23,5 @@ within 20 has_started 2 || fail "no restart: $(tail -3 agent.log)"
 state good; is "1"
 grep -q 'WARN.*cannot be undone.*once-1' agent.log || fail "no warning of the command that cannot be undone"
 publish 2 del; ccm agent run >/dev/null 2>&1
-state undone; sleep 3; state undone; ccm agent run >/dev/null; is "1 2 1"
+state undone; sleep 3; state undone; ends 4 ccm agent run; is "1 2 1"
 has_started 4 || fail "$(wc -l <starts) starts"

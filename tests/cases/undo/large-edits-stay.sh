@@ -9,11 +9,11 @@ manifest <<'EOF'
 EOF
 applies --undoable m.yaml
 echo secret >>/srv/list
-! ccm undo 2>out.txt && grep -q /srv/list out.txt || fail "the new content of a private file is not noticed"
+exits 1 ccm undo 2>out.txt && grep -q /srv/list out.txt || fail "the new content of a private file is not noticed"
 echo public >/srv/list
 head -c 7M /dev/urandom | tee a >/srv/a && head -c 7M /dev/urandom | tee b >/srv/b
 ccm undo --force >out.txt 2>&1
 [ $? = 4 ] && cmp b /srv/b && [ ! -e /srv/a ] || fail "undo --force: $(cat out.txt)"
 cmp a "$(ccm history 1 | sed -n 's/.* kept as //p')" || fail "history does not lead to the backup"
 rm /srv/b
-ccm undo --again && ! ccm undo --again || fail "the undo cannot be completed"
+ccm undo --again && exits 1 ccm undo --again || fail "the undo cannot be completed"

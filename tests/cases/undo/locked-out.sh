@@ -33,7 +33,7 @@ locks_out() {
     within $((TIME + 10)) remote true && [ $((SECONDS - began)) -le $((TIME + 10)) ] || fail "$1: still locked out"
     echo "$1: the login works after $((SECONDS - began)) s"
     within 10 is_last undone && within 10 is_as_before || fail "$1: $(etc | diff before -)"
-    ! remote ccm confirm 2>/dev/null || fail "$1: a late confirmation succeeds"
+    exits 1 remote ccm confirm 2>/dev/null || fail "$1: a late confirmation succeeds"
 }
 # sshd_has LINE: writes a manifest that adds a line to sshd_config.
 sshd_has() {
@@ -73,14 +73,14 @@ locks_out "removed keys"
 
 # sshd accepts this file, stops, and cannot start with it. That needs no timer.
 sshd_has 'ListenAddress 198.51.100.2'
-! remote ccm apply --confirm-within 10m /case/m.yaml >out.txt 2>&1 || fail "a dead sshd is not noticed"
+exits 4 remote ccm apply --confirm-within 10m /case/m.yaml >out.txt 2>&1 || fail "a dead sshd is not noticed"
 within 10 remote true && within 10 is_as_before || fail "a broken sshd_config: still locked out"
 
 sshd_has 'MaxAuthTries 4'
 shared=(-o ControlMaster=auto -o ControlPath=/run/shared -o ControlPersist=60)
 remote "${shared[@]}" true >/dev/null 2>&1
 remote "${shared[@]}" ccm apply --confirm-within 10m /case/m.yaml >out.txt 2>&1 || fail "apply: $(cat out.txt)"
-! remote "${shared[@]}" ccm confirm || fail "a shared connection is taken as proof that logging in works"
+exits 1 remote "${shared[@]}" ccm confirm || fail "a shared connection is taken as proof that logging in works"
 is_last trial || fail "a refused confirmation ends the trial"
 remote ccm confirm && is_last kept || fail "a new connection cannot confirm"
 grep -q MaxAuthTries /etc/ssh/sshd_config || fail "the confirmed change is gone"

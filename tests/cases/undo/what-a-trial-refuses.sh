@@ -17,7 +17,7 @@ ccm apply --confirm-within 1m site.tgz >out.txt 2>&1
 [ $? = 1 ] && grep -q old /srv/conf || fail "the trial was not refused"
 named=$(grep -o '^  [a-z]*#[a-z-]*' out.txt | xargs)
 [ "$named" = "exec#rules exec#script package#ccm-test-missing" ] || fail "named: $named"
-! ccm confirm || fail "a refused trial can be confirmed"
+exits 1 ccm confirm || fail "a refused trial can be confirmed"
 ccm apply --noop --undoable site.tgz 2>&1 | grep 'cannot be undone' | grep -q package# || fail "a dry run marks nothing"
 manifest <<'EOF'
 - file: [{/srv/conf: {ensure: present, content: "new\n"}}]

@@ -1,0 +1,18 @@
+# ccm is upgraded while a trial of the released one is open, and its watcher waits.
+# Right: this ccm lists the trial, keeps other runs away, confirms it or takes it back, and removes its hook.
+need ccm-released systemctl
+hook=/etc/systemd/system/ccm-undo.service
+trial() {
+    echo "- file: {name: /srv/conf, ensure: present, content: $1}" | manifest
+    ends 0 ccm-released apply --confirm-within 10m m.yaml
+    [ -e $hook ] || fail "set-up: no hook"
+}
+holds() { [ "$(cat /srv/conf)" = "$1" ] && within 10 test ! -e $hook || fail "not $1, or the hook stays: $(cat /srv/conf)"; }
+echo old >/srv/conf
+trial first
+ends 0 ccm history; grep -qE '^1 .* trial ' out.txt || fail "the trial is not listed: $(cat out.txt)"
+refuses 1 'waits for its confirmation'
+ends 0 ccm confirm; holds first
+trial second
+ends 0 ccm undo; holds first
+ends 0 ccm undo; holds old

@@ -1,0 +1,3 @@
+# As refresh-entries-agent-cache.sh, with the first release.
+released=ccm-0.1.0
+. "$DATA/refresh-entries-agent-cache.sh"
