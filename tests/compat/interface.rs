@@ -5,23 +5,27 @@ use std::fs;
 
 use serde_json::{Deserializer, Value};
 
-use super::{HERE, bash, ccm, on_machine, recorded};
+use super::{HERE, RELEASES, bash, ccm, on, recorded};
 
 #[test]
 fn commands_flags_properties_and_keys_stay() {
-    let old = lines(&fs::read_to_string(recorded("names.txt")).unwrap());
     let new = lines(&bash(&[&format!("{HERE}/names.sh"), &ccm()]));
-    assert_all_stay(&old, &new);
+    for release in RELEASES {
+        let old = lines(&fs::read_to_string(recorded(release, "names.txt")).unwrap());
+        assert_all_stay(&old, &new);
+    }
 }
 
 #[test]
 #[ignore = "needs mounts, netns, ip, nats-server"]
 fn metrics_and_json_fields_stay() {
-    let root = on_machine(". /compat/print.sh");
-    assert_all_stay(
-        &printed(&recorded("printed")),
-        &printed(&root.path("printed")),
-    );
+    for release in RELEASES {
+        let root = on(&recorded(release, "machine"), ". /compat/print.sh");
+        assert_all_stay(
+            &printed(&recorded(release, "printed")),
+            &printed(&root.path("printed")),
+        );
+    }
 }
 
 #[track_caller]

@@ -1,6 +1,6 @@
 //! What the released ccm stored still works, and what it offered still exists.
 //!
-//! `record.sh` has made the folder of the release with its binary. Never edit that folder: if a
+//! `record.sh` has made the folder of each release with its binary. Never edit these folders: if a
 //! test fails, users would meet the same fault after an upgrade.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
@@ -9,6 +9,7 @@
 mod support;
 
 mod interface;
+mod states;
 mod stored;
 
 use std::process::Command;
@@ -17,9 +18,12 @@ use support::Folder;
 
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
+/// The folders of the releases.
+const RELEASES: [&str; 2] = ["0.1.0", "0.2.0"];
+
 /// The path of a file that was recorded.
-fn recorded(name: &str) -> String {
-    format!("{HERE}/0.1.0/{name}")
+fn recorded(release: &str, name: &str) -> String {
+    format!("{HERE}/{release}/{name}")
 }
 
 /// The binary under test.
@@ -36,38 +40,43 @@ fn bash(arguments: &[&str]) -> String {
     stdout.into_owned()
 }
 
-/// A copy of the recorded machine, with the private modes that Git does not keep.
-fn copy_of_machine() -> Folder {
-    let folder = Folder::new();
+/// A copy of a recorded machine, with the private modes that Git does not keep.
+fn copy_of(machine: &str) -> Folder {
+    println!("on {machine}");
+    // /tmp may be in RAM, where ccm keeps no state.
+    let folder = Folder::below(env!("CARGO_TARGET_TMPDIR").into());
     let copy = r#"umask 022 && cp -R "$0/." "$1" && cd "$1" && chmod 755 . &&
-        chmod -R go= var/lib/ccm srv/{session,test-only.key,crontabs}"#;
-    bash(&["-c", copy, &recorded("machine"), &folder.path("")]);
+        for path in var/lib/ccm etc/ccm-state srv/{session,test-only.key,crontabs}; do
+            [ ! -e $path ] || chmod -R go= $path
+        done"#;
+    bash(&["-c", copy, machine, &folder.path("")]);
     folder
 }
 
-/// Runs a script in `/srv` of the recorded machine, with today's ccm. Each command must succeed.
+/// Runs a script in `/srv` of a recorded machine, with today's ccm. Each command must succeed.
 #[track_caller]
-fn on_machine(script: &str) -> Folder {
-    let root = copy_of_machine();
-    bash(&[
-        &format!("{HERE}/machine.sh"),
-        &root.path(""),
-        &ccm(),
-        script,
-    ]);
+fn on(machine: &str, script: &str) -> Folder {
+    let root = copy_of(machine);
+    let runner = format!("{HERE}/machine.sh");
+    bash(&[&runner, &root.path(""), &ccm(), script]);
     root
+}
+
+/// As [`on`], on the machine of each release.
+#[track_caller]
+fn on_machine(script: &str) {
+    for release in RELEASES {
+        on(&recorded(release, "machine"), script);
+    }
 }
 
 /// As [`on_machine`], for files that work at any path. This does not need root.
 #[track_caller]
 fn in_folder(script: &str) {
-    let root = copy_of_machine();
     let start = r#". "$0/lib.sh"; cd "$1"; binary=$2; ccm() { "$binary" "$@"; }"#;
-    bash(&[
-        "-euc",
-        &format!("{start}\n{script}"),
-        HERE,
-        &root.path("srv"),
-        &ccm(),
-    ]);
+    let script = format!("{start}\n{script}");
+    for release in RELEASES {
+        let root = copy_of(&recorded(release, "machine"));
+        bash(&["-euc", &script, HERE, &root.path("srv"), &ccm()]);
+    }
 }

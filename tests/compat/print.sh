@@ -69,3 +69,41 @@ done
 metrics | grep -E '^(# TYPE|choria)' | sed -E 's/="[^"]*"//g; s/ [0-9.e-]+$//' | sort -u >/printed/metrics.txt
 soon is_idle
 for message in Starting Applied 'Could not fetch' 'false failed'; do grep -m1 "$message" /tmp/agent.log; done >/printed/agent-log.json
+
+# A revision that is undone, while the bucket for the reports is missing.
+kill $! && wait $!
+manifest outcomes.yaml <<<'- exec: {name: /bin/true}'
+printf 'manifests: [/srv/outcomes.yaml]\nundo_on_failure: true\nreport: kv://NONE\nmonitor_port: 9100\n' >/etc/choria/ccm/agent.yaml
+ccm agent 2>/tmp/agent.log &
+soon says 'State: good' ccm agent status
+ccm agent run --json >/printed/agent-run.json
+manifest outcomes.yaml <<<'- exec: {name: /bin/false}'
+ends 4 ccm agent run
+for name in manifest_undone report_error; do soon is_measured "agent_$name"; done
+metrics | grep -E '^(# TYPE|choria)' | sed -E 's/="[^"]*"//g; s/ [0-9.e-]+$//' | sort -u >/printed/metrics-of-trials.txt
+ccm agent pause new modem
+ccm agent status --json >/printed/agent-paused.json
+kill $! && wait $!
+
+# Runs, their journals, and checks.
+ccm ensure --undoable file /srv/f --content other
+ccm history --json >/printed/history.json
+for state in undone kept; do
+    ccm history "$(ccm history | grep -E "^[0-9].* $state " | tail -1 | cut -d' ' -f1)" --json >/printed/history-$state.json
+done
+manifest run.yaml <<'M'
+- file: {name: /srv/f, ensure: present, content: "{{ Facts.host.info.hostname }}"}
+- exec: {name: /bin/false}
+M
+ends 4 ccm apply run.yaml --format json >/printed/apply.json
+ccm check run.yaml --json >/printed/check.json
+echo '    - file: {name: /srv/g, ensure: present, content: "{{ uper(1) }}"}' >>run.yaml
+ends 1 ccm check run.yaml --json >/printed/check-with-a-mistake.json
+
+# The status of a fleet: a machine that has failed, and one that has not reported.
+mkdir -p modules/bad
+echo 'resources: [exec: {name: /bin/false}]' >modules/bad/module.yaml
+echo 'machines: {gw: {modules: [bad]}, nas: {modules: [bad]}}' >mesh.yaml
+ccm mesh publish OTHER
+ends 4 ccm apply obj://OTHER/gw --report-to kv://OTHER_STATUS
+ends 1 ccm mesh status OTHER --json >/printed/mesh-status.json

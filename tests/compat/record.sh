@@ -1,21 +1,27 @@
 #!/usr/bin/env bash
-# record.sh CCM: records what a released binary stores and prints, in a folder named by its version.
-# Needs root, busybox, nats-server, openssl and strace. Run it once for each release.
+# record.sh CCM VERSION: records what a released binary stores and prints, in the folder VERSION.
+# Needs root, busybox, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
 set -eu
 here=$(dirname "$(realpath "$0")")
 ccm=$(realpath "$1")
-version=$("$ccm" --version | grep -oE '[0-9]+\.[0-9]+\.[0-9]+')
-to=$here/$version
-mkdir "$to" "$to/machine"
-root=$(mktemp -d)
-chmod 755 "$root"
-trap 'rm -rf "$root"' EXIT
+to=$here/$2
+mkdir "$to" "$to/machine" "$to/states"
+# A trial refuses a state directory in RAM.
+top=$(mktemp -d -p /var/tmp)
+trap 'rm -rf "$top"' EXIT
+# on NAME SCRIPT: runs a script on a machine, which is empty at first.
+on() { mkdir -p "$top/$1" && chmod 755 "$top/$1" && bash "$here/machine.sh" "$top/$1" "$ccm" "$2"; }
 
 bash "$here/names.sh" "$ccm" >"$to/names.txt"
-bash "$here/machine.sh" "$root" "$ccm" '. /compat/store.sh'
-cp -R "$root"/{etc,srv,var} "$to/machine"
-bash "$here/machine.sh" "$root" "$ccm" '. /compat/print.sh'
-cp -R "$root/printed" "$to"
+on machine '. /compat/store.sh'
+cp -R "$top"/machine/{etc,srv,var} "$to/machine"
+on machine '. /compat/print.sh'
+cp -R "$top/machine/printed" "$to"
+for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,runit} agent-{undone,trial} archives job router fleet; do
+    on "$state" ". /compat/states.sh; ${state/-/ }"
+    mkdir "$to/states/$state"
+    cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"
+done
 # Git has no empty directories.
 find "$to" -type d -empty -delete
 chmod -R a+rX "$to"

@@ -1,4 +1,4 @@
-# Makes ccm store everything that it can store. record.sh runs this in an empty machine.
+# Makes ccm store what every release stores. record.sh runs this in an empty machine. states.sh has the rest.
 config=/etc/choria/ccm
 mkdir -p $config/{keys,facts.d} /etc/{cron.d,modules-load.d,config} /var/{lib/opkg,opkg-lists} bin site templates www
 echo 'root:x:0:0::/root:/bin/sh' >/etc/passwd
@@ -89,6 +89,7 @@ case $1 in info | status) cat /var/lib/opkg/status ;; *) exit 1 ;; esac
 M
 touch /var/lib/opkg/status
 manifest package.yaml <<<'- package: {name: tree, ensure: latest, provider: opkg, refresh: 24h}'
+touch -d @86400 /var/opkg-lists/base /var/opkg-lists
 says failed ccm apply package.yaml
 echo 'Package: tree' >/var/opkg-lists/base
 printf 'Package: tree\nVersion: 1\nStatus: install user installed\nArchitecture: all\n\n' >/var/lib/opkg/status

@@ -1,6 +1,6 @@
 //! Today's ccm reads what the released one has stored. `store.sh` shows how each file came about.
 
-use super::{in_folder, on_machine};
+use super::{in_folder, on, on_machine, recorded};
 
 #[test]
 fn bundles_and_keys_are_read() {
@@ -147,7 +147,7 @@ fn a_half_written_file_is_repaired() {
 fn stale_package_lists_are_refreshed() {
     on_machine(
         "
-        ccm apply package.yaml || true
+        ccm apply package.yaml
         grep update /tmp/opkg.log
         ",
     );
@@ -231,6 +231,23 @@ fn a_registration_is_found_and_removed() {
         says '"zone": "a"' ccm registration query c http web 192.0.2.1 --json
         ccm registration rm --force --cluster c --protocol http --service web --address 192.0.2.1 --port 80
         test -z "$(ccm registration query --json | grep web)"
+        "#,
+    );
+}
+
+#[test]
+#[ignore = "needs mounts, netns, ip"]
+fn a_mark_at_the_end_of_a_line_moves_with_its_job() {
+    on(
+        &recorded("0.2.0", "machine"),
+        r#"
+        rm -r /etc/cron.d
+        mv crontabs /etc
+        sort -o /etc/crontabs/root /etc/crontabs/root
+        stable table.yaml
+        sed -i 's/3 4 /7 8 /' table.yaml
+        ccm apply table.yaml
+        test "$(cut -c1-3 /etc/crontabs/root | xargs)" = '7 8 5 6'
         "#,
     );
 }

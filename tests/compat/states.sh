@@ -1,0 +1,120 @@
+# States that one machine cannot have at the same time. record.sh calls each function in an empty machine.
+mkdir -p /var/lib
+echo 'root:x:0:0::/root:/bin/sh' >/etc/passwd
+echo 'root:x:0:' >/etc/group
+echo old >conf
+change='- file: {name: /srv/conf, ensure: present, content: "new\n"}'
+manifest change.yaml <<<"$change"
+
+# Run 1 is kept and has every kind of step. Run 2 is undone, and run 3 is kept.
+journals() {
+    echo gone >gone && echo old >loaded
+    manifest steps.yaml <<M
+$change
+- exec: {name: /bin/cp /srv/conf /srv/loaded, refreshonly: true, subscribe: ["file#/srv/conf"]}
+- file: {name: /srv/gone, ensure: absent}
+- file: {name: /srv/new, ensure: directory}
+- link: {name: /srv/new/link, target: ../conf}
+- exec: {name: /bin/touch /srv/made, undo: /bin/rm /srv/made}
+- group: {name: staff}
+- user: {name: ann, groups: [staff], home: /srv}
+- hostname: {name: renamed}
+M
+    ccm apply --undoable steps.yaml
+    ccm ensure --undoable file /srv/second --content 2
+    ccm undo
+    ccm ensure --undoable file /srv/third --content 3
+    printf 'always: true\nmax_runs: 3\nmax_size: 1M\n' >/etc/choria/ccm/undo.yaml
+}
+
+running() {
+    manifest m.yaml <<<"$change"$'\n''- exec: {name: kill -KILL $PPID, provider: shell, undo: /bin/true}'
+    ends 137 ccm apply --undoable m.yaml
+}
+
+undoing() {
+    manifest m.yaml <<<"$change"$'\n''- exec: {name: "true", provider: shell, undo: test ! -e /tmp/kill || kill -KILL $PPID}'
+    ccm apply --undoable m.yaml
+    touch /tmp/kill
+    ends 137 ccm undo
+}
+
+# trial INIT: an open trial with its hook for the boot.
+trial() {
+    init_system "$1"
+    case $1 in
+        sysv) printf '#!/bin/sh\n' >/etc/init.d/rcS && chmod +x /etc/init.d/rcS ;;
+        busybox) echo '::sysinit:/etc/init.d/rcS' >/etc/inittab ;;
+    esac
+    one_boot 'with_init apply --confirm-within 1h change.yaml'
+}
+
+# agent undone: the second revision has failed, and the agent is paused.
+# agent trial: the power has failed during the trial of the second revision.
+agent() {
+    init_system systemd
+    mkdir www
+    busybox httpd -f -p 127.0.0.1:80 -h www &
+    soon listens 80
+    manifest www/m.yaml <<<'- file: {name: /srv/conf, ensure: present, content: "first\n"}'
+    printf 'manifests: [http://127.0.0.1/m.yaml]\nundo_on_failure: true\n' >/etc/choria/ccm/agent.yaml
+    one_boot 'with_init agent & soon says "State: good" ccm agent status'
+    cp change.yaml www/m.yaml && touch -d tomorrow www/m.yaml
+    if [ "$1" = undone ]; then
+        echo '    - exec: {name: /bin/false, undo: /bin/true}' >>www/m.yaml
+        one_boot 'with_init agent & soon says "State: undone" ccm agent status; ccm agent pause new modem'
+    else
+        echo 'confirm_within: 1m' >>/etc/choria/ccm/agent.yaml
+        one_boot 'with_init agent & soon says trial ccm history'
+    fi
+}
+
+# One archive is unpacked. The unpacking of another one has not ended.
+archives() {
+    for n in 1 2; do echo $n >tool && tar --owner=0 --group=0 -czf tool-$n.tar.gz tool; done
+    manifest m.yaml <<<'- archive: {name: /srv/a.tar.gz, ensure: present, url: "file:///srv/tool-1.tar.gz", extract_parent: /srv/a, creates: /srv/a/tool}'
+    sed 's|/srv/a|/srv/b|g; s|}$|, cleanup: true}|' m.yaml >unfinished.yaml
+    ccm apply m.yaml
+    mkdir b && mount --bind -o ro b b
+    ends 4 ccm apply unfinished.yaml
+    umount b && echo half >b/tool
+}
+
+# The mark of a service that leaves no process.
+job() {
+    mkdir -p /etc/init.d /etc/rc2.d /var/run
+    printf '#!/bin/sh\ncase $1 in start) echo >>/tmp/started ;; esac\n' | tee /etc/init.d/rcS >/etc/init.d/lists
+    chmod +x /etc/init.d/*
+    manifest m.yaml <<<'- service: {name: lists, ensure: running, provider: sysv}'
+    ccm apply m.yaml
+}
+
+# /var is RAM, so the state is in /etc/ccm-state.
+router() {
+    rm -r /var && ln -s tmp /var
+    mkdir -p /tmp/{upper,work} /etc/choria/ccm/keys site
+    mount -t overlay -o lowerdir=/lib,upperdir=/tmp/upper,workdir=/tmp/work overlay /lib
+    mkdir -p /lib/upgrade/keep.d
+    ccm bundle keygen -s test-only.key -p /etc/choria/ccm/keys/site.pub
+    for n in 1 2; do
+        manifest site/manifest.yaml <<<"- file: {name: /srv/conf, ensure: present, content: version $n}"
+        ccm bundle create site -o site.$n.ccm --key test-only.key --counter $n
+        ccm apply --undoable site.$n.ccm
+    done
+    cp /lib/upgrade/keep.d/ccm-state kept-by-sysupgrade
+}
+
+# A signed mesh with its list of versions, and the reports of a good and of a failed run.
+fleet() {
+    echo '{"url": "nats://127.0.0.1:4222"}' >context.json
+    mkdir -p /etc/choria/ccm/keys modules/good modules/bad
+    echo 'resources: [exec: {name: /bin/true}]' >modules/good/module.yaml
+    echo 'resources: [exec: {name: /bin/false}]' >modules/bad/module.yaml
+    echo 'machines: {gw: {modules: [good]}, nas: {modules: [bad]}}' >mesh.yaml
+    start_nats && nats=$!
+    ccm bundle keygen -s test-only.key -p /etc/choria/ccm/keys/site.pub
+    ccm mesh publish FLEET --key test-only.key --counter 9000000000000
+    ccm apply obj://FLEET/gw.ccm --report-to kv://FLEET_STATUS
+    ends 4 ccm apply obj://FLEET/nas.ccm --node nas --report-to kv://FLEET_STATUS
+    kill $nats && wait $nats
+}
