@@ -93,10 +93,15 @@ impl Holder<'_> {
     }
 }
 
-/// Copies the attributes of a file that is replaced; its access list only with `access_list`.
-pub(super) fn copy(from: impl AsFd, to: impl AsFd, access_list: bool, path: &str) -> Result<()> {
+/// Copies those attributes of a file that is replaced whose names are wanted.
+pub(super) fn copy(
+    from: impl AsFd,
+    to: impl AsFd,
+    is_wanted: &dyn Fn(&[u8]) -> bool,
+    path: &str,
+) -> Result<()> {
     for (name, value) in Holder::Open(from.as_fd()).read(path)? {
-        if access_list || !name.starts_with(b"system.") {
+        if is_wanted(&name) {
             Holder::Open(to.as_fd()).set(&name, Some(&value), path)?;
         }
     }

@@ -29,6 +29,14 @@ pub(super) enum NewContent<'a> {
     Saved(Box<dyn Read>),
 }
 
+/// Whether a file gets its setuid and setgid bits and its capabilities. Other users could run it
+/// with them before a check has refused it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Privileges {
+    Withheld,
+    Granted,
+}
+
 /// Puts a regular file at a target, in place of anything but a directory.
 pub(super) fn file(
     machine: &mut Linux,
@@ -46,7 +54,7 @@ pub(super) fn file(
         NewContent::Given(content) => open_content(machine, target, content, old.is_some())?,
         NewContent::Saved(content) => content,
     };
-    let temporary = match Temporary::file(target) {
+    let mut temporary = match Temporary::file(target) {
         Ok(temporary) => temporary,
         // No file can be created there. The old one may still be writable: a mount in a read-only
         // directory, or a file of the kernel.
@@ -63,10 +71,28 @@ pub(super) fn file(
     };
     copy(&mut content, &temporary.file, target.path)?;
     drop(content);
-    set_attributes(machine, target, &temporary.file, is_regular, wanted)?;
     if let Some(check) = check {
+        temporary
+            .reopen_for_reading()
+            .map_err(|errno| fault("open the new content of", target.path, errno))?;
+        set_attributes(
+            machine,
+            target,
+            &temporary.file,
+            is_regular,
+            wanted,
+            Privileges::Withheld,
+        )?;
         check(machine, &temporary.path())?;
     }
+    set_attributes(
+        machine,
+        target,
+        &temporary.file,
+        is_regular,
+        wanted,
+        Privileges::Granted,
+    )?;
     flush(machine, &temporary.file, target)?;
     let (directory, name) = (&target.directory, temporary.name.as_str());
     match renameat(directory, name, directory, target.name) {
@@ -229,7 +255,14 @@ pub(super) fn complete_directory<'a>(
 ) -> Result<Temporary<'a>> {
     let temporary =
         Temporary::directory(target).map_err(|errno| fault("mkdir", target.path, errno))?;
-    set_attributes(machine, target, &temporary.file, false, wanted)?;
+    set_attributes(
+        machine,
+        target,
+        &temporary.file,
+        false,
+        wanted,
+        Privileges::Granted,
+    )?;
     if machine.sync {
         target.flush_open(&temporary.file)?;
     }
@@ -253,6 +286,7 @@ fn set_attributes(
     new: &File,
     replaces: bool,
     wanted: &Attributes,
+    privileges: Privileges,
 ) -> Result<()> {
     let fail = |errno| fault("stat", target.path, errno);
     let inode = Inode::open(target, new);
@@ -268,7 +302,10 @@ fn set_attributes(
         None => None,
     };
     let now = old_status.map_or_else(|| inode.status(), Ok)?;
-    let goal = Rights::of(&now).with(wanted);
+    let mut goal = Rights::of(&now).with(wanted);
+    if privileges == Privileges::Withheld {
+        goal.mode &= !0o6000;
+    }
     // A new file gets the default access list of its directory, which another user may have set.
     let directory = fstat(&target.directory).map_err(fail)?;
     if !goal.trust(directory.st_uid) {
@@ -279,7 +316,11 @@ fn set_attributes(
     }
     if let (Some(old), Some(old_status)) = (&old, &old_status) {
         // Capabilities come after the owner, whose change would clear them.
-        extended::copy(old, new, goal.trust(old_status.st_uid), target.path)?;
+        let is_wanted = |name: &[u8]| match name {
+            b"security.capability" => privileges == Privileges::Granted,
+            _ => !name.starts_with(b"system.") || goal.trust(old_status.st_uid),
+        };
+        extended::copy(old, new, &is_wanted, target.path)?;
         // An access list contains a mode.
         inode.set(goal)?;
     }

@@ -7,8 +7,9 @@ use std::os::fd::AsFd;
 use ccm_core::Result;
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, openat};
-use nix::sys::stat::{Mode, mkdirat};
+use nix::sys::stat::{FileStat, Mode, fstat, mkdirat};
 use nix::unistd::{UnlinkatFlags, symlinkat, unlinkat};
+use rustix::fs::{FlockOperation, flock};
 
 use super::remove;
 use super::target::Target;
@@ -62,6 +63,28 @@ impl<'a> Temporary<'a> {
             file: descriptor.into(),
             remove: Some(UnlinkatFlags::RemoveDir),
         })
+    }
+
+    /// Ends the writing of a file: the kernel runs no program that is open for writing.
+    pub(super) fn reopen_for_reading(&mut self) -> nix::Result<()> {
+        let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
+        let reader = openat(
+            &self.target.directory,
+            self.name.as_str(),
+            flags,
+            Mode::empty(),
+        )?;
+        // The owner of the directory may have put another file there.
+        let identity = |status: FileStat| (status.st_dev, status.st_ino);
+        if identity(fstat(&reader)?) != identity(fstat(&self.file)?) {
+            return Err(Errno::ESTALE);
+        }
+        // Both share the lock for a moment, so that the file stays marked as in use.
+        for file in [self.file.as_fd(), reader.as_fd()] {
+            let _not_all_file_systems_lock = flock(file, FlockOperation::NonBlockingLockShared);
+        }
+        self.file = reader.into();
+        Ok(())
     }
 
     /// The path, for as long as it is temporary.

@@ -141,6 +141,13 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
             ),
         ),
         (Ok(_), Errno::ENOENT) => refuse(Cause::NotFound, interpreter(&path)),
+        (Ok(_), Errno::ENOEXEC) if head(&path).starts_with(b"\x7fELF") => refuse(
+            Cause::Other,
+            format!(
+                "is a program for another processor than {}, or is damaged",
+                std::env::consts::ARCH
+            ),
+        ),
         (Ok(_), Errno::ENOEXEC) => refuse(
             Cause::Other,
             "is neither a program of this machine nor a script that begins with #!".to_owned(),

@@ -7,10 +7,11 @@ use core::time::Duration;
 
 use super::command::{environment, said};
 use super::words;
-use crate::error::{Error, Result};
+use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::text::path;
 use crate::text::secret::Secrets;
 use crate::value::{Text, Value};
 
@@ -31,10 +32,7 @@ impl PropertyType for Validate {
     fn read(at: &Input<'_>) -> Result<Self> {
         let line = at.text()?;
         let words = words::split(&line).map_err(|error| error.at(at.site()))?;
-        let has_path = words
-            .iter()
-            .any(|word| with_path(word, "") != with_path(word, "/"));
-        if !line.is_empty() && !has_path {
+        if !line.is_empty() && !words.iter().any(|word| has_path(word)) {
             let text = "validate needs % for the path of the new file, as in \"visudo -cf %\"";
             return Err(at.fault(text));
         }
@@ -65,13 +63,32 @@ impl Validate {
         &self.line
     }
 
-    /// Looks for the program.
+    /// The words of the command line, with `%` as written.
+    pub(crate) fn words(&self) -> &[String] {
+        &self.words
+    }
+
+    /// The variables of a leading `env`, and the command, if its program is the new file. `env`
+    /// itself would have a shell read a program that cannot start.
+    fn own_command(&self) -> Option<(&[String], &[String])> {
+        let (variables, command) = match self.words.split_first()? {
+            (first, rest) if path::name(first) == "env" => {
+                let is_variable = |word: &&String| word.contains('=') && !word.starts_with('-');
+                rest.split_at(rest.iter().take_while(is_variable).count())
+            }
+            _ => (&[][..], &self.words[..]),
+        };
+        let is_new_file = matches!(command.first()?.as_str(), "%" | "./%");
+        is_new_file.then_some((variables, command))
+    }
+
+    /// Looks for the program, unless that is the new file.
     ///
     /// # Errors
     /// The program does not exist.
     pub(crate) fn require_program(&self, host: &dyn Processes) -> Result<()> {
         let program = self.words.first().map_or("", String::as_str);
-        if host.find(program).is_some() {
+        if has_path(program) || self.own_command().is_some() || host.find(program).is_some() {
             return Ok(());
         }
         let text = format!("program {program} of validate not found");
@@ -96,16 +113,25 @@ impl Validate {
             Some(Secrets::default())
         };
         let is_shown = secrets.is_some();
-        let mut words = self.words.iter().map(|word| with_path(word, new));
+        let own = self.own_command();
+        let (variables, words) = own.unwrap_or((&[], &self.words));
+        let mut words = words.iter().map(|word| with_path(word, new));
+        let mut environment = environment(host);
+        environment.extend(variables.iter().map(|word| with_path(word, new)));
+        let program = words.next().unwrap_or_default();
         let command = Command {
-            program: words.next().unwrap_or_default(),
+            program: own.map_or(program, |_| new.into()),
             arguments: words.collect(),
-            environment: environment(host),
+            environment,
             timeout: Some(TIMEOUT),
             secrets: secrets.unwrap_or_default(),
             ..Command::default()
         };
         let output = host.ask(&command).map_err(|error| {
+            let error = match own {
+                Some(_) => unstartable(error, new, path, host),
+                None => error,
+            };
             error.doing(format!("validating the new {path} with {}", self.line))
         })?;
         if output.code == 0 {
@@ -125,6 +151,27 @@ impl Validate {
     }
 }
 
+/// The error of a new file that cannot be run. It names the file by its final path.
+fn unstartable(error: Error, new: &str, path: &str, host: &dyn Host) -> Error {
+    let Kind::System(system) = error.kind() else {
+        return error;
+    };
+    let has_no_x = || {
+        host.stat(new)
+            .is_ok_and(|it| it.is_some_and(|it| it.mode & 0o111 == 0))
+    };
+    let text = match system.cause {
+        Cause::Denied if has_no_x() => "its mode has no x: give it one, such as \"0755\"",
+        Cause::Denied => "permission denied; its file system may be mounted with noexec",
+        _ => &system.text,
+    };
+    Error::new(Kind::System(System {
+        object: path.into(),
+        text: text.into(),
+        ..*system
+    }))
+}
+
 /// The lines of a private file, which must not be shown. `None` if the file is too large to search
 /// the output for them.
 fn lines(path: &str, host: &dyn Host) -> Option<Secrets> {
@@ -132,6 +179,11 @@ fn lines(path: &str, host: &dyn Host) -> Option<Secrets> {
     let mut secrets = Secrets::default();
     secrets.add(&String::from_utf8_lossy(&content));
     Some(secrets)
+}
+
+/// Whether a word has a `%` that stands for the path.
+fn has_path(word: &str) -> bool {
+    with_path(word, "") != with_path(word, "/")
 }
 
 /// Replaces `%` by the path, and `%%` by `%`.
