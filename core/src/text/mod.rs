@@ -44,6 +44,7 @@ pub mod quote;
 pub mod region;
 pub mod secret;
 pub mod shell;
+pub(crate) mod ssh_config;
 pub(crate) mod ssh_key;
 pub mod time;
 pub mod unicode;

@@ -2,7 +2,7 @@
 //!
 //! The region is between the lines `# BEGIN ccm ID` and `# END ccm ID`. Bytes outside of it are
 //! never changed, and [`remove`] restores exactly the bytes that [`put`] found. If a file has no
-//! final newline, `put` adds one before the region and writes the end mark without one, by which
+//! final newline, `put` adds one before the region and writes a blank after the end mark, by which
 //! `remove` recognises the case. If all lines of a file end in CRLF, so do those of the region.
 
 use alloc::format;
@@ -41,6 +41,8 @@ pub(crate) enum Anchor<'a> {
     Before(&'a Pattern),
     /// After the last line that matches.
     After(&'a Pattern),
+    /// At an offset, where a line starts.
+    At(usize),
 }
 
 /// A file after its region was removed.
@@ -115,9 +117,10 @@ pub(crate) fn put_at(
                 file.extend_from_slice(newline);
             }
             marks.write(&mut file, content, newline);
-            if whole_lines {
-                file.extend_from_slice(newline);
+            if !whole_lines {
+                file.push(b' ');
             }
+            file.extend_from_slice(newline);
         }
     }
     Ok(file)
@@ -132,10 +135,11 @@ pub fn remove(existing: &[u8], region: &Region<'_>) -> Result<Rest> {
         return Ok(Rest::Unchanged);
     };
     let (mut before, mut after) = (&existing[..found.whole.start], &existing[found.whole.end..]);
-    match after.strip_prefix(b"\n") {
-        Some(rest) => after = rest,
-        None => before = before.strip_suffix(newline(existing)).unwrap_or(before),
+    let has_blank = matches!(existing[found.whole], [.., b' '] | [.., b' ', b'\r']);
+    if after.is_empty() || after == b"\n" && has_blank {
+        before = before.strip_suffix(newline(existing)).unwrap_or(before);
     }
+    after = after.strip_prefix(b"\n").unwrap_or(after);
     if before.is_empty() && after.is_empty() {
         return Ok(Rest::Nothing);
     }
@@ -155,8 +159,12 @@ pub fn content<'f>(existing: &'f [u8], region: &Region<'_>) -> Result<Option<&'f
 impl Anchor<'_> {
     /// The offset for a new region. Another region counts as one line, since its resource would
     /// remove what is put into it.
-    fn offset(self, file: &[u8]) -> Option<usize> {
-        let (Self::Before(pattern) | Self::After(pattern)) = self;
+    pub(crate) fn offset(self, file: &[u8]) -> Option<usize> {
+        let (pattern, is_before) = match self {
+            Self::Before(pattern) => (pattern, true),
+            Self::After(pattern) => (pattern, false),
+            Self::At(offset) => return Some(offset),
+        };
         let (mut open, mut is_found, mut offset) = (None, false, None);
         for line in lines(file) {
             let text = super::lines::text(&file[line.clone()]);
@@ -167,10 +175,10 @@ impl Anchor<'_> {
                 open = None;
             }
             is_found |= pattern.is_match(&text);
-            match self {
-                Self::Before(_) if is_found => return Some(start),
-                Self::After(_) if is_found => offset = Some(line.end),
-                Self::Before(_) | Self::After(_) => {}
+            if is_found && is_before {
+                return Some(start);
+            } else if is_found {
+                offset = Some(line.end);
             }
             is_found &= open.is_some();
         }
@@ -342,13 +350,17 @@ mod tests {
     }
 
     #[test]
-    fn without_a_final_newline_the_end_mark_has_none_either() {
+    fn a_file_without_a_final_newline_can_be_appended_to_and_is_restored() {
         let file = put(Some(b"abc"), &NET, b"x").unwrap();
         assert_eq!(
             file,
-            b"abc\n# BEGIN ccm network/node-names\nx\n# END ccm network/node-names"
+            b"abc\n# BEGIN ccm network/node-names\nx\n# END ccm network/node-names \n"
         );
-        assert_eq!(remove(&file, &NET).unwrap(), Rest::Bytes(b"abc".to_vec()));
+        let rest = |file: &[u8]| remove(file, &NET).unwrap();
+        assert_eq!(rest(&file), Rest::Bytes(b"abc".to_vec()));
+        assert_eq!(rest(file.trim_ascii_end()), Rest::Bytes(b"abc".to_vec()));
+        let longer = [&file[..], b"d\n"].concat();
+        assert_eq!(rest(&longer), Rest::Bytes(b"abc\nd\n".to_vec()));
     }
 
     #[test]

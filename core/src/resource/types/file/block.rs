@@ -8,10 +8,14 @@ use alloc::vec::Vec;
 
 use super::{Ensure, File, Part, Position, settings};
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Files, Stat};
+use crate::host::{FileKind, Host, Stat};
 use crate::resource::Common;
 use crate::resource::system::managed::Managed;
+use crate::resource::system::real_path;
+use crate::resource::system::validate::Validate;
+use crate::text::lines;
 use crate::text::region::{self, Anchor, Region, Rest};
+use crate::text::ssh_config::{self, Blocks, Reader};
 
 /// Maximum size of a file with a region.
 pub(super) const LIMIT: u64 = 16 << 20;
@@ -58,17 +62,17 @@ pub(super) fn after(
     wanted: &File,
     common: &Common,
     found: Option<&Stat>,
-    host: &dyn Files,
+    host: &dyn Host,
 ) -> Result<After> {
     let path = &*common.name;
     match found {
         None => changed(wanted, common, None),
         Some(found) if found.kind == FileKind::Symlink => {
-            let target = host.read_link(path)?;
+            let target = real_path::of(path, host)?;
             let part = wanted.part.unwrap_or(Part::Block).word();
             Err(Error::invalid(format!(
                 "{path} is a symlink to {target}, and into: {part} does not follow \
-                 symlinks: manage {target} itself"
+                 symlinks: set follow: true, or manage {target} itself"
             )))
         }
         Some(_) => changed(wanted, common, Some(&host.read_unfollowed(path, LIMIT)?)),
@@ -92,6 +96,9 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
             let content = wanted.content.as_ref().map_or("", |content| &*content.0);
             let after = wanted.after.as_ref().map(|it| Anchor::After(&it.0));
             let anchor = after.or(wanted.before.as_ref().map(|it| Anchor::Before(&it.0)));
+            let old = before.unwrap_or_default();
+            let anchor = anchor.filter(|it| it.offset(old).is_some());
+            let anchor = anchor.or_else(|| above_match(wanted, &common.name, old, content));
             region::put_at(before, &region, anchor, content.as_bytes())?
         }
     };
@@ -100,6 +107,20 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
     } else {
         After::Bytes(after)
     })
+}
+
+/// The place for general settings of OpenSSH, which would hold only for some users at the end.
+fn above_match(wanted: &File, path: &str, file: &[u8], content: &str) -> Option<Anchor<'static>> {
+    let is_setting = |line: &&str| !line.trim().is_empty() && !line.trim().starts_with('#');
+    let first = content.lines().find(is_setting)?;
+    if wanted.position == Position::Start || !ssh_config::is_general(first.as_bytes()) {
+        return None;
+    }
+    let command = wanted.validate.as_ref().map_or(&[][..], Validate::words);
+    let line = Blocks::of(file, Reader::of(path, command)).place?;
+    Some(Anchor::At(
+        lines::split(file).take(line).map(<[u8]>::len).sum(),
+    ))
 }
 
 /// The region of a resource. Two regions in one file have different ids if their resources have an

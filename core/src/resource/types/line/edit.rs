@@ -8,6 +8,7 @@ use super::{Choice, backrefs};
 use crate::error::{Error, Result};
 use crate::text::lines;
 use crate::text::pattern::Pattern;
+use crate::text::ssh_config::{self, Blocks, Reader};
 
 /// A change of one line.
 pub(super) struct Edit<'a> {
@@ -23,6 +24,8 @@ pub(super) struct Edit<'a> {
     pub(super) backrefs: bool,
     /// Where a new line goes.
     pub(super) place: Insertion<'a>,
+    /// The program of OpenSSH that reads the file, if that is known.
+    pub(super) reader: Option<Reader>,
 }
 
 /// Where a new line goes.
@@ -112,6 +115,30 @@ impl Edit<'_> {
             .find(|at| !is_comment(file.get(*at)))
     }
 
+    /// The `Match` or `Host` that limits a general setting of OpenSSH, although nothing asks for it.
+    pub(super) fn condition(&self, file: &Lines) -> Option<usize> {
+        let blocks = self.blocks_to_avoid(file)?;
+        let found = self.pattern.map_or(Vec::new(), |it| file.matching(it));
+        let (found, equal) = self.in_scope(found, file.equal(self.line?), file);
+        let chosen = self.choose(found, &equal, file);
+        let first = chosen.into_iter().chain(equal).min();
+        blocks.condition(first.or_else(|| self.new_place(file).checked_sub(1))?)
+    }
+
+    /// The blocks of a file of OpenSSH, unless the line is meant for one of them: it is indented,
+    /// or `after` or `before` leads into one.
+    fn blocks_to_avoid<'f>(&self, file: &'f Lines) -> Option<&'f Blocks> {
+        if !self.is_present || self.backrefs || !ssh_config::is_general(self.line?.as_bytes()) {
+            return None;
+        }
+        let blocks = Some(file.blocks(self.reader)).filter(|it| it.first().is_some())?;
+        let above = self.asked_place(file).and_then(|at| at.checked_sub(1));
+        above
+            .and_then(|at| blocks.condition(at))
+            .is_none()
+            .then_some(blocks)
+    }
+
     /// The matching and the right lines, without those of a later part of the file: from `before`
     /// on, or from a `Match` of sshd on. A setting there must not win over the general one.
     fn in_scope(
@@ -120,11 +147,20 @@ impl Edit<'_> {
         mut equal: Vec<usize>,
         file: &Lines,
     ) -> (Vec<usize>, Vec<usize>) {
+        if let (Choice::Active, Some(blocks)) = (self.matches, self.blocks_to_avoid(file)) {
+            // A line without indentation may be this one, which was added to its block on purpose.
+            found.retain(|at| {
+                blocks.condition(*at).is_none() || ssh_config::is_general(file.get(*at))
+            });
+        }
         if self.matches != Choice::Active || found.len() + equal.len() < 2 || found == equal {
             return (found, equal);
         }
         let ends = match self.place {
             Insertion::Before(pattern) => file.matching(pattern),
+            _ if self.reader == Some(Reader::Server) => {
+                file.blocks(self.reader).first().into_iter().collect()
+            }
             Insertion::Start | Insertion::End | Insertion::After(_) => {
                 Pattern::new(r"^\s*[Mm]atch\s").map_or(Vec::new(), |it| file.matching(&it))
             }
@@ -171,14 +207,21 @@ impl Edit<'_> {
 
     /// The number that a new line gets.
     fn new_place(&self, file: &Lines) -> usize {
-        let at = match self.place {
+        let general = || self.blocks_to_avoid(file)?.place;
+        self.asked_place(file)
+            .or_else(general)
+            .unwrap_or(file.len())
+    }
+
+    /// The number that `position`, `after` or `before` gives a new line; `None` for the end.
+    fn asked_place(&self, file: &Lines) -> Option<usize> {
+        match self.place {
             // A script must begin with its interpreter.
             Insertion::Start => Some(usize::from(file.get(0).starts_with(b"#!"))),
             Insertion::End => None,
             Insertion::After(pattern) => file.matching(pattern).pop().map(|last| last + 1),
             Insertion::Before(pattern) => file.matching(pattern).first().copied(),
-        };
-        at.unwrap_or(file.len())
+        }
     }
 }
 
@@ -240,6 +283,7 @@ mod tests {
             matches: Choice::First,
             backrefs: false,
             place: Insertion::End,
+            reader: None,
         }
     }
 

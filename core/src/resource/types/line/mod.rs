@@ -19,6 +19,7 @@ use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, Writes, member};
 use crate::text::path;
+use crate::text::ssh_config::Reader;
 use crate::value::Text;
 
 mod backrefs;
@@ -42,8 +43,8 @@ properties! {
     /// ```
     ///
     /// A comment starts with `#`, `;`, `//` or `-- `. By default, a match above `before` or above a
-    /// `Match` block of sshd wins over any below. A symlink is followed if only root or the user of
-    /// ccm could have made it.
+    /// `Match` block of sshd wins over any below, and a new line that is not indented goes above the
+    /// first `Match`. A symlink is followed if only root or the user of ccm could have made it.
     pub struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,
@@ -163,7 +164,7 @@ impl Resource for Line {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         Ok(match self.lines(cx, host)? {
             None => State::Missing,
-            Some(lines) if self.edit()?.patches(&lines)?.is_empty() => State::Right,
+            Some(lines) if self.edit(cx)?.patches(&lines)?.is_empty() => State::Right,
             Some(_) => State::Wrong,
         })
     }
@@ -177,7 +178,7 @@ impl Resource for Line {
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
         self.foresee(cx, &self.ensure, host)?;
-        let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit()?);
+        let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit(cx)?);
         let warnings =
             file.write_validated(&|old| edit.apply(old), self.validate.as_ref(), host)?;
         Ok(Done {
@@ -188,7 +189,7 @@ impl Resource for Line {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Ensure, host: &dyn Host) -> Result<()> {
         let path = self.path(cx);
-        let (file, edit) = (TextFile::at(path, host)?, self.edit()?);
+        let (file, edit) = (TextFile::at(path, host)?, self.edit(cx)?);
         if !file.exists {
             if !self.create {
                 let text = format!("file {path} does not exist: `create: true` creates it");
@@ -215,25 +216,30 @@ impl Resource for Line {
         _: &Ensure,
         host: &dyn Host,
     ) -> Option<Difference> {
-        let (file, edit) = (TextFile::at(self.path(cx), host).ok()?, self.edit().ok()?);
+        let (file, edit) = (TextFile::at(self.path(cx), host).ok()?, self.edit(cx).ok()?);
         file.difference(&|old| edit.apply(old), host)
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
-        if self.ensure == Ensure::Absent || self.choice != Choice::Active || self.pattern.is_none()
-        {
+        let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
+            (self.ensure, self.lines(cx, host), self.edit(cx))
+        else {
             return Vec::new();
-        }
-        let rival = || self.edit().ok()?.rival(&*self.lines(cx, host).ok()??);
-        let remedy = "choose with `matches: first`, `last` or `all`";
-        let warn = |at: usize| {
-            format!(
-                "{}:{} also matches, and stays: {remedy}",
-                self.path(cx),
-                at + 1
-            )
         };
-        rival().map(warn).into_iter().collect()
+        let place = |at: usize| format!("{}:{}", self.path(cx), at + 1);
+        let rival = (self.choice == Choice::Active).then(|| edit.rival(&lines));
+        let rival = rival.flatten().map(|at| {
+            let remedy = "choose with `matches: first`, `last` or `all`";
+            format!("{} also matches, and stays: {remedy}", place(at))
+        });
+        let condition = edit.condition(&lines).map(|at| {
+            let remedy = "move it above that block, or name the block with `after`";
+            format!(
+                "the line holds only for the Match or Host at {}: {remedy}",
+                place(at)
+            )
+        });
+        rival.into_iter().chain(condition).collect()
     }
 
     fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
@@ -249,7 +255,7 @@ impl Resource for Line {
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit()) else {
+        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit(cx)) else {
             return deltas.act("create", "the file");
         };
         for (at, patch) in edit.patches(&lines).unwrap_or_default() {
@@ -307,7 +313,7 @@ impl Line {
     ///
     /// # Errors
     /// When the line, now evaluated, is more than one line.
-    fn edit(&self) -> Result<Edit<'_>> {
+    fn edit(&self, cx: &Context<'_, Self>) -> Result<Edit<'_>> {
         let line = self.line.as_ref().map(|line| &*line.0);
         line.map_or(Ok(()), check_text).map_err(Error::invalid)?;
         if let (Some(line), Some(pattern), None, Ensure::Present) =
@@ -328,6 +334,10 @@ impl Line {
             matches: self.choice,
             backrefs: self.backrefs == Some(true),
             place,
+            reader: Reader::of(
+                self.path(cx),
+                self.validate.as_ref().map_or(&[], Validate::words),
+            ),
         })
     }
 }

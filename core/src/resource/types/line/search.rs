@@ -9,6 +9,7 @@ use core::cell::{Cell, OnceCell};
 
 use crate::text::lines;
 use crate::text::pattern::Pattern;
+use crate::text::ssh_config::{Blocks, Reader};
 
 /// The lines of a file, without its byte-order mark.
 pub(super) struct Lines {
@@ -18,6 +19,8 @@ pub(super) struct Lines {
     searches: Cell<usize>,
     /// Numbers of lines by the hash of a sequence in them.
     index: OnceCell<Vec<Vec<u32>>>,
+    /// The blocks of OpenSSH, for an unknown reader and for each known one.
+    blocks: [OnceCell<Blocks>; 3],
 }
 
 impl Lines {
@@ -33,6 +36,7 @@ impl Lines {
             starts: [0].into_iter().chain(ends).collect(),
             searches: Cell::new(0),
             index: OnceCell::new(),
+            blocks: Default::default(),
         }
     }
 
@@ -46,6 +50,12 @@ impl Lines {
             Some(&[start, end]) => &self.text[start..end],
             _ => &[],
         }
+    }
+
+    /// The conditional blocks, if this is a file of OpenSSH.
+    pub(super) fn blocks(&self, reader: Option<Reader>) -> &Blocks {
+        let cached = &self.blocks[reader.map_or(0, |it| 1 + it as usize)];
+        cached.get_or_init(|| Blocks::of(&self.text, reader))
     }
 
     /// The numbers of the lines with exactly this text.

@@ -1,0 +1,119 @@
+//! The conditional blocks in the configuration of OpenSSH.
+//!
+//! `Match`, and for the client also `Host`, starts a block that ends only at the next one. So a
+//! line that is appended to the file holds only for some users or hosts.
+
+use alloc::vec::Vec;
+
+use super::{lines, path};
+
+/// The program that reads a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Reader {
+    Server,
+    Client,
+}
+
+/// The blocks of a file. Lines are counted from 0.
+#[derive(Default)]
+pub(crate) struct Blocks {
+    /// The first line of each block, and whether it has a condition: `Match all` has none.
+    headers: Vec<(usize, bool)>,
+    /// The line before which a new general setting goes; `None` for the end of the file.
+    pub(crate) place: Option<usize>,
+}
+
+impl Reader {
+    /// The reader of a file, if its path or the command that validates it tells.
+    pub(crate) fn of(file: &str, command: &[impl AsRef<str>]) -> Option<Self> {
+        let is = |program: &str, name: &str, folder: &str| {
+            let runs = |word: &_| path::name(AsRef::as_ref(word)) == program;
+            path::name(file).starts_with(name) || file.contains(folder) || command.iter().any(runs)
+        };
+        if is("sshd", "sshd_config", "/sshd_config.d/") {
+            return Some(Self::Server);
+        }
+        let is_client = is("ssh", "ssh_config", "/ssh_config.d/") || file.contains("/.ssh/config");
+        is_client.then_some(Self::Client)
+    }
+}
+
+impl Blocks {
+    /// Finds the blocks. Without a reader, only a line such as `Match User` shows a file of sshd.
+    pub(crate) fn of(file: &[u8], reader: Option<Reader>) -> Self {
+        let all = || lines::split(lines::split_mark(file).1);
+        if reader.is_none() && !all().any(is_typical) {
+            return Self::default();
+        }
+        let is_client = reader == Some(Reader::Client);
+        let mut blocks = Self::default();
+        // `free` is above the comments of the next line, and above a region of ccm that has it.
+        let (mut free, mut is_in_region, mut is_indented) = (0, false, false);
+        for (at, line) in all().enumerate() {
+            match words(line) {
+                [keyword, rest @ ..] if starts_block(keyword, is_client) => {
+                    let is_for_all = rest[0] == b"*" || rest[0].eq_ignore_ascii_case(b"all");
+                    blocks
+                        .headers
+                        .push((at, !is_for_all || !rest[1].is_empty()));
+                    blocks.place.get_or_insert(free);
+                    is_indented = false;
+                }
+                [b"" | [b'#', ..], ..] => {}
+                _ => is_indented = line[0].is_ascii_whitespace(),
+            }
+            let mark = line.trim_ascii_start().strip_prefix(b"#");
+            let is_end = mark.is_some_and(|it| it.starts_with(b" END ccm "));
+            is_in_region |= mark.is_some_and(|it| it.starts_with(b" BEGIN ccm "));
+            is_in_region &= !is_end;
+            if !is_in_region && (mark.is_none() || is_end) {
+                free = at + 1;
+            }
+        }
+        // The client takes the first value, so general settings belong into a last `Host *`. A
+        // block without indentation may be one that is being written line by line.
+        if is_client && !(is_indented && blocks.condition(usize::MAX).is_some()) {
+            blocks.place = None;
+        }
+        blocks
+    }
+
+    /// The line that starts the first block.
+    pub(crate) fn first(&self) -> Option<usize> {
+        self.headers.first().map(|(at, _)| *at)
+    }
+
+    /// The line with the condition under which a line holds.
+    pub(crate) fn condition(&self, line: usize) -> Option<usize> {
+        let above = self.headers.partition_point(|(at, _)| *at <= line);
+        let (at, has_condition) = self.headers.get(above.checked_sub(1)?)?;
+        has_condition.then_some(*at)
+    }
+}
+
+/// Whether a line is a setting for all users and hosts. An indented one is meant for a block.
+pub(crate) fn is_general(line: &[u8]) -> bool {
+    line.first().is_some_and(u8::is_ascii_alphabetic) && !starts_block(words(line)[0], true)
+}
+
+/// Whether a line starts a block of sshd.
+pub(crate) fn is_match(line: &[u8]) -> bool {
+    starts_block(words(line)[0], false)
+}
+
+fn starts_block(keyword: &[u8], is_client: bool) -> bool {
+    keyword.eq_ignore_ascii_case(b"match") || is_client && keyword.eq_ignore_ascii_case(b"host")
+}
+
+fn is_typical(line: &[u8]) -> bool {
+    let criteria = "User Group Host Address LocalAddress LocalPort".split(' ');
+    let mut criteria = criteria.map(str::as_bytes);
+    line.starts_with(b"Match ") && criteria.any(|it| it.eq_ignore_ascii_case(words(line)[1]))
+}
+
+/// The first three words of a line; empty where it has fewer.
+fn words(line: &[u8]) -> [&[u8]; 3] {
+    let all = line.split(|byte| byte.is_ascii_whitespace() || *byte == b'=');
+    let mut all = all.filter(|word| !word.is_empty());
+    [(); 3].map(|()| all.next().unwrap_or_default())
+}
