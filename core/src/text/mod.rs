@@ -27,6 +27,7 @@ pub mod case;
 pub mod cursor;
 pub mod diff;
 pub mod escape;
+pub(crate) mod escaping;
 pub mod float;
 pub mod glob;
 pub(crate) mod kernel_parameter;

@@ -267,11 +267,9 @@ impl Resource for File {
         difference(self, seen).map(|(action, _)| action)
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
-        if seen.content == Bytes::Same {
-            return Vec::new();
-        }
-        settings::cautions(self, &cx.common.name)
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        // A file that cannot be read fails the resource when it is written.
+        settings::cautions(self, cx.common, seen, host).unwrap_or_default()
     }
 
     fn carry_out(

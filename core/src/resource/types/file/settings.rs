@@ -8,8 +8,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::values::{Setting, unreadable};
-use super::{Action, Change, Ensure, File, Part, if_accepted, ini, json};
+use super::{
+    Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, ini, json, place,
+};
 use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::Common;
 use crate::text::lines;
 use crate::value::Text;
 
@@ -32,14 +36,31 @@ impl<'a> Edit<'a> {
     }
 }
 
-/// Warnings about values that are about to be written.
-pub(super) fn cautions(wanted: &File, path: &str) -> Vec<String> {
-    match (&wanted.values, wanted.part) {
-        (Some(values), Some(Part::Ini)) => {
-            Edit::of(wanted, &values.0, path).map_or(Vec::new(), ini::comments)
-        }
-        _ => Vec::new(),
+/// Warnings about values that are about to be written, and about keys that are not removed.
+pub(super) fn cautions(
+    wanted: &File,
+    common: &Common,
+    seen: &State,
+    host: &dyn Host,
+) -> Result<Vec<String>> {
+    let (Some(values), Some(Part::Ini)) = (&wanted.values, wanted.part) else {
+        return Ok(Vec::new());
+    };
+    let removes = |(_, it): &(Text, Setting)| matches!(it, Setting::Null);
+    let may_remove = wanted.ensure == Ensure::Absent || values.0.members()?.iter().any(removes);
+    if seen.content == Bytes::Same && !may_remove {
+        return Ok(Vec::new());
     }
+    let path = &*place::followed(wanted, common, host)?.name.clone();
+    let old = seen
+        .found
+        .as_ref()
+        .map(|_| host.read_unfollowed(path, block::LIMIT));
+    let old = old.transpose()?.unwrap_or_default();
+    Ok(ini::warnings(
+        lines::split_mark(&old).1,
+        Edit::of(wanted, &values.0, path)?,
+    ))
 }
 
 /// Refuses values that the format cannot hold. Templates are skipped.

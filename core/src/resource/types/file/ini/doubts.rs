@@ -5,15 +5,33 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Editor;
-use super::read::{Dialect, Kind, Program, header, uncommented};
+use super::dialect::{Dialect, Program};
+use super::read::{Kind, Parts, exported, header, separator, uncommented};
 use super::wanted::{Key, Section, sections, subject};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::resource::types::file::settings::Edit;
 use crate::resource::types::file::values::fault;
+use crate::text::{path, ssh_config};
+use crate::value::NameMap;
+
+/// Refuses the command line of the kernel, of which a second line is ignored.
+pub(super) fn require_lines(file: &str) -> Result<()> {
+    if path::name(file) != "cmdline.txt" && !file.ends_with("/kernel/cmdline") {
+        return Ok(());
+    }
+    let text = format!(
+        "{file} is one line of words, not an INI file: change it with the type line, a pattern \
+         and backrefs, or give all of it as content"
+    );
+    Err(Error::invalid(text).about("into"))
+}
 
 impl Editor<'_> {
-    /// Refuses a key for which the file has several lines, or lines only in another place.
-    pub(super) fn require_clear(&self, section: &Section<'_>, path: &str) -> Result<()> {
+    /// Refuses a key for which the file has several lines, or lines only in another place or form.
+    pub(super) fn require_clear(&mut self, section: &Section<'_>) -> Result<()> {
+        let path = self.path;
+        self.require_ini(section)?;
+        self.require_one_record(section)?;
         if let Some(key) = section.keys.iter().find(|key| self.is_ambiguous(key)) {
             let problem = format!(
                 "has {} lines in {path}, and one of them would be lost: give a list of all the \
@@ -22,37 +40,59 @@ impl Editor<'_> {
             );
             return Err(fault(&key.name, &problem));
         }
-        let Some((key, name)) = self.misplaced(section) else {
-            return Ok(());
+        let advice = |name: &[u8]| {
+            let name = String::from_utf8_lossy(name);
+            format!(
+                "is in [{name}] in {path}: put it below {name:?}, or below \"\" for a line outside \
+                 of sections"
+            )
         };
-        let name = String::from_utf8_lossy(name);
-        let problem = format!(
-            "is in [{name}] in {path}: put it below {name:?}, or below \"\" for a line outside of \
-             sections"
-        );
-        Err(fault(&key.name, &problem))
+        if let Some((key, name)) = self.misplaced(section, false) {
+            return Err(fault(&key.name, &advice(name)));
+        }
+        // The null may have removed a line outside of sections, or a section of that name.
+        if let Some((key, name)) = self.misplaced(section, true) {
+            let warning = format!("{} is not removed, since it {}", key.name, advice(name));
+            self.warnings.push(warning);
+        }
+        Ok(())
     }
 
     /// Whether a single value would replace one of several lines. They may add up.
-    fn is_ambiguous(&self, key: &Key<'_>) -> bool {
+    pub(super) fn is_ambiguous(&self, key: &Key<'_>) -> bool {
         let (&[own], &[value]) = (self.own_lines(key), &key.values[..]) else {
             return false;
         };
-        key.found.len() > 1 && key.added(self.dialect).is_none() && !self.has(own, value)
+        // In `export A=1` and `A=2`, the second line only changes the value.
+        let is_export = |(at, separator): &(usize, Option<usize>)| {
+            let line = self.items[*at].line;
+            exported(&line[Parts::of(line, *separator, false).key]).is_some()
+        };
+        let alike = key
+            .found
+            .iter()
+            .filter(|it| is_export(it) == is_export(&own));
+        alike.count() > 1 && key.added(self.dialect).is_none() && !self.has(key, own, value)
     }
 
-    /// A new key outside of sections that the file has in a section, and the name of that section.
-    fn misplaced<'s, 'k>(&self, top: &'s Section<'k>) -> Option<(&'s Key<'k>, &[u8])> {
-        let is_new =
-            |key: &&Key<'_>| key.is_at_top && key.found.is_empty() && !key.values.is_empty();
-        top.keys.iter().find(is_new)?;
+    /// A key at the top level that the file has only in a section, and the name of that section.
+    /// The key is one to set, or else one that `is_removed`.
+    fn misplaced<'s, 'k>(
+        &self,
+        top: &'s Section<'k>,
+        is_removed: bool,
+    ) -> Option<(&'s Key<'k>, &[u8])> {
+        let is_missing = |key: &&Key<'_>| {
+            key.is_at_top && key.found.is_empty() && key.values.is_empty() == is_removed
+        };
+        top.keys.iter().find(is_missing)?;
         // The sections of a Raspberry Pi are exceptions for some models, except for `[all]`.
         let is_pi = self.dialect.program == Program::RaspberryPi;
         let mut section = None;
         self.items.iter().find_map(|item| {
             let line = match item.kind {
                 Kind::Entry => item.line,
-                Kind::Comment if !is_pi => uncommented(item.line),
+                Kind::Comment if !is_pi && !is_removed => uncommented(item.line),
                 Kind::Comment | Kind::Blank => return None,
                 Kind::Header => {
                     section = header(item.line).filter(|name| !is_pi || *name == b"all");
@@ -61,37 +101,154 @@ impl Editor<'_> {
             };
             let name = section?;
             let (index, separator) = self.key_of(line, top)?;
-            let key = top.keys.get(index).filter(is_new)?;
+            let key = top.keys.get(index).filter(is_missing)?;
             // A Raspberry Pi adds up the lines of all sections.
             let is_apart = is_pi && key.added(self.dialect).is_some();
             let is_prose = item.kind == Kind::Comment && separator.is_none();
             (!is_apart && !is_prose).then_some((key, name))
         })
     }
-}
 
-/// Warnings about the values of which the program will take a part for a comment.
-pub(in crate::resource::types::file) fn comments(edit: Edit<'_>) -> Vec<String> {
-    let dialect = Dialect::of(edit.path);
-    let mut warnings = Vec::new();
-    for (_, section) in sections(edit, dialect).iter() {
-        for Key { name, values, .. } in &section.keys {
-            if values.iter().flatten().any(|it| dialect.has_comment(it)) {
-                warnings.push(format!(
-                    "the value of {name} has a # or ; that starts a comment in such a file: if it \
-                     belongs to the value, add quotes for the file, as in '\"a#b\"'"
-                ));
-            }
+    /// The first word of an entry, if a blank may separate it from a value, as in `Port 22` and
+    /// `SetEnv A=1`. The keys of Samba have blanks too: `log file = a`.
+    pub(super) fn spaced_key<'l>(&self, line: &'l [u8], section: &Section<'_>) -> Option<&'l [u8]> {
+        let parts = Parts::of(line, separator(line), false);
+        let has_no_sign = |at| section.name.is_empty() && at == parts.key.end;
+        let key = &line[parts.key.clone()];
+        let end = key.iter().position(u8::is_ascii_whitespace)?;
+        parts.separator.is_none_or(has_no_sign).then(|| &key[..end])
+    }
+
+    /// Refuses a key that the file has with a blank before its value, or that would be added below
+    /// a `Match` of sshd.
+    fn require_ini(&self, section: &Section<'_>) -> Result<()> {
+        let path = self.path;
+        let is_sshd = self.dialect.program == Program::Sshd && section.name.is_empty();
+        let mut lines = self.items.iter().take_while(|_| is_sshd);
+        let first_match = lines.position(|it| ssh_config::is_match(it.line));
+        for key in &section.keys {
+            // PostgreSQL reads both forms, and takes the last line.
+            let is_overridden = self.dialect.program == Program::Postgres && !key.values.is_empty();
+            let is_other_key = |at: usize| {
+                !is_sshd && !key.found.is_empty() && separator(self.items[at].line).is_some()
+            };
+            let is_below = |at| key.commented.is_none_or(|comment| comment > at);
+            let is_new = key.found.is_empty() && !key.values.is_empty();
+            let problem = match key.spaced {
+                Some(at) if !is_overridden && !is_other_key(at) => {
+                    "has a blank before its value, not =, in"
+                }
+                _ if is_new && first_match.is_some_and(is_below) => "would be below a Match in",
+                _ => continue,
+            };
+            let advice = format!("use the type line, with the pattern \"^#?{} \"", key.name);
+            let problem = format!("{problem} {path}, which is not an INI file: {advice}");
+            return Err(fault(&key.name, &problem));
+        }
+        Ok(())
+    }
+
+    /// Refuses what the program would ignore, once the changes of all sections are known.
+    pub(super) fn require_effect(&self, sections: &NameMap<Section<'_>>) -> Result<()> {
+        use Program::{NetworkManager, Other, Php, Systemd};
+        // An application in PHP reads its own files with their sections.
+        let is_php_ini = path::name(self.path).starts_with("php")
+            || ["/conf.d/", "/php.d/", "/mods-available/"]
+                .iter()
+                .any(|it| self.path.contains(it));
+        if self.dialect.program == Php && is_php_ini {
+            self.require_last(sections)
+        } else if matches!(self.dialect.program, NetworkManager | Other | Systemd) {
+            self.require_same_case(sections)
+        } else {
+            Ok(())
         }
     }
-    warnings
+
+    /// PHP ignores sections, and takes the last line of a key.
+    fn require_last(&self, sections: &NameMap<Section<'_>>) -> Result<()> {
+        let is_special = |name: &[u8]| {
+            let name = name.to_ascii_uppercase();
+            name.starts_with(b"PATH=") || name.starts_with(b"HOST=")
+        };
+        // The last line of each key that stays, and the header above it.
+        let (mut last, mut title) = (NameMap::<(usize, &[u8])>::default(), &b""[..]);
+        for (at, item) in self.items.iter().enumerate() {
+            let stays = self.replaced[at].as_ref().is_none_or(|it| !it.is_empty());
+            if item.kind == Kind::Header {
+                title = header(item.line).unwrap_or_default();
+            } else if item.kind == Kind::Entry && stays && !is_special(title) {
+                last.insert(self.key_name(item.line).into(), (at, title));
+            }
+        }
+        for (_, section) in sections.iter().filter(|(it, _)| !is_special(it.as_bytes())) {
+            let end = section.ranges.last().map_or(usize::MAX, |(_, end)| *end);
+            for key in &section.keys {
+                let Some(&(at, title)) = last.get(&key.name) else {
+                    continue;
+                };
+                let adds_up = key.name.ends_with("extension") || key.name.ends_with("[]");
+                let is_hidden = match key.values.last() {
+                    None => true,
+                    Some(value) => {
+                        let winner = (at, separator(self.items[at].line));
+                        at >= key.found.last().map_or(end, |(own, _)| own + 1)
+                            && !self.has(key, winner, *value)
+                    }
+                };
+                if is_hidden && !adds_up && !self.is_set(sections, title, key) {
+                    let name = String::from_utf8_lossy(title);
+                    let problem = format!(
+                        "is in [{name}] in {}, and PHP takes that line: put it below {name:?}",
+                        self.path
+                    );
+                    return Err(fault(&key.name, &problem));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the values give a key a line in the section with this title.
+    fn is_set(&self, sections: &NameMap<Section<'_>>, title: &[u8], key: &Key<'_>) -> bool {
+        let section = sections.get(&self.dialect.name(title));
+        let same = section.and_then(|it| it.keys.get(*it.indices.get(&key.name)?));
+        same.is_some_and(|it| !it.values.is_empty())
+    }
+
+    /// Refuses a new `[journal]` beside `[Journal]`. `[DEFAULT]` is special in Python, and the
+    /// names in `[remote "a"]` are chosen by the user.
+    fn require_same_case(&self, sections: &NameMap<Section<'_>>) -> Result<()> {
+        let is_new = |it: &&Section<'_>| {
+            it.is_new(self.removes)
+                && !it.name.contains('"')
+                && !it.name.eq_ignore_ascii_case("default")
+        };
+        let mut new = NameMap::default();
+        for section in sections.iter().map(|(_, it)| it).filter(is_new) {
+            new.insert(section.name.to_ascii_lowercase().into(), section.name);
+        }
+        let headers = self.items.iter().filter(|it| it.kind == Kind::Header);
+        for name in headers.filter_map(|it| header(it.line)) {
+            let name = String::from_utf8_lossy(name);
+            if let Some(wanted) = new.get(&name.to_ascii_lowercase()) {
+                let problem = format!("is spelt [{name}] in {}: write {name:?}", self.path);
+                return Err(fault(wanted, &problem));
+            }
+        }
+        Ok(())
+    }
 }
+
+/// The end of a warning that starts with "the value of KEY".
+pub(super) const COMMENT: &str = "has a # or ; that starts a comment in such a file: if it belongs \
+                                  to the value, add quotes for the file, as in '\"a#b\"'";
 
 /// The name and the wanted lines of each setting. Equal names mean the same lines of the file.
 pub(in crate::resource::types::file) fn claims(edit: Edit<'_>) -> Vec<(String, String)> {
     let dialect = Dialect::of(edit.path);
     let mut claims = Vec::new();
-    for (section_name, section) in sections(edit, dialect).iter() {
+    for (section_name, section) in sections(edit, dialect, &|name| !name.is_empty()).iter() {
         let dot = if section_name.is_empty() { "" } else { "." };
         for key in &section.keys {
             let mut name = [section_name, dot, &dialect.key(key.name.as_bytes())].concat();

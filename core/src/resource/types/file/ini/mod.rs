@@ -2,11 +2,18 @@
 //!
 //! `read` splits the file into items, and `wanted` has the keys to set. This module finds the items
 //! of each key, and notes for each item what replaces it and what is inserted before it.
+//! `quoting` spells the values, and `doubts` and `records` refuse what would have no effect.
 
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use self::read::{Dialect, Item, Kind, Parts, header, separators, uncommented};
+use self::dialect::Dialect;
+use self::empty::{Flags, is_empty_map};
+use self::quoting::{Evidence, Syntax};
+use self::read::{Item, Kind, Parts, exported, header, separator, separators, uncommented};
 use self::style::{Style, push_value};
 use self::wanted::{Key, Section, end_of_name, subject};
 use super::settings::{Edit, line_end};
@@ -14,12 +21,16 @@ use crate::error::Result;
 use crate::text::lines;
 use crate::value::NameMap;
 
+mod dialect;
 mod doubts;
+mod empty;
+mod quoting;
 mod read;
+mod records;
 mod style;
 mod wanted;
 
-pub(super) use doubts::{claims, comments};
+pub(super) use doubts::claims;
 pub(super) use wanted::check;
 
 /// The file with the values.
@@ -27,32 +38,60 @@ pub(super) use wanted::check;
 /// # Errors
 /// The file cannot be parsed, or it is not clear which of its lines is meant.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
+    Ok(changed(file, edit)?.0)
+}
+
+/// Warnings about what [`put`] writes, and about keys that it does not remove.
+pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Vec<String> {
+    changed(file, edit).map_or(Vec::new(), |(_, warnings)| warnings)
+}
+
+fn changed(file: &[u8], edit: Edit<'_>) -> Result<(Vec<u8>, Vec<String>)> {
+    doubts::require_lines(edit.path)?;
     let dialect = Dialect::of(edit.path);
-    let items = read::items(edit.path, file)?;
+    let items = read::items(edit.path, file, dialect)?;
+    let flags = Flags::of(&items, edit, dialect);
+    for (name, setting) in edit.members {
+        if is_empty_map(setting) && flags.is_flag(name) {
+            wanted::check_key(name, setting)?;
+        }
+    }
     let mut editor = Editor {
+        path: edit.path,
+        removes: edit.removes,
         items: &items,
         dialect,
+        evidence: Evidence::of(&items),
         model: Style::of_last(&items).unwrap_or_default(),
         is_dense: is_dense(&items),
         replaced: vec![None; items.len()],
         inserted: vec![Vec::new(); items.len() + 1],
+        warnings: Vec::new(),
     };
-    let mut sections = wanted::sections(edit, dialect);
+    let mut sections = wanted::sections(edit, dialect, &|name| flags.is_flag(name));
     editor.find(&mut sections);
-    for section in sections.values_mut().iter() {
-        editor.require_clear(section, edit.path)?;
+    for section in sections.values_mut() {
+        for key in &mut section.keys {
+            key.syntax = Syntax::of(dialect.program, section.name, &key.name, &editor.evidence);
+        }
+        editor.require_clear(section)?;
         editor.change_section(section);
     }
+    editor.require_effect(&sections)?;
     // New sections come last, after the new keys of the last section.
     for section in sections.values_mut().iter() {
         editor.add_section(section);
     }
-    Ok(editor.write(line_end(file).as_bytes()))
+    Ok((editor.write(line_end(file).as_bytes()), editor.warnings))
 }
 
 struct Editor<'a> {
+    path: &'a str,
+    /// Whether the named keys are removed, whatever their values are.
+    removes: bool,
     items: &'a [Item<'a>],
     dialect: Dialect,
+    evidence: Evidence,
     /// The style for a section without entries.
     model: Style<'a>,
     /// Whether a new section has no empty line above it.
@@ -61,6 +100,7 @@ struct Editor<'a> {
     replaced: Vec<Option<Vec<u8>>>,
     /// The new lines before each item, and at the end. They end in LF.
     inserted: Vec<Vec<u8>>,
+    warnings: Vec<String>,
 }
 
 impl<'a> Editor<'a> {
@@ -80,10 +120,17 @@ impl<'a> Editor<'a> {
             let section = sections.get_mut(&self.dialect.name(name.unwrap_or_default()));
             // A section `[]` is not the place outside of sections.
             if let Some(section) = section.filter(|_| name != Some(b"")) {
-                section.last = Some((start, end));
+                section.ranges.push((start, end));
+                let has_keys = || {
+                    self.items[start..end]
+                        .iter()
+                        .any(|it| it.kind == Kind::Entry)
+                };
+                let is_removed =
+                    section.is_removed || self.removes && section.is_empty && !has_keys();
                 for at in title.unwrap_or(0)..end {
                     match self.items[at].kind {
-                        Kind::Header | Kind::Entry if section.is_removed => {
+                        Kind::Header | Kind::Entry if is_removed => {
                             self.replaced[at] = Some(Vec::new());
                         }
                         Kind::Entry => self.find_entry(at, section),
@@ -97,8 +144,13 @@ impl<'a> Editor<'a> {
     }
 
     fn find_entry(&self, at: usize, section: &mut Section<'_>) {
-        if let Some((key, separator)) = self.key_of(self.items[at].line, section) {
+        let line = self.items[at].line;
+        if let Some((key, separator)) = self.key_of(line, section) {
             section.keys[key].found.push((at, separator));
+        } else if let Some(word) = self.spaced_key(line, section)
+            && let Some(key) = section.indices.get(&self.dialect.key(word))
+        {
+            section.keys[*key].spaced.get_or_insert(at);
         }
     }
 
@@ -117,15 +169,22 @@ impl<'a> Editor<'a> {
             .into_iter()
             .chain([equals.or(colon), colon.or(equals)]);
         all.find_map(|separator| {
-            let name = self
-                .dialect
-                .key(&line[Parts::of(line, separator, false).key]);
-            Some((*section.indices.get(&name)?, separator))
+            let name = &line[Parts::of(line, separator, false).key];
+            let index = |name| section.indices.get(&self.dialect.key(name));
+            let variable =
+                || exported(name).filter(|_| separator.is_some() && section.name.is_empty());
+            Some((*index(name).or_else(|| index(variable()?))?, separator))
         })
     }
 
+    /// The key of an entry, in the spelling in which keys are compared.
+    fn key_name(&self, line: &[u8]) -> String {
+        self.dialect
+            .key(&line[Parts::of(line, separator(line), false).key])
+    }
+
     fn change_section(&mut self, section: &Section<'_>) {
-        let Some((start, end)) = section.last else {
+        let Some(&(start, end)) = section.ranges.last() else {
             return;
         };
         let own_style = Style::of_last(&self.items[start..end]);
@@ -134,7 +193,11 @@ impl<'a> Editor<'a> {
             let commented = key.commented.filter(|at| *at >= start);
             let example =
                 commented.and_then(|at| Style::of_comment(self.items[at].line, &self.model));
-            let style = own_style.or(example).unwrap_or(self.model);
+            // The neighbour in a script may be a line such as `if [ "$a" = b ]`.
+            let style = match own_style.or(example).unwrap_or(self.model) {
+                _ if key.syntax == Syntax::Shell => Style::default(),
+                style => style,
+            };
             self.change_key(key, &style, commented.map_or(place, |at| at + 1));
         }
     }
@@ -162,19 +225,19 @@ impl<'a> Editor<'a> {
         let mut place = old.first().map_or(place, |(at, _)| *at);
         // Equal lines at both ends stay, so that one value more or less changes one line.
         while let ([first, old_rest @ ..], [value, new_rest @ ..]) = (old, new)
-            && self.has(*first, *value)
+            && self.has(key, *first, *value)
         {
             (old, new, place) = (old_rest, new_rest, first.0 + 1);
         }
         while let ([old_rest @ .., last], [new_rest @ .., value]) = (old, new)
-            && self.has(*last, *value)
+            && self.has(key, *last, *value)
         {
             (old, new) = (old_rest, new_rest);
         }
         for (index, found) in old.iter().enumerate() {
             self.replaced[found.0] = match new.get(index) {
-                Some(value) if self.has(*found, *value) => None,
-                Some(value) => Some(self.with_value(*found, &key.name, *value, style)),
+                Some(value) if self.has(key, *found, *value) => None,
+                Some(value) => Some(self.with_value(*found, key, *value, style)),
                 None => Some(Vec::new()),
             };
             place = found.0 + 1;
@@ -183,10 +246,40 @@ impl<'a> Editor<'a> {
             .found
             .last()
             .and_then(|it| Style::of(self.items[it.0].line));
+        let example = self.example(key);
         for value in new.iter().skip(old.len()) {
-            let line = sibling.as_ref().unwrap_or(style).line(&key.name, *value);
+            let value = value.map(|value| self.spell(key, value, example));
+            let line = sibling
+                .as_ref()
+                .unwrap_or(style)
+                .line(&key.name, value.as_deref());
             self.inserted[place].extend_from_slice(&line);
         }
+    }
+
+    /// The value of the last line of a key, or else of its commented default.
+    fn example(&self, key: &Key<'_>) -> &'a [u8] {
+        match (key.found.last(), key.commented) {
+            (Some(found), _) => self.value(*found),
+            (None, Some(at)) => {
+                let line = uncommented(self.items[at].line);
+                &line[Parts::of(line, separator(line), self.dialect.has_inline_comments).value]
+            }
+            (None, None) => b"",
+        }
+    }
+
+    /// A value as it is written. Adds a warning if it may not do what was meant.
+    fn spell<'v>(&mut self, key: &Key<'_>, value: &'v str, example: &[u8]) -> Cow<'v, str> {
+        let spelled = quoting::spell(key.syntax, (&key.name, value), example, &self.evidence);
+        let is_cut = !key.syntax.handles_comments() && self.dialect.has_comment(&spelled.text);
+        if let Some(doubt) = is_cut.then_some(doubts::COMMENT).or(spelled.doubt) {
+            let warning = format!("the value of {} {doubt}", key.name);
+            if self.warnings.last() != Some(&warning) {
+                self.warnings.push(warning);
+            }
+        }
+        spelled.text
     }
 
     /// The lines of a key that its values take the place of. Its other lines stay.
@@ -198,10 +291,10 @@ impl<'a> Editor<'a> {
         let own = if let Some(added) = key.added(self.dialect) {
             let wanted = subject(added.as_bytes());
             let same = lines.rfind(|found| subject(self.value(**found)) == wanted);
-            same.filter(|found| self.has(**found, *value) || self.is_one_setting(**found))
+            same.filter(|found| self.has(key, **found, *value) || self.is_one_setting(key, **found))
         } else if key.name.starts_with("dtoverlay=") {
             // An overlay can be loaded several times, with different parameters.
-            let equal = lines.rfind(|found| self.has(**found, *value));
+            let equal = lines.rfind(|found| self.has(key, **found, *value));
             equal.or(key.found.last())
         } else {
             key.found.last()
@@ -216,33 +309,54 @@ impl<'a> Editor<'a> {
     }
 
     /// False for an entry such as `Environment=A=1 B=2`.
-    fn is_one_setting(&self, found: (usize, Option<usize>)) -> bool {
-        let after_two_signs = self.value(found).split(|byte| *byte == b'=').nth(2);
-        after_two_signs.is_none() && !self.items[found.0].is_continued
+    fn is_one_setting(&self, key: &Key<'_>, found: (usize, Option<usize>)) -> bool {
+        let value = self.value(found);
+        let has_several = if key.syntax == Syntax::Environment {
+            quoting::has_several_variables(value)
+        } else {
+            value.split(|byte| *byte == b'=').nth(2).is_some()
+        };
+        !has_several && !self.items[found.0].is_continued
     }
 
     /// Whether an entry has a value. A key without a value means true.
-    fn has(&self, (at, separator): (usize, Option<usize>), value: Option<&str>) -> bool {
+    fn has(
+        &self,
+        key: &Key<'_>,
+        (at, separator): (usize, Option<usize>),
+        value: Option<&str>,
+    ) -> bool {
         let Item { line, .. } = self.items[at];
         let parts = Parts::of(line, separator, self.dialect.has_inline_comments);
         let (Some(_), Some(value)) = (separator, value) else {
             return separator.is_none() && matches!(value, None | Some("true"));
         };
         let with_comment = line[parts.value.start..].trim_ascii();
-        !self.items[at].is_continued
-            && [&line[parts.value], with_comment].contains(&value.as_bytes())
+        let old = &line[parts.value];
+        let is = |text: &str| [old, with_comment].contains(&text.as_bytes());
+        let spelled = quoting::spell(key.syntax, (&key.name, value), old, &self.evidence);
+        !self.items[at].is_continued && (is(&spelled.text) || spelled.accepts_bare && is(value))
     }
 
     /// The first line of an entry with another value.
     fn with_value(
-        &self,
+        &mut self,
         (at, separator): (usize, Option<usize>),
-        key: &str,
+        key: &Key<'_>,
         value: Option<&str>,
         style: &Style<'_>,
     ) -> Vec<u8> {
         let Item { line, .. } = self.items[at];
         let parts = Parts::of(line, separator, self.dialect.has_inline_comments);
+        // What looks like a comment is the end of the value if that only gets its quotes.
+        let is_same = value.map(str::as_bytes) == Some(line[parts.value.start..].trim_ascii());
+        let rest = if is_same {
+            b""
+        } else {
+            &line[parts.value.end..]
+        };
+        let value = value.map(|value| self.spell(key, value, &line[parts.value.clone()]));
+        let value = value.as_deref();
         let mut new = line[..parts.value.start].to_vec();
         if let (Some(sign), Some(value)) = (separator, value) {
             // `key =` and `key:` have lost the blank that goes with their style.
@@ -253,13 +367,12 @@ impl<'a> Editor<'a> {
             push_value(&mut new, value);
         } else {
             new.truncate(parts.key.end);
-            new.append(&mut style.assignment(key, value));
+            new.append(&mut style.assignment(&key.name, value));
         }
         // A value with a comment of its own replaces the old comment.
         if !self.dialect.has_inline_comments
             || read::comment(&new, parts.value.start.min(new.len())) == new.len()
         {
-            let rest = &line[parts.value.end..];
             if rest.starts_with(b"#") || rest.starts_with(b";") {
                 new.push(b' ');
             }
@@ -269,14 +382,15 @@ impl<'a> Editor<'a> {
     }
 
     fn add_section(&mut self, section: &Section<'_>) {
-        let mut lines = Vec::new();
-        for key in section.keys.iter().filter(|_| section.last.is_none()) {
-            for value in &key.values {
-                lines.append(&mut self.model.line(&key.name, *value));
-            }
-        }
-        if lines.is_empty() {
+        if !section.is_new(self.removes) {
             return;
+        }
+        let mut lines = Vec::new();
+        for key in &section.keys {
+            for value in &key.values {
+                let value = value.map(|value| self.spell(key, value, b""));
+                lines.append(&mut self.model.line(&key.name, value.as_deref()));
+            }
         }
         let end = &mut self.inserted[self.items.len()];
         let follows_text =

@@ -3,32 +3,13 @@
 //! INI has no standard. The rules here fit the files of systemd, git, PHP, Samba, MySQL, Python's
 //! configparser and the Raspberry Pi; docs/files.md states them.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::dialect::{Dialect, Program};
 use crate::error::Result;
 use crate::resource::types::file::values::unreadable;
-use crate::text::{lines, path};
-
-/// What cannot be seen in the text of a file, and is known from its name.
-#[derive(Clone, Copy)]
-pub(super) struct Dialect {
-    /// Whether a comment can follow a value.
-    pub(super) has_inline_comments: bool,
-    ignores_case: bool,
-    pub(super) program: Program,
-}
-
-/// The programs that have rules of their own for keys and values.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Program {
-    Git,
-    MySql,
-    Php,
-    RaspberryPi,
-    Other,
-}
+use crate::text::lines;
 
 /// A line of the file, with the lines that continue it.
 pub(super) struct Item<'a> {
@@ -58,80 +39,27 @@ pub(super) struct Parts {
     pub(super) value: Range<usize>,
 }
 
-impl Dialect {
-    pub(super) fn of(file: &str) -> Self {
-        const WITHOUT_COMMENTS: &str = "service socket timer mount automount path target slice \
-                                        network netdev link container nmconnection desktop";
-        let name = path::name(file);
-        let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
-        let is_samba = name == "smb.conf";
-        let is_git = name.ends_with("gitconfig") || file.ends_with("git/config");
-        Self {
-            program: match ending {
-                _ if is_git => Program::Git,
-                "cnf" if !name.contains("ssl") => Program::MySql,
-                "ini" if file.contains("php") => Program::Php,
-                _ if name == "config.txt" => Program::RaspberryPi,
-                _ => Program::Other,
-            },
-            has_inline_comments: !(is_samba
-                || file.contains("/systemd/")
-                || file.contains("/NetworkManager/")
-                || WITHOUT_COMMENTS.split(' ').any(|known| known == ending)),
-            ignores_case: is_samba || is_git,
-        }
-    }
-
-    /// The spelling in which the names of keys and sections are compared. Git's subsections, which
-    /// are in quotes, keep their case.
-    pub(super) fn name(self, name: &[u8]) -> String {
-        let mut name = String::from_utf8_lossy(name).into_owned();
-        if self.ignores_case {
-            let end = name.find('"').unwrap_or(name.len());
-            name[..end].make_ascii_lowercase();
-        }
-        name
-    }
-
-    /// As [`Dialect::name`], for a key.
-    pub(super) fn key(self, key: &[u8]) -> String {
-        match self.program {
-            Program::MySql => self.name(key).replace('-', "_"),
-            Program::Git | Program::Php | Program::RaspberryPi | Program::Other => self.name(key),
-        }
-    }
-
-    /// Whether a part of a value is read as a comment. Some programs need no blank before the mark.
-    pub(super) fn has_comment(self, value: &str) -> bool {
-        let marks: &[char] = match self.program {
-            Program::Git => &['#', ';'],
-            Program::MySql => &['#'],
-            Program::Php => &[';'],
-            Program::RaspberryPi | Program::Other => {
-                return self.has_inline_comments && comment(value.as_bytes(), 0) < value.len();
-            }
-        };
-        let is_quote = |it: char| it == '"' || it == '\'' && self.program != Program::Git;
-        let mut unquoted = value.split(is_quote).step_by(2);
-        unquoted.any(|part| part.contains(marks))
-    }
-}
-
 /// Splits a file.
 ///
 /// # Errors
 /// A line cannot be a part of an INI file.
-pub(super) fn items<'a>(path: &str, file: &'a [u8]) -> Result<Vec<Item<'a>>> {
+pub(super) fn items<'a>(path: &str, file: &'a [u8], dialect: Dialect) -> Result<Vec<Item<'a>>> {
     let mut items: Vec<Item<'a>> = Vec::new();
     // The entry that may be continued: its index, its offset, and its latest line.
     let mut open: Option<(usize, usize, &[u8])> = None;
-    let mut end = 0;
+    // The end of the latest value whose quotes or brackets span lines.
+    let (mut end, mut enclosed) = (0, 0);
     for whole in lines::split(file) {
         let (start, line) = (end, lines::content(whole));
         end += whole.len();
         let refuse = |problem| Err(unreadable(path, file, start, problem));
         if line.trim_ascii().contains(&b'\r') {
             return refuse("it has a CR that no LF follows");
+        }
+        if let Some((index, from, _)) = open.filter(|_| start < enclosed) {
+            (items[index].whole, items[index].is_continued) = (&file[from..end], true);
+            open = open.filter(|_| end < enclosed);
+            continue;
         }
         let kind = match line.trim_ascii().first() {
             None => Kind::Blank,
@@ -154,6 +82,10 @@ pub(super) fn items<'a>(path: &str, file: &'a [u8]) -> Result<Vec<Item<'a>>> {
             (_, Kind::Blank | Kind::Comment) => {}
         }
         let kind = match (kind, line.trim_ascii()) {
+            // A test of the shell, such as `[ -r a ] && . a`.
+            (Kind::Header, _) if dialect.program == Program::Shell && header(line).is_none() => {
+                Kind::Comment
+            }
             (Kind::Header, _) if header(line).is_none() => {
                 return refuse("expected the name of a section between [ and ], and nothing else");
             }
@@ -164,6 +96,7 @@ pub(super) fn items<'a>(path: &str, file: &'a [u8]) -> Result<Vec<Item<'a>>> {
         };
         if kind == Kind::Entry {
             open = Some((items.len(), start, line));
+            enclosed = start + enclosed_length(line, &file[start..], dialect).unwrap_or(0);
         }
         items.push(Item {
             whole,
@@ -173,6 +106,47 @@ pub(super) fn items<'a>(path: &str, file: &'a [u8]) -> Result<Vec<Item<'a>>> {
         });
     }
     Ok(items)
+}
+
+/// The length of an entry up to the quote or bracket that closes its value, which may be in a later
+/// line. `text` starts with the entry. A value that is followed by more than a comment has none.
+fn enclosed_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<usize> {
+    use Program::{Other, Php, PhpFpm, Shell};
+    if !matches!(dialect.program, Other | Php | PhpFpm | Shell) {
+        return None;
+    }
+    let value = Parts::of(line, separator(line), false).value;
+    let (opening, end): (&[u8], u8) = match &line[value.clone()] {
+        [b'"', b'"', b'"', ..] => (b"\"\"\"", b'"'),
+        [b'"', ..] => (b"\"", b'"'),
+        [b'\'', ..] => (b"'", b'\''),
+        [b'(', ..] => (b"(", b')'),
+        [b'[', ..] => (b"[", b']'),
+        _ => return None,
+    };
+    let from = value.start + opening.len();
+    // The search ends at the next opening too, so that no part of the file is read again and again.
+    let at = from + first_unescaped(&text[from..], &[end, opening[0]])?;
+    let after = lines::split(text.get(at + opening.len()..)?).next();
+    let is_last = matches!(
+        after.unwrap_or_default().trim_ascii(),
+        [] | [b'#' | b';', ..]
+    );
+    (text[at] == end && is_last).then_some(at + 1)
+}
+
+/// The offset of the first `end` that no backslash escapes.
+pub(super) fn closing(text: &[u8], end: u8) -> Option<usize> {
+    first_unescaped(text, &[end])
+}
+
+fn first_unescaped(text: &[u8], wanted: &[u8]) -> Option<usize> {
+    let mut is_escaped = false;
+    text.iter().position(|byte| {
+        let is_found = !is_escaped && wanted.contains(byte);
+        is_escaped = !is_escaped && *byte == b'\\';
+        is_found
+    })
 }
 
 /// Whether a backslash at the end of a line joins the next one to it. That of `dir=C:\tmp\` does
@@ -199,9 +173,12 @@ fn is_indented_part(entry: &Item<'_>, line: &[u8], is_next: bool) -> bool {
     let is_aligned = own.len() >= parts.value.start && own.len() > 4;
     let value = &entry.line[parts.value.clone()];
     let is_list = parts.value.start > parts.key.end + 1 && looks_separate(value);
+    // `num=$(…)` below `action = a b` is a line of a script: the keys of the file have blanks.
+    let is_script = parts.value.start > parts.key.end + 2 && line.windows(3).any(|it| it == b"=$(");
+    let is_open = is_script || matches!(value, [] | [.., b'(' | b'{' | b'|' | b'&']);
     parts.separator.is_some()
         && (!looks_separate(line)
-            || is_next && its.is_empty() && (value.is_empty() || is_aligned || is_list))
+            || is_next && its.is_empty() && (is_open || is_aligned || is_list))
 }
 
 /// Whether a line looks like a header or like `key = value`.
@@ -257,7 +234,7 @@ pub(super) fn comment(line: &[u8], from: usize) -> usize {
             b'\\' => is_escaped = true,
             _ if quote.is_some() => quote = quote.filter(|open| *open != byte),
             b'"' => quote = Some(byte),
-            b'\'' if at == from || follows_blank => quote = Some(byte),
+            b'\'' if at == from || follows_blank || line[at - 1] == b'\'' => quote = Some(byte),
             b'#' if at == from && line.get(at + 1).is_some_and(u8::is_ascii_alphanumeric) => {}
             b'#' | b';' if follows_blank => return at,
             _ => {}
@@ -292,6 +269,20 @@ impl Parts {
             value: if end > from { from..end } else { place..place },
         }
     }
+}
+
+/// `LANG` for the key `export LANG`.
+pub(super) fn exported(key: &[u8]) -> Option<&[u8]> {
+    let name = key.strip_prefix(b"export")?;
+    Some(name.trim_ascii_start()).filter(|it| it.len() < name.len() && is_name(it))
+}
+
+/// Whether a word can be the name of a variable.
+pub(super) fn is_name(word: &[u8]) -> bool {
+    word.first().is_some_and(|it| !it.is_ascii_digit())
+        && word
+            .iter()
+            .all(|it| it.is_ascii_alphanumeric() || *it == b'_')
 }
 
 /// A comment without its mark.

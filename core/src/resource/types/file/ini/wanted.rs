@@ -4,7 +4,10 @@ use alloc::format;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::read::{Dialect, Program, comment};
+use super::dialect::{Dialect, Program};
+use super::empty::is_empty_map;
+use super::quoting::Syntax;
+use super::read::comment;
 use crate::error::Result;
 use crate::resource::types::file::settings::Edit;
 use crate::resource::types::file::values::{Setting, fault};
@@ -19,11 +22,13 @@ const NAMED: [(&str, u8); 2] = [("dtparam=", b'='), ("dtoverlay=", b',')];
 pub(super) struct Section<'a> {
     pub(super) name: &'a str,
     pub(super) is_removed: bool,
+    /// Whether it is written `{name: {}}`, and so is wanted without any key.
+    pub(super) is_empty: bool,
     /// The keys in the order written, and their indices by name.
     pub(super) keys: Vec<Key<'a>>,
     pub(super) indices: NameMap<usize>,
-    /// The items of the file from its last header to the next one.
-    pub(super) last: Option<(usize, usize)>,
+    /// The items of the file from each of its headers to the next one.
+    pub(super) ranges: Vec<(usize, usize)>,
 }
 
 pub(super) struct Key<'a> {
@@ -38,18 +43,24 @@ pub(super) struct Key<'a> {
     pub(super) found: Vec<(usize, Option<usize>)>,
     /// The last comment of the section that has this key, such as `#Storage=auto`.
     pub(super) commented: Option<usize>,
+    /// An item that starts with this key and a blank, such as `Port 22`.
+    pub(super) spaced: Option<usize>,
+    pub(super) syntax: Syntax,
 }
 
-/// The sections in the order written.
-pub(super) fn sections<'a>(edit: Edit<'a>, dialect: Dialect) -> NameMap<Section<'a>> {
+/// The sections in the order written. `is_flag` tells whether `{name: {}}` is a key.
+pub(super) fn sections<'a>(
+    edit: Edit<'a>,
+    dialect: Dialect,
+    is_flag: &dyn Fn(&str) -> bool,
+) -> NameMap<Section<'a>> {
     let mut sections: NameMap<Section<'a>> = NameMap::default();
     sections.or_default("");
     for member @ (name, setting) in edit.members {
-        let (section_name, keys) = match setting {
-            Setting::Map(keys) => (&**name, &keys[..]),
-            _ => ("", core::slice::from_ref(member)),
+        let (section_name, keys, is_at_top) = match setting {
+            Setting::Map(keys) if !keys.is_empty() || !is_flag(name) => (&**name, &keys[..], false),
+            _ => ("", core::slice::from_ref(member), true),
         };
-        let is_at_top = !matches!(setting, Setting::Map(_));
         if matches!(setting, Setting::Null) {
             sections
                 .or_default(&dialect.name(name.as_bytes()))
@@ -57,6 +68,7 @@ pub(super) fn sections<'a>(edit: Edit<'a>, dialect: Dialect) -> NameMap<Section<
         }
         let section = sections.or_default(&dialect.name(section_name.as_bytes()));
         section.name = section_name;
+        section.is_empty |= !section_name.is_empty() && is_empty_map(setting);
         for (name, setting) in keys {
             let mut key = Key::new(name, setting);
             key.is_at_top = is_at_top;
@@ -69,6 +81,14 @@ pub(super) fn sections<'a>(edit: Edit<'a>, dialect: Dialect) -> NameMap<Section<
         }
     }
     sections
+}
+
+impl Section<'_> {
+    /// Whether the section is added to the file.
+    pub(super) fn is_new(&self, removes: bool) -> bool {
+        let has_lines = self.keys.iter().any(|key| !key.values.is_empty());
+        self.ranges.is_empty() && (has_lines || self.is_empty && !removes)
+    }
 }
 
 impl<'a> Key<'a> {
@@ -89,6 +109,8 @@ impl<'a> Key<'a> {
             is_at_top: false,
             found: Vec::new(),
             commented: None,
+            spaced: None,
+            syntax: Syntax::Unknown,
         };
         // `dtparam: audio=on` is `dtparam=audio: on`, and must not replace `dtparam=spi=on`.
         if let Some(value) = value(setting).filter(|_| !name.contains('=')) {
@@ -165,7 +187,7 @@ fn check_section(name: &str) -> Result<()> {
     Err(fault(name, problem))
 }
 
-fn check_key(key: &str, setting: &Setting) -> Result<()> {
+pub(super) fn check_key(key: &str, setting: &Setting) -> Result<()> {
     let own = named(key.as_bytes()).map_or(key, |(start, _)| &key[start.len()..]);
     let is_valid = is_one_line(own)
         && !own.is_empty()

@@ -1,0 +1,123 @@
+//! What the path of a file tells about the program that reads it.
+
+use alloc::string::String;
+
+use super::read::comment;
+use crate::text::path;
+use crate::text::ssh_config::Reader;
+
+/// What cannot be seen in the text of a file, and is known from its name.
+#[derive(Clone, Copy)]
+pub(super) struct Dialect {
+    /// Whether a comment can follow a value.
+    pub(super) has_inline_comments: bool,
+    ignores_case: bool,
+    pub(super) program: Program,
+}
+
+/// The programs that have rules of their own for keys and values.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Program {
+    Git,
+    MySql,
+    Php,
+    /// The pools of PHP-FPM.
+    PhpFpm,
+    Postgres,
+    RaspberryPi,
+    Samba,
+    Shell,
+    Sshd,
+    Systemd,
+    NetworkManager,
+    /// A program for which quotes are a part of the value.
+    Literal,
+    Other,
+}
+
+impl Dialect {
+    pub(super) fn of(file: &str) -> Self {
+        let program = Program::of(file);
+        let is_whole_line = matches!(
+            program,
+            Program::Samba | Program::Systemd | Program::NetworkManager
+        );
+        Self {
+            program,
+            has_inline_comments: !is_whole_line && !file.ends_with(".desktop"),
+            ignores_case: matches!(program, Program::Samba | Program::Git | Program::Sshd),
+        }
+    }
+
+    /// The spelling in which the names of keys and sections are compared. Git's subsections, which
+    /// are in quotes, keep their case.
+    pub(super) fn name(self, name: &[u8]) -> String {
+        let mut name = String::from_utf8_lossy(name).into_owned();
+        if self.ignores_case {
+            let end = name.find('"').unwrap_or(name.len());
+            name[..end].make_ascii_lowercase();
+        }
+        name
+    }
+
+    /// As [`Dialect::name`], for a key.
+    pub(super) fn key(self, key: &[u8]) -> String {
+        if self.program == Program::MySql {
+            self.name(key).replace('-', "_")
+        } else {
+            self.name(key)
+        }
+    }
+
+    /// Whether a part of a value is read as a comment. Some programs need no blank before the mark.
+    pub(super) fn has_comment(self, value: &str) -> bool {
+        let marks: &[char] = if self.program == Program::Git {
+            &['#', ';']
+        } else if self.program == Program::MySql {
+            &['#']
+        } else {
+            return self.has_inline_comments && comment(value.as_bytes(), 0) < value.len();
+        };
+        let is_quote = |it: char| it == '"' || it == '\'' && self.program != Program::Git;
+        let mut unquoted = value.split(is_quote).step_by(2);
+        unquoted.any(|part| part.contains(marks))
+    }
+}
+
+impl Program {
+    fn of(file: &str) -> Self {
+        let name = path::name(file);
+        let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
+        let is_in = |folders: &str| folders.split(' ').any(|folder| file.contains(folder));
+        match ending {
+            _ if name.ends_with("gitconfig") || file.ends_with("git/config") => Self::Git,
+            _ if name == "smb.conf" => Self::Samba,
+            _ if is_in("/systemd/") || is_one_of(ending, UNITS) => Self::Systemd,
+            _ if is_in("/NetworkManager/") || ending == "nmconnection" => Self::NetworkManager,
+            "desktop" => Self::Literal,
+            _ if is_in(SHELL_FOLDERS) || is_one_of(name, SHELL_FILES) => Self::Shell,
+            // Their files are named after the programs that they are about.
+            _ if is_in("/supervisor /fail2ban/ /uwsgi /sysctl.") => Self::Literal,
+            "cnf" if !name.contains("ssl") => Self::MySql,
+            "ini" if file.contains("php") || name == ".user.ini" => Self::Php,
+            _ if name.starts_with("php.ini") => Self::Php,
+            "sh" => Self::Shell,
+            "conf" if is_in("/pool.d/ /php-fpm") || is_in("/php") && is_in("/fpm/") => Self::PhpFpm,
+            "conf" if is_in("/postgresql /pgsql/") => Self::Postgres,
+            _ if name == "config.txt" => Self::RaspberryPi,
+            _ if Reader::of(file, &[""]) == Some(Reader::Server) => Self::Sshd,
+            _ => Self::Other,
+        }
+    }
+}
+
+/// Whether a list with blanks between its words has a word.
+pub(super) fn is_one_of(word: &str, list: &str) -> bool {
+    list.split(' ').any(|known| known == word)
+}
+
+const UNITS: &str =
+    "service socket timer mount automount path target slice network netdev link container";
+const SHELL_FOLDERS: &str = "/etc/default/ /etc/sysconfig/ /etc/conf.d/ /etc/rc.conf";
+const SHELL_FILES: &str = "os-release lsb-release locale.conf vconsole.conf machine-info \
+                           mkinitcpio.conf initramfs.conf make.conf .profile .bashrc";

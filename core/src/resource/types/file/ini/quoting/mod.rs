@@ -1,0 +1,255 @@
+//! Gives a value the quotes that its program needs to read it as the text that it is.
+//!
+//! Each syntax has a function that says how the program reads the bare value. [`spell`] turns that
+//! into the text for the file. To add a program, add a variant of [`Syntax`] and such a function.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+
+use super::dialect::{Program, is_one_of};
+use super::read::{Item, Kind, Parts, closing, exported, is_name, separator};
+use crate::text::escaping::Escaping;
+
+mod php;
+mod postgres;
+mod shell;
+mod systemd;
+
+pub(super) use systemd::has_several_variables;
+
+/// The rules for the value of one key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Syntax {
+    Shell,
+    Php,
+    Postgres,
+    /// `Environment` of systemd.
+    Environment,
+    /// A key file of GLib.
+    Keyfile,
+    /// Quotes are a part of the value.
+    Literal,
+    /// Only double quotes are quotes.
+    Git,
+    /// `NAME=value`, which a shell may read, or a program that takes quotes literally.
+    Variable,
+    /// The program is not known.
+    Unknown,
+}
+
+/// How a program reads a value without quotes. Of several parts, the greatest counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Bare {
+    /// As the text that it is. Quotes would do no harm.
+    Plain,
+    /// As its author means it: it has its quotes, or is an expression.
+    Typed,
+    /// With variables or escapes, which its author probably means.
+    Expanded,
+    /// As something else, which its author may mean.
+    Unclear,
+    /// Wrongly, or not at all.
+    Misread,
+}
+
+/// A value as it is written.
+pub(super) struct Spelled<'v> {
+    pub(super) text: Cow<'v, str>,
+    /// Whether a line that has the value without quotes is right too.
+    pub(super) accepts_bare: bool,
+    /// The end of a warning that starts with "the value of KEY".
+    pub(super) doubt: Option<&'static str>,
+}
+
+/// What the text of a file shows about its syntax.
+pub(super) struct Evidence {
+    /// It starts with `#!`, or exports a variable.
+    is_script: bool,
+    /// It has no sections, and no blanks before an `=`.
+    is_variables: bool,
+    /// One of its values has quotes.
+    has_quotes: bool,
+}
+
+impl Evidence {
+    pub(super) fn of(items: &[Item<'_>]) -> Self {
+        let first = items.first().map_or(&b""[..], |it| it.line);
+        let mut found = Self {
+            is_script: first.starts_with(b"#!") && first.ends_with(b"sh"),
+            is_variables: items.iter().all(|it| it.kind != Kind::Header),
+            has_quotes: false,
+        };
+        for Item { line, .. } in items.iter().filter(|it| it.kind == Kind::Entry) {
+            let parts = Parts::of(line, separator(line), true);
+            found.is_script |= exported(&line[parts.key.clone()]).is_some();
+            found.is_variables &= parts.separator.is_none_or(|at| at == parts.key.end);
+            found.has_quotes |= quote_of(&line[parts.value]).is_some();
+        }
+        found
+    }
+}
+
+impl Syntax {
+    pub(super) fn of(program: Program, section: &str, key: &str, file: &Evidence) -> Self {
+        let name = key.as_bytes();
+        let is_variable = section.is_empty() && is_name(exported(name).unwrap_or(name));
+        let is_environment = is_one_of(key, "Environment DefaultEnvironment");
+        match program {
+            Program::Systemd if is_environment => Self::Environment,
+            Program::Other if is_environment && section == "Service" => Self::Environment,
+            Program::Shell if is_variable => Self::Shell,
+            Program::Other if is_variable && file.is_script => Self::Shell,
+            Program::Other if is_variable && file.is_variables => Self::Variable,
+            Program::Php | Program::PhpFpm => Self::Php,
+            Program::Postgres if section.is_empty() => Self::Postgres,
+            Program::NetworkManager if !section.is_empty() => Self::Keyfile,
+            Program::Git => Self::Git,
+            Program::Systemd
+            | Program::NetworkManager
+            | Program::RaspberryPi
+            | Program::Samba
+            | Program::Sshd
+            | Program::Literal => Self::Literal,
+            Program::Shell | Program::Postgres | Program::MySql | Program::Other => Self::Unknown,
+        }
+    }
+
+    /// Whether the program is known to take a comment mark in a value for what it is, or the value
+    /// gets quotes for it.
+    pub(super) fn handles_comments(self) -> bool {
+        matches!(self, Self::Shell | Self::Php | Self::Postgres)
+    }
+}
+
+/// The spelling of a value. `example` is the old value, or else that of the commented default.
+pub(super) fn spell<'v>(
+    syntax: Syntax,
+    (key, value): (&str, &'v str),
+    example: &[u8],
+    file: &Evidence,
+) -> Spelled<'v> {
+    let quote = quote_of(example);
+    let bare = match syntax {
+        Syntax::Shell => shell::read(value, example),
+        Syntax::Variable if quote.is_some() => shell::read(value, example),
+        Syntax::Php => php::read(key, value),
+        Syntax::Postgres => postgres::read(value),
+        Syntax::Environment => systemd::read(value),
+        Syntax::Keyfile => read_keyfile(value),
+        Syntax::Literal => Bare::Typed,
+        Syntax::Git => return imitate(value, quote.filter(|it| *it == '"'), false),
+        Syntax::Variable => {
+            let is_likely = file.has_quotes || !key.contains(char::is_lowercase);
+            let is_risky = shell::read(value, example) > Bare::Expanded;
+            return imitate(value, None, is_likely && is_risky);
+        }
+        Syntax::Unknown => return imitate(value, quote, file.has_quotes && value.contains(' ')),
+    };
+    let is_quoted = bare >= Bare::Unclear || bare == Bare::Plain && quote.is_some();
+    let doubt = match bare {
+        _ if syntax == Syntax::Environment && systemd::has_bad_specifier(value) => Some(PERCENT),
+        Bare::Expanded if syntax == Syntax::Keyfile => Some(ESCAPES),
+        Bare::Expanded => Some(EXPANDED),
+        Bare::Unclear => Some(AS_TEXT),
+        Bare::Misread if syntax == Syntax::Shell && shell::names_variable(value) => Some(AS_TEXT),
+        Bare::Misread if syntax == Syntax::Php && value.contains("${") => Some(AS_TEXT),
+        Bare::Plain | Bare::Typed | Bare::Misread => None,
+    };
+    Spelled {
+        text: if is_quoted {
+            quoted(syntax, value, quote).into()
+        } else {
+            value.into()
+        },
+        accepts_bare: bare != Bare::Misread || syntax == Syntax::Variable,
+        doubt,
+    }
+}
+
+/// A value in quotes; in those of the example if they can hold it.
+fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
+    let escaped = match syntax {
+        Syntax::Keyfile => return Escaping::KEYFILE.apply(value),
+        Syntax::Postgres => return format!("'{}'", Escaping::POSTGRES.apply(value)),
+        Syntax::Environment => return format!("\"{}\"", Escaping::SYSTEMD.apply(value)),
+        Syntax::Php => Escaping::PHP.apply(value),
+        Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Git | Syntax::Unknown => {
+            Escaping::SHELL.apply(value)
+        }
+    };
+    // Simple readers of the same files know quotes, but no escapes.
+    let prefers_single = quote.map_or(escaped != value, |it| it == '\'');
+    if prefers_single && !value.contains('\'') && !value.is_empty() {
+        format!("'{value}'")
+    } else if value.is_empty() && quote == Some('\'') && syntax != Syntax::Php {
+        "''".into()
+    } else {
+        format!("\"{escaped}\"")
+    }
+}
+
+/// The spelling for a program whose escapes are not known. Numbers and booleans get no quotes.
+fn imitate(value: &str, quote: Option<char>, may_need_quotes: bool) -> Spelled<'_> {
+    let is_typed = value.starts_with(['"', '\''])
+        || value.starts_with('[') && value.ends_with(']')
+        || is_one_of(value, "true false True False")
+        || !value.is_empty()
+            && value
+                .trim_start_matches('-')
+                .bytes()
+                .all(|it| it.is_ascii_digit());
+    let (text, is_doubtful) = match quote {
+        _ if is_typed => (value.into(), false),
+        Some(quote) if value.contains(quote) => (value.into(), true),
+        Some(quote) => (
+            format!("{quote}{value}{quote}").into(),
+            value.contains('\\'),
+        ),
+        None => (value.into(), may_need_quotes),
+    };
+    Spelled {
+        text,
+        accepts_bare: true,
+        doubt: is_doubtful.then_some(UNKNOWN),
+    }
+}
+
+/// GLib drops a value with an escape that it does not know.
+fn read_keyfile(value: &str) -> Bare {
+    let (mut bare, mut rest) = (Bare::Typed, value);
+    while let Some((before, after)) = rest.split_once('\\') {
+        bare = bare.max(match after.bytes().next() {
+            Some(b'\\' | b';') => Bare::Expanded,
+            Some(b's') if rest == value && before.is_empty() || after == "s" => Bare::Expanded,
+            Some(b's' | b'n' | b'r' | b't') => Bare::Unclear,
+            _ => return Bare::Misread,
+        });
+        rest = &after[1..];
+    }
+    bare
+}
+
+/// The quote around a whole value, or at the start of one that has more lines.
+fn quote_of(value: &[u8]) -> Option<char> {
+    let (quote @ (b'"' | b'\''), rest) = value.split_first()? else {
+        return None;
+    };
+    let is_whole = closing(rest, *quote).is_none_or(|at| at + 1 == rest.len());
+    (is_whole || value == b"\"\"\"").then_some(char::from(*quote))
+}
+
+/// Whether a text is a comment after a value, with the blank before it.
+fn is_remark(text: &str, mark: &str) -> bool {
+    text.starts_with([' ', '\t']) && text.trim_start().starts_with(mark)
+}
+
+const EXPANDED: &str = "has a variable, which is expanded when the file is read: type double \
+                        quotes around the value if that is meant, or else single quotes";
+const ESCAPES: &str = "has backslashes that are read as escapes: two of them stand for one";
+const AS_TEXT: &str = "is written as plain text, with quotes or escapes: if a part of it is meant \
+                       as a command, a variable, an escape or a comment, type the value with the \
+                       quotes that the file needs";
+const PERCENT: &str = "has a % before a digit, for which systemd ignores it: write %%";
+const UNKNOWN: &str = "may need quotes or escapes, but the rules of this file are not known: if \
+                       so, type them, as in '\"a b\"'";

@@ -1,0 +1,70 @@
+//! Sections that repeat as records, such as `[Peer]` of WireGuard.
+//!
+//! In most files, sections of one name are merged. Records are not, and `values` cannot say which
+//! of them is meant. So their lines can be changed and removed, but none can be added.
+
+use alloc::format;
+
+use super::Editor;
+use super::dialect::{Program, is_one_of};
+use super::read::Kind;
+use super::wanted::{Key, Section};
+use crate::error::Result;
+use crate::resource::types::file::values::fault;
+use crate::value::NameMap;
+
+impl Editor<'_> {
+    /// Refuses a key whose lines would end up in the wrong record.
+    pub(super) fn require_one_record(&self, section: &Section<'_>) -> Result<()> {
+        let row = RECORDS
+            .iter()
+            .find(|(names, _)| is_one_of(section.name, names));
+        let is_repeated = section.ranges.len() > 1 && (row.is_some() || self.is_record(section));
+        let is_unclear = |key: &&Key<'_>| {
+            let is_single = row.is_some_and(|(_, keys)| is_one_of(&key.name, keys));
+            let keeps_lines = if key.is_whole {
+                key.values.is_empty() || key.values.len() == key.found.len()
+            } else {
+                !key.found.is_empty() && !self.is_ambiguous(key)
+            };
+            !keeps_lines && (is_repeated || is_single && key.values.len() > 1)
+        };
+        let Some(key) = section.keys.iter().find(is_unclear) else {
+            return Ok(());
+        };
+        let problem = format!(
+            "cannot be set in {}, where each [{}] is a record of its own: write each record with \
+             into: block and an alias, or the whole file with content",
+            self.path, section.name
+        );
+        Err(fault(&key.name, &problem))
+    }
+
+    /// Whether a repeated section of another name is a record: a section of networkd, or one
+    /// whose first two occurrences have two keys in common.
+    fn is_record(&self, section: &Section<'_>) -> bool {
+        if self.path.ends_with(".network") || self.path.ends_with(".netdev") {
+            return !is_one_of(
+                section.name,
+                "Match Link Network NetDev DHCPv4 DHCPv6 WireGuard",
+            );
+        }
+        let keys = |(start, end): (usize, usize)| {
+            let entries = self.items[start..end].iter();
+            let entries = entries.filter(|it| it.kind == Kind::Entry);
+            let keys = entries.map(|it| (self.key_name(it.line).into(), 0));
+            keys.collect::<NameMap<usize>>()
+        };
+        let (first, second) = (keys(section.ranges[0]), keys(section.ranges[1]));
+        let common = first.iter().filter(|(key, _)| second.get(key).is_some());
+        self.dialect.program == Program::Other && common.count() > 1
+    }
+}
+
+/// Names of records, and the keys that each has only once.
+const RECORDS: [(&str, &str); 4] = [
+    ("Peer WireGuardPeer", "PublicKey PresharedKey Endpoint"),
+    ("Route NextHop", "Destination Gateway"),
+    ("Address Neighbor DHCPServerStaticLease", "Address"),
+    ("RoutingPolicyRule", "From To Table"),
+];
