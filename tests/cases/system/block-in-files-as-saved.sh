@@ -5,5 +5,8 @@ becomes() { printf "$1" >/srv/f; block present; printf "$2" | cmp - /srv/f || fa
 restored() { becomes "$@"; block absent; printf "$1" | cmp - /srv/f || fail "$1 is not restored"; }
 marked='# BEGIN ccm b\nx\n# END ccm b'
 restored '\xef\xbb\xbfa\r\n\xe9' '\xef\xbb\xbf# BEGIN ccm b\r\nx\r\n# END ccm b\r\na\r\n\xe9'
-restored '#!/bin/sh' "#!/bin/sh\n$marked"
+restored '#!/bin/sh' "#!/bin/sh\n$marked \n"
+block present; printf a >/srv/f; sed -i 's/start/end/' m.yaml; applies
+echo b >>/srv/f; stable; block absent
+printf 'a\nb\n' | cmp - /srv/f || fail "an appended line is lost"
 becomes "$marked\n#!/bin/sh\nexit\n" "#!/bin/sh\n$marked\nexit\n"

@@ -66,7 +66,7 @@ fn new_keys_and_sections_imitate_their_neighbours() {
             "[s]\n!includedir /d\nb\n",
         ),
         ("a=C:\\\n", "{b: 2}", "a=C:\\\n\nb=2\n"),
-        ("a=1\n", "{s: {b: null}, c: null, t: {}}", "a=1\n"),
+        ("a=1\n", "{s: {b: null}, c: null, '': {}}", "a=1\n"),
     ]);
 }
 
@@ -260,6 +260,125 @@ fn a_change_that_would_swallow_the_next_key_is_refused() {
     assert!(error.contains("would not read back"), "{error}");
 }
 
+#[test]
+fn an_empty_map_is_a_flag_or_a_section() {
+    ini(&[
+        ("a=1\n", "{no-resolv: {}}", "a=1\nno-resolv\n"),
+        ("", "{flag: {}}", "flag\n"),
+        ("[s]\na=1\n", "{t: {}, s: {}}", "[s]\na=1\n\n[t]\n"),
+        ("", "{s: {a: 1}, t: {}}", "[s]\na=1\n\n[t]\n"),
+        ("a=1\n", "{f: {}, s: {b: 2}}", "a=1\nf\n\n[s]\nb=2\n"),
+        ("[s]\n", "{dtoverlay=a: {}}", "dtoverlay=a\n[s]\n"),
+    ]);
+    let pi = [
+        ("[all]\n", "{flag: {}}", "flag\n[all]\n"),
+        ("a=1\n", "{pi4: {}}", "a=1\n\n[pi4]\n"),
+    ];
+    check("/config.txt", "ini", &pi);
+    check("/a.service", "ini", &[("", "{Unit: {}}", "[Unit]\n")]);
+    let error = left_alone("/my.cnf", "[mysqld]\nskip-x\n", "{skip-x: {}}");
+    assert!(error.contains("is in [mysqld]"), "{error}");
+    assert!(left_alone("/x", "", "{a=b: {}}").contains("cannot be a key"));
+}
+
+#[test]
+fn absent_removes_a_flag_and_a_section_without_keys() {
+    let text = resource("/x", "ini", "{f: {}, s: {}, t: {}}").replace("present", "absent");
+    assert_eq!(after("/x", &text, b"f\na=1\n"), b"a=1\n");
+    assert_eq!(after("/x", &text, b"[s]\n[t]\na=1\n"), b"[t]\na=1\n");
+}
+
+#[test]
+fn a_value_in_quotes_or_brackets_may_have_several_lines() {
+    ini(&[
+        ("A=\"x\nB=1\n\n# y\nz\"\nC=1\n", "{A: x}", "A=\"x\"\nC=1\n"),
+        ("A='x\n[y]'\nC=1\n", "{A: null, C: 2}", "C=2\n"),
+        ("A=(\nx\n)\n", "{B: 1}", "A=(\nx\n)\nB=1\n"),
+        ("a = [\n1,\n]\nb = 1\n", "{a: null}", "b = 1\n"),
+        ("a = \"\"\"\nx\n\"\"\"\nb = 1\n", "{a: null}", "b = 1\n"),
+        ("a = \"x\nb = \"y\"\n", "{a: null}", "b = \"y\"\n"),
+        ("a = x || (\n  n=1;\n  y\n )\n", "{a: z}", "a = z\n"),
+        ("action = x\n  n=$(y)\n  z\n", "{action: z}", "action = z\n"),
+    ]);
+}
+
+#[test]
+fn an_exported_variable_is_a_key() {
+    let file = "export LANG=C\n";
+    ini(&[
+        (file, "{LANG: null}", ""),
+        (file, "{LANG: a b}", "export LANG=\"a b\"\n"),
+        (file, "{export LANG: de}", "export LANG=de\n"),
+        ("export A=1\nA=2\n", "{A: 3}", "export A=1\nA=3\n"),
+    ]);
+}
+
+#[test]
+fn what_would_have_no_effect_is_refused() {
+    let php = "[PHP]\na = 1\n[Session]\nb = 1\n";
+    let peers = "[Peer]\nPublicKey = a\n[Peer]\nPublicKey = b\n";
+    let routes = "[Route]\nGateway=a\n";
+    for (path, file, values, wanted) in [
+        ("/php.ini", php, "{PHP: {b: 2}}", "is in [Session]"),
+        ("/php.ini", php, "{PHP: {b: null}}", "is in [Session]"),
+        ("/php.ini", php, "{a: null}", "is in [PHP]"),
+        ("/x", "[Journal]\n", "{journal: {a: 1}}", "spelt [Journal]"),
+        ("/x", "Port 22\n", "{Port: 1}", "has a blank"),
+        ("/x", "Port\t22\nPort=1\n", "{Port: 1}", "has a blank"),
+        ("/x", "SetEnv A=1\n", "{SetEnv: null}", "has a blank"),
+        ("/sshd_config", "port 22\n", "{Port: 1}", "has a blank"),
+        (
+            "/sshd_config",
+            "match user a\n",
+            "{Port: 1}",
+            "below a Match",
+        ),
+        ("/cmdline.txt", "a=1 b\n", "{c: 1}", "one line of words"),
+        ("/x", peers, "{Peer: {PublicKey: c}}", "a record"),
+        ("/x", peers, "{Peer: {PublicKey: [a]}}", "a record"),
+        ("/x", peers, "{Peer: {Endpoint: c}}", "a record"),
+        (
+            "/a.network",
+            routes,
+            "{Route: {Gateway: [a, b]}}",
+            "a record",
+        ),
+        (
+            "/x",
+            &"[s]\na=1\nb=1\n".repeat(2),
+            "{s: {a: [1, 2, 3]}}",
+            "a record",
+        ),
+    ] {
+        let error = left_alone(path, file, values);
+        assert!(error.contains(wanted), "{values}: {error}");
+    }
+}
+
+#[test]
+fn similar_values_that_have_an_effect_are_written() {
+    let php = "[a]\nk=1\n[b]\n[c]\nk=1\n";
+    let both = "[a]\nk=2\n[b]\n[c]\nk=2\n";
+    let rows = [
+        (php, "{a: {k: 2}, c: {k: 2}}", both),
+        (php, "{a: {k: 2}, c: {k: null}}", "[a]\nk=2\n[b]\n[c]\n"),
+        (php, "{a: {k: 1}}", php),
+        ("[a]\nk=1\n[b]\n", "{b: {k: 2}}", "[a]\nk=1\n[b]\nk=2\n"),
+        ("k=1\n[PATH=/a]\nk=1\n", "{k: 2}", "k=2\n[PATH=/a]\nk=1\n"),
+    ];
+    check("/php.ini", "ini", &rows);
+    let own = (php, "{a: {k: 2}}", "[a]\nk=2\n[b]\n[c]\nk=1\n");
+    check("/etc/php/fpm/pool.d/www.conf", "ini", &[own]);
+    check("/srv/phpapp/app.ini", "ini", &[own]);
+    let peers = "[Peer]\nPublicKey = a\n[Peer]\nPublicKey = b\n";
+    let rotated = peers.replace("= b", "= c");
+    ini(&[
+        (peers, "{Peer: {PublicKey: [a, c]}}", &rotated),
+        ("[Peer]\n", "{Peer: {A: [1, 2]}}", "[Peer]\nA=1\nA=2\n"),
+        ("log file = a\n", "{log: 1}", "log file = a\nlog = 1\n"),
+    ]);
+}
+
 const SECTIONS: [&str; 4] = ["", "all", "pi4", "remote \"o\""];
 const KEYS: [&str; 4] = ["a", "ab", "log file", "x.y"];
 const VALUES: [&str; 7] = ["1", "0644", "a=b", "x;y", "\"q # r\"", "é [z]", ""];
@@ -296,7 +415,8 @@ fn split<'a>(file: &'a [u8], section: &str, key: &str) -> (Vec<String>, Vec<&'a 
         }
         match text.split_once('=') {
             Some((name, value)) if name.trim() == key && current == section => {
-                values.push(value.trim().into());
+                // A value keeps the quotes of the one that it replaces.
+                values.push(value.trim().trim_matches('"').into());
             }
             _ => others.push(line),
         }
@@ -312,7 +432,7 @@ fn in_random_files_the_value_reads_back_and_nothing_else_changes() {
         let (section, key) = (dice.pick(&SECTIONS), dice.pick(&KEYS));
         let (old, others) = split(&before, section, key);
         let list: Vec<_> = (0..dice.roll(4)).map(|_| dice.pick(&VALUES)).collect();
-        let mut wanted: Vec<String> = list.iter().map(|it| (*it).into()).collect();
+        let mut wanted: Vec<String> = list.iter().map(|it| it.trim_matches('"').into()).collect();
         let value = match (dice.roll(2), &list[..]) {
             (0, []) => "null".into(),
             (0, [one, ..]) if old.len() < 2 => {

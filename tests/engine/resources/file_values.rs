@@ -150,7 +150,14 @@ fn a_new_block_goes_next_to_a_matching_line() {
     for (before, place, wanted) in [
         ("a\nm\nm\n", "before: ^m", "a\n@\nm\nm\n"),
         ("m\nm\nb\n", "after: ^m", "m\nm\n@\nb\n"),
-        ("a\nm", "after: ^m", "a\nm\n@"),
+        ("a\nm", "after: ^m", "a\nm\n@ \n"),
+        (
+            "a\n# why\nMatch User b\n",
+            "",
+            "a\n@\n# why\nMatch User b\n",
+        ),
+        ("%Match User b\n", "before: ^x", "%@\nMatch User b\n"),
+        ("Match User b\n", "after: ^Match", "Match User b\n@\n"),
         ("a\n", "before: ^m", "a\n@\n"),
         ("a\n", "after: ^m, position: start", "@\na\n"),
         ("#!/bin/sh\na\n", "before: sh", "#!/bin/sh\n@\na\n"),

@@ -19,7 +19,9 @@ impl Editor<'_> {
         let row = RECORDS
             .iter()
             .find(|(names, _)| is_one_of(section.name, names));
-        let is_repeated = section.ranges.len() > 1 && (row.is_some() || self.is_record(section));
+        let is_repeated = section.ranges.len() > 1;
+        let is_known = is_repeated && (row.is_some() || self.is_of_networkd(section));
+        let is_likely = is_repeated && self.has_equal_keys(section);
         let is_unclear = |key: &&Key<'_>| {
             let is_single = row.is_some_and(|(_, keys)| is_one_of(&key.name, keys));
             let keeps_lines = if key.is_whole {
@@ -27,7 +29,8 @@ impl Editor<'_> {
             } else {
                 !key.found.is_empty() && !self.is_ambiguous(key)
             };
-            !keeps_lines && (is_repeated || is_single && key.values.len() > 1)
+            let grows = key.found.len() > 1 && key.values.len() > key.found.len();
+            !keeps_lines && (is_known || is_likely && grows || is_single && key.values.len() > 1)
         };
         let Some(key) = section.keys.iter().find(is_unclear) else {
             return Ok(());
@@ -40,15 +43,15 @@ impl Editor<'_> {
         Err(fault(&key.name, &problem))
     }
 
-    /// Whether a repeated section of another name is a record: a section of networkd, or one
-    /// whose first two occurrences have two keys in common.
-    fn is_record(&self, section: &Section<'_>) -> bool {
-        if self.path.ends_with(".network") || self.path.ends_with(".netdev") {
-            return !is_one_of(
-                section.name,
-                "Match Link Network NetDev DHCPv4 DHCPv6 WireGuard",
-            );
-        }
+    fn is_of_networkd(&self, section: &Section<'_>) -> bool {
+        let merged = "Match Link Network NetDev DHCPv4 DHCPv6 WireGuard";
+        (self.path.ends_with(".network") || self.path.ends_with(".netdev"))
+            && !is_one_of(section.name, merged)
+    }
+
+    /// Whether the first two occurrences of a section have two keys in common, in a file of an
+    /// unknown program.
+    fn has_equal_keys(&self, section: &Section<'_>) -> bool {
         let keys = |(start, end): (usize, usize)| {
             let entries = self.items[start..end].iter();
             let entries = entries.filter(|it| it.kind == Kind::Entry);

@@ -1,0 +1,18 @@
+# Sets values whose meaning ccm cannot know, and removes a key outside of its section.
+# Right: each gets a warning, and ordinary values get none.
+printf '[Journal]\nelsewhere=1\n' >/srv/journal.conf
+manifest <<'EOF'
+- file:
+    - defaults: {ensure: present, into: ini, template: false}
+    - /srv/app.env: {values: {UNKNOWN: a b, FINE: a}}
+    - /srv/app.ini: {values: {s: {fine: a b}}}
+    - /etc/default/app: {values: {EXPANDED: $HOME/a, COMMAND: $(id), FINE: "a #b"}}
+    - /srv/a.service: {values: {Service: {Environment: "A=b%40c"}}}
+    - /srv/journal.conf: {values: {elsewhere: null}}
+EOF
+applies
+for warning in 'UNKNOWN may need quotes' 'EXPANDED has a variable' 'COMMAND is written as plain text' 'write %%' 'elsewhere is not removed'; do
+    grep -qF "$warning" out.txt || fail "no warning: $warning"
+done
+grep -i 'value of fine' out.txt && fail "a needless warning"
+stable
