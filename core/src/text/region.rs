@@ -156,6 +156,12 @@ pub fn content<'f>(existing: &'f [u8], region: &Region<'_>) -> Result<Option<&'f
         .map(|found| &existing[found.inside]))
 }
 
+/// The number of the line that begins the region, from 0.
+pub(crate) fn first_line(existing: &[u8], region: &Region<'_>) -> Option<usize> {
+    let found = Marks::of(region).ok()?.find(existing).ok()??;
+    Some(lines(&existing[..found.whole.start]).count())
+}
+
 impl Anchor<'_> {
     /// The offset for a new region. Another region counts as one line, since its resource would
     /// remove what is put into it.

@@ -29,6 +29,9 @@ done
 printf 'Match User up\nAllowUsers ann\n' >/srv/sshd_config
 echo '- line: {name: /srv/sshd_config, line: AllowUsers ann}' | manifest
 stable; grep -q 'holds only for the Match or Host at /srv/sshd_config:1' out.txt || fail "no warning about a line in a block"
+printf 'Match User up\n# BEGIN ccm a\nPermitTTY no\n# END ccm a\n' >/srv/sshd_config
+echo '- file: {name: /srv/sshd_config, alias: a, ensure: present, into: block, content: PermitTTY no}' | manifest
+stable; grep -q 'holds only for the Match or Host at /srv/sshd_config:1' out.txt || fail "no warning about a region in a block"
 
 echo '- line: {name: /srv/ssh_config, line: ConnectTimeout 7}' | manifest
 for text in 'Host a\n  Port 2\n' 'Host a\n  ConnectTimeout 1\nHost *\n  Port 2\n'; do

@@ -297,6 +297,7 @@ fn a_value_in_quotes_or_brackets_may_have_several_lines() {
         ("a = [\n1,\n]\nb = 1\n", "{a: null}", "b = 1\n"),
         ("a = \"\"\"\nx\n\"\"\"\nb = 1\n", "{a: null}", "b = 1\n"),
         ("a = \"x\nb = \"y\"\n", "{a: null}", "b = \"y\"\n"),
+        ("a=\"C:\\\"\nb=\";\"\n", "{a: null}", "b=\";\"\n"),
         ("a = x || (\n  n=1;\n  y\n )\n", "{a: z}", "a = z\n"),
         ("action = x\n  n=$(y)\n  z\n", "{action: z}", "action = z\n"),
     ]);

@@ -98,7 +98,7 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
             let anchor = after.or(wanted.before.as_ref().map(|it| Anchor::Before(&it.0)));
             let old = before.unwrap_or_default();
             let anchor = anchor.filter(|it| it.offset(old).is_some());
-            let anchor = anchor.or_else(|| above_match(wanted, &common.name, old, content));
+            let anchor = anchor.or_else(|| above_match(wanted, &common.name, old));
             region::put_at(before, &region, anchor, content.as_bytes())?
         }
     };
@@ -110,17 +110,44 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
 }
 
 /// The place for general settings of OpenSSH, which would hold only for some users at the end.
-fn above_match(wanted: &File, path: &str, file: &[u8], content: &str) -> Option<Anchor<'static>> {
-    let is_setting = |line: &&str| !line.trim().is_empty() && !line.trim().starts_with('#');
-    let first = content.lines().find(is_setting)?;
-    if wanted.position == Position::Start || !ssh_config::is_general(first.as_bytes()) {
+fn above_match(wanted: &File, path: &str, file: &[u8]) -> Option<Anchor<'static>> {
+    if wanted.position == Position::Start || !is_general(wanted) {
         return None;
     }
-    let command = wanted.validate.as_ref().map_or(&[][..], Validate::words);
-    let line = Blocks::of(file, Reader::of(path, command)).place?;
-    Some(Anchor::At(
-        lines::split(file).take(line).map(<[u8]>::len).sum(),
+    let line = Blocks::of(file, reader(wanted, path)).place?;
+    let above = lines::split(file).take(line);
+    Some(Anchor::At(above.map(<[u8]>::len).sum()))
+}
+
+/// A warning if general settings of OpenSSH are in a conditional block. A region is not moved.
+pub(super) fn caution(wanted: &File, common: &Common, host: &dyn Host) -> Option<String> {
+    let path = &*common.name;
+    let is_placed = wanted.after.is_some() || wanted.before.is_some();
+    if wanted.into.is_none() || wanted.ensure == Ensure::Absent || is_placed {
+        return None;
+    }
+    let reader = reader(wanted, path).filter(|_| is_general(wanted))?;
+    // A missing file has no blocks, and any other error fails the resource.
+    let file = host.read_unfollowed(path, LIMIT).ok()?;
+    let line = region::first_line(&file, &region_of(wanted, common))?;
+    let condition = Blocks::of(&file, Some(reader)).condition(line)?;
+    Some(format!(
+        "the block holds only for the Match or Host at {path}:{}: move it above that line, or \
+         name that line with `after`",
+        condition + 1
     ))
+}
+
+/// Whether the content would be meant for all users and hosts, in a file of OpenSSH.
+fn is_general(wanted: &File) -> bool {
+    let content = wanted.content.as_ref().map_or("", |content| &*content.0);
+    let is_setting = |line: &&str| !line.trim().is_empty() && !line.trim().starts_with('#');
+    let first = content.lines().find(is_setting);
+    first.is_some_and(|line| ssh_config::is_general(line.as_bytes()))
+}
+
+fn reader(wanted: &File, path: &str) -> Option<Reader> {
+    Reader::of(path, wanted.validate.as_ref().map_or(&[], Validate::words))
 }
 
 /// The region of a resource. Two regions in one file have different ids if their resources have an

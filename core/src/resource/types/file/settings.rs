@@ -36,7 +36,7 @@ impl<'a> Edit<'a> {
     }
 }
 
-/// Warnings about values that are about to be written, and about keys that are not removed.
+/// Warnings about values that are about to be written, keys that are not removed, and blocks.
 pub(super) fn cautions(
     wanted: &File,
     common: &Common,
@@ -44,7 +44,7 @@ pub(super) fn cautions(
     host: &dyn Host,
 ) -> Result<Vec<String>> {
     let (Some(values), Some(Part::Ini)) = (&wanted.values, wanted.part) else {
-        return Ok(Vec::new());
+        return Ok(block::caution(wanted, common, host).into_iter().collect());
     };
     let removes = |(_, it): &(Text, Setting)| matches!(it, Setting::Null);
     let may_remove = wanted.ensure == Ensure::Absent || values.0.members()?.iter().any(removes);

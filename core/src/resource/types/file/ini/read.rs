@@ -128,10 +128,11 @@ fn enclosed_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<usize> 
     // The search ends at the next opening too, so that no part of the file is read again and again.
     let at = from + first_unescaped(&text[from..], &[end, opening[0]])?;
     let after = lines::split(text.get(at + opening.len()..)?).next();
-    let is_last = matches!(
-        after.unwrap_or_default().trim_ascii(),
-        [] | [b'#' | b';', ..]
-    );
+    let after = after.unwrap_or_default().trim_ascii_end();
+    let is_last = matches!(after, [] | [b';'])
+        || !indentation(after).is_empty() && matches!(after.trim_ascii(), [b'#' | b';', ..]);
+    // This quote starts the value of another key.
+    let is_last = is_last && !text[from..at].trim_ascii_end().ends_with(b"=");
     (text[at] == end && is_last).then_some(at + 1)
 }
 
