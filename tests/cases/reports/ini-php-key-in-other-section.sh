@@ -7,6 +7,6 @@ echo '- file: {name: /srv/php/php.ini, ensure: present, into: ini, values: {PHP:
 refuses 4 'put it below "Session"'
 sed -i 's/256M, /256M}, Session: {/' m.yaml
 applies
-got=$(PHP_INI_SCAN_DIR= php -c /srv/php/php.ini -r 'echo ini_get("session.gc_maxlifetime");')
+got=$(PHP_INI_SCAN_DIR='' php -c /srv/php/php.ini -r 'echo ini_get("session.gc_maxlifetime");')
 [ "$got" = 86400 ] || fail "the run succeeds, and PHP still uses $got"
 stable

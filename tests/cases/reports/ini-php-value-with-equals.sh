@@ -11,6 +11,6 @@ manifest <<'EOF'
         values: {Session: {session.save_path: "tcp://127.0.0.1:6379?database=2"}}
 EOF
 applies
-got=$(PHP_INI_SCAN_DIR= php -c /srv/php/php.ini -r 'echo ini_get("session.save_path"), " strict=", ini_get("session.use_strict_mode");' 2>&1)
+got=$(PHP_INI_SCAN_DIR='' php -c /srv/php/php.ini -r 'echo ini_get("session.save_path"), " strict=", ini_get("session.use_strict_mode");' 2>&1)
 [ "$got" = 'tcp://127.0.0.1:6379?database=2 strict=1' ] || fail "PHP reads: $got"
 stable
