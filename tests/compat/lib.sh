@@ -21,7 +21,7 @@ one_boot() { unshare --pid --fork bash -euc ". /compat/lib.sh; $1"; rm -rf /run/
 init_system() {
     mkdir -p /tmp/init /etc/init.d
     ln -s /bin/{sh,sync} /tmp/init
-    local -A programs=([systemd]=systemctl [openrc]='rc-service rc-update' [procd]='ubus procd' [sysv]=update-rc.d [busybox]= [runit]=sv)
+    local -A programs=([systemd]=systemctl [openrc]='rc-service rc-update' [procd]='ubus procd' [sysv]=update-rc.d [busybox]='' [runit]=sv)
     for name in ${programs[$1]}; do
         printf '#!/bin/sh\necho "${0##*/} $*" >>/tmp/init.log\n' >/tmp/init/$name && chmod +x /tmp/init/$name
     done

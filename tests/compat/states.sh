@@ -91,7 +91,7 @@ job() {
 
 # /var is RAM, so the state is in /etc/ccm-state.
 router() {
-    rm -r /var && ln -s tmp /var
+    rmdir /var/lib /var && ln -s tmp /var
     mkdir -p /tmp/{upper,work} /etc/choria/ccm/keys site
     mount -t overlay -o lowerdir=/lib,upperdir=/tmp/upper,workdir=/tmp/work overlay /lib
     mkdir -p /lib/upgrade/keep.d
