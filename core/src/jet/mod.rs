@@ -27,6 +27,7 @@
 //! their keys. And text is UTF-8, so a slice that splits a character is an error.
 
 mod ast;
+mod brackets;
 mod builtins;
 mod eval;
 mod expressions;
@@ -77,6 +78,8 @@ impl Default for Delimiters {
 pub struct Template {
     source: Source,
     parsed: parser::Parsed,
+    /// Adds a hint that depends on the delimiters to an error.
+    explain: fn(Error) -> Error,
 }
 
 impl Template {
@@ -100,9 +103,14 @@ impl Template {
             );
             return Err(Error::limit(text).at(source.at(last.span)));
         }
+        let explain = match &*delimiters.left {
+            "[[" => brackets::with_hint,
+            _ => core::convert::identity,
+        };
         Ok(Self {
             source: source.clone(),
-            parsed: parser::parse(source, tokens)?,
+            parsed: parser::parse(source, tokens).map_err(explain)?,
+            explain,
         })
     }
 
@@ -111,7 +119,9 @@ impl Template {
     /// # Errors
     /// [`crate::error::JetFault`] with its position, the error of a function, or an exceeded limit.
     pub fn render(&self, scope: &Scope<'_>) -> Result<String> {
-        render::Runtime::new(self, scope).run()
+        render::Runtime::new(self, scope)
+            .run()
+            .map_err(self.explain)
     }
 
     /// As [`Template::render`], with this value for the initial context, the dot.
@@ -121,6 +131,6 @@ impl Template {
     pub fn render_value(&self, scope: &Scope<'_>, context: &Value) -> Result<String> {
         let mut runtime = render::Runtime::new(self, scope);
         runtime.context = context.clone().into();
-        runtime.run()
+        runtime.run().map_err(self.explain)
     }
 }

@@ -321,6 +321,9 @@ impl Items {
             let [entry] = node.entries().unwrap_or_default() else {
                 return Err(mistakes::not_one_name(&of.key, node, &self.source));
             };
+            if let Some(mistake) = mistakes::each_as_name(entry, &self.source) {
+                return Err(mistake);
+            }
             if !entry.value.is_null() {
                 map(
                     &entry.value,

@@ -30,6 +30,8 @@ pub(super) fn no_properties(entry: &Entry, source: &Source) -> Option<Error> {
 pub(super) fn two_in_one(first: &Entry, second: &Entry, source: &Source) -> Error {
     let text = if first.value.is_null() {
         indent_further(first, second)
+    } else if let Some(kind) = beside_each(first, second) {
+        format!("each is a property of the resource: write it below {kind}, beside its name")
     } else if &*first.key == "name" {
         format!(
             "a resource begins with its type: write \"- {0}:\", its name below {0}",
@@ -47,19 +49,21 @@ pub(super) fn two_in_one(first: &Entry, second: &Entry, source: &Source) -> Erro
 /// The error for an item in the list style that is not a name with its properties.
 #[cold]
 pub(super) fn not_one_name(kind: &str, node: &Node, source: &Source) -> Error {
-    let (text, span) = match node.entries() {
-        // The form of Ansible: `- name: nginx`, with the properties next to it.
-        Some([first, ..]) if &*first.key == "name" && first.value.text().is_some() => {
-            let name = first.value.text().unwrap_or_default();
-            let text = format!(
-                "in a list, the name is the key: write \"- {name}:\", its properties below it"
-            );
-            (text, first.span)
-        }
-        Some([first, second, ..]) if first.value.is_null() => {
+    let named = node.entry("name");
+    let named = named.and_then(|entry| Some((entry.span, entry.value.text()?)));
+    let (text, span) = match (node.entries(), named) {
+        (Some([first, second, ..]), _) if first.value.is_null() && &*first.key != "name" => {
             (indent_further(first, second), second.span)
         }
-        Some([first, second, ..]) => {
+        // The form of Ansible: `- name: nginx`, with the properties next to it.
+        (_, Some((span, name))) => (name_is_key(name, node.get("each").is_some()), span),
+        (Some([first, second, ..]), _) if beside_each(first, second).is_some() => {
+            let is_name = |entry: &&Entry| &*entry.key != "each" && entry.value.entries().is_some();
+            let name = [first, second].into_iter().find(is_name);
+            let name = name.map_or("{{ Item }}", |name| &name.key);
+            (name_is_key(name, true), first.span)
+        }
+        (Some([first, second, ..]), _) => {
             let text = format!(
                 "each {kind} of a list is one name with its properties, found {} and {}; start {} with \"- \"",
                 first.key, second.key, second.key
@@ -78,6 +82,42 @@ pub(super) fn not_one_name(kind: &str, node: &Node, source: &Source) -> Error {
         }
     };
     Error::invalid(text).at(source.at(span))
+}
+
+/// How to write a resource of a list, whose name is not the key of its properties.
+fn name_is_key(name: &str, has_each: bool) -> String {
+    // A name with braces needs quotes, and an expression may have single ones.
+    let key = if name.contains('{') {
+        format!("- {name:?}:")
+    } else {
+        format!("- {name}:")
+    };
+    match (has_each, name.contains('{')) {
+        (true, _) => {
+            format!("in a list, the name is the key, also with each: write {key} {{each: …}}")
+        }
+        (false, true) => {
+            format!("in a list, the name is the key: write {key} and its properties below it")
+        }
+        (false, false) => {
+            format!("in a list, the name is the key: write \"{key}\", its properties below it")
+        }
+    }
+}
+
+/// The other one of two keys, if one is `each`.
+fn beside_each<'a>(first: &'a Entry, second: &'a Entry) -> Option<&'a str> {
+    match (&*first.key, &*second.key) {
+        ("each", other) | (other, "each") => Some(other),
+        _ => None,
+    }
+}
+
+/// The error for `- each: LIST` as an item in the list style.
+pub(super) fn each_as_name(entry: &Entry, source: &Source) -> Option<Error> {
+    let is_loop =
+        &*entry.key == "each" && !entry.value.is_null() && entry.value.entries().is_none();
+    is_loop.then(|| Error::invalid(name_is_key("{{ Item }}", true)).at(source.at(entry.span)))
 }
 
 /// The error for properties in the same column as their name or type, which is the most common

@@ -107,7 +107,7 @@ impl Manifest {
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
         let items = match document.resources {
             Resources::Inline(items) => items,
-            Resources::Jet { file, site } => printed(&file, inputs, &env)
+            Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)
                 .map_err(|error| error.at(site).doing("creating the list of resources"))?,
         };
         Ok(Self {
@@ -146,7 +146,12 @@ const JET_FILE: u64 = 4 << 20;
 /// Renders a jet template and reads the result as a list of resources. As in the reference, the
 /// path always starts at the directory of the manifest, even if it is absolute. Only `~` is a home
 /// directory, as everywhere.
-fn printed(file: &str, inputs: &Inputs<'_>, env: &Env<'_>) -> Result<Items> {
+fn printed(
+    file: &str,
+    inputs: &Inputs<'_>,
+    env: &Env<'_>,
+    warnings: &mut Vec<Error>,
+) -> Result<Items> {
     let at_home = env.at_home(file);
     if at_home.is_some() {
         env.require_machine(file)?;
@@ -162,6 +167,7 @@ fn printed(file: &str, inputs: &Inputs<'_>, env: &Env<'_>) -> Result<Items> {
     )?;
     let source = Source::new(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
+    warnings.extend(document.ignored());
     Items::printed(document.root(), &source)
 }
 
