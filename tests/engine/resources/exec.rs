@@ -256,7 +256,7 @@ fn a_broken_rule_is_refused_with_its_place() {
 #[test]
 fn what_only_a_shell_understands_in_a_plain_command_gives_a_warning() {
     let mut host = machine().with_command("/bin/ls *", Reply::exits(2));
-    for (command, word) in [("/bin/ls ~/a", "~/a"), ("~/bin/x", "~")] {
+    for (command, word) in [("/bin/ls ~/a", "~"), ("~/bin/x", "~")] {
         let error = apply(&format!("exec: {{name: {command}}}"), &mut host).unwrap_err();
         let hint = format!("a command with {word} needs `provider: shell`");
         assert!(error.to_string().contains(&hint), "{error}");
@@ -269,4 +269,22 @@ fn what_only_a_shell_understands_in_a_plain_command_gives_a_warning() {
     assert_eq!(warnings("/bin/make a && /bin/make b"), [warning]);
     assert!(warnings("/bin/make '&&'").is_empty());
     assert!(warnings("/bin/make 'a && b'").is_empty());
+}
+
+#[test]
+fn a_pattern_for_empty_output_needs_both_streams_to_be_empty() {
+    let is_unchanged = |pattern: &str, stdout: &str, stderr: &str| {
+        let reply = Reply::says(stdout).with_stderr(stderr);
+        let mut host = machine().with_command("/bin/chown *", reply);
+        let text = format!("exec: {{name: /bin/chown -Rc a b, unchanged_if: '{pattern}'}}");
+        apply(&text, &mut host).unwrap().done.had_no_effect
+    };
+    for pattern in ["^$", r"^\s*$", "(?m)^$", "^$|up to date"] {
+        assert!(is_unchanged(pattern, "", "") && is_unchanged(pattern, "\n", ""));
+        for (stdout, stderr) in [("changed b\n", ""), ("", "changed b\n"), ("a\n\nb\n", "")] {
+            assert!(!is_unchanged(pattern, stdout, stderr), "{pattern}");
+        }
+    }
+    assert!(is_unchanged("^$|up to date", "a\nup to date\n", ""));
+    assert!(is_unchanged("^same$", "a\n", "same\n"));
 }

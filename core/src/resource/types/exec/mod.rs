@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
+use crate::render::Env;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{
     self, Path, PropertyType, Purpose, Schema, Time, properties, ready,
@@ -22,6 +23,7 @@ use crate::resource::{
 use crate::text::path;
 use crate::value::{Text, Value};
 
+mod operators;
 mod read;
 mod shell;
 mod undo;
@@ -66,7 +68,8 @@ properties! {
         /// the user who runs it, and its guards, by name or number
         user: Option<Text>,
         /// an exit code or a text in the output, as a regular expression, by which the command says
-        /// that it has changed nothing. The last MiB is searched, without the values of environment
+        /// that it has changed nothing; ^$ means no output at all. The last MiB is searched, without
+        /// the values of environment
         unchanged_if: Option<Unchanged>,
         /// the time limit, after which the command and all its processes are ended
         timeout: Option<Time>,
@@ -132,6 +135,31 @@ impl Resource for Exec {
 
     fn check(read: &mut Self::Read, common: &Common, _: &Block<'_>) -> Result<()> {
         read::check(read, common)
+    }
+
+    /// A run only warns, since the program may accept the operator as an argument.
+    fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
+        let mut warnings = env.is_for_target().then(|| self.shell_warnings(common));
+        match warnings.as_mut().and_then(Iterator::next) {
+            Some((property, text)) => Err(Error::invalid(text)
+                .about(property)
+                .with_hint("if it is meant as an argument, put it in single quotes")),
+            None => Ok(()),
+        }
+    }
+
+    /// The warning about a command that runs comes with its result.
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        let action = decide(self, seen, cx.occasion);
+        let is_foreseen = cx.occasion.noop && action.is_some();
+        let matters = |(property, _): &(&str, String)| match *property {
+            "onlyif" => seen.onlyif.is_some() || action == Some(Action::AskGuard),
+            "unless" => seen.unless.is_some() || action == Some(Action::AskGuard),
+            "undo" => action.is_some(),
+            _ => is_foreseen,
+        };
+        let warnings = self.shell_warnings(cx.common).filter(matters);
+        warnings.map(|(_, text)| text).collect()
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -353,7 +381,7 @@ fn carry_out(
         .is_some_and(|unchanged| unchanged.fits(&output));
     let is_accepted =
         allowed.contains(&output.code) || wanted.unchanged_code() == Some(output.code);
-    let for_shell = shell_operator(line, &command);
+    let for_shell = operators::warning(line).filter(|_| shell.name() != "shell");
     if !is_accepted {
         let fault = bad_exit(&output, allowed);
         return Err(match for_shell {
@@ -473,21 +501,6 @@ fn command(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Res
         secrets: property::Properties::secrets(wanted),
         ..Command::default()
     })
-}
-
-/// A warning if a command gets as an argument what only a shell understands, as in
-/// `touch a && touch b` or `touch ~/a`.
-fn shell_operator(line: &str, command: &Command) -> Option<String> {
-    const OPERATORS: [&str; 7] = ["&&", "||", "|", ";", ">", ">>", "<"];
-    let is_for_shell = |word: &str| OPERATORS.contains(&word) || word.starts_with("~/");
-    // An operator in quotes is meant as an argument, and here it still has them.
-    let operator = line.split_whitespace().find(|word| {
-        is_for_shell(word) && command.arguments.iter().any(|argument| argument == word)
-    })?;
-    let program = &command.program;
-    Some(format!(
-        "{operator} is an argument of {program}: a command with {operator} needs `provider: shell`"
-    ))
 }
 
 #[cold]

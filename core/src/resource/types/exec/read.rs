@@ -15,6 +15,7 @@ use crate::resource::property::regex::Regex;
 use crate::resource::property::{Path, PropertyType, Purpose, Schema, TextValue, ready};
 use crate::resource::system::words;
 use crate::text::path;
+use crate::text::pattern::Pattern;
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Text, Value};
 
@@ -200,16 +201,29 @@ impl Unchanged {
     pub(super) fn fits(&self, output: &Output) -> bool {
         match self {
             Self::Code(code) => output.code == *code,
-            Self::Output(Regex(pattern)) => [&output.stdout, &output.stderr]
-                .into_iter()
-                .map(|stream| String::from_utf8_lossy(stream))
-                .any(|text| {
-                    text.lines()
-                        .chain([&*text])
-                        .any(|part| pattern.is_match(part))
-                }),
+            Self::Output(Regex(pattern)) => {
+                let streams =
+                    [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+                if !pattern.is_match("") {
+                    return streams.iter().any(|text| is_found(pattern, text));
+                }
+                // `^$` means no output at all, not an empty line or one stream that is empty.
+                let filled = streams.map(|text| {
+                    let lines = text.lines().filter(|line| !line.trim().is_empty());
+                    lines.collect::<Vec<_>>().join("\n")
+                });
+                let mut filled = filled.iter().filter(|text| !text.is_empty()).peekable();
+                filled.peek().is_none() || filled.any(|text| is_found(pattern, text))
+            }
         }
     }
+}
+
+/// Whether a pattern matches a line of a text, or the whole text.
+fn is_found(pattern: &Pattern, text: &str) -> bool {
+    text.lines()
+        .chain([text])
+        .any(|part| pattern.is_match(part))
 }
 
 impl PropertyType for Unchanged {
