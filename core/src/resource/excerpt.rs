@@ -1,13 +1,15 @@
 //! Finds secrets in the line of a document that an error shows.
 //!
 //! The document may be invalid, so this only looks at its text: a value is secret if its key, or a
-//! key above it, is the name of a secret property or contains a word like `password`.
+//! key above it, is the name of a secret property or contains a word like `password`. A value that
+//! only says where the secret is, such as `{{ Data.password }}`, is shown.
 
 use alloc::vec::Vec;
 
 use super::TYPES;
 use super::property::Mode;
 use super::system::uci;
+use crate::render::whole_expression;
 use crate::span::Site;
 
 /// Parts of keys in data whose values are secrets.
@@ -32,6 +34,9 @@ pub fn secret_from(site: &Site) -> Option<usize> {
         return Some(0);
     }
     let (above, line, below) = around(site);
+    if is_only_reference(line.trim_start_matches([' ', '-']).trim_end()) {
+        return None;
+    }
     let is_filled = |line: &&str| !line.trim().is_empty();
     let mut depth = depth_of(line);
     let mut next = line;
@@ -42,7 +47,9 @@ pub fn secret_from(site: &Site) -> Option<usize> {
             depth = depth_of(parent);
             if is_nearest && parent.trim() == "options:" {
                 is_option = true;
-            } else if secret_value(parent, next, above, below).is_some() {
+            } else if secret_values(parent, next, above, below).next().is_some()
+                && !(is_nearest && is_attribute(line, parent))
+            {
                 return Some(line.len() - line.trim_start().len());
             }
         }
@@ -52,7 +59,7 @@ pub fn secret_from(site: &Site) -> Option<usize> {
     let from = if is_option {
         line.len() - line.trim_start().len()
     } else {
-        secret_value(line, next, above, below)?
+        secret_values(line, next, above, below).find(|&at| !is_harmless(&line[at..]))?
     };
     if is_option || line[..from].ends_with("options:") {
         return secret_option(line, from);
@@ -116,9 +123,14 @@ fn keys(line: &str) -> impl Iterator<Item = (&str, usize)> {
     })
 }
 
-/// The byte after the first key of a line whose value is secret.
-fn secret_value(line: &str, next: &str, above: &str, below: &str) -> Option<usize> {
-    let is_secret = |(key, end): &(&str, usize)| match *key {
+/// The byte after each key of a line whose value is secret.
+fn secret_values<'a>(
+    line: &'a str,
+    next: &'a str,
+    above: &'a str,
+    below: &'a str,
+) -> impl Iterator<Item = usize> + 'a {
+    let is_secret = move |(key, end): &(&str, usize)| match *key {
         "content" | "values" => !is_world_readable(line, above, below),
         // `line` is a type with a secret property of the same name, which is a text.
         "line" => !is_collection(line.get(*end..).unwrap_or(""), next),
@@ -129,7 +141,63 @@ fn secret_value(line: &str, next: &str, above: &str, below: &str) -> Option<usiz
         }
         key => is_secret(key),
     };
-    keys(line).find(is_secret).map(|(_, end)| end)
+    keys(line).filter(is_secret).map(|(_, end)| end)
+}
+
+/// Whether a line has one attribute of a file, below its path. The path may have a word like
+/// `passwd`.
+fn is_attribute(line: &str, parent: &str) -> bool {
+    let is_path = parent.trim_start().starts_with("- /") && parent.trim_end().ends_with(':');
+    let mut words = line.split_whitespace();
+    let is_key = matches!(
+        words.next(),
+        Some("ensure:" | "owner:" | "group:" | "mode:")
+    );
+    is_path && is_key && words.count() == 1
+}
+
+/// Whether the value at the start of the rest of a line is a switch, or only refers to a secret.
+fn is_harmless(rest: &str) -> bool {
+    let rest = rest.trim();
+    let value = rest.split_at_checked(1).and_then(|(quote, text)| {
+        let is_quote = matches!(quote, "\"" | "'");
+        text.split_once(quote).filter(|_| is_quote)
+    });
+    match value {
+        Some((value, after)) => {
+            // Only another key may follow. A comment may have the secret.
+            let after = after.trim_start_matches([' ', '}', ']']);
+            let key = after
+                .strip_prefix(", ")
+                .and_then(|next| next.split(' ').next());
+            is_only_reference(value)
+                && (after.is_empty() || key.is_some_and(|it| it.ends_with(':')))
+        }
+        None => matches!(rest, "true" | "false"),
+    }
+}
+
+/// Whether a text, with or without quotes, is one expression that names a value or a file and has
+/// no text of its own: `{{ Data.password }}`, `{{ jet('main.cf.jet') }}`.
+fn is_only_reference(text: &str) -> bool {
+    let Some(expression) = whole_expression(text.trim_matches(['"', '\''])) else {
+        return false;
+    };
+    let is_path = |path: &str| {
+        path.chars()
+            .all(|it| it.is_alphanumeric() || "._-/~".contains(it))
+    };
+    let Some((function, argument)) = expression.split_once('(') else {
+        let root = expression.split('.').next();
+        return is_path(expression) && matches!(root, Some("Data" | "Facts" | "Environ" | "Item"));
+    };
+    let name = argument.trim_matches(['\'', '"', '\\', ' ', ')']);
+    let reads = matches!(
+        function,
+        "jet" | "template" | "file" | "readFile" | "lookup"
+    );
+    // Without a dot or a slash, the argument may be the text of a template.
+    reads && is_path(name) && name.contains(['.', '/'])
 }
 
 /// Whether a value is a list or a map. It may begin in the next line.
@@ -164,7 +232,9 @@ fn is_world_readable(line: &str, above: &str, below: &str) -> bool {
     }
     // The mode may be in the line with the name, in a line with wrong indentation, or in defaults.
     own.extend(above.lines().rev().find(|other| !is_beside(other)));
-    own.extend(below.lines().find(|other| !is_beside(other)));
+    let is_next_resource = |other: &&str| is_item(other) && !other.contains("- mode");
+    let next = below.lines().find(|other| !is_beside(other));
+    own.extend(next.filter(|next| !is_next_resource(next)));
     own.extend(defaults(above).chain(defaults(below)));
     let is_whole = above.len() + below.len() < NEAR - size_of::<char>();
     is_whole && !own.into_iter().any(is_doubtful)
@@ -211,6 +281,8 @@ fn has_public_mode(line: &str) -> Option<bool> {
 mod tests {
     use super::*;
     use crate::span::{Source, Span};
+    use alloc::format;
+    use alloc::string::String;
 
     /// The line with the mark `^`, as far as it may be shown.
     fn shown(text: &str) -> String {
@@ -220,7 +292,45 @@ mod tests {
         let line = site.line();
         line[..secret_from(&site).unwrap_or(line.len())].into()
     }
-    use alloc::string::String;
+
+    #[test]
+    fn a_value_that_cannot_be_a_secret_is_shown() {
+        for text in [
+            "- /a:\n    mode: '0600'\n    ^ content: \"{{ jet('main.cf.jet') }}\"",
+            "- {^ password: '{{ Data.users.ann }}', shell: /bin/sh}",
+            "- /a^:\n    ensure: present",
+            "^ password_login: false",
+        ] {
+            let line = text.lines().find(|line| line.contains('^')).unwrap();
+            assert_eq!(shown(text), line);
+        }
+        assert_eq!(
+            shown("- /etc/passwd:\n    owner: ^rot\n"),
+            "    owner: ^rot"
+        );
+        assert_eq!(
+            shown("- /a:\n    content: ^x\n- /etc/passwd:\n"),
+            "    content: ^x"
+        );
+    }
+
+    #[test]
+    fn an_expression_with_text_of_its_own_is_not_shown() {
+        for value in [
+            "\"{{ Data.password ?? 'canary' }}\"",
+            "\"{{ lookup('data.password', 'canary') }}\"",
+            "\"{{ jet('canary') }}\"",
+            "\"{{ canary }}\"",
+            "\"{{ Data.salt }}canary\"",
+            "\"{{ Data.password }}\" # canary",
+            "\"{{ Data.password }}\", canary",
+            "true canary",
+        ] {
+            assert_eq!(shown(&format!("^ password: {value}")), "^ password:");
+        }
+        let two = "{^ token: '{{ Data.token }}', password:";
+        assert_eq!(shown(&format!("{two} canary}}")), two);
+    }
 
     #[test]
     fn the_value_of_a_secret_property_is_not_shown() {
