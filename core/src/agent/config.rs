@@ -338,7 +338,7 @@ impl Config {
             let text = wrong("the configuration", "a map", root);
             return Err(Error::invalid(text).at(root.site(&document)));
         }
-        let (mut splay, mut warnings) = (None, Vec::new());
+        let (mut splay, mut warnings) = (None, Vec::from_iter(document.ignored()));
         for entry in entries {
             let known = KEYS.iter().find(|key| *key.name == *entry.key);
             match known {

@@ -35,7 +35,12 @@ impl Request {
     /// If it is not complete, or has more than one resource.
     pub fn read(text: &str) -> Result<Self> {
         let source = Source::new("request", text);
-        let request = if text.trim_start().starts_with(['{', '[']) {
+        // In YAML's flow style, the first key has no quotes.
+        let first = text
+            .trim_start()
+            .strip_prefix(['{', '['])
+            .map(str::trim_start);
+        let request = if first.is_some_and(|rest| !rest.starts_with(char::is_alphabetic)) {
             json::read(&source)?
         } else {
             value(yaml::read(&source, &Limits::default())?.root())

@@ -31,9 +31,16 @@ pub(crate) fn prepare(
     let (server, timeout) = (question.server.to_owned(), question.timeout);
     Ok(move || {
         let server = address_of(&server)?;
-        let mut records = Vec::new();
+        let (mut records, mut failure) = (Vec::new(), None);
         for kind in kinds {
-            records.extend(ask(server, &name, kind, timeout)?);
+            match ask(server, &name, kind, timeout) {
+                Ok(found) => records.extend(found),
+                Err(error) => failure = failure.or(Some(error)),
+            }
+        }
+        // Some servers refuse or drop questions for AAAA.
+        if let Some(error) = failure.filter(|_| records.is_empty()) {
+            return Err(error);
         }
         records.sort_unstable();
         Ok(records)
@@ -180,6 +187,11 @@ mod tests {
 
     /// Asks a server that answers with one record of this type number.
     fn records(kind: &str, number: u8, data: &'static [u8]) -> Vec<String> {
+        answer(Some(kind), number, data)
+    }
+
+    /// The server ends after its first answer.
+    fn answer(kind: Option<&str>, number: u8, data: &'static [u8]) -> Vec<String> {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let server = socket.local_addr().unwrap().to_string();
         std::thread::spawn(move || {
@@ -193,9 +205,9 @@ mod tests {
         });
         let question = DnsQuestion {
             server: &server,
-            kind: Some(kind),
+            kind,
             name: "lan",
-            timeout: Duration::from_secs(20),
+            timeout: Duration::from_secs(if kind.is_some() { 20 } else { 3 }),
         };
         prepare(&question).unwrap()().unwrap()
     }
@@ -208,6 +220,11 @@ mod tests {
             ["5 mail.lan."]
         );
         assert_eq!(records("TXT", 16, b"\x03v=1\x01a"), ["a", "v=1"]);
+    }
+
+    #[test]
+    fn a_name_resolves_without_an_answer_for_ipv6() {
+        assert_eq!(answer(None, 1, &[10, 0, 0, 1]), ["10.0.0.1"]);
     }
 
     #[test]
