@@ -12,6 +12,7 @@ mod interface;
 mod states;
 mod stored;
 
+use std::path::PathBuf;
 use std::process::Command;
 
 use support::Folder;
@@ -41,10 +42,9 @@ fn bash(arguments: &[&str]) -> String {
 }
 
 /// A copy of a recorded machine, with the private modes that Git does not keep.
-fn copy_of(machine: &str) -> Folder {
+fn copy_of(machine: &str, parent: PathBuf) -> Folder {
     println!("on {machine}");
-    // /tmp may be in RAM, where ccm keeps no state.
-    let folder = Folder::below(env!("CARGO_TARGET_TMPDIR").into());
+    let folder = Folder::below(parent);
     let copy = r#"umask 022 && cp -R "$0/." "$1" && cd "$1" && chmod 755 . &&
         for path in var/lib/ccm etc/ccm-state srv/{session,test-only.key,crontabs}; do
             [ ! -e $path ] || chmod -R go= $path
@@ -56,7 +56,8 @@ fn copy_of(machine: &str) -> Folder {
 /// Runs a script in `/srv` of a recorded machine, with today's ccm. Each command must succeed.
 #[track_caller]
 fn on(machine: &str, script: &str) -> Folder {
-    let root = copy_of(machine);
+    // /tmp may be in RAM, where ccm keeps no state.
+    let root = copy_of(machine, env!("CARGO_TARGET_TMPDIR").into());
     let runner = format!("{HERE}/machine.sh");
     bash(&[&runner, &root.path(""), &ccm(), script]);
     root
@@ -76,7 +77,7 @@ fn in_folder(script: &str) {
     let start = r#". "$0/lib.sh"; cd "$1"; binary=$2; ccm() { "$binary" "$@"; }"#;
     let script = format!("{start}\n{script}");
     for release in RELEASES {
-        let root = copy_of(&recorded(release, "machine"));
+        let root = copy_of(&recorded(release, "machine"), std::env::temp_dir());
         bash(&["-euc", &script, HERE, &root.path("srv"), &ccm()]);
     }
 }
