@@ -1,6 +1,6 @@
 //! Records the paths that a manifest manages, before its resources run.
 
-use super::step::is_managed;
+use super::control::is_managed;
 use super::{Note, Plan, Run, Stage};
 
 /// Adds the resources of a manifest whose paths are to exist.

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::references::Earlier;
-use super::{Loaded, Run, Session, each, health, nested, plan, register, step};
+use super::{Loaded, Run, Session, control, each, health, nested, plan, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Document, GivenLists, Items, Manifest, message};
@@ -263,7 +263,7 @@ impl Walk<'_> {
         let provider = offer::require_known(&(resource.kind.offers)(), provider);
         self.step(resource, provider);
         // If the condition cannot be evaluated here, the resource may run.
-        let is_managed = self.step(resource, step::is_managed(common, env));
+        let is_managed = self.step(resource, control::is_managed(common, env));
         if is_managed == Some(false) {
             return;
         }

@@ -1,11 +1,11 @@
-//! The end of a run: what services have left for it, and the refreshes that stay due.
+//! The end of a run: what resources have left for it, and the refreshes that stay due.
 
 use alloc::vec::Vec;
 
 use super::event::Properties;
-use super::{Event, Note, Run, Stage, Tally, warn};
-use crate::resource::Ready;
-use crate::resource::service::later::{self, FollowUp};
+use super::{Event, Note, Run, Stage, Tally, pending};
+use crate::resource::known::FollowUp;
+use crate::resource::{Planned, Ready};
 use crate::value::Text;
 
 /// A resource that was reported and can still fail.
@@ -18,13 +18,13 @@ pub(super) struct Unfinished {
 }
 
 /// Keeps what the resource of an event leaves for the end.
-pub(super) fn note(event: &Event, run: &Run, stage: &mut Stage<'_>) {
+pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
+    let known = &stage.session.known;
+    known.end_resource(resource, event.outcome.skipped);
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;
     }
-    let mut later = later::of(&stage.session.known);
-    later.note_change(event.kind.name, &event.name);
-    if let Some(follow_up) = later.take()
+    if let Some(follow_up) = known.end_change(resource)
         && let Some(Properties::Resolved(resource)) = &event.properties
         && (follow_up.ends_run() || !event.outcome.failed)
     {
@@ -39,7 +39,7 @@ pub(super) fn note(event: &Event, run: &Run, stage: &mut Stage<'_>) {
 
 /// Ends the run of the outermost manifest.
 pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
-    if let Err(error) = later::of(&stage.session.known).load_new_units(&mut *stage.host) {
+    if let Err(error) = stage.session.known.end_run(&mut *stage.host) {
         stage.observer.note(&Note::Fault(&error));
     }
     let mut last = Vec::new();
@@ -54,11 +54,11 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
     for unfinished in &last {
         if stage.host.stop_requested().is_none() {
             let saved = stage.session.done(&unfinished.resource, &mut *stage.host);
-            warn(saved, stage);
+            pending::warn(saved, stage.observer);
         }
     }
     let ended = stage.session.end(is_complete, &mut *stage.host);
-    warn(ended, stage);
+    pending::warn(ended, stage.observer);
     for unfinished in last {
         finish(unfinished, tally, stage);
     }
@@ -72,7 +72,7 @@ fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
         mut event,
         within,
     } = unfinished;
-    let result = follow_up.carry_out(&later::of(&stage.session.known), &mut *stage.host);
+    let result = follow_up.carry_out(&stage.session.known, &mut *stage.host);
     let (Err(error), None) = (result, stage.host.stop_requested()) else {
         return;
     };
@@ -84,10 +84,7 @@ fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
     (event.reached, event.status) = ("".into(), None);
     tally.changed = tally.changed.saturating_sub(1);
     tally.failed += 1;
-    if let Err(error) = stage.session.record_late_failure(&event, &mut *stage.host) {
-        stage
-            .observer
-            .note(&Note::Fault(&error.doing("saving the event")));
-    }
+    let saved = stage.session.record_late_failure(&event, &mut *stage.host);
+    stage.warn_if_unsaved(saved);
     stage.observer.event(&event, within.as_deref());
 }

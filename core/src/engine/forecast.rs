@@ -43,7 +43,7 @@ impl Forecast {
         }
         let changes = match event.outcome {
             _ if !creates => return,
-            Outcome { failed: true, .. } if event.kind.name == "package" => &mut self.failed,
+            Outcome { failed: true, .. } if event.kind.installs => &mut self.failed,
             Outcome { changed: true, .. } if event.noop => &mut self.expected,
             _ => return,
         };
@@ -87,12 +87,8 @@ fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<&
         change.path.as_deref() == Some(missing) || (change.kind.may_create)(&change.name, missing)
     };
     let is_similar = |change: &&Change| missing.contains(&*change.name);
-    let reaches = |change: &&Change| !is_local || !OF_THE_SYSTEM.contains(&change.kind.name);
+    let reaches = |change: &&Change| !is_local || !change.kind.is_of_the_system;
     let mut creators = changes.iter().rev().filter(reaches).filter(may_create);
     let latest = creators.clone().next()?;
     Some(creators.find(is_similar).unwrap_or(latest))
 }
-
-/// Types that may create any path, but none beside a manifest. The resources of an `apply` have
-/// their own events.
-const OF_THE_SYSTEM: [&str; 6] = ["apply", "module", "mount", "package", "service", "user"];

@@ -2,8 +2,9 @@
 //!
 //! ```text
 //! Manifest → Plan        reads and checks all resources before the first one runs   plan
-//! Plan → Event …         runs one resource after the other                          step
-//!     control → require → templates → observe, decide, carry out, verify → health checks
+//! Plan → Event …         runs one resource after the other                          apply
+//!     control → require → templates → change → health checks                        step
+//!         observe, decide, carry out, verify                                        change
 //! Event → Session        keeps what later resources and the report need             session
 //! Session → Summary      counters, report, exit code                                summary
 //! ```
@@ -28,7 +29,10 @@
 
 mod announce;
 pub mod api;
+mod apply;
+mod change;
 pub mod check;
+mod control;
 mod each;
 mod ending;
 pub mod event;
@@ -55,8 +59,8 @@ mod wildcard;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::time::Duration;
 
+pub use apply::apply;
 pub use event::{Checked, Event, Health, Outcome};
 pub use mode::Mode;
 pub use plan::Plan;
@@ -104,6 +108,14 @@ impl<'a> Stage<'a> {
             load: &|_, _| Err(Error::invalid("this run cannot load other manifests")),
             begin: &|_| Ok(()),
             register: &|_| Err(Error::invalid("this run has no service registry")),
+        }
+    }
+
+    /// Shows the error of saving an event. The run continues.
+    fn warn_if_unsaved(&mut self, saved: Result<()>) {
+        if let Err(error) = saved {
+            let error = error.doing("saving the event");
+            self.observer.note(&Note::Fault(&error));
         }
     }
 }
@@ -286,91 +298,4 @@ impl Tally {
             .saturating_sub(self.changed)
             .saturating_sub(self.failed)
     }
-}
-
-/// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
-/// millisecond ago.
-pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
-    let mut tally = Tally::default();
-    let mut unchecked = STOP;
-    begin(plan, run, stage);
-    let mut group = together::Group::default();
-    for (at, resource) in plan.resources.iter().enumerate() {
-        if unchecked >= STOP {
-            unchecked = Duration::ZERO;
-            if stage.host.stop_requested().is_some() {
-                break;
-            }
-        }
-        stage.observer.begin(resource);
-        if group.is_finished() {
-            let rest = plan.resources.get(at..).unwrap_or_default();
-            group = together::prepare(rest, plan, run, stage);
-        }
-        stage.session.follow_wildcards(resource, run);
-        let mut event = step::take(resource, plan, run, stage);
-        group.finish(resource, &mut event, stage.session);
-        unchecked = if event.outcome == Outcome::default() {
-            unchecked.saturating_add(event.duration)
-        } else {
-            STOP
-        };
-        if let Some(journal) = stage.host.journal() {
-            journal.end_turn();
-        }
-        tally.count(&event);
-        record(&event, run, stage);
-        ending::note(&event, run, stage);
-        if event.outcome.failed && run.mode.changes() && stage.session.stops_at_failure() {
-            break;
-        }
-        if event.outcome.failed && plan.fail_on_error && !run.mode.health_only {
-            let within = run.within.as_deref();
-            stage.observer.note(&Note::Terminating { within });
-            break;
-        }
-    }
-    let is_complete = tally.resources == plan.resources.len() as u64;
-    if run.within.is_none() && run.mode.changes() {
-        ending::end(is_complete, &mut tally, stage);
-    }
-    tally
-}
-
-/// Prepares the refreshes that are due for this manifest.
-fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
-    announce::paths(plan, run, stage);
-    for resource in &plan.resources {
-        let known = &stage.session.known;
-        known.expect(resource.kind.name, &resource.common.name);
-    }
-    together::declare(plan, stage);
-    undo::record::announce_subscribers(plan, run, stage);
-    if run.within.is_none() && !run.mode.health_only {
-        let loaded = stage.session.pending.load(run, &*stage.host);
-        warn(loaded, stage);
-    }
-    stage.session.pending.enter(plan, run);
-}
-
-/// Warns that refreshes may be lost. The run continues, since a machine whose disk is full or
-/// read-only must be repaired too.
-fn warn(saved: Result<()>, stage: &mut Stage<'_>) {
-    if let Err(error) = saved {
-        let error = error.doing("refreshes that are due may be lost");
-        stage.observer.note(&Note::Fault(&error));
-    }
-}
-
-/// How long unchanged resources may take before the next check for a stop request. The check is a
-/// system call, which is a large part of the work for an unchanged resource.
-const STOP: Duration = Duration::from_millis(1);
-
-fn record(event: &Event, run: &Run, stage: &mut Stage<'_>) {
-    if let Err(error) = stage.session.record(event, &mut *stage.host) {
-        stage
-            .observer
-            .note(&Note::Fault(&error.doing("saving the event")));
-    }
-    stage.observer.event(event, run.within.as_deref());
 }

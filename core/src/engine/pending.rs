@@ -26,7 +26,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
-use super::{Plan, Run, wildcard};
+use super::{Note, Observer, Plan, Run, wildcard};
 use crate::error::Result;
 use crate::host::Files;
 use crate::resource::{Common, Planned, Ready, Reference, Type};
@@ -449,6 +449,15 @@ impl Pending {
         }
         self.written.insert(manifest.clone(), changes);
         Ok(())
+    }
+}
+
+/// Warns that refreshes may be lost. The run continues, since a machine whose disk is full or
+/// read-only must be repaired too.
+pub(super) fn warn(saved: Result<()>, observer: &mut dyn Observer) {
+    if let Err(error) = saved {
+        let error = error.doing("refreshes that are due may be lost");
+        observer.note(&Note::Fault(&error));
     }
 }
 

@@ -1,13 +1,12 @@
-//! Finds consecutive resources that can be changed in one step, such as packages, and records
-//! all packages of the manifest.
+//! Finds consecutive resources that can be changed in one step, such as packages.
 
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::undo::Policy;
-use super::{Event, Plan, Run, Session, Stage, step, wildcard};
+use super::{Event, Plan, Run, Session, Stage, pending, wildcard};
 use crate::host::Host;
-use crate::resource::{Common, Planned, Ready, Reference, package};
+use crate::resource::{Common, Planned, Ready, Reference, Undo};
 use crate::value::NameMap;
 
 /// Resources that were looked at together and are yet to have their turn.
@@ -28,34 +27,17 @@ impl Group {
     }
 
     /// Ends the turn of a resource. Its event is timed as if the changes had followed each other.
-    pub(super) fn finish(&mut self, resource: &Planned, event: &mut Event, session: &Session) {
+    pub(super) fn finish(&mut self, resource: &Planned, event: &mut Event) {
         self.left = self.left.saturating_sub(1);
         if resource.kind.ahead.is_none() {
             return;
         }
-        session
-            .known
-            .packages
-            .finish(&resource.common, event.outcome.skipped);
         let earlier = i64::try_from(self.unreported.as_nanos()).unwrap_or_default();
         event.timestamp = event.timestamp.plus(-earlier);
         if self.changed.is_empty() || self.changed.get(&resource.common.name).is_some() {
             let share = self.share.min(self.unreported);
             event.duration += share;
             self.unreported -= share;
-        }
-    }
-}
-
-/// Announces the packages that a manifest is going to manage.
-pub(super) fn declare(plan: &Plan, stage: &Stage<'_>) {
-    let env = plan.env(&*stage.host);
-    for resource in plan.resources.iter().rev() {
-        if resource.kind.ahead.is_some()
-            && step::is_managed(&resource.common, &env).unwrap_or(false)
-            && let Ok(ready) = resource.resolve(&env)
-        {
-            stage.session.known.packages.declare(&ready);
         }
     }
 }
@@ -87,7 +69,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
         prepared.changed.insert(common.name.clone(), ());
         if let Some(resource) = later.find(|ready| core::ptr::eq(&*ready.common, common)) {
             if session.recorder.policy.is_some() {
-                let (recorder, undo) = (&mut session.recorder, package::irreversible());
+                let (recorder, undo) = (&mut session.recorder, Undo::of_batch());
                 let _repeated_at_its_turn =
                     recorder.before_change(resource, undo, false, &session.private, host);
             }
@@ -96,7 +78,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
         }
     };
     ahead(&ready, &known, &mut before, &mut *stage.host);
-    super::warn(saved, stage);
+    pending::warn(saved, stage.observer);
     prepared.unreported = stage.host.monotonic().saturating_sub(began);
     prepared.share =
         prepared.unreported / u32::try_from(prepared.changed.len().max(1)).unwrap_or(1);

@@ -3,6 +3,9 @@
 //! To start `dpkg-query` for each of fifty packages takes longer than everything else in a run
 //! without changes. So the types read the state of all packages or services in one go. It is read
 //! again only after a command that may have changed it.
+//!
+//! The engine says when a manifest begins, and when a resource and the run end. The types that need
+//! to know are told from here.
 
 use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
@@ -13,15 +16,18 @@ use core::cell::{OnceCell, RefCell};
 use core::fmt::Debug;
 use core::panic::AssertUnwindSafe;
 
-use super::Resource;
 use super::system::layout::Layout;
 use super::system::managed::Managed;
 use super::system::parsed::ParsedFiles;
 use super::system::text_file;
+use super::types::service::later;
 use super::types::{cron, package, service};
+use super::{Planned, Ready, Resource};
 use crate::error::Result;
 use crate::host::Host;
 use crate::value::{NameMap, Text};
+
+pub(crate) use later::FollowUp;
 
 /// The types that are asked for with all their names.
 const ASKED_TOGETHER: [&str; 1] = [service::Service::NAME];
@@ -38,7 +44,7 @@ pub struct Known {
     /// The provider of the latest resource.
     pub(super) choice: super::offer::Choice,
     /// The installed packages.
-    pub(crate) packages: package::Known,
+    pub(super) packages: package::Known,
     /// The state of the services.
     pub(super) services: service::Known,
     /// The files with entries of many resources.
@@ -49,6 +55,47 @@ pub struct Known {
 }
 
 impl Known {
+    /// Adds the resources of a manifest that is about to run. `resolve` evaluates one of them, if
+    /// it is managed.
+    pub(crate) fn begin_manifest(
+        &self,
+        resources: &[Planned],
+        resolve: &dyn Fn(&Planned) -> Option<Ready>,
+    ) {
+        for resource in resources {
+            self.expect(resource.kind.name, &resource.common.name);
+        }
+        let packages = resources.iter().rev().filter(|it| is_package(it));
+        for package in packages.filter_map(resolve) {
+            self.packages.declare(&package);
+        }
+    }
+
+    /// Notes that a resource has had its turn.
+    pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
+        if is_package(resource) {
+            self.packages.finish(&resource.common, is_skipped);
+        }
+    }
+
+    /// Notes that a resource may have changed the machine. Returns what it leaves for the end of the
+    /// run.
+    pub(crate) fn end_change(&self, resource: &Planned) -> Option<FollowUp> {
+        let mut later = later::of(self);
+        later.note_change(resource.kind.name, &resource.common.name);
+        later.take()
+    }
+
+    /// Whether the current resource has left its change for the end of the run.
+    pub(crate) fn owes_command(&self) -> bool {
+        later::of(self).owes_command()
+    }
+
+    /// Does what the changes of a run need after its last resource, before any [`FollowUp`].
+    pub(crate) fn end_run(&self, host: &mut dyn Host) -> Result<()> {
+        later::of(self).load_new_units(host)
+    }
+
     /// Adds a resource of a manifest that is about to run.
     pub fn expect(&self, kind: &'static str, name: &Text) {
         if ASKED_TOGETHER.contains(&kind) {
@@ -88,6 +135,10 @@ impl Known {
         let names = self.names.borrow();
         names.get(kind).into_iter().flatten().cloned().collect()
     }
+}
+
+fn is_package(resource: &Planned) -> bool {
+    resource.kind.name == package::Package::NAME
 }
 
 /// A value that is read once, and again after a command that may have changed it.

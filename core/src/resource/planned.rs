@@ -14,7 +14,7 @@ use core::fmt::{self, Debug};
 use super::property::Properties;
 use super::property::read::Block;
 use super::system::paths::at_new_home;
-use super::turn::{self, Ask, Notes, Taken};
+use super::turn::{self, Ask, Taken, Turn};
 use super::types::apply;
 use super::{
     Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Provider, Purpose, Reading,
@@ -109,14 +109,7 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
 /// The properties of any type, evaluated.
 pub(super) trait Acting: Any {
     fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str>;
-    fn take(
-        &self,
-        of: &Common,
-        why: Occasion,
-        ask: Ask<'_>,
-        notes: Notes<'_>,
-        host: &mut dyn Host,
-    ) -> Result<Taken>;
+    fn take(&self, of: &Common, turn: Turn<'_>, host: &mut dyn Host) -> Result<Taken>;
     fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
     fn writes(&self, of: &Common, known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()>;
     fn unseen(&self) -> Cow<'static, str>;
@@ -134,23 +127,16 @@ impl<R: Resource> Acting for R {
             .map(|provider| provider.offer().name)
     }
 
-    fn take(
-        &self,
-        common: &Common,
-        occasion: Occasion,
-        ask: Ask<'_>,
-        notes: Notes<'_>,
-        host: &mut dyn Host,
-    ) -> Result<Taken> {
+    fn take(&self, common: &Common, turn: Turn<'_>, host: &mut dyn Host) -> Result<Taken> {
         let asked = common.provider.as_deref();
-        let provider = ask.known.choice.of(R::PROVIDERS, asked, R::NAME, host)?;
+        let provider = turn.known.choice.of(R::PROVIDERS, asked, R::NAME, host)?;
         let cx = Context {
             common,
             provider,
-            occasion,
-            known: ask.known,
+            occasion: turn.occasion,
+            known: turn.known,
         };
-        turn::take(self, cx, ask, notes, host)
+        turn::take(self, cx, turn, host)
     }
 
     fn look(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<Details> {
@@ -421,23 +407,20 @@ impl Ready {
     ///
     /// # Errors
     /// When the state cannot be read or the change fails.
-    pub fn take(&self, occasion: Occasion, ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken> {
-        let notes = Notes {
+    pub fn take(&self, occasion: Occasion, mut ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken> {
+        let turn = Turn {
+            occasion,
+            details: ask.details,
+            known: ask.known,
             deltas: &mut Deltas::default(),
-            journal: None,
+            listener: &mut ask,
         };
-        self.take_listing(occasion, ask, notes, host)
+        self.take_turn(turn, host)
     }
 
-    /// As [`Ready::take`], and lists what differs.
-    pub(crate) fn take_listing(
-        &self,
-        occasion: Occasion,
-        ask: Ask<'_>,
-        notes: Notes<'_>,
-        host: &mut dyn Host,
-    ) -> Result<Taken> {
-        self.own.take(&self.common, occasion, ask, notes, host)
+    /// As [`Ready::take`], within a run.
+    pub(crate) fn take_turn(&self, turn: Turn<'_>, host: &mut dyn Host) -> Result<Taken> {
+        self.own.take(&self.common, turn, host)
     }
 
     /// Reads the state.

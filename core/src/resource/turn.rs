@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
 
-/// What the engine needs while a resource runs.
+/// What the caller of [`super::Ready::take`] needs while a resource runs.
 pub struct Ask<'a> {
     /// Receives warnings.
     pub tell: &'a mut dyn FnMut(&str),
@@ -26,15 +26,51 @@ pub struct Ask<'a> {
     pub known: &'a Known,
 }
 
-/// What the engine collects about a change.
-pub(crate) struct Notes<'a> {
-    /// What differs.
+/// What a resource is given for its turn.
+pub(crate) struct Turn<'a> {
+    pub(crate) occasion: Occasion,
+    /// Whether the details of the state are needed.
+    pub(crate) details: bool,
+    pub(crate) known: &'a Known,
+    /// Receives what differs.
     pub(crate) deltas: &'a mut Deltas,
-    /// Records how the change is undone, and returns a warning. An error prevents the change.
-    pub(crate) journal: Option<&'a mut Record<'a>>,
+    pub(crate) listener: &'a mut dyn Listener,
 }
 
-type Record<'a> = dyn FnMut(Undo, &dyn Host) -> Result<Option<String>> + 'a;
+/// Follows the turn of a resource.
+pub(crate) trait Listener {
+    fn warn(&mut self, text: &str);
+
+    /// Whether [`Listener::record`] is to be called.
+    fn keeps_journal(&self) -> bool {
+        false
+    }
+
+    /// Records how the change is undone, also in a dry run. An error prevents the change.
+    fn record(&mut self, _undo: Undo, _host: &dyn Host) -> Result<()> {
+        Ok(())
+    }
+
+    /// The machine is about to be changed.
+    fn before_change(&mut self, host: &mut dyn Host);
+
+    /// The change has failed, and the resource is certainly as it was.
+    fn failed_without_effect(&mut self, host: &dyn Host);
+}
+
+impl Listener for Ask<'_> {
+    fn warn(&mut self, text: &str) {
+        (self.tell)(text);
+    }
+
+    fn before_change(&mut self, host: &mut dyn Host) {
+        (self.before)(host);
+    }
+
+    fn failed_without_effect(&mut self, _: &dyn Host) {
+        *self.is_unchanged = true;
+    }
+}
 
 /// The result of [`super::Ready::take`].
 #[derive(Debug)]
@@ -61,36 +97,25 @@ pub struct Taken {
 pub(super) fn take<R: Resource>(
     resource: &R,
     cx: Context<'_, R>,
-    ask: Ask<'_>,
-    notes: Notes<'_>,
+    turn: Turn<'_>,
     host: &mut dyn Host,
 ) -> Result<Taken> {
     let seen = resource.observe(&cx, host)?;
-    let (action, occasion) = (resource.decide(&cx, &seen), cx.occasion);
-    run(
-        &mut Observed {
-            resource,
-            cx,
-            seen,
-            action,
-        },
-        occasion,
-        ask,
-        notes,
-        host,
-    )
+    let action = resource.decide(&cx, &seen);
+    let mut observed = Observed {
+        resource,
+        cx,
+        seen,
+        action,
+    };
+    run(&mut observed, turn, host)
 }
 
-fn run(
-    steps: &mut dyn Steps,
-    occasion: Occasion,
-    mut ask: Ask<'_>,
-    Notes { deltas, journal }: Notes<'_>,
-    host: &mut dyn Host,
-) -> Result<Taken> {
+fn run(steps: &mut dyn Steps, turn: Turn<'_>, host: &mut dyn Host) -> Result<Taken> {
+    let (occasion, deltas, listener) = (turn.occasion, turn.deltas, turn.listener);
     let remark = steps.remark();
     for warning in remark.iter().chain(&steps.cautions(host)) {
-        (ask.tell)(warning);
+        listener.warn(warning);
     }
     let mut decision = steps.decision();
     let diff = occasion.diff.then(|| steps.difference(host)).flatten();
@@ -98,19 +123,17 @@ fn run(
     if is_listed_later == Some(false) {
         steps.deltas(host, deltas);
     }
-    if let Some(record) = journal.filter(|_| decision.is_some())
-        && let Some(warning) = record(steps.undo(host)?, host)?
-    {
-        (ask.tell)(&warning);
+    if decision.is_some() && listener.keeps_journal() {
+        listener.record(steps.undo(host)?, host)?;
     }
     let (mut done, mut obstacle) = (Done::default(), None);
     if occasion.noop {
         obstacle = steps.foresee(host);
     } else if decision.is_some() {
-        done = change(steps, &mut ask, host)?;
+        done = change(steps, listener, host)?;
         // The change may have shown something new.
         if let Some(new) = steps.remark().filter(|new| Some(new) != remark.as_ref()) {
-            (ask.tell)(&new);
+            listener.warn(&new);
         }
         decision.take_if(|_| done.had_no_effect);
     }
@@ -124,7 +147,7 @@ fn run(
             .is_none_or(|it| it.is_stable_when_done && !occasion.noop),
         would: decision.map(|it| it.would),
         reached: steps.state_name(),
-        details: ask.details.then(|| steps.details(host)),
+        details: turn.details.then(|| steps.details(host)),
         diff: diff
             .map(Difference::into_text)
             .filter(|text| !text.is_empty()),
@@ -133,14 +156,18 @@ fn run(
     })
 }
 
-fn change(steps: &mut dyn Steps, ask: &mut Ask<'_>, host: &mut dyn Host) -> Result<Done> {
-    (ask.before)(host);
+fn change(steps: &mut dyn Steps, listener: &mut dyn Listener, host: &mut dyn Host) -> Result<Done> {
+    listener.before_change(host);
     let runs = host.runs();
     let done = steps.carry_out(host).inspect_err(|_| {
         // What a command has done does not always show in the state.
-        *ask.is_unchanged = host.runs() == runs && steps.is_as_seen(host);
+        if host.runs() == runs && steps.is_as_seen(host) {
+            listener.failed_without_effect(host);
+        }
     })?;
-    done.warnings.iter().for_each(|warning| (ask.tell)(warning));
+    done.warnings
+        .iter()
+        .for_each(|warning| listener.warn(warning));
     steps.verify(&done, host)?;
     Ok(done)
 }

@@ -3,10 +3,12 @@
 //! - A module of `core` or of the NATS client uses only modules above it in their tables, never its
 //!   neighbours.
 //! - A resource type does not use another type.
+//! - The engine knows neither services nor packages.
 //! - No file is too long.
 //! - Only `platform` names the operating system, only `cli` prints.
 //! - Environment variables are declared where they are read.
 
+mod engine;
 mod paths;
 mod types;
 
@@ -95,6 +97,7 @@ pub fn run() -> Outcome {
             match package {
                 "core" => {
                     types::check(&name, &text, &types, &mut faults);
+                    engine::check(&name, &text, &mut faults);
                     rooms(&name, &text, &mut faults);
                     system(&name, &text, &[], &mut faults);
                     printing(&name, &text, &mut faults);

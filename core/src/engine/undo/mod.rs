@@ -20,9 +20,8 @@ use alloc::vec::Vec;
 use super::wildcard;
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
-use crate::resource::Known;
-use crate::resource::service::{self, later};
-use crate::resource::undo::{Step, set_module};
+use crate::resource::rollback::Passes;
+use crate::resource::undo::Step;
 use crate::value::{NameMap, Value};
 
 pub use crate::resource::service::Hook;
@@ -62,12 +61,7 @@ impl Change {
     /// What an undo does besides restoring files, in a few words.
     #[must_use]
     pub fn action(&self) -> Option<&'static str> {
-        self.steps.first().map(|step| match step {
-            Step::Revert(_) => "run its undo command",
-            Step::Refresh(_) => "run it again",
-            Step::Service(_) | Step::Mount(_) | Step::Module(..) => "restore its state",
-            Step::Accounts(_) => "take back its entries",
-        })
+        self.steps.first().map(Step::action)
     }
 }
 
@@ -77,8 +71,8 @@ impl Change {
 pub struct Changes {
     /// One for each resource that was changed.
     pub all: Vec<Change>,
-    /// The services that ran before, and subscribe to one of those resources.
-    subscribers: Vec<service::Before>,
+    /// The restarts of the services that ran before, and subscribe to one of those resources.
+    subscribers: Vec<Step>,
 }
 
 /// Restores the file of an entry, given its number.
@@ -129,9 +123,9 @@ impl Changes {
         };
         for entry in subscribers {
             if entry.texts("follows").iter().any(has_changed)
-                && let Some(Step::Service(before)) = entry.get("step").and_then(read_step)
+                && let Some(step) = entry.get("step").and_then(read_step)
             {
-                changes.subscribers.push(before);
+                changes.subscribers.push(step);
             }
         }
         changes
@@ -143,20 +137,11 @@ impl Changes {
         for change in self.all.iter().rev() {
             let _repeated_later = change.restore_accounts(host);
             for step in change.steps.iter().rev() {
-                let _repeated_later = match step {
-                    Step::Service(before) => before.set_links(false, host),
-                    Step::Revert(_)
-                    | Step::Refresh(_)
-                    | Step::Mount(_)
-                    | Step::Module(..)
-                    | Step::Accounts(_) => Ok(()),
-                };
+                let _repeated_later = step.take_back_offline(host);
             }
             change.restore(restore, &mut Vec::new());
         }
-        for (_, (before, _)) in self.services().iter() {
-            let _repeated_later = before.set_links(true, host);
-        }
+        self.passes().finish_offline(host);
     }
 
     /// Takes all steps. Returns those that have failed, and the changes that cannot be undone.
@@ -167,31 +152,27 @@ impl Changes {
     /// As [`Changes::undo`], for a machine that restores its own files.
     pub fn undo_on(&self, machine: &mut dyn Rollback) -> Vec<Error> {
         let mut errors = Vec::new();
-        let mut services = Services::default();
+        let mut passes = self.passes();
         for change in self.all.iter().rev() {
             let host = machine.host();
             let restored = change.restore_accounts(host);
             errors.extend(restored.err().map(|error| change.blame(error)));
             for step in change.steps.iter().rev() {
-                let taken = match step {
-                    Step::Revert(command) => command.run(host),
-                    Step::Service(before) => services.change(before, false, host),
-                    Step::Mount(before) => before.restore(host),
-                    Step::Module(name, false) => set_module(name, false, host),
-                    Step::Refresh(_) | Step::Module(_, true) | Step::Accounts(_) => Ok(()),
-                };
+                let taken = passes.backwards(step, host);
                 errors.extend(taken.err().map(|error| change.blame(error)));
             }
             change.restore(&mut |at| machine.restore(at), &mut errors);
         }
         let host = machine.host();
-        // What was read before the files came back does not hold any more.
-        services.known = Known::default();
         let paths = self.all.iter().flat_map(|change| &change.paths);
-        let loaded = service::load_units(paths.map(|(path, _)| &**path), &services.known, host);
-        errors.extend(loaded.err());
-        self.go_forwards(&mut services, &mut errors, host);
-        services.finish(&mut errors, host);
+        errors.extend(passes.turn(paths.map(|(path, _)| &**path), host).err());
+        for (at, change) in self.all.iter().enumerate() {
+            for step in &change.steps {
+                let taken = passes.forwards(at, step, host);
+                errors.extend(taken.err().map(|error| change.blame(error)));
+            }
+        }
+        errors.extend(passes.finish(host));
         let mut named = NameMap::default();
         for change in &self.all {
             if let Some(reason) = &change.irreversible
@@ -204,60 +185,9 @@ impl Changes {
         errors
     }
 
-    fn go_forwards(&self, services: &mut Services, errors: &mut Vec<Error>, host: &mut dyn Host) {
-        let (old, mut modules) = (self.services(), NameMap::default());
-        for (at, change) in self.all.iter().enumerate() {
-            for step in &change.steps {
-                let taken = match step {
-                    Step::Refresh(command) => {
-                        later::of(&services.known).note_change("exec", "");
-                        command.run(host)
-                    }
-                    // The first change of a module knows its state before the run.
-                    Step::Module(name, was_loaded) => {
-                        match modules.insert(name.as_str().into(), ()) {
-                            None if *was_loaded => set_module(name, true, host),
-                            _ => Ok(()),
-                        }
-                    }
-                    Step::Service(service) => match old.get(&service.name) {
-                        Some((before, last)) if *last == Some(at) => {
-                            services.change(before, true, host)
-                        }
-                        _ => Ok(()),
-                    },
-                    Step::Revert(_) | Step::Mount(_) | Step::Accounts(_) => Ok(()),
-                };
-                errors.extend(taken.err().map(|error| change.blame(error)));
-            }
-        }
-        for subscriber in &self.subscribers {
-            if let Some((before, None)) = old.get(&subscriber.name) {
-                let taken = services.change(before, true, host);
-                errors.extend(taken.err().map(|error| blame_service(&before.name, error)));
-            }
-        }
-    }
-
-    /// The state of each service before the run, and the number of its last change.
-    fn services(&self) -> NameMap<(service::Before, Option<usize>)> {
-        let mut services: NameMap<(service::Before, _)> = NameMap::default();
-        let mut add = |before: &service::Before, at| match services.get_mut(&before.name) {
-            Some((first, last)) => {
-                first.complete(before);
-                *last = at;
-            }
-            None => drop(services.insert(before.name.as_str().into(), (before.clone(), at))),
-        };
-        self.subscribers.iter().for_each(|before| add(before, None));
-        for (at, change) in self.all.iter().enumerate() {
-            for step in &change.steps {
-                if let Step::Service(before) = step {
-                    add(before, Some(at));
-                }
-            }
-        }
-        services
+    fn passes(&self) -> Passes {
+        let changes = self.all.iter().map(|change| &*change.steps);
+        Passes::new(&self.subscribers, changes)
     }
 }
 
@@ -304,43 +234,5 @@ impl Change {
 
     fn blame(&self, error: Error) -> Error {
         error.doing(format!("undoing {}", self.resource))
-    }
-}
-
-fn blame_service(name: &str, error: Error) -> Error {
-    error.doing(format!("undoing service#{name}"))
-}
-
-/// The services of an undo, and what they leave for its end.
-#[derive(Default)]
-struct Services {
-    known: Known,
-    follow_ups: Vec<(String, later::FollowUp)>,
-}
-
-impl Services {
-    fn change(&mut self, before: &service::Before, is_on: bool, host: &mut dyn Host) -> Result<()> {
-        let changed = if is_on {
-            before.start(&self.known, host)
-        } else {
-            before.stop(&self.known, host)
-        };
-        let follow_up = later::of(&self.known).take();
-        let follow_up = follow_up.filter(|it| changed.is_ok() || it.ends_run());
-        self.follow_ups
-            .extend(follow_up.map(|it| (before.name.clone(), it)));
-        changed
-    }
-
-    /// Checks that the daemons still run. The service that runs ccm comes last.
-    fn finish(self, errors: &mut Vec<Error>, host: &mut dyn Host) {
-        for is_last in [false, true] {
-            for (name, follow_up) in &self.follow_ups {
-                if follow_up.ends_run() == is_last {
-                    let done = follow_up.carry_out(&later::of(&self.known), host);
-                    errors.extend(done.err().map(|error| blame_service(name, error)));
-                }
-            }
-        }
     }
 }

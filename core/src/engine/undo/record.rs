@@ -5,11 +5,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Policy;
-use crate::engine::{Plan, Run, Stage, step, wildcard};
+use crate::engine::{Plan, Run, Stage, control, wildcard};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::undo::{Step, Undo, texts};
-use crate::resource::{Common, Ready, Reference, service};
+use crate::resource::{Common, Ready, Reference, rollback};
 use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::{Map, NameMap, Text};
 
@@ -112,18 +112,17 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
     let env = plan.env(host);
     for resource in &plan.resources {
         let common = &*resource.common;
-        if resource.kind.name == "service"
-            && !common.subscribe.is_empty()
-            && step::is_managed(common, &env).unwrap_or(false)
-            && let Ok(ready) = resource.resolve(&env)
-            && let Some(before) = service::Before::of_running(&ready, &stage.session.known, host)
+        if !common.subscribe.is_empty()
+            && rollback::restarts(resource.kind)
+            && let Some(ready) = control::resolve_if_managed(resource, &env)
+            && let Some(step) = rollback::restart(&ready, &stage.session.known, host)
         {
             let follows = common.subscribe.iter();
             let follows = follows.map(|it| hide_credentials(it.as_str()).into_owned());
             let mut entry = Map::new();
             entry.insert("subscriber", resource.id());
             entry.insert("follows", texts(&follows.collect::<Vec<_>>()));
-            entry.insert("step", Step::Service(before).to_value());
+            entry.insert("step", step.to_value());
             journal.announce(entry.into());
         }
     }

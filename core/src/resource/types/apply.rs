@@ -86,6 +86,8 @@ impl Resource for Apply {
     const PROVIDERS: &'static [Offer] = &[Offer::own("ccmmanifest")];
     const IS_PATH: bool = true;
     const DONE: &'static str = "is applied";
+    // The resources of the child have their own events.
+    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = Infallible;
 

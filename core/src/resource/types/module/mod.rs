@@ -61,6 +61,7 @@ impl Resource for Module {
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
     const DONE: &'static str = "is loaded";
+    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = State;
 

@@ -106,6 +106,7 @@ impl Resource for Mount {
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
     const DONE: &'static str = "is mounted";
     const IS_PATH: bool = true;
+    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = State;
 

@@ -120,6 +120,8 @@ impl Resource for Package {
     const PROVIDERS: &'static [Manager] = &MANAGERS;
     const DONE: &'static str = "is installed";
     const TOGETHER: bool = true;
+    const OF_THE_SYSTEM: bool = true;
+    const INSTALLS: bool = true;
     type State = State;
     type Action = Action;
 

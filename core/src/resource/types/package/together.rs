@@ -13,7 +13,7 @@ use super::known::Scope;
 use super::{MANAGERS, Package, State, transaction};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::{Common, Ready, Resource};
+use crate::resource::{Common, Ready, Resource, Undo};
 use crate::value::NameMap;
 
 /// The changes for the next transaction.
@@ -27,6 +27,13 @@ struct Batch<'a> {
     /// Whether a resource is going to fail. Nothing is removed early after it, since
     /// `fail_on_error` may end the run there.
     has_failed: bool,
+}
+
+impl Undo {
+    /// How a change that [`Resource::ahead`] makes is undone.
+    pub(crate) fn of_batch() -> Self {
+        super::irreversible()
+    }
 }
 
 /// Changes these packages, if several need it.

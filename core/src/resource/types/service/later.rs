@@ -138,7 +138,8 @@ impl FollowUp {
     ///
     /// # Errors
     /// When the daemon has died, or a command fails.
-    pub(crate) fn carry_out(&self, later: &Later, host: &mut dyn Host) -> Result<()> {
+    pub(crate) fn carry_out(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+        let later = of(known);
         // `enable` may have renamed the script. A service that was removed since needs nothing.
         let Ok(unit) = &Unit::find(&self.unit.name, self.unit.init, host) else {
             return Ok(());

@@ -45,7 +45,7 @@ pub use hook::Hook;
 pub use init::Init;
 pub use inits::INITS;
 pub use state::State;
-pub(crate) use undo::{Before, load_units};
+pub(crate) use undo::{Before, Services, load_units};
 
 use action::{Boot, Verb};
 use init::Answer;
@@ -134,6 +134,7 @@ impl Resource for Service {
     type Provider = Init;
     const PROVIDERS: &'static [Init] = &INITS;
     const TRIGGERED: bool = true;
+    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = Action;
 

@@ -5,17 +5,18 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::action::{Action, Boot, Verb};
 use super::init::{Answer, Init, SCRIPTS};
 use super::inits::{INITS, runit, systemd};
 use super::unit::Unit;
 use super::{OnChange, Service, State, all, later, links, state};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::undo::{Stored, ensure_resource};
 use crate::resource::{Known, Ready, Resource, offer};
-use crate::value::Map;
+use crate::value::{Map, NameMap};
 
 /// The state of a service before a change. What the change leaves alone is `None`.
 #[derive(Clone, Debug)]
@@ -68,7 +69,7 @@ impl Before {
     }
 
     /// Adds what only a later change of the same service knows.
-    pub(crate) fn complete(&mut self, later: &Self) {
+    fn complete(&mut self, later: &Self) {
         self.ran = self.ran.or(later.ran);
         self.ran_untouched = self.ran_untouched.or(later.ran_untouched);
         self.was_enabled = self.was_enabled.or(later.was_enabled);
@@ -110,7 +111,7 @@ impl Before {
     }
 
     /// Stops, disables and masks the service, where the change has done the opposite.
-    pub(crate) fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+    fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
         let stopped = self.ensure(false, false, known, host);
         self.remove_new_link(host).and(stopped)
     }
@@ -125,7 +126,7 @@ impl Before {
     }
 
     /// Unmasks and enables the service as it was. If it ran, it is started or restarted.
-    pub(crate) fn start(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+    fn start(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
         let started = self.ensure(true, self.reloads, known, host);
         if started.is_err() && self.reloads {
             // A daemon that refuses the reload must not keep the new configuration.
@@ -183,6 +184,94 @@ impl Before {
             links::enable(&Unit::find(&self.name, self.init, host)?, is_on, host)?;
         }
         Ok(())
+    }
+}
+
+/// The services of an undo, and what they leave for its end.
+#[derive(Default)]
+pub(crate) struct Services {
+    /// The state of each service before the run, and the number of its last change.
+    old: NameMap<(Before, Option<usize>)>,
+    /// The services that subscribe to something that is restored, in the order of the manifest.
+    subscribers: Vec<String>,
+    follow_ups: Vec<(String, later::FollowUp)>,
+}
+
+impl Services {
+    /// Adds the change with a number, or else a subscriber. Subscribers come first.
+    pub(crate) fn add(&mut self, before: &Before, at: Option<usize>) {
+        if let Some((first, last)) = self.old.get_mut(&before.name) {
+            first.complete(before);
+            *last = at;
+        } else {
+            if at.is_none() {
+                self.subscribers.push(before.name.clone());
+            }
+            let name = before.name.as_str().into();
+            self.old.insert(name, (before.clone(), at));
+        }
+    }
+
+    pub(crate) fn stop(
+        &mut self,
+        before: &Before,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        let stopped = before.stop(known, host);
+        self.keep_follow_up(&before.name, stopped, known)
+    }
+
+    /// Starts a service as it was before the run, if this is the number of its last change.
+    pub(crate) fn start(
+        &mut self,
+        name: &str,
+        change: Option<usize>,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        let Some((before, _)) = self.old.get(name).filter(|(_, last)| *last == change) else {
+            return Ok(());
+        };
+        let started = before.start(known, host);
+        self.keep_follow_up(name, started, known)
+    }
+
+    fn keep_follow_up(&mut self, name: &str, changed: Result<()>, known: &Known) -> Result<()> {
+        let follow_up = later::of(known).take();
+        let follow_up = follow_up.filter(|it| changed.is_ok() || it.ends_run());
+        self.follow_ups
+            .extend(follow_up.map(|it| (name.into(), it)));
+        changed
+    }
+
+    /// Restarts the subscribers that the run has not changed, and checks that the daemons still
+    /// run. The service that runs ccm comes last.
+    pub(crate) fn finish(mut self, known: &Known, host: &mut dyn Host) -> Vec<Error> {
+        let mut errors = Vec::new();
+        let mut report = |name: &str, result: Result<()>| {
+            let blame = |error: Error| error.doing(format!("undoing service#{name}"));
+            errors.extend(result.err().map(blame));
+        };
+        for name in core::mem::take(&mut self.subscribers) {
+            report(&name, self.start(&name, None, known, host));
+        }
+        for is_last in [false, true] {
+            for (name, follow_up) in &self.follow_ups {
+                if follow_up.ends_run() == is_last {
+                    report(name, follow_up.carry_out(known, host));
+                }
+            }
+        }
+        errors
+    }
+
+    /// Enables and unmasks the services as they were, with the links that the boot reads.
+    pub(crate) fn set_links(&self, host: &mut dyn Host) {
+        for (_, (before, _)) in self.old.iter() {
+            // The full undo repeats this, and reports an error.
+            let _ = before.set_links(true, host);
+        }
     }
 }
 

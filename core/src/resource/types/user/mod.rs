@@ -110,6 +110,7 @@ impl Resource for User {
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
     const DONE: &'static str = "is created";
+    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = Action;
 

@@ -1,0 +1,83 @@
+//! The loop of a run: gives each resource of a plan its turn, and stops when it must.
+
+use core::time::Duration;
+
+use super::together::{self, Group};
+use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
+use super::{announce, control, ending, pending, step, undo};
+use crate::resource::Planned;
+
+/// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
+/// millisecond ago.
+pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
+    let mut tally = Tally::default();
+    let mut unchecked = STOP;
+    begin(plan, run, stage);
+    let mut group = Group::default();
+    for (at, resource) in plan.resources.iter().enumerate() {
+        if unchecked >= STOP {
+            unchecked = Duration::ZERO;
+            if stage.host.stop_requested().is_some() {
+                break;
+            }
+        }
+        stage.observer.begin(resource);
+        if group.is_finished() {
+            let rest = plan.resources.get(at..).unwrap_or_default();
+            group = together::prepare(rest, plan, run, stage);
+        }
+        stage.session.follow_wildcards(resource, run);
+        let mut event = step::take(resource, plan, run, stage);
+        group.finish(resource, &mut event);
+        unchecked = if event.outcome == Outcome::default() {
+            unchecked.saturating_add(event.duration)
+        } else {
+            STOP
+        };
+        tally.count(&event);
+        end_turn(resource, &event, run, stage);
+        if event.outcome.failed && run.mode.changes() && stage.session.stops_at_failure() {
+            break;
+        }
+        if event.outcome.failed && plan.fail_on_error && !run.mode.health_only {
+            let within = run.within.as_deref();
+            stage.observer.note(&Note::Terminating { within });
+            break;
+        }
+    }
+    let is_complete = tally.resources == plan.resources.len() as u64;
+    if run.within.is_none() && run.mode.changes() {
+        ending::end(is_complete, &mut tally, stage);
+    }
+    tally
+}
+
+/// Announces the resources of a manifest to everything that looks beyond a single one.
+fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
+    announce::paths(plan, run, stage);
+    let env = plan.env(&*stage.host);
+    let resolve = |resource: &Planned| control::resolve_if_managed(resource, &env);
+    let known = &stage.session.known;
+    known.begin_manifest(&plan.resources, &resolve);
+    undo::record::announce_subscribers(plan, run, stage);
+    if run.within.is_none() && !run.mode.health_only {
+        let loaded = stage.session.pending.load(run, &*stage.host);
+        pending::warn(loaded, stage.observer);
+    }
+    stage.session.pending.enter(plan, run);
+}
+
+/// Records and reports the event of a resource.
+fn end_turn(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
+    if let Some(journal) = stage.host.journal() {
+        journal.end_turn();
+    }
+    let saved = stage.session.record(event, &mut *stage.host);
+    stage.warn_if_unsaved(saved);
+    stage.observer.event(event, run.within.as_deref());
+    ending::note(resource, event, run, stage);
+}
+
+/// How long unchanged resources may take before the next check for a stop request. The check is a
+/// system call, which is a large part of the work for an unchanged resource.
+const STOP: Duration = Duration::from_millis(1);

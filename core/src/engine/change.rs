@@ -1,0 +1,155 @@
+//! Changes one resource, and keeps the journal and the refreshes that are due in step with that.
+
+use super::{Event, Note, Observer, Plan, Run, Session, Stage, pending, undo};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::{Deltas, Listener, Occasion, Ready, Taken, Turn, Undo};
+
+/// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
+pub(super) fn make(
+    resource: &Ready,
+    plan: &Plan,
+    run: &Run,
+    stage: &mut Stage<'_>,
+    event: &Event,
+    deltas: &mut Deltas,
+) -> Result<Taken> {
+    let refresh = before(resource, stage)?;
+    let disk_errors = stage.host.disk_errors();
+    let details = stage.session.keeps_events() || stage.observer.wants_status();
+    let known = stage.session.known.clone();
+    let mut change = Change {
+        resource,
+        plan,
+        event,
+        session: stage.session,
+        observer: stage.observer,
+        is_recorded: false,
+    };
+    let turn = Turn {
+        occasion: Occasion {
+            refresh: refresh == Refresh::Yes,
+            noop: run.mode.noop,
+            noop_guards: run.mode.noop_guards,
+            diff: run.mode.diff,
+        },
+        details,
+        known: &known,
+        deltas,
+        listener: &mut change,
+    };
+    let taken = resource.take_turn(turn, &mut *stage.host)?;
+    if taken.would.is_none() {
+        change.cancel(&*stage.host);
+    }
+    // Types take an unreadable optional file for a missing one, so "unchanged" may be wrong.
+    if taken.would.is_none() && stage.host.disk_errors() != disk_errors {
+        return Err(Error::invalid("the state is not known: a disk has failed"));
+    }
+    if taken.refreshed {
+        deltas.explain(stage.session.changed(&resource.common.subscribe));
+    }
+    if !run.mode.noop {
+        after(resource, refresh, stage);
+    }
+    Ok(taken)
+}
+
+/// Looks at what the change depends on: the files of the resource, and its subscriptions.
+fn before(resource: &Ready, stage: &mut Stage<'_>) -> Result<Refresh> {
+    let refresh = refresh(resource, stage.session)?;
+    if stage.session.recorder.policy.is_some() {
+        stage.session.recorder.look_at(resource, &*stage.host);
+    }
+    Ok(refresh)
+}
+
+/// Notes that the resource has followed its subscriptions.
+fn after(resource: &Ready, refresh: Refresh, stage: &mut Stage<'_>) {
+    if refresh != Refresh::Later && !stage.session.known.owes_command() {
+        let saved = stage.session.done(resource, &mut *stage.host);
+        pending::warn(saved, stage.observer);
+    }
+}
+
+/// Whether a resource must be refreshed because of its subscriptions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Refresh {
+    /// Nothing has changed.
+    No,
+    /// A resource has changed in this run, or in an earlier one that did not get here.
+    Yes,
+    /// A resource has failed. It may have changed all the same, so what is due stays due.
+    Later,
+}
+
+fn refresh(resource: &Ready, session: &Session) -> Result<Refresh> {
+    let subscribe = &*session.named(&resource.common.subscribe);
+    let mut changed = session.may_hide_change(&resource.common.subscribe);
+    for reference in subscribe {
+        changed |= session.has_changed(reference)?;
+    }
+    let has_failed = |reference| session.is_met(reference).is_ok_and(|met| !met);
+    Ok(if changed {
+        Refresh::Yes
+    } else if subscribe.iter().any(has_failed) {
+        Refresh::Later
+    } else if session.pending.is_due(resource, subscribe) {
+        Refresh::Yes
+    } else {
+        Refresh::No
+    })
+}
+
+/// The change of a resource, while it is made.
+struct Change<'a> {
+    resource: &'a Ready,
+    plan: &'a Plan,
+    event: &'a Event,
+    session: &'a mut Session,
+    observer: &'a mut dyn Observer,
+    /// Whether the journal has an entry for the change.
+    is_recorded: bool,
+}
+
+impl Change<'_> {
+    /// Tells the journal that the change has had no effect.
+    fn cancel(&self, host: &dyn Host) {
+        if self.is_recorded {
+            undo::record::cancel(host);
+        }
+    }
+}
+
+impl Listener for Change<'_> {
+    fn warn(&mut self, text: &str) {
+        let title = &self.event.title();
+        self.observer.note(&Note::Warning { title, text });
+    }
+
+    fn keeps_journal(&self) -> bool {
+        self.session.recorder.policy.is_some()
+    }
+
+    fn record(&mut self, undo: Undo, host: &dyn Host) -> Result<()> {
+        let (recorder, is_dry) = (&mut self.session.recorder, self.event.noop);
+        let private = &self.session.private;
+        let warning = recorder.before_change(self.resource, undo, is_dry, private, host)?;
+        self.is_recorded = !is_dry;
+        if let Some(text) = warning {
+            self.warn(&text);
+        }
+        Ok(())
+    }
+
+    fn before_change(&mut self, host: &mut dyn Host) {
+        let pending = &mut self.session.pending;
+        let saved = pending.before_change(self.resource, self.plan, host);
+        pending::warn(saved, self.observer);
+    }
+
+    fn failed_without_effect(&mut self, host: &dyn Host) {
+        self.cancel(host);
+        self.session.pending.undo_change();
+    }
+}

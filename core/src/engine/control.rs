@@ -1,0 +1,32 @@
+//! Evaluates `control`, which says whether a resource is managed on this machine.
+
+use crate::error::Result;
+use crate::render::Env;
+use crate::resource::property::common::{Common, Condition};
+use crate::resource::{Planned, Ready};
+
+/// Whether `control` allows the resource to run: `if` is true and `unless` is false.
+pub(super) fn is_managed(common: &Common, env: &Env<'_>) -> Result<bool> {
+    let Some(control) = &common.control else {
+        return Ok(true);
+    };
+    let env = common.env(env);
+    let holds = |condition: Option<&Condition>, name: &'static str, default: bool| match condition {
+        Some(Condition { expression, site }) => {
+            env.condition(expression).map_err(|error| match site {
+                Some(site) => error.at(site.clone()).doing(name),
+                None => error.doing(name),
+            })
+        }
+        None => Ok(default),
+    };
+    Ok(holds(control.when.as_ref(), "control.if", true)?
+        && !holds(control.unless.as_ref(), "control.unless", false)?)
+}
+
+/// Evaluates a resource before its turn. `None` if it is not managed, or if that fails: the error is
+/// reported at its turn.
+pub(super) fn resolve_if_managed(resource: &Planned, env: &Env<'_>) -> Option<Ready> {
+    let is_managed = is_managed(&resource.common, env).ok()?;
+    is_managed.then(|| resource.resolve(env).ok())?
+}

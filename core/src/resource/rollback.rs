@@ -1,0 +1,124 @@
+//! Takes the steps of an undo. The engine knows their order, and this module what each one does.
+
+use alloc::vec::Vec;
+
+use super::service::{self, Before, Service, Services, later};
+use super::undo::{Step, set_module};
+use super::{Known, Ready, Resource, Type};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::value::NameMap;
+
+/// The two passes of an undo: all steps are taken backwards, and then forwards.
+pub(crate) struct Passes {
+    known: Known,
+    services: Services,
+    /// The kernel modules that the second pass has come to.
+    modules: NameMap<()>,
+}
+
+impl Passes {
+    /// Prepares the undo of changes, each with its steps. `subscribers` are made by [`restart`].
+    pub(crate) fn new<'a>(subscribers: &[Step], changes: impl Iterator<Item = &'a [Step]>) -> Self {
+        let mut services = Services::default();
+        for before in subscribers.iter().filter_map(Step::service) {
+            services.add(before, None);
+        }
+        for (at, steps) in changes.enumerate() {
+            for before in steps.iter().filter_map(Step::service) {
+                services.add(before, Some(at));
+            }
+        }
+        Self {
+            known: Known::default(),
+            services,
+            modules: NameMap::default(),
+        }
+    }
+
+    /// Takes a step of the first pass, before the files of its change are restored.
+    pub(crate) fn backwards(&mut self, step: &Step, host: &mut dyn Host) -> Result<()> {
+        match step {
+            Step::Revert(command) => command.run(host),
+            Step::Service(before) => self.services.stop(before, &self.known, host),
+            Step::Mount(before) => before.restore(host),
+            Step::Module(name, false) => set_module(name, false, host),
+            Step::Refresh(_) | Step::Module(_, true) | Step::Accounts(_) => Ok(()),
+        }
+    }
+
+    /// Ends the first pass, which has restored these paths.
+    pub(crate) fn turn<'a>(
+        &mut self,
+        paths: impl Iterator<Item = &'a str>,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        // What was read before the files came back does not hold any more.
+        self.known = Known::default();
+        service::load_units(paths, &self.known, host)
+    }
+
+    /// Takes a step of the second pass. `at` is the number of its change.
+    pub(crate) fn forwards(&mut self, at: usize, step: &Step, host: &mut dyn Host) -> Result<()> {
+        match step {
+            Step::Refresh(command) => {
+                later::of(&self.known).note_change("exec", "");
+                command.run(host)
+            }
+            // The first change of a module knows its state before the run.
+            Step::Module(name, was_loaded) => match self.modules.insert(name.as_str().into(), ()) {
+                None if *was_loaded => set_module(name, true, host),
+                _ => Ok(()),
+            },
+            Step::Service(before) => self
+                .services
+                .start(&before.name, Some(at), &self.known, host),
+            Step::Revert(_) | Step::Mount(_) | Step::Accounts(_) => Ok(()),
+        }
+    }
+
+    /// Ends the second pass. Returns what has failed.
+    pub(crate) fn finish(self, host: &mut dyn Host) -> Vec<Error> {
+        self.services.finish(&self.known, host)
+    }
+
+    /// The second pass on a system that does not run yet. A full undo follows, and reports errors.
+    pub(crate) fn finish_offline(self, host: &mut dyn Host) {
+        self.services.set_links(host);
+    }
+}
+
+impl Step {
+    /// What the step does, in a few words.
+    pub(crate) fn action(&self) -> &'static str {
+        match self {
+            Self::Revert(_) => "run its undo command",
+            Self::Refresh(_) => "run it again",
+            Self::Service(_) | Self::Mount(_) | Self::Module(..) => "restore its state",
+            Self::Accounts(_) => "take back its entries",
+        }
+    }
+
+    /// As [`Passes::backwards`], on a system that does not run yet.
+    pub(crate) fn take_back_offline(&self, host: &mut dyn Host) -> Result<()> {
+        let before = self.service();
+        before.map_or(Ok(()), |before| before.set_links(false, host))
+    }
+
+    fn service(&self) -> Option<&Before> {
+        let Self::Service(before) = self else {
+            return None;
+        };
+        Some(before)
+    }
+}
+
+/// Whether an undo refreshes subscribers of this type even if the run has not reached them.
+pub(crate) fn restarts(kind: &Type) -> bool {
+    kind.name == Service::NAME
+}
+
+/// The step that refreshes such a subscriber; `None` if it does not run.
+pub(crate) fn restart(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Step> {
+    Before::of_running(resource, known, host).map(Step::Service)
+}
