@@ -11,6 +11,7 @@ mod functions;
 mod machine;
 mod noise;
 mod offline;
+mod parts;
 mod refreshes;
 mod registrations;
 mod resources;

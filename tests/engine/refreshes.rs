@@ -197,7 +197,7 @@ fn a_damaged_record_and_a_disk_that_cannot_be_written_are_warnings() {
 }
 
 #[test]
-fn within_a_run_the_latest_event_decides() {
+fn of_the_same_whole_file_twice_the_second_decides() {
     let file = "{file: {name: /etc/a, ensure: present, owner: root, group: root, mode: 644}}";
     let reload = "{exec: {name: reload, command: /bin/again, refreshonly: true, subscribe: ['file#/etc/a']}}";
     let site = format!("ccm: {{resources: [{file}, {file}, {reload}]}}");

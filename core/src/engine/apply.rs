@@ -60,6 +60,9 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     let known = &stage.session.known;
     known.begin_manifest(&plan.resources, &resolve);
     undo::record::announce_subscribers(plan, run, stage);
+    if run.within.is_none() {
+        stage.session.begin_run();
+    }
     if run.within.is_none() && !run.mode.health_only {
         let loaded = stage.session.pending.load(run, &*stage.host);
         pending::warn(loaded, stage.observer);

@@ -1,5 +1,6 @@
 //! Changes one resource, and keeps the journal and the refreshes that are due in step with that.
 
+use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, pending, undo};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -14,7 +15,7 @@ pub(super) fn make(
     event: &Event,
     deltas: &mut Deltas,
 ) -> Result<Taken> {
-    let refresh = before(resource, stage)?;
+    let refresh = before(resource, run, stage)?;
     let disk_errors = stage.host.disk_errors();
     let details = stage.session.keeps_events() || stage.observer.wants_status();
     let known = stage.session.known.clone();
@@ -28,7 +29,7 @@ pub(super) fn make(
     };
     let turn = Turn {
         occasion: Occasion {
-            refresh: refresh == Refresh::Yes,
+            refresh: matches!(refresh, Refresh::Yes(_)),
             noop: run.mode.noop,
             noop_guards: run.mode.noop_guards,
             diff: run.mode.diff,
@@ -46,18 +47,18 @@ pub(super) fn make(
     if taken.would.is_none() && stage.host.disk_errors() != disk_errors {
         return Err(Error::invalid("the state is not known: a disk has failed"));
     }
-    if taken.refreshed {
-        deltas.explain(stage.session.changed(&resource.common.subscribe));
+    if !run.mode.noop && refresh != Refresh::Later {
+        after(resource, stage);
     }
-    if !run.mode.noop {
-        after(resource, refresh, stage);
+    if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
+        deltas.explain(causes);
     }
     Ok(taken)
 }
 
 /// Looks at what the change depends on: the files of the resource, and its subscriptions.
-fn before(resource: &Ready, stage: &mut Stage<'_>) -> Result<Refresh> {
-    let refresh = refresh(resource, stage.session)?;
+fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh> {
+    let refresh = stage.session.refresh(resource, run.mode.noop)?;
     if stage.session.recorder.policy.is_some() {
         stage.session.recorder.look_at(resource, &*stage.host);
     }
@@ -65,40 +66,11 @@ fn before(resource: &Ready, stage: &mut Stage<'_>) -> Result<Refresh> {
 }
 
 /// Notes that the resource has followed its subscriptions.
-fn after(resource: &Ready, refresh: Refresh, stage: &mut Stage<'_>) {
-    if refresh != Refresh::Later && !stage.session.known.owes_command() {
+fn after(resource: &Ready, stage: &mut Stage<'_>) {
+    if !stage.session.known.owes_command() {
         let saved = stage.session.done(resource, &mut *stage.host);
         pending::warn(saved, stage.observer);
     }
-}
-
-/// Whether a resource must be refreshed because of its subscriptions.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Refresh {
-    /// Nothing has changed.
-    No,
-    /// A resource has changed in this run, or in an earlier one that did not get here.
-    Yes,
-    /// A resource has failed. It may have changed all the same, so what is due stays due.
-    Later,
-}
-
-fn refresh(resource: &Ready, session: &Session) -> Result<Refresh> {
-    let subscribe = &*session.named(&resource.common.subscribe);
-    let mut changed = session.may_hide_change(&resource.common.subscribe);
-    for reference in subscribe {
-        changed |= session.has_changed(reference)?;
-    }
-    let has_failed = |reference| session.is_met(reference).is_ok_and(|met| !met);
-    Ok(if changed {
-        Refresh::Yes
-    } else if subscribe.iter().any(has_failed) {
-        Refresh::Later
-    } else if session.pending.is_due(resource, subscribe) {
-        Refresh::Yes
-    } else {
-        Refresh::No
-    })
 }
 
 /// The change of a resource, while it is made.
@@ -143,8 +115,7 @@ impl Listener for Change<'_> {
     }
 
     fn before_change(&mut self, host: &mut dyn Host) {
-        let pending = &mut self.session.pending;
-        let saved = pending.before_change(self.resource, self.plan, host);
+        let saved = self.session.before_change(self.resource, self.plan, host);
         pending::warn(saved, self.observer);
     }
 

@@ -150,20 +150,15 @@ impl Warnings {
     }
 }
 
-/// Warns of entries that references cannot tell apart.
+/// Warns of entries that manage the same thing. Parts of one file may share its name.
 fn same_names(resources: &[Planned]) -> Option<Error> {
     let [first, second, ..] = resources else {
         return None;
     };
-    let (first, second) = (&first.common, &second.common);
-    let property = match (&first.alias, &second.alias) {
-        (Some(one), Some(other)) if one == other => "alias",
-        (None, None) if first.name == second.name => "name",
-        _ => return None,
-    };
-    let text = format!(
-        "two entries of each have the same {property}, so a reference sees only the last: use Item \
-         or Key in the name or in an alias"
-    );
-    Some(Error::invalid(text).at(first.place(property)))
+    let (one, other) = (&first.common, &second.common);
+    if one.name != other.name || one.alias != other.alias || first.is_part() {
+        return None;
+    }
+    let text = "two entries of each have the same name: use Item or Key in the name";
+    Some(Error::invalid(text).at(one.place("name")))
 }

@@ -1,5 +1,6 @@
 //! The end of a run: what resources have left for it, and the refreshes that stay due.
 
+use alloc::format;
 use alloc::vec::Vec;
 
 use super::event::Properties;
@@ -56,6 +57,13 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
             let saved = stage.session.done(&unfinished.resource, &mut *stage.host);
             pending::warn(saved, stage.observer);
         }
+    }
+    for (title, name) in stage.session.pending.late_changes().filter(|_| is_complete) {
+        let text = &format!(
+            "{name} has changed after the turn of this subscriber, so the next run refreshes it: \
+             move it below the last resource of that name"
+        );
+        stage.observer.note(&Note::Warning { title, text });
     }
     let ended = stage.session.end(is_complete, &mut *stage.host);
     pending::warn(ended, stage.observer);

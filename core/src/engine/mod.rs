@@ -9,9 +9,9 @@
 //! Session → Summary      counters, report, exit code                                summary
 //! ```
 //!
-//! Resources do not form a dependency graph. `require` and `subscribe` look at the latest event of
-//! another resource. An error of a resource becomes part of its event, and the run continues unless
-//! `fail_on_error` is set.
+//! Resources do not form a dependency graph. `require` and `subscribe` look at the earlier events
+//! of a name, which `history` keeps. An error of a resource becomes part of its event, and the run
+//! continues unless `fail_on_error` is set.
 //!
 //! A child manifest gets its own [`Run`], derived from that of its parent. All runs share the
 //! [`Stage`].
@@ -39,6 +39,7 @@ pub mod event;
 mod forecast;
 mod goss;
 mod health;
+mod history;
 pub mod id;
 mod key;
 mod mode;

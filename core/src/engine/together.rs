@@ -73,7 +73,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
                 let _repeated_at_its_turn =
                     recorder.before_change(resource, undo, false, &session.private, host);
             }
-            let written = session.pending.before_change(resource, plan, host);
+            let written = session.before_change(resource, plan, host);
             saved = core::mem::replace(&mut saved, Ok(())).and(written);
         }
     };

@@ -17,8 +17,9 @@ pub(super) fn matching<'a, V>(
     candidates.filter(move |name| matches(pattern, name))
 }
 
-/// Each part between two stars is taken where it first occurs, which needs no backtracking.
-fn matches(pattern: &str, name: &str) -> bool {
+/// Whether a name matches a pattern. Each part between two stars is taken where it first occurs,
+/// which needs no backtracking.
+pub(super) fn matches(pattern: &str, name: &str) -> bool {
     let mut parts = pattern.split('*');
     let (start, end) = (parts.next().unwrap_or(""), parts.next_back());
     let Some(end) = end else {

@@ -115,6 +115,7 @@ pub(super) trait Acting: Any {
     fn unseen(&self) -> Cow<'static, str>;
     fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
     fn shown(&self) -> Fields;
+    fn unredacted(&self) -> Fields;
     fn secrets(&self) -> Secrets;
     fn child(&self) -> Option<&apply::Apply>;
 }
@@ -177,6 +178,10 @@ impl<R: Resource> Acting for R {
 
     fn shown(&self) -> Fields {
         self.show(Purpose::Event)
+    }
+
+    fn unredacted(&self) -> Fields {
+        self.show(Purpose::Render)
     }
 
     fn secrets(&self) -> Secrets {

@@ -4,8 +4,8 @@
 //! reference read and write the same files. A file that cannot be read is left as it is and
 //! reported. Since it may record a change, subscriptions then count as triggered.
 
-use alloc::borrow::Cow;
-use alloc::collections::BTreeMap;
+mod follow;
+
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
@@ -13,28 +13,30 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::ending::Unfinished;
-use super::event::{Event, Record};
+use super::event::{Event, Properties, Record};
 use super::forecast::Forecast;
+use super::history::History;
 use super::id::EventId;
-use super::key::Key;
 use super::pending::Pending;
 use super::summary::Summary;
 use super::undo::Policy;
 use super::undo::record::Recorder;
-use super::{Run, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
-use crate::resource::{Known, Planned, Ready, Reference};
+use crate::resource::undo::Stored;
+use crate::resource::{Identity, Known, Reference};
 use crate::span::Source;
-use crate::text::secret::{Secrets, hide_credentials, hide_user_info};
+use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, Value};
+
+pub(super) use follow::Refresh;
 
 /// What later resources and the summary need to know of earlier events.
 #[derive(Debug, Default)]
 pub struct Session {
-    /// The latest event of each resource, by name and by alias.
-    latest: BTreeMap<Key, Past>,
+    /// What references need to know of the events.
+    history: History,
     /// `type#name` of the resources that have changed or failed. A `*` can ignore all others.
     notable: NameMap<()>,
     /// Counts all events.
@@ -66,16 +68,6 @@ pub struct Session {
     pub(super) recorder: Recorder,
     /// Whether this session only looks for changes that cannot be undone.
     pub(super) is_rehearsal: bool,
-}
-
-/// The latest event under a name.
-#[derive(Debug, Clone, Copy)]
-struct Past {
-    id: EventId,
-    changed: bool,
-    met: bool,
-    /// Whether this is the name of the resource, not its alias.
-    named: bool,
 }
 
 /// The largest event file that is read.
@@ -127,14 +119,12 @@ impl Session {
         let mut session = Self {
             unreadable: self.unreadable,
             last: self.last,
+            history: self.history.clone(),
             notable: self.notable.clone(),
             pending: self.pending.unread_copy(),
             is_rehearsal: true,
             ..Self::default()
         };
-        for (key, past) in &self.latest {
-            session.latest.insert(key.clone(), *past);
-        }
         session.recorder.policy = self.recorder.policy;
         session
     }
@@ -174,9 +164,7 @@ impl Session {
                 continue;
             };
             match read(&format!("{path}/{name}"), files) {
-                Ok(record) => {
-                    session.remember(&record);
-                }
+                Ok((record, event)) => session.remember_saved(&record, &event),
                 Err(error) => {
                     session.unreadable = Some(id);
                     session.last = session.last.max(id);
@@ -223,7 +211,14 @@ impl Session {
     pub fn record(&mut self, event: &Event, files: &mut dyn Files) -> Result<()> {
         let record = event.record();
         self.own.count(&record);
-        self.own.unique += u64::from(self.remember(&record));
+        self.own.unique += u64::from(self.remember(&record, &|| identity(event)));
+        if let Some(Properties::Resolved(resource)) = &event.properties
+            && !resource.common.subscribe.is_empty()
+            && !event.health_only
+        {
+            let followed = resource.common.subscribe.iter().map(Reference::as_str);
+            self.add_turns(&record, identity(event), event.noop, followed);
+        }
         self.forecast.add(event);
         self.write(event, files)
     }
@@ -239,12 +234,8 @@ impl Session {
             summary.failed += 1;
             summary.errors += 1;
         }
-        for name in [&event.name].into_iter().chain(&event.alias) {
-            let key = Key::new(Cow::Borrowed(event.kind.name), name.clone());
-            if let Some(past) = self.latest.get_mut(&key) {
-                past.met = false;
-            }
-        }
+        self.history
+            .add_late_failure(&event.record(), identity(event));
         self.write(event, files)
     }
 
@@ -259,26 +250,30 @@ impl Session {
         written.map(drop)
     }
 
+    /// Adds the event of an earlier call.
+    fn remember_saved(&mut self, record: &Record, event: &Value) {
+        let identity = Identity::of_event(event);
+        self.remember(record, &|| identity);
+        let event = Stored::new(event);
+        let properties = event.get("properties").map(Stored::new);
+        if let (Some(properties), None) = (properties, event.flag("health_check_only")) {
+            let followed = properties.list("subscribe").iter();
+            let is_dry = event.flag("noop") == Some(true);
+            self.add_turns(
+                record,
+                identity,
+                is_dry,
+                followed.filter_map(Value::as_text),
+            );
+        }
+    }
+
     /// Adds a record, and returns whether it is the first one of its resource.
-    fn remember(&mut self, record: &Record) -> bool {
+    fn remember(&mut self, record: &Record, identity: &dyn Fn() -> Identity) -> bool {
         self.last = self.last.max(record.id);
         self.summary.count(record);
         if self.directory.is_some() {
             self.extend(record);
-        }
-        let past = |named| Past {
-            id: record.id,
-            changed: record.outcome.changed,
-            met: record.is_met(),
-            named,
-        };
-        let key = |name: &Text| Key::new(record.kind.clone(), name.clone());
-        let known = self.latest.insert(key(&record.name), past(true));
-        if let Some(alias) = &record.alias {
-            // Another resource may have this alias as its name.
-            let alias = key(alias);
-            let named = self.latest.get(&alias).is_some_and(|known| known.named);
-            self.latest.insert(alias, past(named));
         }
         if record.outcome.changed || !record.is_met() {
             for name in [&record.name].into_iter().chain(&record.alias) {
@@ -286,7 +281,7 @@ impl Session {
                 self.notable.insert(name.into(), ());
             }
         }
-        let first = !known.is_some_and(|known| known.named);
+        let first = self.history.add(record, identity);
         self.summary.unique += u64::from(first);
         first
     }
@@ -302,118 +297,9 @@ impl Session {
         self.summary.duration = self.summary.duration.saturating_add(record.duration);
     }
 
-    fn past(&self, reference: &Reference) -> Option<&Past> {
-        let find = |shown: Cow<'_, str>| match shown {
-            Cow::Borrowed(_) => self.latest.get(&reference.into()),
-            Cow::Owned(shown) => self.latest.get(&(&Reference::parse(shown)?).into()),
-        };
-        // Events have names without user info. Those that were saved have no tokens either.
-        find(hide_user_info(reference.as_str()))
-            .or_else(|| find(hide_credentials(reference.as_str())))
-    }
-
-    /// Whether the resource of a reference has an event.
-    #[must_use]
-    pub fn knows(&self, reference: &Reference) -> bool {
-        self.past(reference).is_some()
-    }
-
-    fn is_wildcard(&self, reference: &Reference) -> bool {
-        wildcard::is_in(reference.as_str()) && !self.knows(reference)
-    }
-
-    /// Replaces each reference with `*` by the earlier resources that match and can have an effect:
-    /// they have changed or failed, or a refresh is due for them.
-    pub(super) fn named<'a>(&self, references: &'a [Reference]) -> Cow<'a, [Reference]> {
-        if !references.iter().any(|it| self.is_wildcard(it)) {
-            return references.into();
-        }
-        let mut named = Vec::new();
-        for reference in references {
-            if !self.is_wildcard(reference) {
-                named.push(reference.clone());
-                continue;
-            }
-            let pattern = reference.as_str();
-            let due = self.pending.left_matching(pattern);
-            let due = due.filter(|name| self.notable.get(name).is_none());
-            let names = wildcard::matching(&self.notable, pattern).chain(due);
-            let found = names.filter_map(|name| Reference::parse(name.clone()));
-            named.extend(found.filter(|found| self.knows(found)));
-        }
-        named.into()
-    }
-
-    /// Whether an event that cannot be read may be a change that a `*` matches.
-    pub(super) fn may_hide_change(&self, references: &[Reference]) -> bool {
-        self.unreadable.is_some() && references.iter().any(|it| self.is_wildcard(it))
-    }
-
-    /// Tells the refreshes that are due what a subscriber with `*` follows, now that its turn has
-    /// come.
-    pub(super) fn follow_wildcards(&mut self, resource: &Planned, run: &Run) {
-        if run.mode.changes() && Pending::has_wildcard(&resource.common) {
-            let named = self.named(&resource.common.subscribe);
-            self.pending.follow(resource, &named);
-        }
-    }
-
-    /// Whether a `require` is met: the resource ran and did not fail.
-    ///
-    /// # Errors
-    /// When the resource has no event.
-    pub fn is_met(&self, reference: &Reference) -> Result<bool> {
-        self.past(reference)
-            .map(|past| past.met)
-            .ok_or_else(|| no_events(reference))
-    }
-
-    /// Whether a `subscribe` is triggered: the latest event of the resource is a change.
-    ///
-    /// # Errors
-    /// When the resource has no event, and no unreadable event can be one of it.
-    pub fn has_changed(&self, reference: &Reference) -> Result<bool> {
-        let past = self.past(reference);
-        match (past, self.unreadable) {
-            (Some(past), Some(unreadable)) if unreadable > past.id => Ok(true),
-            (Some(past), _) => Ok(past.changed),
-            (None, Some(_)) => Ok(true),
-            (None, None) => Err(no_events(reference)),
-        }
-    }
-
-    /// The resources of these references that have changed. Each is named once, also if a `*`
-    /// matches its name and its alias.
-    pub(super) fn changed(&self, references: &[Reference]) -> Vec<String> {
-        let (mut events, mut names) = (NameMap::default(), Vec::new());
-        for reference in &*self.named(references) {
-            if let Some(past) = self.past(reference).filter(|past| past.changed)
-                && events.insert(format!("{}", past.id).into(), ()).is_none()
-            {
-                names.push(hide_credentials(reference.as_str()).into_owned());
-            }
-        }
-        names
-    }
-
-    /// Remembers that a subscriber was refreshed, or did not need it.
-    ///
-    /// # Errors
-    /// When the refreshes that are due cannot be written.
-    pub(super) fn done(&mut self, resource: &Ready, files: &mut dyn Files) -> Result<()> {
-        let (latest, named) = (&self.latest, self.named(&resource.common.subscribe));
-        let met = |name: &str| met(latest, name);
-        self.pending.done(resource, &named, &met, files)
-    }
-
-    /// Writes down the refreshes that are due at the end of a run.
-    ///
-    /// # Errors
-    /// When that is not possible.
-    pub(super) fn end(&mut self, is_complete: bool, files: &mut dyn Files) -> Result<()> {
-        let latest = &self.latest;
-        let met = |name: &str| met(latest, name);
-        self.pending.save(is_complete, &met, files)
+    /// Begins the run of the outermost manifest.
+    pub(super) fn begin_run(&mut self) {
+        self.history.begin_run(self.last);
     }
 
     /// The summary of all events of the session.
@@ -431,19 +317,16 @@ impl Session {
     }
 }
 
-/// Whether a resource succeeded; `None` if it has no event.
-fn met(latest: &BTreeMap<Key, Past>, name: &str) -> Option<bool> {
-    let reference = Reference::parse(name)?;
-    latest.get(&(&reference).into()).map(|past| past.met)
+fn identity(event: &Event) -> Identity {
+    match &event.properties {
+        Some(Properties::Resolved(resource)) => Identity::of(resource),
+        Some(Properties::Written(_)) | None => Identity::default(),
+    }
 }
 
-#[cold]
-fn no_events(reference: &Reference) -> Error {
-    Error::invalid(format!("no events found for {reference}"))
-}
-
-fn read(path: &str, files: &dyn Files) -> Result<Record> {
+fn read(path: &str, files: &dyn Files) -> Result<(Record, Value)> {
     let bytes = files.read(path, RECORD)?;
     let text = core::str::from_utf8(&bytes).map_err(|_| Error::invalid("it is not UTF-8"))?;
-    Record::read(&json::read(&Source::new(path, text))?)
+    let event = json::read(&Source::new(path, text))?;
+    Ok((Record::read(&event)?, event))
 }

@@ -17,6 +17,11 @@
 //! `apply` counts as a subscriber of everything. What a `*` matches is only known at the turn of
 //! the subscriber. Until then, every change is kept. A `*` also follows the changes of resources that
 //! have left the manifest since, such as an entry of `each`.
+//!
+//! Several resources can have one name. If one of them changes after a subscriber has had its turn,
+//! the refresh is due in the next run.
+
+mod subscribers;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -26,6 +31,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
+use self::subscribers::Ids;
 use super::{Note, Observer, Plan, Run, wildcard};
 use crate::error::Result;
 use crate::host::Files;
@@ -54,8 +60,14 @@ pub(super) struct Pending {
     gone: NameMap<()>,
     /// What this run has changed, with the subscribers that had their turn after that.
     changed: BTreeMap<Text, BTreeSet<Text>>,
-    /// The names in `changed` that the latest change has added.
-    latest: Vec<Text>,
+    /// What `changed` had for the names of the latest change, before that change.
+    latest: Vec<(Text, Option<BTreeSet<Text>>)>,
+    ids: Ids,
+    /// The subscribers that have had their turn.
+    served: NameMap<()>,
+    /// The subscriptions with `*` that have had their turn: the subscriber, the pattern, and how
+    /// many names had an event then.
+    patterns: Vec<(Text, Reference, usize)>,
     /// The subscribers of each resource in the manifests that have been read.
     subscribers: NameMap<Vec<Text>>,
     /// The `apply` resources whose manifests have not been read.
@@ -171,17 +183,21 @@ impl Pending {
     }
 
     /// Whether a resource that follows these others must be refreshed because of an earlier run.
-    pub(super) fn is_due(&self, resource: &Ready, followed: &[Reference]) -> bool {
+    pub(super) fn is_due<'a>(
+        &self,
+        resource: &Ready,
+        followed: impl Iterator<Item = &'a Reference>,
+    ) -> bool {
         if self.left.is_empty() {
             return false;
         }
-        let id = resource.id();
+        let id = self.ids.get(resource.id(), &resource.common);
         let is_due = |of: Text| {
             let mut found = self.left.iter().filter_map(|(_, changes)| changes.get(&of));
             found.any(|due| due.has(&id))
         };
         let gone = self.gone_for(&resource.common);
-        followed.iter().map(name).chain(gone).any(is_due)
+        followed.map(name).chain(gone).any(is_due)
     }
 
     /// The changes of earlier runs that a `*` of a subscriber matches, and whose resources the
@@ -211,13 +227,17 @@ impl Pending {
         references.any(|to| wildcard::is_in(to.as_str()))
     }
 
-    /// Adds the subscriptions of a resource with `*`.
-    pub(super) fn follow(&mut self, resource: &Planned, followed: &[Reference]) {
+    /// Adds the subscriptions of a resource with `*`, whose turn comes after this many names.
+    pub(super) fn follow(&mut self, resource: &Planned, followed: &[Reference], names: usize) {
         if self.directory.is_none() {
             return;
         }
         self.wildcards = self.wildcards.saturating_sub(1);
-        let id = Text::from(resource.id());
+        let id = self.ids.get(resource.id(), &resource.common);
+        let patterns = resource.common.subscribe.iter();
+        let patterns = patterns.filter(|to| wildcard::is_in(to.as_str()));
+        self.patterns
+            .extend(patterns.map(|to| (id.clone(), to.clone(), names)));
         for to in followed {
             self.subscribers.or_default(&name(to)).push(id.clone());
         }
@@ -225,6 +245,37 @@ impl Pending {
             self.subscribers.or_default(&gone).push(id.clone());
             self.gone.insert(gone, ());
         }
+    }
+
+    /// Adds the earlier subscribers whose `*` matched an unchanged resource with the name of this
+    /// one. `index` gives the number of a name that has an event.
+    pub(super) fn follow_earlier_name(
+        &mut self,
+        resource: &Ready,
+        index: &dyn Fn(&str) -> Option<usize>,
+    ) {
+        for name in names(resource.kind, &resource.common) {
+            let Some(index) = index(&name) else {
+                continue;
+            };
+            for (id, pattern, names) in &self.patterns {
+                if index < *names && wildcard::matches(pattern.as_str(), &name) {
+                    self.subscribers.or_default(&name).push(id.clone());
+                }
+            }
+        }
+    }
+
+    /// The subscribers that have had their turn before a change, each with the changed resource.
+    pub(super) fn late_changes(&self) -> impl Iterator<Item = (&Text, &Text)> {
+        let mut late = BTreeMap::new();
+        for (of, done) in &self.changed {
+            let subscribers = self.subscribers.get(of).into_iter().flatten();
+            let missed =
+                subscribers.filter(|id| self.served.get(id).is_some() && !done.contains(*id));
+            late.extend(missed.map(|id| (id, of)));
+        }
+        late.into_iter()
     }
 
     /// Reads the subscriptions of a manifest that is about to run.
@@ -237,6 +288,7 @@ impl Pending {
                 self.planned.insert(name, ());
             }
         }
+        self.ids.add(&plan.resources);
         let mut subscribers: NameMap<Vec<Text>> = NameMap::default();
         let (mut unread, mut wildcards) = (Vec::new(), Vec::new());
         // A dry run refreshes nothing, and neither do health checks.
@@ -245,14 +297,18 @@ impl Pending {
             if resource.kind.name == "apply" {
                 unread.push(resource.id().into());
             }
+            if resource.common.subscribe.is_empty() {
+                continue;
+            }
+            let id = self.ids.get(resource.id(), &resource.common);
             if Self::has_wildcard(&resource.common) {
                 self.wildcards += 1;
-                wildcards.push(resource.id().into());
+                wildcards.push(id);
                 continue;
             }
             for to in &resource.common.subscribe {
                 let known = subscribers.or_default(&name(to));
-                known.push(resource.id().into());
+                known.push(id.clone());
             }
         }
         if let Some(within) = &run.within {
@@ -300,11 +356,14 @@ impl Pending {
             return Ok(());
         }
         let mut names = names(resource.kind, &resource.common);
-        let is_new = |name: &&Text| !self.changed.contains_key(*name);
-        self.latest = names.iter().filter(is_new).cloned().collect();
-        for name in &self.latest {
-            self.changed.insert(name.clone(), BTreeSet::new());
-        }
+        // Whoever has followed an earlier change of this name must follow this one too.
+        let reset = |name: &Text| {
+            (
+                name.clone(),
+                self.changed.insert(name.clone(), BTreeSet::new()),
+            )
+        };
+        self.latest = names.iter().map(reset).collect();
         let written = self.written.get(&self.manifest);
         let is_written = |name: &Text| match written.and_then(|changes| changes.get(name)) {
             Some(Due::AllBut(done)) => done.is_empty(),
@@ -332,8 +391,11 @@ impl Pending {
 
     /// Forgets the latest change, as it failed and the resource is as it was.
     pub(super) fn undo_change(&mut self) {
-        for name in core::mem::take(&mut self.latest) {
-            self.changed.remove(&name);
+        while let Some((name, before)) = self.latest.pop() {
+            match before {
+                Some(done) => self.changed.insert(name, done),
+                None => self.changed.remove(&name),
+            };
         }
     }
 
@@ -348,10 +410,14 @@ impl Pending {
         met: &Met<'_>,
         files: &mut dyn Files,
     ) -> Result<()> {
+        if resource.common.subscribe.is_empty() {
+            return Ok(());
+        }
+        let id = self.ids.get(resource.id(), &resource.common);
+        self.served.insert(id.clone(), ());
         if self.changed.is_empty() && self.left.is_empty() {
             return Ok(());
         }
-        let id = Text::from(resource.id());
         let mut is_first = false;
         let gone = self.gone_for(&resource.common);
         for of in followed.iter().map(name).chain(gone) {

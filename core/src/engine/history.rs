@@ -1,0 +1,193 @@
+//! What `require` and `subscribe` know of earlier resources.
+//!
+//! A reference means every resource with that name or alias: it has changed if one of them has, and
+//! is met if none has failed. Two kinds of repetition replace the earlier result, as in the
+//! reference. A whole file that is the same again takes back its change, and any resource that
+//! succeeds takes back its own failure.
+//!
+//! A subscriber that comes twice is refreshed again only for a new change, or if the latest event
+//! of the name is a change.
+
+use alloc::borrow::Cow;
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+
+use super::event::Record;
+use super::id::EventId;
+use super::key::Key;
+use crate::resource::{Identity, Reference};
+use crate::text::secret::{hide_credentials, hide_user_info};
+use crate::value::Text;
+
+/// The results of the resources so far.
+#[derive(Clone, Debug, Default)]
+pub(super) struct History {
+    /// By name and by alias.
+    names: BTreeMap<Key, Past>,
+    /// The latest turn of each subscription.
+    turns: BTreeMap<Key, EventId>,
+    /// The last event of the earlier runs of the session.
+    before_run: Option<EventId>,
+}
+
+/// The events of one name.
+#[derive(Clone, Debug)]
+pub(super) struct Past {
+    pub(super) latest: EventId,
+    /// How many names there were before this one.
+    pub(super) index: usize,
+    /// Whether this is the name of a resource, not only an alias.
+    is_name: bool,
+    /// `None` for the many resources that have neither changed nor failed.
+    marks: Option<Box<Marks>>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Marks {
+    last_change: EventId,
+    /// [`Identity::whole_file`] of each change.
+    changes: BTreeSet<Option<u64>>,
+    /// [`Identity::attempt`] of each failure.
+    failures: BTreeSet<u64>,
+}
+
+/// One entry of the `subscribe` of a resource.
+pub(super) struct Subscription<'a> {
+    pub(super) kind: &'a str,
+    pub(super) name: &'a str,
+    /// See [`Identity::subscriber`].
+    pub(super) identity: u64,
+    /// A turn in a dry run does not count for a real one.
+    pub(super) is_dry: bool,
+    /// As written, perhaps with `*`.
+    pub(super) to: &'a str,
+}
+
+impl History {
+    /// Begins a run. The first event of a name in it replaces the failures of earlier runs.
+    pub(super) fn begin_run(&mut self, last: EventId) {
+        self.before_run = Some(last);
+    }
+
+    /// Adds an event, and returns whether it is the first one of its resource. `identity` is only
+    /// called for a name that has changed or failed.
+    pub(super) fn add(&mut self, record: &Record, identity: &dyn Fn() -> Identity) -> bool {
+        let is_repeated = core::mem::replace(
+            &mut self.add_to(&record.name, record, identity).is_name,
+            true,
+        );
+        if let Some(alias) = &record.alias {
+            self.add_to(alias, record, identity);
+        }
+        !is_repeated
+    }
+
+    fn add_to(
+        &mut self,
+        name: &Text,
+        record: &Record,
+        identity: &dyn Fn() -> Identity,
+    ) -> &mut Past {
+        let new = Past {
+            latest: record.id,
+            index: self.names.len(),
+            is_name: false,
+            marks: None,
+        };
+        let key = Key::new(record.kind.clone(), name.clone());
+        let past = self.names.entry(key).or_insert(new);
+        let earlier = core::mem::replace(&mut past.latest, record.id);
+        if record.outcome.changed || !record.is_met() {
+            past.marks.get_or_insert_default();
+        }
+        if let Some(marks) = &mut past.marks {
+            if self.before_run.is_some_and(|last| earlier <= last) {
+                marks.failures.clear();
+            }
+            marks.add(record, identity());
+        }
+        past
+    }
+
+    /// Adds the failure of a resource whose event was added as a change.
+    pub(super) fn add_late_failure(&mut self, record: &Record, identity: Identity) {
+        for name in [&record.name].into_iter().chain(&record.alias) {
+            let key = Key::new(record.kind.clone(), name.clone());
+            if let Some(past) = self.names.get_mut(&key) {
+                let marks = past.marks.get_or_insert_default();
+                marks.failures.insert(identity.attempt);
+            }
+        }
+    }
+
+    /// Notes that a subscriber has followed all changes before an event.
+    pub(super) fn add_turn(&mut self, subscription: &Subscription<'_>, event: EventId) {
+        self.turns.insert(subscription.key(), event);
+    }
+
+    pub(super) fn last_turn(&self, subscription: &Subscription<'_>) -> Option<EventId> {
+        self.turns.get(&subscription.key()).copied()
+    }
+
+    /// How many names and aliases have an event.
+    pub(super) fn len(&self) -> usize {
+        self.names.len()
+    }
+
+    pub(super) fn get(&self, reference: &Reference) -> Option<&Past> {
+        let find = |shown: Cow<'_, str>| match shown {
+            Cow::Borrowed(_) => self.names.get(&reference.into()),
+            Cow::Owned(shown) => self.names.get(&(&Reference::parse(shown)?).into()),
+        };
+        // Events have names without user info. Those that were saved have no tokens either.
+        find(hide_user_info(reference.as_str()))
+            .or_else(|| find(hide_credentials(reference.as_str())))
+    }
+
+    /// As [`History::get`], for `type#name`.
+    pub(super) fn named(&self, name: &str) -> Option<&Past> {
+        self.get(&Reference::parse(name)?)
+    }
+}
+
+impl Past {
+    pub(super) fn is_met(&self) -> bool {
+        self.marks.as_ref().is_none_or(|it| it.failures.is_empty())
+    }
+
+    /// The latest change that concerns a subscriber, given its last turn.
+    pub(super) fn change_since(&self, turn: Option<EventId>) -> Option<EventId> {
+        let marks = self.marks.as_ref().filter(|it| !it.changes.is_empty())?;
+        let change = marks.last_change;
+        (change == self.latest || Some(change) > turn).then_some(change)
+    }
+}
+
+impl Marks {
+    fn add(&mut self, record: &Record, identity: Identity) {
+        let has_run = !record.outcome.skipped;
+        if record.outcome.changed {
+            self.changes.insert(identity.whole_file);
+            self.last_change = record.id;
+        } else if has_run && identity.whole_file.is_some() {
+            self.changes.remove(&identity.whole_file);
+        }
+        if !record.is_met() {
+            self.failures.insert(identity.attempt);
+        } else if has_run {
+            self.failures.remove(&identity.attempt);
+        }
+    }
+}
+
+impl Subscription<'_> {
+    fn key(&self) -> Key {
+        let (name, to) = (hide_credentials(self.name), hide_credentials(self.to));
+        let (kind, identity, is_dry) = (self.kind, self.identity, self.is_dry);
+        Key::new(
+            "",
+            format!("{kind}#{name}\0{identity} {is_dry} {to}").into(),
+        )
+    }
+}

@@ -1,0 +1,234 @@
+//! Answers `require` and `subscribe`, from the events so far and the refreshes that are due.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Session;
+use crate::engine::event::{Outcome, Record};
+use crate::engine::history::Subscription;
+use crate::engine::id::EventId;
+use crate::engine::pending::Pending;
+use crate::engine::{Plan, Run, wildcard};
+use crate::error::{Error, Result};
+use crate::host::Files;
+use crate::resource::{Identity, Planned, Ready, Reference};
+use crate::text::secret::hide_credentials;
+use crate::value::NameMap;
+
+/// Whether a resource must be refreshed because of its subscriptions.
+#[derive(PartialEq, Eq)]
+pub(in crate::engine) enum Refresh {
+    /// Nothing has changed.
+    No,
+    /// These resources have changed in this run, or one has in an earlier run that did not get here.
+    Yes(Vec<String>),
+    /// A resource has failed. It may have changed all the same, so what is due stays due.
+    Later,
+}
+
+impl Session {
+    /// Whether the resource of a reference has an event.
+    #[must_use]
+    pub fn knows(&self, reference: &Reference) -> bool {
+        self.history.get(reference).is_some()
+    }
+
+    fn is_wildcard(&self, reference: &Reference) -> bool {
+        wildcard::is_in(reference.as_str()) && !self.knows(reference)
+    }
+
+    /// Replaces each reference with `*` by the earlier resources that match and can have an effect:
+    /// they have changed or failed, or a refresh is due for them.
+    pub(in crate::engine) fn named<'a>(&self, references: &'a [Reference]) -> Cow<'a, [Reference]> {
+        if !references.iter().any(|it| self.is_wildcard(it)) {
+            return references.into();
+        }
+        let mut named = Vec::new();
+        for reference in references {
+            if !self.is_wildcard(reference) {
+                named.push(reference.clone());
+                continue;
+            }
+            let pattern = reference.as_str();
+            let due = self.pending.left_matching(pattern);
+            let due = due.filter(|name| self.notable.get(name).is_none());
+            let names = wildcard::matching(&self.notable, pattern).chain(due);
+            let found = names.filter_map(|name| Reference::parse(name.clone()));
+            named.extend(found.filter(|found| self.knows(found)));
+        }
+        named.into()
+    }
+
+    /// Tells the refreshes that are due what a subscriber with `*` follows, now that its turn has
+    /// come.
+    pub(in crate::engine) fn follow_wildcards(&mut self, resource: &Planned, run: &Run) {
+        if run.mode.changes() && Pending::has_wildcard(&resource.common) {
+            let named = self.named(&resource.common.subscribe);
+            self.pending.follow(resource, &named, self.history.len());
+        }
+    }
+
+    /// Whether a `require` is met: no resource of that name has failed.
+    ///
+    /// # Errors
+    /// When the resource has no event.
+    pub fn is_met(&self, reference: &Reference) -> Result<bool> {
+        self.history
+            .get(reference)
+            .map(|past| past.is_met())
+            .ok_or_else(|| no_events(reference))
+    }
+
+    /// Whether a `subscribe` is triggered: a resource of that name has changed.
+    ///
+    /// # Errors
+    /// When the resource has no event, and no unreadable event can be one of it.
+    pub fn has_changed(&self, reference: &Reference) -> Result<bool> {
+        self.has_changed_since(reference, None)
+    }
+
+    fn has_changed_since(&self, reference: &Reference, turn: Option<EventId>) -> Result<bool> {
+        match (self.history.get(reference), self.unreadable) {
+            (Some(past), Some(unreadable)) if unreadable > past.latest => Ok(true),
+            (Some(past), _) => Ok(past.change_since(turn).is_some()),
+            (None, Some(_)) => Ok(true),
+            (None, None) => Err(no_events(reference)),
+        }
+    }
+
+    /// The resources that a subscriber follows, each with the last turn in which it did.
+    fn followed(&self, subscriber: &Ready, is_dry: bool) -> Vec<(Reference, Option<EventId>)> {
+        let written = &subscriber.common.subscribe;
+        if written.is_empty() {
+            return Vec::new();
+        }
+        let saved = self.keeps_events() || self.is_rehearsal;
+        let saved = saved.then(|| Identity::of_saved_subscriber(subscriber));
+        let identities = [Some(Identity::of(subscriber).subscriber), saved];
+        let mut followed = Vec::new();
+        for to in written {
+            let turn = |identity| {
+                self.history.last_turn(&Subscription {
+                    kind: subscriber.kind.name,
+                    name: &subscriber.common.name,
+                    identity,
+                    is_dry: is_dry && !self.is_rehearsal,
+                    to: to.as_str(),
+                })
+            };
+            let turn = identities.into_iter().flatten().filter_map(turn).max();
+            let named = self.named(core::slice::from_ref(to));
+            followed.extend(named.iter().map(|it| (it.clone(), turn)));
+        }
+        followed
+    }
+
+    /// Whether a resource must be refreshed, and because of what.
+    ///
+    /// # Errors
+    /// When it subscribes to a resource without an event.
+    pub(in crate::engine) fn refresh(&self, subscriber: &Ready, is_dry: bool) -> Result<Refresh> {
+        let written = &subscriber.common.subscribe;
+        // An event that cannot be read may be a change that a `*` matches.
+        let mut changed =
+            self.unreadable.is_some() && written.iter().any(|it| self.is_wildcard(it));
+        let (followed, mut has_failed) = (self.followed(subscriber, is_dry), false);
+        let (mut events, mut causes) = (NameMap::default(), Vec::new());
+        for (reference, turn) in &followed {
+            changed |= self.has_changed_since(reference, *turn)?;
+            let past = self.history.get(reference);
+            has_failed |= past.is_some_and(|past| !past.is_met());
+            // A `*` can match the name and the alias of one resource.
+            if let Some(change) = past.and_then(|past| past.change_since(*turn))
+                && events.insert(format!("{change}").into(), ()).is_none()
+            {
+                causes.push(hide_credentials(reference.as_str()).into_owned());
+            }
+        }
+        let followed = followed.iter().map(|(reference, _)| reference);
+        Ok(if changed {
+            Refresh::Yes(causes)
+        } else if has_failed {
+            Refresh::Later
+        } else if self.pending.is_due(subscriber, followed) {
+            Refresh::Yes(causes)
+        } else {
+            Refresh::No
+        })
+    }
+
+    /// Remembers that a resource is about to change, until its subscribers have followed.
+    ///
+    /// # Errors
+    /// When the refreshes that are due cannot be written.
+    pub(in crate::engine) fn before_change(
+        &mut self,
+        resource: &Ready,
+        plan: &Plan,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        let index = |name: &str| self.history.named(name).map(|past| past.index);
+        self.pending.follow_earlier_name(resource, &index);
+        self.pending.before_change(resource, plan, files)
+    }
+
+    /// Remembers that a subscriber was refreshed, or did not need it.
+    ///
+    /// # Errors
+    /// When the refreshes that are due cannot be written.
+    pub(in crate::engine) fn done(
+        &mut self,
+        resource: &Ready,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        let named = self.named(&resource.common.subscribe);
+        let met = |name: &str| self.history.named(name).map(|past| past.is_met());
+        self.pending.done(resource, &named, &met, files)
+    }
+
+    /// Writes down the refreshes that are due at the end of a run.
+    ///
+    /// # Errors
+    /// When that is not possible.
+    pub(in crate::engine) fn end(
+        &mut self,
+        is_complete: bool,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        let met = |name: &str| self.history.named(name).map(|past| past.is_met());
+        self.pending.save(is_complete, &met, files)
+    }
+
+    /// Notes that a resource has followed its subscriptions, unless it was skipped or has failed to.
+    pub(super) fn add_turns<'a>(
+        &mut self,
+        record: &Record,
+        identity: Identity,
+        is_dry: bool,
+        followed: impl Iterator<Item = &'a str>,
+    ) {
+        let Outcome {
+            skipped,
+            failed,
+            refreshed,
+            ..
+        } = record.outcome;
+        for to in followed.filter(|_| !skipped && (refreshed || !failed)) {
+            let subscription = Subscription {
+                kind: &record.kind,
+                name: &record.name,
+                identity: identity.subscriber,
+                is_dry,
+                to,
+            };
+            self.history.add_turn(&subscription, record.id);
+        }
+    }
+}
+
+#[cold]
+fn no_events(reference: &Reference) -> Error {
+    Error::invalid(format!("no events found for {reference}"))
+}

@@ -1,0 +1,120 @@
+//! Tells resources with the same name apart.
+//!
+//! Several resources can manage parts of one file, and two manifests can have the same resource. A
+//! reference means all of them, unless one only repeats another.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use sha2::{Digest, Sha256};
+
+use super::types::{exec::Exec, file::File, line::Line};
+use super::undo::Stored;
+use super::{Fields, Planned, Purpose, Ready, Resource};
+use crate::value::Value;
+use crate::value::json::{self, JsonStyle};
+
+/// Hashes of the properties of a resource. They are never stored, since they cover secrets.
+///
+/// The default is that of a resource whose properties could not be evaluated.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Identity {
+    /// The same for a resource whose success makes up for a failure of this one.
+    pub(crate) attempt: u64,
+    /// The same for a resource that repeats this one, if it manages a whole file.
+    pub(crate) whole_file: Option<u64>,
+    /// The same for a subscriber of this name whose refresh has the same effect.
+    pub(crate) subscriber: u64,
+}
+
+impl Identity {
+    pub(crate) fn of(resource: &Ready) -> Self {
+        let (kind, common) = (resource.kind.name, &resource.common);
+        let fields = resource.own.unredacted();
+        let is_whole_file = kind == File::NAME && get(&fields, "into").is_none();
+        let mut values = Vec::from([(*common.name).into(), (*common.ensure).into()]);
+        values.extend(flatten(fields));
+        let all = hash(&values);
+        Self {
+            attempt: all,
+            whole_file: is_whole_file.then_some(all),
+            subscriber: if kind == Exec::NAME { all } else { 0 },
+        }
+    }
+
+    /// The identity of a saved event, which has no secrets. A call that has failed is often repeated
+    /// with other values, so only the part that it manages counts for that.
+    pub(crate) fn of_event(event: &Value) -> Self {
+        let event = Stored::new(event);
+        let properties = Stored::new(event.get("properties").unwrap_or(&Value::Null));
+        let own = |key| properties.get(key).cloned().unwrap_or(Value::Null);
+        let (kind, into) = (event.text("type"), properties.get("into"));
+        let mut part = Vec::from([own("name")]);
+        if into.is_some() || kind == Some(Line::NAME) {
+            part.extend([own("alias"), own("into"), own("pattern")]);
+            add_keys(&own("values"), &mut part);
+        }
+        let is_whole_file = kind == Some(File::NAME) && into.is_none();
+        Self {
+            attempt: hash(&part),
+            whole_file: is_whole_file.then(|| hash(core::slice::from_ref(properties.0))),
+            subscriber: hash(&COMMAND.map(own)),
+        }
+    }
+
+    /// The [`Identity::subscriber`] that a saved event of this resource has.
+    pub(crate) fn of_saved_subscriber(resource: &Ready) -> u64 {
+        let fields = resource.own.shown();
+        hash(&COMMAND.map(|key| get(&fields, key).cloned().unwrap_or(Value::Null)))
+    }
+}
+
+impl Planned {
+    /// Whether the resource manages only a part of a file.
+    pub(crate) fn is_part(&self) -> bool {
+        self.kind.name == Line::NAME || get(&self.own.shown(Purpose::Render), "into").is_some()
+    }
+
+    /// As [`Identity::subscriber`], before the templates are evaluated.
+    pub(crate) fn subscriber_identity(&self) -> String {
+        if self.kind.name != Exec::NAME {
+            return String::new();
+        }
+        let entry = self.common.entry.iter();
+        let entry = entry.flat_map(|it| [it.key().clone(), it.item().clone()]);
+        let values: Vec<_> = flatten(self.own.shown(Purpose::Render))
+            .chain(entry)
+            .collect();
+        format!("{:x}", hash(&values))
+    }
+}
+
+fn get<'a>(fields: &'a Fields, key: &str) -> Option<&'a Value> {
+    let found = fields.iter().find(|(name, _)| *name == key);
+    found.map(|(_, value)| value)
+}
+
+fn flatten(fields: Fields) -> impl Iterator<Item = Value> {
+    fields
+        .into_iter()
+        .flat_map(|(key, value)| [key.into(), value])
+}
+
+/// Adds the names of sections and keys.
+fn add_keys(values: &Value, keys: &mut Vec<Value>) {
+    for (key, value) in values.as_map().iter().flat_map(|map| map.iter()) {
+        keys.push(Value::Text(key.clone()));
+        add_keys(value, keys);
+    }
+}
+
+/// Never 0.
+fn hash(values: &[Value]) -> u64 {
+    let text = json::to_string(values, JsonStyle::COMPACT).unwrap_or_default();
+    let digest = Sha256::digest(text);
+    u64::from_le_bytes(digest.first_chunk().copied().unwrap_or_default()).max(1)
+}
+
+/// The properties that say what a command does, and are not secret.
+const COMMAND: [&str; 2] = ["command", "cwd"];
