@@ -60,7 +60,10 @@ pub(super) fn make(
 fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh> {
     let refresh = stage.session.refresh(resource, run.mode.noop)?;
     if stage.session.recorder.policy.is_some() {
-        stage.session.recorder.look_at(resource, &*stage.host);
+        let Session {
+            recorder, known, ..
+        } = stage.session;
+        recorder.look_at(resource, known, &*stage.host);
     }
     Ok(refresh)
 }

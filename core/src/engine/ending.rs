@@ -25,8 +25,8 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;
     }
-    if let Some(follow_up) = known.end_change(resource)
-        && let Some(Properties::Resolved(resource)) = &event.properties
+    if let Some(Properties::Resolved(resource)) = &event.properties
+        && let Some(follow_up) = known.end_change(resource, &*stage.host)
         && (follow_up.ends_run() || !event.outcome.failed)
     {
         stage.session.unfinished.push(Unfinished {

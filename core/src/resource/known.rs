@@ -80,9 +80,9 @@ impl Known {
 
     /// Notes that a resource may have changed the machine. Returns what it leaves for the end of the
     /// run.
-    pub(crate) fn end_change(&self, resource: &Planned) -> Option<FollowUp> {
+    pub(crate) fn end_change(&self, resource: &Ready, host: &dyn Host) -> Option<FollowUp> {
         let mut later = later::of(self);
-        later.note_change(resource.kind.name, &resource.common.name);
+        later.note_change(resource.kind.name, &|| resource.writes(self, host));
         later.take()
     }
 

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use super::archive::Archive;
 use super::service::{self, Before, Service, Services, later};
 use super::undo::{Step, set_module};
 use super::{Known, Ready, Resource, Type};
@@ -62,7 +63,7 @@ impl Passes {
     pub(crate) fn forwards(&mut self, at: usize, step: &Step, host: &mut dyn Host) -> Result<()> {
         match step {
             Step::Refresh(command) => {
-                later::of(&self.known).note_change("exec", "");
+                later::of(&self.known).note_command();
                 command.run(host)
             }
             // The first change of a module knows its state before the run.
@@ -121,4 +122,9 @@ pub(crate) fn restarts(kind: &Type) -> bool {
 /// The step that refreshes such a subscriber; `None` if it does not run.
 pub(crate) fn restart(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Step> {
     Before::of_running(resource, known, host).map(Step::Service)
+}
+
+/// A file that an archive is known to have.
+pub(crate) fn unpacked_file(resource: &Ready) -> Option<&str> {
+    resource.own::<Archive>()?.creates.as_deref()
 }

@@ -11,6 +11,7 @@
 //! was interrupted is repeated from its start.
 
 mod files;
+mod new_files;
 pub(super) mod record;
 
 use alloc::format;
@@ -96,7 +97,7 @@ impl Changes {
     #[must_use]
     pub fn read(entries: &[Value]) -> Self {
         let mut changes = Self::default();
-        let (mut names, mut subscribers) = (NameMap::default(), Vec::new());
+        let (mut names, mut subscribers) = (NameMap::<Vec<usize>>::default(), Vec::new());
         for (at, entry) in entries.iter().map(Stored::new).enumerate() {
             if entry.text("subscriber").is_some() {
                 subscribers.push(entry);
@@ -109,18 +110,17 @@ impl Changes {
                     ..Change::default()
                 });
                 for name in entry.texts("names") {
-                    names.insert(name.into(), changes.all.len() - 1);
+                    names.or_default(&name).push(changes.all.len() - 1);
                 }
             }
             if let Some(change) = changes.all.last_mut() {
                 change.add(at, entry);
             }
         }
-        let has_changed = |pattern: &String| {
-            let found = wildcard::matching(&names, pattern);
-            let mut found = found.filter_map(|name| changes.all.get(*names.get(name)?));
-            found.any(|change| !change.is_cancelled)
-        };
+        let has_effect = |at: &usize| changes.all.get(*at).is_some_and(|it| !it.is_cancelled);
+        let changed = names.iter().filter(|(_, all)| all.iter().any(has_effect));
+        let changed: NameMap<()> = changed.map(|(name, _)| (name.clone(), ())).collect();
+        let has_changed = |pattern: &String| wildcard::matching(&changed, pattern).next().is_some();
         for entry in subscribers {
             if entry.texts("follows").iter().any(has_changed)
                 && let Some(step) = entry.get("step").and_then(read_step)

@@ -5,13 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Policy;
-use crate::engine::{Plan, Run, Stage, control, wildcard};
+use super::new_files::NewFiles;
+use crate::engine::{Plan, Run, Stage, control};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::undo::{Step, Undo, texts};
-use crate::resource::{Common, Ready, Reference, rollback};
+use crate::resource::{Common, Known, Ready, rollback};
 use crate::text::secret::{Secrets, hide_credentials};
-use crate::value::{Map, NameMap, Text};
+use crate::value::Map;
 
 /// What a session knows for the journal.
 #[derive(Debug, Default)]
@@ -19,20 +20,18 @@ pub(in crate::engine) struct Recorder {
     pub(in crate::engine) policy: Option<Policy>,
     /// The `apply` resources around the current resource.
     pub(in crate::engine) within: Vec<String>,
-    /// The resources so far, and whether each has created its file.
-    is_new: NameMap<bool>,
+    new_files: NewFiles,
     /// The changes so far that cannot be undone, each with its reason.
     pub(in crate::engine) irreversible: Vec<String>,
 }
 
 impl Recorder {
-    /// Notes whether the file of a resource is still missing, before its turn.
-    pub(in crate::engine) fn look_at(&mut self, resource: &Ready, host: &dyn Host) {
-        let is_new =
-            resource.kind.name == "file" && matches!(host.stat(&resource.common.name), Ok(None));
-        for name in names(resource.kind.name, &resource.common) {
-            self.is_new.insert(name.into(), is_new);
-        }
+    /// Notes which files of a resource are still missing, before its turn.
+    pub(in crate::engine) fn look_at(&mut self, resource: &Ready, known: &Known, host: &dyn Host) {
+        let names = names(resource.kind.name, &resource.common);
+        let writes = resource.writes(known, host);
+        self.new_files
+            .add(resource, &writes, (&names, &self.within), host);
     }
 
     /// Stores how a change is undone; in a dry run, only notes if it cannot be. Returns a warning.
@@ -47,7 +46,9 @@ impl Recorder {
         private: &Secrets,
         host: &dyn Host,
     ) -> Result<Option<String>> {
-        if matches!(undo.step, Some(Step::Refresh(_))) && self.are_new(&resource.common.subscribe) {
+        if matches!(undo.step, Some(Step::Refresh(_)))
+            && self.new_files.are_all(&resource.common.subscribe)
+        {
             undo.doubt = Some("all files that the command follows are new, and it has no `undo`");
         }
         let is_trial = matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial));
@@ -78,17 +79,6 @@ impl Recorder {
         Ok(match (irreversible, undo.doubt) {
             (Some(reason), _) => Some(format!("this change cannot be undone: {reason}")),
             (None, doubt) => doubt.map(|reason| format!("an undo may fail here: {reason}")),
-        })
-    }
-
-    /// Whether the references name only files that this run has created.
-    fn are_new(&self, references: &[Reference]) -> bool {
-        let is_new = |name: &Text| self.is_new.get(name) == Some(&true);
-        references.iter().all(|reference| {
-            let pattern = hide_credentials(reference.as_str());
-            let mut names = wildcard::matching(&self.is_new, &pattern).peekable();
-            // A resource that was skipped, or an `apply`, has no entry.
-            (names.peek().is_some() || wildcard::is_in(&pattern)) && names.all(is_new)
         })
     }
 }

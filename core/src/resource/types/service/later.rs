@@ -15,7 +15,7 @@ use super::inits::systemd;
 use super::unit::Unit;
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::{Known, Writes};
 use crate::value::Text;
 
 /// How long a daemon must have run before its start counts as a success.
@@ -73,13 +73,25 @@ impl Later {
         self.online = Some((name.clone(), init));
     }
 
-    /// Notes that a resource may have changed the machine.
-    pub(crate) fn note_change(&mut self, kind: &str, name: &str) {
-        if kind != "service" {
-            self.loaded = None;
-            self.has_new_units |= systemd::is_unit_path(name);
-            self.commands += usize::from(matches!(kind, "exec" | "package"));
+    /// Notes that a resource may have changed the machine. `writes` lists its paths.
+    pub(crate) fn note_change(&mut self, kind: &str, writes: &dyn Fn() -> Writes) {
+        match kind {
+            "service" => {}
+            "exec" | "package" => self.note_command(),
+            _ => self.note_files(self.has_new_units || systemd::has_units(&writes())),
         }
+    }
+
+    /// Notes that a command may have changed any file, and stopped or restarted any service.
+    pub(crate) fn note_command(&mut self) {
+        self.loaded = None;
+        self.commands += 1;
+    }
+
+    /// Notes that files have changed, and whether a unit file is among them.
+    pub(super) fn note_files(&mut self, has_units: bool) {
+        self.loaded = None;
+        self.has_new_units |= has_units;
     }
 
     /// Prepares a command that starts or stops a service.

@@ -287,9 +287,9 @@ pub(crate) fn load_units<'a>(
         return Ok(());
     }
     let mut later = later::of(known);
-    if let Some(path) = paths.find(|path| systemd::is_unit_path(path)) {
+    if paths.any(systemd::is_unit_path) {
         later.note_online(&"default.target".into(), init);
-        later.note_change("file", path);
+        later.note_files(true);
     }
     later.load_new_units(host)
 }

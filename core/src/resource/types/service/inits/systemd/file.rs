@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::host::Host;
+use crate::resource::Writes;
 use crate::resource::types::service::unit::{exists, text_of};
 use crate::text::path;
 
@@ -136,6 +137,11 @@ pub(in crate::resource::types::service) fn is_template(name: &str) -> bool {
 /// Whether a path is in a directory of unit files.
 pub(in crate::resource::types::service) fn is_unit_path(path: &str) -> bool {
     UNITS.iter().any(|folder| path.starts_with(folder))
+}
+
+/// Whether a resource may write a unit file. An archive may have one anywhere in its directory.
+pub(in crate::resource::types::service) fn has_units(writes: &Writes) -> bool {
+    UNITS.iter().any(|folder| writes.covers(folder))
 }
 
 /// `tty1` of `getty@tty1.service`.

@@ -28,7 +28,7 @@ mod links;
 mod order;
 
 use file::UnitFile;
-pub(in crate::resource::types::service) use file::{is_template, is_unit_path};
+pub(in crate::resource::types::service) use file::{has_units, is_template, is_unit_path};
 pub(in crate::resource::types::service) use links::mask;
 
 pub(super) const INIT: Init = Init {

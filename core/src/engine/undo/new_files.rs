@@ -1,0 +1,90 @@
+//! Finds refreshes that follow only files which the run creates.
+//!
+//! An undo removes such files and repeats the refresh. That does not take back what the first one
+//! has loaded from them.
+
+use alloc::string::String;
+
+use crate::engine::wildcard;
+use crate::host::Host;
+use crate::resource::{Extent, Ready, Reference, Writes, rollback};
+use crate::text::secret::hide_credentials;
+use crate::value::NameMap;
+
+/// Which resources so far have only new files.
+#[derive(Debug, Default)]
+pub(super) struct NewFiles {
+    /// By `type#name` and `type#alias`.
+    resources: NameMap<Age>,
+    /// The paths that were missing before the turn of one of their resources.
+    missing: NameMap<()>,
+}
+
+/// The files of some resources. Of two ages, the greater is that of both together.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Age {
+    /// They have only directories that exist.
+    #[default]
+    Empty,
+    New,
+    /// A file was there before the run, or a resource changes something else than files.
+    Old,
+}
+
+impl NewFiles {
+    /// Looks at the paths of a resource before its turn. `names` are its own, and `within` those
+    /// of the `apply` resources around it.
+    pub(super) fn add(
+        &mut self,
+        resource: &Ready,
+        writes: &Writes,
+        (names, within): (&[String], &[String]),
+        host: &dyn Host,
+    ) {
+        // The links of a service are not what its subscribers follow.
+        let has_paths = writes.iter().next().is_some() && !rollback::restarts(resource.kind);
+        let (age, within) = if has_paths {
+            (self.age(resource, writes, host), within)
+        } else {
+            (Age::Old, &[][..])
+        };
+        for name in names.iter().chain(within) {
+            let known = self.resources.or_default(name);
+            *known = age.max(*known);
+        }
+    }
+
+    fn age(&mut self, resource: &Ready, writes: &Writes, host: &dyn Host) -> Age {
+        let mut is_new = |path: &str| {
+            if matches!(host.stat(path), Ok(None)) {
+                self.missing.insert(path.into(), ());
+            }
+            self.missing.get(path).is_some()
+        };
+        // The files in an archive are not known. One that it must create stands for all.
+        if writes.iter().any(|(_, extent)| extent == Extent::Unpacked)
+            && let Some(path) = rollback::unpacked_file(resource)
+        {
+            return if is_new(path) { Age::New } else { Age::Old };
+        }
+        let age = |(path, extent)| match extent {
+            _ if is_new(path) => Age::New,
+            Extent::File | Extent::Unknown => Age::Old,
+            Extent::Directory | Extent::Subdirectory | Extent::Unpacked => Age::Empty,
+        };
+        writes.iter().map(age).max().unwrap_or_default()
+    }
+
+    /// Whether the references name new files, and nothing that was there before the run.
+    pub(super) fn are_all(&self, references: &[Reference]) -> bool {
+        let age = |reference: &Reference| {
+            let pattern = hide_credentials(reference.as_str());
+            let names = wildcard::matching(&self.resources, &pattern);
+            names
+                .filter_map(|name| self.resources.get(name))
+                .max()
+                .copied()
+        };
+        references.iter().filter_map(age).max() == Some(Age::New)
+    }
+}
