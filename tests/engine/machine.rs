@@ -71,7 +71,10 @@ impl Case {
             .files
             .get(name)
             .ok_or_else(|| Error::invalid(format!("{name} does not exist")))?;
-        Ok(Loaded::new(Source::new(name, text.as_str())))
+        Ok(Loaded {
+            directory: name.rsplit_once('/').unwrap_or_default().0.into(),
+            ..Loaded::new(Source::new(name, text.as_str()))
+        })
     }
 
     /// Reads, plans and applies `m.yaml`.

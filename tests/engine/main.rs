@@ -8,6 +8,7 @@ mod dry_runs;
 mod each;
 mod events;
 mod functions;
+mod given_data;
 mod machine;
 mod noise;
 mod offline;

@@ -12,6 +12,8 @@
 mod document;
 mod given;
 mod mistakes;
+mod reads;
+mod unknown_keys;
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -20,6 +22,7 @@ use alloc::vec::Vec;
 
 pub use document::{Document, Item, Items, Message, Resources, Unknown};
 pub(crate) use given::GivenLists;
+pub(crate) use unknown_keys::Given;
 
 use crate::error::{Error, Result};
 use crate::hiera;

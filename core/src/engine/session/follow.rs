@@ -109,16 +109,21 @@ impl Session {
         let identities = [Some(Identity::of(subscriber).subscriber), saved];
         let mut followed = Vec::new();
         for to in written {
-            let turn = |identity| {
+            let turn = |(identity, is_dry)| {
                 self.history.last_turn(&Subscription {
                     kind: subscriber.kind.name,
                     name: &subscriber.common.name,
                     identity,
-                    is_dry: is_dry && !self.is_rehearsal,
+                    is_dry,
                     to: to.as_str(),
                 })
             };
-            let turn = identities.into_iter().flatten().filter_map(turn).max();
+            // A dry run also counts the turns of real ones.
+            let all = identities
+                .into_iter()
+                .flatten()
+                .flat_map(|it| [(it, false), (it, is_dry)]);
+            let turn = all.filter_map(turn).max();
             let named = self.named(core::slice::from_ref(to));
             followed.extend(named.iter().map(|it| (it.clone(), turn)));
         }

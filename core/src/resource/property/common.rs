@@ -64,6 +64,11 @@ impl Common {
         }
     }
 
+    /// A property as the resource itself has it, without `defaults`.
+    pub(crate) fn written(&self, property: &str) -> Option<&Node> {
+        self.written.first()?.as_ref()?.get(property)
+    }
+
     /// Whether the manifest has a property, so that its value is not the default.
     pub(crate) fn gives(&self, property: &str) -> bool {
         self.written

@@ -31,7 +31,8 @@ properties! {
         allow_apply: bool = true,
         /// SHA-256 that the child manifest must have
         checksum: Option<Text>,
-        /// data merged over that of the child manifest: values are replaced, maps are merged
+        /// data merged over that of the child manifest: values are replaced, maps are merged. A key
+        /// that the child neither declares nor can read gives a warning
         data: Option<Map>,
         /// what a list in data does to a list of the child with the same key. By default they are
         /// joined, with a warning

@@ -1,0 +1,115 @@
+//! Finds keys in the `data` of an `apply` that its child manifest neither declares nor can read.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Document;
+use super::reads::Reads;
+use crate::error::Error;
+use crate::host::Files;
+use crate::span::Site;
+use crate::text::nearest::nearest;
+use crate::value::Map;
+use crate::yaml::Node;
+
+/// The `data` of an `apply`.
+pub(crate) struct Given<'a> {
+    /// The name of the child manifest.
+    pub(crate) child: &'a str,
+    pub(crate) data: &'a Map,
+    /// The property as it is written in the resource itself.
+    pub(crate) written: Option<&'a Node>,
+    pub(crate) site: Site,
+}
+
+impl Given<'_> {
+    /// A warning for each unknown key.
+    ///
+    /// A map from an expression or from `defaults` is often meant for several manifests. Of its keys,
+    /// only those count that look like the misspelling of a key that is not given.
+    pub(crate) fn unknown_keys(
+        &self,
+        child: &Document,
+        directory: &str,
+        files: &dyn Files,
+    ) -> Vec<Error> {
+        let root = child.yaml.root();
+        let levels = root
+            .get("overrides")
+            .and_then(Node::entries)
+            .unwrap_or_default();
+        let declared = levels
+            .iter()
+            .map(|level| &level.value)
+            .chain(root.get("data"));
+        let mut comparison = Comparison {
+            given: self,
+            reads: Reads::of(child, directory, files),
+            path: Vec::new(),
+            warnings: Vec::new(),
+        };
+        comparison.map(self.data, self.written, &declared.collect::<Vec<_>>());
+        comparison.warnings
+    }
+}
+
+struct Comparison<'a> {
+    given: &'a Given<'a>,
+    reads: Reads,
+    /// The keys above the current map.
+    path: Vec<String>,
+    warnings: Vec<Error>,
+}
+
+impl Comparison<'_> {
+    /// Compares a given map with those that the child has in its place. The depth of the recursion is
+    /// limited by that of documents.
+    fn map(&mut self, given: &Map, written: Option<&Node>, declared: &[&Node]) {
+        if self.reads.has(&self.path) {
+            return;
+        }
+        let read: BTreeSet<String> = self
+            .reads
+            .keys_in(&self.path)
+            .into_iter()
+            .map(String::from)
+            .collect();
+        let entries = declared.iter().filter_map(|map| map.entries()).flatten();
+        let known: BTreeSet<&str> = entries
+            .map(|it| &*it.key)
+            .chain(read.iter().map(|it| &**it))
+            .collect();
+        let written = written.filter(|it| !it.is_result());
+        for (key, value) in given.iter().take(MOST_KEYS) {
+            let entry = written.and_then(|map| map.entry(key));
+            self.path.push(String::from(&**key));
+            if !known.contains(&**key) {
+                let missing = known.iter().filter(|it| given.get(it).is_none());
+                let near = nearest(key, missing.take(MOST_KEYS).copied());
+                if entry.is_some() || near.is_some() {
+                    let site = &self.given.site;
+                    self.warn(
+                        near,
+                        entry.map_or_else(|| site.clone(), |it| site.source.at(it.span)),
+                    );
+                }
+            } else if let Some(inner) = value.as_map().filter(|_| read.contains(&**key)) {
+                let declared: Vec<_> = declared.iter().filter_map(|map| map.get(key)).collect();
+                self.map(inner, entry.map(|it| &it.value), &declared);
+            }
+            self.path.pop();
+        }
+    }
+
+    fn warn(&mut self, near: Option<&str>, site: Site) {
+        let (child, key) = (self.given.child, self.path.join("."));
+        let hint = near.map_or_else(String::new, |it| format!(", did you mean {it}?"));
+        let text = format!("{child} neither declares nor reads the key {key} of data{hint}");
+        self.warnings.push(Error::invalid(text).at(site));
+    }
+}
+
+/// How many keys of one map are compared. Each is compared with all others.
+const MOST_KEYS: usize = 200;
