@@ -24,7 +24,7 @@ use ccm_core::host::{Host, Processes};
 use ccm_core::manifest::Unknown;
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
-use ccm_platform::lock::RunLock;
+use ccm_platform::lock::{RunLock, run_directory};
 use ccm_platform::root::outside;
 use ccm_platform::{Linux, state, trusted};
 
@@ -208,8 +208,13 @@ impl<'a> Setup<'a> {
     /// A session in memory that knows the refreshes that are due.
     fn session(&self) -> Session {
         let session = Session::memory(&self.host);
-        match trusted::state() {
-            Some(state) => session.with_pending_refreshes(&format!("{state}/pending")),
+        let Some(state) = trusted::state() else {
+            return session;
+        };
+        let session = session.with_pending_refreshes(&format!("{state}/pending"));
+        // With `--root`, the run directory lasts only for this run.
+        match run_directory().filter(|_| !self.host.is_offline()) {
+            Some(run) => session.with_spare_directory(&format!("{run}/ccm-pending")),
             None => session,
         }
     }

@@ -20,11 +20,17 @@ pub(super) struct Unfinished {
 
 /// Keeps what the resource of an event leaves for the end.
 pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
-    let known = &stage.session.known;
-    known.end_resource(resource, event.outcome.skipped);
+    stage
+        .session
+        .known
+        .end_resource(resource, event.outcome.skipped);
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;
     }
+    // The resource may have made the disk writable.
+    let saved = stage.session.pending.catch_up(&mut *stage.host);
+    pending::warn(saved, stage.observer);
+    let known = &stage.session.known;
     if let Some(Properties::Resolved(resource)) = &event.properties
         && let Some(follow_up) = known.end_change(resource, &*stage.host)
         && (follow_up.ends_run() || !event.outcome.failed)

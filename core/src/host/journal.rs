@@ -41,6 +41,11 @@ pub trait Rollback {
 /// version of a bundle, for example. `directories` are the state directories, and `exists` says
 /// whether something is at the path.
 pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
+    const IN_RAM: [&str; 3] = [
+        "/var/run/ccm-jobs",
+        "/run/ccm-pending",
+        "/var/run/ccm-pending",
+    ];
     // These say which files a resource has written.
     const RECORDS: [&str; 2] = ["/scaffolds", "/archives"];
     let is_in = |directory: &str| match path.strip_prefix(directory) {
@@ -52,5 +57,5 @@ pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool)
             rest.is_some_and(|it| it.starts_with('/')) && !exists()
         }
     };
-    directories.iter().any(|it| is_in(it)) || is_in("/var/run/ccm-jobs")
+    directories.iter().chain(&IN_RAM).any(|it| is_in(it))
 }

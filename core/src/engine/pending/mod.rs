@@ -21,37 +21,29 @@
 //! Several resources can have one name. If one of them changes after a subscriber has had its turn,
 //! the refresh is due in the next run.
 
+mod store;
 mod subscribers;
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
-use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use sha2::{Digest, Sha256};
-
+use self::store::{Changes, Due, Store};
 use self::subscribers::Ids;
 use super::{Note, Observer, Plan, Run, wildcard};
 use crate::error::Result;
 use crate::host::Files;
 use crate::resource::{Common, Planned, Ready, Reference, Type};
-use crate::span::Source;
-use crate::text::hex;
 use crate::text::secret::hide_user_info;
-use crate::value::json::{self, JsonStyle};
-use crate::value::{Map, NameMap, Text, Value};
+use crate::value::{NameMap, Text};
 
 /// The changes that not every subscriber has followed. Resources have the names that references
 /// use.
 #[derive(Debug, Default)]
 pub(super) struct Pending {
-    /// The directory that keeps them. Without it nothing is remembered.
-    directory: Option<String>,
+    store: Store,
     /// The manifest that was given to `ccm apply`.
     manifest: Text,
-    /// What the files of all manifests say.
-    written: NameMap<Changes>,
     /// What earlier runs have left, by manifest, without what this run has made up for.
     left: NameMap<Changes>,
     /// The resources that the manifests of this run have, if an earlier run has left something.
@@ -78,59 +70,6 @@ pub(super) struct Pending {
     refreshes: u32,
 }
 
-/// Changed resources, and who is still to follow each.
-type Changes = NameMap<Due>;
-
-/// The subscribers of a changed resource that are to be refreshed.
-#[derive(Debug, Clone, PartialEq, Eq)]
-enum Due {
-    /// One has failed, and may come back under another name: all but those that had their turn.
-    AllBut(BTreeSet<Text>),
-    /// None has failed: only those that had no turn, as their `control` skipped them.
-    Only(BTreeSet<Text>),
-}
-
-impl Due {
-    fn has(&self, subscriber: &str) -> bool {
-        match self {
-            Self::AllBut(done) => !done.contains(subscriber),
-            Self::Only(waiting) => waiting.contains(subscriber),
-        }
-    }
-
-    /// Removes a subscriber that had its turn.
-    fn remove(&mut self, subscriber: &Text) {
-        match self {
-            Self::AllBut(done) => done.insert(subscriber.clone()),
-            Self::Only(waiting) => waiting.remove(subscriber),
-        };
-    }
-
-    fn to_value(&self) -> Value {
-        let (word, names) = match self {
-            Self::AllBut(names) => (ALL_BUT, names),
-            Self::Only(names) => (ONLY, names),
-        };
-        let names = names.iter().cloned().map(Value::Text).collect();
-        Map::from_iter([(word.into(), Value::list(names))]).into()
-    }
-
-    fn read(value: &Value) -> Option<Self> {
-        let names = |word| {
-            let names = value.as_map()?.get(word)?.as_list()?.iter();
-            Some(names.filter_map(Value::as_text).map(Text::from).collect())
-        };
-        let only = || names(ONLY).map(Self::Only);
-        names(ALL_BUT).map(Self::AllBut).or_else(only)
-    }
-}
-
-const ALL_BUT: &str = "all but";
-const ONLY: &str = "only";
-
-/// The largest file that is read.
-const LARGEST: u64 = 16 << 20;
-
 /// How many refreshes of a run are written down one by one. Of more, some may be repeated after a
 /// power cut.
 const FEW: u32 = 100;
@@ -140,17 +79,26 @@ pub(super) type Met<'a> = dyn Fn(&str) -> Option<bool> + 'a;
 
 impl Pending {
     /// Keeps the changes in a directory.
-    pub(super) fn in_directory(path: &str) -> Self {
+    pub(super) fn keep_in(&mut self, path: &str) {
+        self.store.directory = Some(path.into());
+    }
+
+    /// Keeps them in a second directory while the first is read-only.
+    pub(super) fn keep_spare_in(&mut self, path: &str) {
+        self.store.spare = Some(path.into());
+    }
+
+    /// The same directories for another session.
+    pub(super) fn unread_copy(&self) -> Self {
         Self {
-            directory: Some(path.into()),
+            store: self.store.unread_copy(),
             ..Self::default()
         }
     }
 
-    /// The same directory for another session.
-    pub(super) fn unread_copy(&self) -> Self {
-        let directory = self.directory.as_deref();
-        directory.map(Self::in_directory).unwrap_or_default()
+    /// See [`Store::catch_up`].
+    pub(super) fn catch_up(&mut self, files: &mut dyn Files) -> Result<()> {
+        self.store.catch_up(files)
     }
 
     /// Reads what earlier runs have left.
@@ -160,25 +108,8 @@ impl Pending {
     pub(super) fn load(&mut self, run: &Run, files: &dyn Files) -> Result<()> {
         let manifest = run.chain.first().map_or("", |name| &**name);
         self.manifest = Text::from(&*hide_user_info(manifest));
-        let Some(directory) = &self.directory else {
-            return Ok(());
-        };
-        if files.stat(directory)?.is_none() {
-            return Ok(());
-        }
-        let mut result = Ok(());
-        // The names of temporary files, which a killed run may have left, begin with a dot.
-        for name in files.list(directory)? {
-            if name.starts_with('.') {
-                continue;
-            }
-            match read(&format!("{directory}/{name}"), files) {
-                Ok(Some((manifest, changes))) => drop(self.written.insert(manifest, changes)),
-                Ok(None) => {}
-                Err(error) => result = Err(error),
-            }
-        }
-        self.left = self.written.clone();
+        let result = self.store.load(files);
+        self.left = self.store.written().clone();
         result
     }
 
@@ -229,7 +160,7 @@ impl Pending {
 
     /// Adds the subscriptions of a resource with `*`, whose turn comes after this many names.
     pub(super) fn follow(&mut self, resource: &Planned, followed: &[Reference], names: usize) {
-        if self.directory.is_none() {
+        if self.store.directory.is_none() {
             return;
         }
         self.wildcards = self.wildcards.saturating_sub(1);
@@ -280,7 +211,7 @@ impl Pending {
 
     /// Reads the subscriptions of a manifest that is about to run.
     pub(super) fn enter(&mut self, plan: &Plan, run: &Run) {
-        if self.directory.is_none() {
+        if self.store.directory.is_none() {
             return;
         }
         for resource in plan.resources.iter().filter(|_| !self.left.is_empty()) {
@@ -364,7 +295,7 @@ impl Pending {
             )
         };
         self.latest = names.iter().map(reset).collect();
-        let written = self.written.get(&self.manifest);
+        let written = self.store.written().get(&self.manifest);
         let is_written = |name: &Text| match written.and_then(|changes| changes.get(name)) {
             Some(Due::AllBut(done)) => done.is_empty(),
             _ => !self.is_followed(name),
@@ -382,7 +313,7 @@ impl Pending {
             let done = self.changed.get(&name).cloned().unwrap_or_default();
             changes.insert(name, Due::AllBut(done));
         }
-        self.write(&self.manifest.clone(), &changes, files)
+        self.store.write_ahead(&self.manifest, &changes, files)
     }
 
     fn is_followed(&self, name: &Text) -> bool {
@@ -448,12 +379,12 @@ impl Pending {
         met: &Met<'_>,
         files: &mut dyn Files,
     ) -> Result<()> {
-        if self.changed.is_empty() && self.written.is_empty() {
+        if self.changed.is_empty() && self.store.written().is_empty() {
             return Ok(());
         }
         for (manifest, changes) in self.left.clone().iter() {
             if *manifest != self.manifest {
-                self.write(manifest, changes, files)?;
+                self.store.write(manifest, changes, files)?;
             }
         }
         let mut changes = self.left.get(&self.manifest).cloned().unwrap_or_default();
@@ -472,7 +403,7 @@ impl Pending {
         let rest = changes
             .filter_map(|(of, due)| Some((of.clone(), self.rest(of, due.clone(), is_lost, met)?)));
         let rest = rest.collect();
-        self.write(&self.manifest.clone(), &rest, files)
+        self.store.write(&self.manifest, &rest, files)
     }
 
     /// Who is still to follow a change of this manifest; `None` if everybody has.
@@ -491,30 +422,6 @@ impl Pending {
             return Some(Due::AllBut(all_but));
         }
         (!waiting.is_empty()).then_some(Due::Only(waiting))
-    }
-
-    /// Writes the file of a manifest, or removes it if there is nothing to say.
-    fn write(&mut self, manifest: &Text, changes: &Changes, files: &mut dyn Files) -> Result<()> {
-        let open = changes
-            .iter()
-            .filter(|(_, due)| **due != Due::Only(BTreeSet::new()));
-        let changes: Changes = open.map(|(of, due)| (of.clone(), due.clone())).collect();
-        let Some(directory) = &self.directory else {
-            return Ok(());
-        };
-        let written = self.written.get(manifest);
-        if written.map_or(changes.is_empty(), |written| *written == changes) {
-            return Ok(());
-        }
-        let name = hex(&Sha256::digest(&**manifest));
-        let path = format!("{directory}/{}", name.get(..16).unwrap_or(&name));
-        if changes.is_empty() {
-            files.remove(&path)?;
-        } else {
-            files.write_state(&path, to_text(manifest, &changes)?.as_bytes())?;
-        }
-        self.written.insert(manifest.clone(), changes);
-        Ok(())
     }
 }
 
@@ -539,27 +446,4 @@ fn names(kind: &Type, common: &Common) -> Vec<Text> {
     names
         .map(|name| [kind.name, "#", &hide_user_info(name)].concat().into())
         .collect()
-}
-
-fn to_text(manifest: &Text, changes: &Changes) -> Result<String> {
-    let changes = changes.iter().map(|(of, due)| (of.clone(), due.to_value()));
-    let changes = Map::from_iter(changes).into();
-    let file = Map::from_iter([
-        ("manifest".into(), Value::Text(manifest.clone())),
-        ("changed".into(), changes),
-    ]);
-    json::to_string(&Value::from(file), JsonStyle::COMPACT)
-}
-
-/// Reads a file: the manifest and its changes. `None` if the content has another form.
-fn read(path: &str, files: &dyn Files) -> Result<Option<(Text, Changes)>> {
-    let text = String::from_utf8(files.read(path, LARGEST)?).unwrap_or_default();
-    let file = json::read(&Source::new(path, text))?;
-    let found = || {
-        let manifest = file.as_map()?.get("manifest")?.as_text()?;
-        let changes = file.as_map()?.get("changed")?.as_map()?.iter();
-        let changes = changes.filter_map(|(of, due)| Some((of.clone(), Due::read(due)?)));
-        Some((manifest.into(), changes.collect()))
-    };
-    Ok(found())
 }

@@ -99,7 +99,15 @@ impl Session {
     /// Keeps changes in a directory until all subscribers were refreshed.
     #[must_use]
     pub fn with_pending_refreshes(mut self, directory: &str) -> Self {
-        self.pending = Pending::in_directory(directory);
+        self.pending.keep_in(directory);
+        self
+    }
+
+    /// Keeps them in this directory, which is in RAM, as long as that of
+    /// [`Session::with_pending_refreshes`] is read-only.
+    #[must_use]
+    pub fn with_spare_directory(mut self, directory: &str) -> Self {
+        self.pending.keep_spare_in(directory);
         self
     }
 

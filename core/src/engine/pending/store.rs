@@ -1,0 +1,250 @@
+//! The files of the refreshes that are due: one for each manifest.
+//!
+//! A manifest may make the root writable, change a file, and make the root read-only again before
+//! the refresh. The file of that change then cannot be removed. So a file that cannot be written
+//! goes to a spare directory in RAM, and hides the one on the disk until that is writable.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+
+use sha2::{Digest, Sha256};
+
+use crate::error::{Cause, Error, Kind, Result};
+use crate::host::Files;
+use crate::span::Source;
+use crate::text::hex;
+use crate::value::json::{self, JsonStyle};
+use crate::value::{Map, NameMap, Text, Value};
+
+/// The files of all manifests.
+#[derive(Debug, Default)]
+pub(super) struct Store {
+    /// Without it nothing is remembered.
+    pub(super) directory: Option<String>,
+    pub(super) spare: Option<String>,
+    written: NameMap<Changes>,
+    /// The manifests whose latest file is in the spare directory.
+    in_spare: BTreeSet<Text>,
+}
+
+impl Store {
+    pub(super) fn unread_copy(&self) -> Self {
+        Self {
+            directory: self.directory.clone(),
+            spare: self.spare.clone(),
+            ..Self::default()
+        }
+    }
+
+    /// What the files say, by manifest.
+    pub(super) fn written(&self) -> &NameMap<Changes> {
+        &self.written
+    }
+
+    /// Reads all files. If one is damaged, the others are known nevertheless.
+    pub(super) fn load(&mut self, files: &dyn Files) -> Result<()> {
+        let mut result = Ok(());
+        for (directory, is_spare) in [(&self.directory, false), (&self.spare, true)] {
+            let Some(directory) = directory else {
+                continue;
+            };
+            if files.stat(directory)?.is_none() {
+                continue;
+            }
+            // The names of temporary files, which a killed run may have left, begin with a dot.
+            for name in files
+                .list(directory)?
+                .iter()
+                .filter(|it| !it.starts_with('.'))
+            {
+                match read(&format!("{directory}/{name}"), files) {
+                    Ok(Some((manifest, changes))) => {
+                        self.in_spare.extend(is_spare.then(|| manifest.clone()));
+                        self.written.insert(manifest, changes);
+                    }
+                    Ok(None) => {}
+                    Err(error) => result = Err(error),
+                }
+            }
+        }
+        result
+    }
+
+    /// Writes the file of a manifest, or removes it if there is nothing to say.
+    pub(super) fn write(
+        &mut self,
+        manifest: &Text,
+        changes: &Changes,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        self.replace(manifest, changes, files).map(drop)
+    }
+
+    /// As [`Store::write`], before a change. The spare directory does not survive a power cut, so it
+    /// is an error to need it.
+    pub(super) fn write_ahead(
+        &mut self,
+        manifest: &Text,
+        changes: &Changes,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        self.replace(manifest, changes, files)?.map_or(Ok(()), Err)
+    }
+
+    /// Moves the files of the spare directory to the disk, if that has become writable.
+    pub(super) fn catch_up(&mut self, files: &mut dyn Files) -> Result<()> {
+        for manifest in self.in_spare.clone() {
+            let changes = self.written.get(&manifest).cloned().unwrap_or_default();
+            match self.write_to_disk(&manifest, &changes, files) {
+                Err(error) if is_read_only(&error) => break,
+                result => result?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the error of the disk if the file went to the spare directory.
+    fn replace(
+        &mut self,
+        manifest: &Text,
+        changes: &Changes,
+        files: &mut dyn Files,
+    ) -> Result<Option<Error>> {
+        let open = changes
+            .iter()
+            .filter(|(_, due)| **due != Due::Only(BTreeSet::new()));
+        let changes: Changes = open.map(|(of, due)| (of.clone(), due.clone())).collect();
+        let written = self.written.get(manifest);
+        if written.map_or(changes.is_empty(), |written| *written == changes) {
+            return Ok(None);
+        }
+        let refusal = match (self.write_to_disk(manifest, &changes, files), &self.spare) {
+            (Err(error), Some(spare)) if is_read_only(&error) => {
+                let text = to_text(manifest, &changes)?;
+                if files
+                    .write_state(&path(spare, manifest), text.as_bytes())
+                    .is_err()
+                {
+                    return Err(error);
+                }
+                self.in_spare.insert(manifest.clone());
+                Some(error)
+            }
+            (result, _) => result.map(|()| None)?,
+        };
+        self.written.insert(manifest.clone(), changes);
+        Ok(refusal)
+    }
+
+    fn write_to_disk(
+        &mut self,
+        manifest: &Text,
+        changes: &Changes,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        let Some(directory) = &self.directory else {
+            return Ok(());
+        };
+        let own = path(directory, manifest);
+        let spare = self
+            .spare
+            .as_ref()
+            .filter(|_| self.in_spare.contains(manifest));
+        if !changes.is_empty() {
+            files.write_state(&own, to_text(manifest, changes)?.as_bytes())?;
+        } else if spare.is_none() || files.stat(&own)?.is_some() {
+            files.remove(&own)?;
+        }
+        if let Some(spare) = spare {
+            files.remove(&path(spare, manifest))?;
+            self.in_spare.remove(manifest);
+        }
+        Ok(())
+    }
+}
+
+/// Changed resources, and who is still to follow each.
+pub(super) type Changes = NameMap<Due>;
+
+/// The subscribers of a changed resource that are to be refreshed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Due {
+    /// One has failed, and may come back under another name: all but those that had their turn.
+    AllBut(BTreeSet<Text>),
+    /// None has failed: only those that had no turn, as their `control` skipped them.
+    Only(BTreeSet<Text>),
+}
+
+impl Due {
+    pub(super) fn has(&self, subscriber: &str) -> bool {
+        match self {
+            Self::AllBut(done) => !done.contains(subscriber),
+            Self::Only(waiting) => waiting.contains(subscriber),
+        }
+    }
+
+    /// Removes a subscriber that had its turn.
+    pub(super) fn remove(&mut self, subscriber: &Text) {
+        match self {
+            Self::AllBut(done) => done.insert(subscriber.clone()),
+            Self::Only(waiting) => waiting.remove(subscriber),
+        };
+    }
+
+    fn to_value(&self) -> Value {
+        let (word, names) = match self {
+            Self::AllBut(names) => (ALL_BUT, names),
+            Self::Only(names) => (ONLY, names),
+        };
+        let names = names.iter().cloned().map(Value::Text).collect();
+        Map::from_iter([(word.into(), Value::list(names))]).into()
+    }
+
+    fn read(value: &Value) -> Option<Self> {
+        let names = |word| {
+            let names = value.as_map()?.get(word)?.as_list()?.iter();
+            Some(names.filter_map(Value::as_text).map(Text::from).collect())
+        };
+        let only = || names(ONLY).map(Self::Only);
+        names(ALL_BUT).map(Self::AllBut).or_else(only)
+    }
+}
+
+fn is_read_only(error: &Error) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == Cause::ReadOnly)
+}
+
+fn path(directory: &str, manifest: &str) -> String {
+    let name = hex(&Sha256::digest(manifest));
+    format!("{directory}/{}", name.get(..16).unwrap_or(&name))
+}
+
+fn to_text(manifest: &Text, changes: &Changes) -> Result<String> {
+    let changes = changes.iter().map(|(of, due)| (of.clone(), due.to_value()));
+    let changes = Map::from_iter(changes).into();
+    let file = Map::from_iter([
+        ("manifest".into(), Value::Text(manifest.clone())),
+        ("changed".into(), changes),
+    ]);
+    json::to_string(&Value::from(file), JsonStyle::COMPACT)
+}
+
+/// Reads a file: the manifest and its changes. `None` if the content has another form.
+fn read(path: &str, files: &dyn Files) -> Result<Option<(Text, Changes)>> {
+    let text = String::from_utf8(files.read(path, LARGEST)?).unwrap_or_default();
+    let file = json::read(&Source::new(path, text))?;
+    let found = || {
+        let manifest = file.as_map()?.get("manifest")?.as_text()?;
+        let changes = file.as_map()?.get("changed")?.as_map()?.iter();
+        let changes = changes.filter_map(|(of, due)| Some((of.clone(), Due::read(due)?)));
+        Some((manifest.into(), changes.collect()))
+    };
+    Ok(found())
+}
+
+const ALL_BUT: &str = "all but";
+const ONLY: &str = "only";
+
+/// The largest file that is read.
+const LARGEST: u64 = 16 << 20;
