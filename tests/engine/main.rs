@@ -10,6 +10,7 @@ mod events;
 mod functions;
 mod given_data;
 mod machine;
+mod new_files;
 mod noise;
 mod offline;
 mod parts;

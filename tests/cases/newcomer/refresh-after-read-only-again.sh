@@ -7,3 +7,10 @@ manifest <<'EOF'
 - file: [/srv/app.conf: {ensure: present, content: new}]
 - exec: ["mount -o remount,ro /var/lib/ccm": {}]
 - exec: ["sh -c 'echo >>/srv/restarts'": {refreshonly: true, subscribe: ["file#/srv/app.conf"]}]
+EOF
+for step in first second reboot; do
+    [ $step = reboot ] && rm -rf /run/ccm-pending
+    applies
+    grep -q 'may be lost' out.txt && fail "$step: $(grep 'may be lost' out.txt)"
+    [ "$(wc -l </srv/restarts)" = 1 ] || fail "$step: not one restart"
+done

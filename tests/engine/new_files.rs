@@ -1,0 +1,98 @@
+//! What depends on the files that a resource writes: trials, and the reload of unit files.
+
+use ccm_core::engine::undo::Policy;
+use ccm_core::engine::{Mode, Session};
+use ccm_core::host::memory::{Memory, Reply};
+
+use crate::machine::{Case, machine};
+
+/// Resources that write `x.service` in a directory, each with the name `it` for references.
+fn writers(directory: &str) -> Vec<(&'static str, String)> {
+    let path = format!("{directory}/x.service");
+    let part = |key| format!("name: {path}, ensure: present, into: ini, values: {{{key}: 1}}");
+    vec![
+        (
+            "file",
+            format!("name: {path}, ensure: present, content: new"),
+        ),
+        (
+            "file",
+            format!("{}, alias: it}}, file: {{{}", part("a"), part("b")),
+        ),
+        (
+            "file",
+            format!("name: {directory}, ensure: directory, recurse: true, source: /srv/tree"),
+        ),
+        (
+            "scaffold",
+            format!("name: {directory}, ensure: present, source: /srv/tree"),
+        ),
+        (
+            "line",
+            format!("name: label, path: {path}, line: new, create: true"),
+        ),
+        (
+            "link",
+            format!("name: {path}, target: /srv/tree/x.service, force: true"),
+        ),
+        ("apply", format!("name: c.yaml, data: {{path: {path}}}")),
+    ]
+}
+
+fn case(kind: &str, properties: &str, last: &str) -> Case {
+    let text = format!("ccm: {{resources: [{kind}: {{{properties}, alias: it}}, {last}]}}");
+    let child = "ccm: {resources: [exec: {name: /bin/true, creates: /srv}, \
+                 file: {name: '{{ Data.path }}', ensure: present, content: new}]}";
+    Case::new(&[("m.yaml", &text), ("c.yaml", child)])
+}
+
+fn host() -> Memory {
+    machine().with_file("/srv/tree/x.service", "new\n")
+}
+
+#[test]
+fn a_trial_refuses_a_refresh_that_follows_only_new_files() {
+    for (kind, properties) in writers("/etc/guard") {
+        let load =
+            format!("exec: {{name: /bin/reload, refreshonly: true, subscribe: ['{kind}#it']}}");
+        let case = case(kind, &properties, &load);
+        for noop in [true, false] {
+            let new = host().with_directory("/etc/guard");
+            let old = host().with_file("/etc/guard/x.service", "old=1\n");
+            for (mut host, refusals) in [(new, 1), (old, 0)] {
+                let mut session = Session::memory(&host);
+                session.keep_journal(Policy::Trial);
+                let mode = Mode {
+                    noop,
+                    ..Mode::default()
+                };
+                let (_, told) = case.run_in(&mut session, mode, &mut host).unwrap();
+                assert_eq!(
+                    session.irreversible().len(),
+                    refusals,
+                    "{properties}: {:?}",
+                    told.lines
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn systemd_reads_a_unit_again_whichever_type_has_changed_it() {
+    for (directory, reloads) in [("/etc/systemd/system", 1), ("/etc/other", 0)] {
+        for (kind, properties) in writers(directory) {
+            let mut host = host()
+                .with_directory(directory)
+                .with_command("systemctl is-active *", Reply::says("active"))
+                .with_command("systemctl is-enabled *", Reply::says("enabled"))
+                .with_command("systemctl *", Reply::exits(0));
+            let case = case(kind, &properties, "service: {name: a}");
+            let (tally, told) = case.run(Mode::default(), &mut host).unwrap();
+            assert_eq!(tally.failed, 0, "{:?}", told.notes);
+            let calls = host.calls();
+            let found = calls.iter().filter(|call| call.ends_with("daemon-reload"));
+            assert_eq!(found.count(), reloads, "{properties}");
+        }
+    }
+}
