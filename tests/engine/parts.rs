@@ -263,3 +263,18 @@ fn a_second_run_in_one_session_starts_afresh() {
         ["exec#/bin/reload stable", "exec#/bin/true changed"]
     );
 }
+
+#[test]
+fn of_two_calls_with_the_whole_content_the_second_decides() {
+    let content = "file: {name: /etc/a, ensure: present, content: x}";
+    let mode = "file: {name: /etc/a, ensure: present, mode: 644}";
+    let both = content.replace("content", "mode: 644, content");
+    assert_eq!(
+        calls(&[&both, content, RELOAD], &mut host()),
+        "changed stable stable"
+    );
+    assert_eq!(
+        calls(&[content, mode, RELOAD], &mut host()),
+        "changed stable refreshed"
+    );
+}

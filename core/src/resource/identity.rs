@@ -56,9 +56,14 @@ impl Identity {
             add_keys(&own("values"), &mut part);
         }
         let is_whole_file = kind == Some(File::NAME) && into.is_none();
+        // The owner and mode of `ccm ensure file` depend on whether the file exists.
+        let has_content = properties
+            .get("content")
+            .or(properties.get("source"))
+            .is_some();
         Self {
             attempt: hash(&part),
-            whole_file: is_whole_file.then(|| hash(core::slice::from_ref(properties.0))),
+            whole_file: is_whole_file.then(|| hash(&[own("name"), has_content.into()])),
             subscriber: hash(&COMMAND.map(own)),
         }
     }
