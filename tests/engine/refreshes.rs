@@ -376,3 +376,25 @@ fn a_run_that_changes_much_writes_down_little() {
     assert_eq!(writes.count(), 8 + 100);
     assert!(due(&host).is_empty());
 }
+
+#[test]
+fn a_subscriber_of_an_apply_that_failed_is_refreshed_by_the_next_run() {
+    let child = "ccm: {resources: [file: {name: /etc/a, ensure: present, content: x}]}";
+    for reference in ["apply#child.yaml", "apply#role", "apply#*"] {
+        let follower = follower("/bin/again", reference);
+        let site =
+            format!("ccm: {{resources: [apply: {{name: child.yaml, alias: role}}, {follower}]}}");
+        let (files, mut host) = (
+            [("m.yaml", &*site), ("child.yaml", child)],
+            answers(Reply::exits(1)),
+        );
+        assert_eq!(apply(&files, &mut host).lines[2], "exec#/bin/again failed");
+        host.now_answers("/bin/again", Reply::exits(0));
+        assert_eq!(
+            apply(&files, &mut host).lines[2],
+            "exec#/bin/again refreshed"
+        );
+        assert_eq!(apply(&files, &mut host).lines[2], "exec#/bin/again stable");
+        assert!(due(&host).is_empty());
+    }
+}

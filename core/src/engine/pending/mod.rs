@@ -54,6 +54,8 @@ pub(super) struct Pending {
     changed: BTreeMap<Text, BTreeSet<Text>>,
     /// What `changed` had for the names of the latest change, before that change.
     latest: Vec<(Text, Option<BTreeSet<Text>>)>,
+    /// The names of each `apply` around the current resource. They change with it.
+    within: Vec<Vec<Text>>,
     ids: Ids,
     /// The subscribers that have had their turn.
     served: NameMap<()>,
@@ -185,7 +187,10 @@ impl Pending {
         resource: &Ready,
         index: &dyn Fn(&str) -> Option<usize>,
     ) {
-        for name in names(resource.kind, &resource.common) {
+        if self.patterns.is_empty() {
+            return;
+        }
+        for name in self.changing(resource) {
             let Some(index) = index(&name) else {
                 continue;
             };
@@ -286,7 +291,7 @@ impl Pending {
         if self.subscribers.is_empty() && self.unread.is_empty() && self.wildcards == 0 {
             return Ok(());
         }
-        let mut names = names(resource.kind, &resource.common);
+        let mut names = self.changing(resource);
         // Whoever has followed an earlier change of this name must follow this one too.
         let reset = |name: &Text| {
             (
@@ -314,6 +319,22 @@ impl Pending {
             changes.insert(name, Due::AllBut(done));
         }
         self.store.write_ahead(&self.manifest, &changes, files)
+    }
+
+    /// The names that the change of a resource concerns.
+    fn changing(&self, resource: &Ready) -> Vec<Text> {
+        let mut names = names(resource.kind, &resource.common);
+        names.extend(self.within.iter().flatten().cloned());
+        names
+    }
+
+    /// The resources from here to [`Pending::leave_child`] belong to this `apply`.
+    pub(super) fn enter_child(&mut self, apply: &Ready) {
+        self.within.push(names(apply.kind, &apply.common));
+    }
+
+    pub(super) fn leave_child(&mut self) {
+        self.within.pop();
     }
 
     fn is_followed(&self, name: &Text) -> bool {
