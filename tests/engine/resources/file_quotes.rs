@@ -66,6 +66,7 @@ fn php_keeps_its_expressions_and_keywords() {
         ("x", "a b", "a b"),
         ("x", "a=b", "\"a=b\""),
         ("x", "AB&CD", "\"AB&CD\""),
+        ("a$$", "a$$", "a$$"),
         ("x", "turn on", "\"turn on\""),
         ("\"x\"", "Off", "Off"),
         ("\"x\"", "E_ALL & ~(E_A | 8)", "E_ALL & ~(E_A | 8)"),

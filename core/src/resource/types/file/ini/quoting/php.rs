@@ -19,7 +19,8 @@ pub(super) fn read(key: &str, value: &str) -> Bare {
             Bare::Misread
         }
         // A `$` takes the next character with it, also the end of the line.
-        _ if value.ends_with('$') || value.split_whitespace().any(is_keyword) => Bare::Misread,
+        _ if value.trim_end_matches("$$").ends_with('$') => Bare::Misread,
+        _ if value.split_whitespace().any(is_keyword) => Bare::Misread,
         _ if !value.contains("${") => Bare::Plain,
         _ if value.split("${").skip(1).all(|it| it.contains('}')) => Bare::Expanded,
         _ => Bare::Misread,
