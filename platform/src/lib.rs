@@ -225,9 +225,19 @@ impl Linux {
     }
 
     /// Calls a function once a second while this process waits: for a command, a download, a lock.
+    /// A wait for the reader of a [`stream`] does not count, so the function may write output.
     /// Call it after [`Linux::watch_signals`].
     pub fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
-        self.signals.while_waiting(tick);
+        self.while_waiting_every(Duration::from_secs(1), tick);
+    }
+
+    /// As [`Linux::while_waiting`], at another interval.
+    pub fn while_waiting_every(
+        &self,
+        interval: Duration,
+        tick: impl Fn(Option<Progress>) + 'static,
+    ) {
+        self.signals.while_waiting(interval, tick);
     }
 
     /// The signals that end a wait, for whatever else has to wait in this process.

@@ -8,7 +8,8 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use ccm_core::resource::Planned;
-use ccm_platform::Progress;
+use ccm_core::text::time::duration;
+use ccm_platform::{Linux, Progress, environment};
 
 use super::logger::{Console, Level, shown};
 
@@ -76,11 +77,11 @@ impl Activity {
     }
 
     /// The task at work and how long it has taken, if the log should say that it is still running.
-    fn overdue(&self) -> Option<(Work, Duration)> {
+    fn overdue(&self, quiet: Duration) -> Option<(Work, Duration)> {
         let mut tasks = self.0.borrow_mut();
         let task = tasks.last_mut()?;
         let time = task.began.elapsed();
-        let is_due = time >= QUIET && !std::mem::replace(&mut task.is_reported, time >= QUIET);
+        let is_due = time >= quiet && !std::mem::replace(&mut task.is_reported, true);
         is_due.then(|| (task.work.clone(), time))
     }
 
@@ -121,15 +122,41 @@ fn whole_seconds(time: Duration) -> String {
     shown(Duration::from_secs(time.as_secs()))
 }
 
-/// Shows what is at work. Called once a second while ccm waits.
-pub(crate) fn show(console: &Console, progress: Option<Progress>) {
+/// From now on shows what is at work while ccm waits.
+pub(super) fn follow(console: Console, host: &Linux) {
+    let quiet = quiet(&console);
+    host.while_waiting_every(quiet.min(BRIEF), move |progress| {
+        show(&console, quiet, progress);
+    });
+}
+
+/// [`QUIET`], or the time in `CCM_NOTICE_AFTER`.
+fn quiet(console: &Console) -> Duration {
+    let variable = environment::CCM_NOTICE_AFTER;
+    let Some(text) = variable.value() else {
+        return QUIET;
+    };
+    let nanos = duration::parse(&text)
+        .ok()
+        .and_then(|it| it.try_into().ok());
+    nanos.map(Duration::from_nanos).unwrap_or_else(|| {
+        let warning = format!(
+            "{} is ignored: {text:?} is not a time such as 30s",
+            variable.name
+        );
+        console.diagnose(Level::Warn, &warning, &[]);
+        QUIET
+    })
+}
+
+fn show(console: &Console, quiet: Duration, progress: Option<Progress>) {
     if console.out.has_status_line() {
         if let Some(line) = console.activity.status(progress) {
             console.out.status(&line);
         }
         return;
     }
-    let Some((work, time)) = console.activity.overdue() else {
+    let Some((work, time)) = console.activity.overdue(quiet) else {
         return;
     };
     let pairs = [("runtime", whole_seconds(time))];
@@ -185,9 +212,9 @@ mod tests {
 
     #[test]
     fn a_log_says_once_that_a_task_is_still_running() {
-        assert!(after(9, &["a"]).overdue().is_none());
+        assert!(after(9, &["a"]).overdue(QUIET).is_none());
         let activity = after(10, &["a"]);
-        assert!(activity.overdue().is_some());
-        assert!(activity.overdue().is_none());
+        assert!(activity.overdue(QUIET).is_some());
+        assert!(activity.overdue(QUIET).is_none());
     }
 }

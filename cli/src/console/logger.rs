@@ -200,8 +200,7 @@ impl Console {
     /// From now on a signal ends the wait for a reader, and a long wait shows what is at work.
     pub(crate) fn follow(&self, host: &Linux) {
         self.out.heed(host);
-        let console = self.clone();
-        host.while_waiting(move |progress| activity::show(&console, progress));
+        activity::follow(self.clone(), host);
     }
 
     /// Does something that may take long before the first resource runs.

@@ -208,10 +208,9 @@ impl Channel {
         }
     }
 
-    /// Whether nothing is pending or being written.
+    /// Whether nothing is pending.
     fn is_idle(&self) -> bool {
-        let pending = self.pending.try_borrow();
-        pending.is_ok_and(|pending| pending.is_empty())
+        self.pending.borrow().is_empty()
     }
 
     /// Adds text. If too much is pending, this waits for the reader first.

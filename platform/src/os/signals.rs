@@ -42,24 +42,26 @@ pub struct Progress {
     pub size: Option<u64>,
 }
 
-/// Calls a function once a second.
+/// Calls a function at an interval.
 struct Ticker {
     tick: Box<dyn Fn(Option<Progress>)>,
+    interval: Duration,
     last: Cell<Instant>,
 }
 
 impl Ticker {
-    const INTERVAL: Duration = Duration::from_secs(1);
+    /// A shorter interval does not wake a wait, so that waiting never becomes spinning.
+    const SHORTEST_SLEEP: Duration = Duration::from_millis(10);
 
     /// Calls the function if it is due. Returns the time of the next call.
     fn advance(&self, progress: Option<Progress>) -> Instant {
         let now = Instant::now();
-        if now >= self.last.get() + Self::INTERVAL {
+        if now >= self.last.get() + self.interval {
             // Set first, since the function may wait itself.
             self.last.set(now);
             (self.tick)(progress);
         }
-        self.last.get() + Self::INTERVAL
+        self.last.get() + self.interval.max(Self::SHORTEST_SLEEP)
     }
 }
 
@@ -118,11 +120,17 @@ impl Signals {
         }
     }
 
-    /// From now on calls a function once a second while this process waits for something.
-    pub(crate) fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
-        let last = Cell::new(Instant::now());
-        let tick = Box::new(tick);
-        let _only_the_first_is_called = self.ticker.set(Ticker { tick, last });
+    /// From now on calls a function at this interval during [`Signals::wait`].
+    pub(crate) fn while_waiting(
+        &self,
+        interval: Duration,
+        tick: impl Fn(Option<Progress>) + 'static,
+    ) {
+        let _only_the_first_is_called = self.ticker.set(Ticker {
+            tick: Box::new(tick),
+            interval,
+            last: Cell::new(Instant::now()),
+        });
     }
 
     /// Sets what the function of [`Signals::while_waiting`] gets.
@@ -166,12 +174,32 @@ impl Signals {
         deadline: Option<Instant>,
         tolerated: u32,
     ) -> nix::Result<Woken> {
+        self.poll(descriptors, deadline, tolerated, self.ticker.get())
+    }
+
+    /// As [`Signals::wait`], for a stream of output. The function of [`Signals::while_waiting`]
+    /// writes output, so it is not called here: no write can start inside another one.
+    pub(super) fn wait_for_reader(
+        &self,
+        stream: &[PollFd<'_>],
+        deadline: Option<Instant>,
+        tolerated: u32,
+    ) -> nix::Result<Woken> {
+        self.poll(stream, deadline, tolerated, None)
+    }
+
+    fn poll(
+        &self,
+        descriptors: &[PollFd<'_>],
+        deadline: Option<Instant>,
+        tolerated: u32,
+        ticker: Option<&Ticker>,
+    ) -> nix::Result<Woken> {
         let signals = self.descriptor.as_ref().map(AsFd::as_fd);
         let mut watched = descriptors.to_vec();
         watched.extend(signals.map(|signals| PollFd::new(signals, PollFlags::POLLIN)));
         loop {
-            let tick = self.ticker.get();
-            let tick = tick.map(|ticker| ticker.advance(self.progress.get()));
+            let tick = ticker.map(|ticker| ticker.advance(self.progress.get()));
             let stopped = self.count() > tolerated;
             let left = match [deadline, tick].into_iter().flatten().min() {
                 _ if stopped => PollTimeout::ZERO,
@@ -289,7 +317,7 @@ mod tests {
         };
         signals.set_progress(Some(progress));
         let (count, inner) = (calls.clone(), signals.clone());
-        signals.while_waiting(move |seen| {
+        signals.while_waiting(Duration::from_secs(1), move |seen| {
             assert_eq!(seen, Some(progress));
             count.set(count.get() + 1);
             // As the output of the function may have to wait.
@@ -299,6 +327,21 @@ mod tests {
         assert_eq!(calls.get(), 0);
         assert_eq!(signals.wait(&[], after(1100), 0), Ok(Woken::TimedOut));
         assert_eq!(calls.get(), 1);
+    }
+
+    #[test]
+    fn a_wait_for_a_reader_does_not_call_the_ticker() {
+        let signals = Signals::default();
+        let calls = Rc::new(Cell::new(0));
+        let count = calls.clone();
+        signals.while_waiting(Duration::ZERO, move |_| count.set(count.get() + 1));
+        assert_eq!(
+            signals.wait_for_reader(&[], after(1), 0),
+            Ok(Woken::TimedOut)
+        );
+        assert_eq!(calls.get(), 0);
+        assert_eq!(signals.wait(&[], after(1), 0), Ok(Woken::TimedOut));
+        assert_ne!(calls.get(), 0);
     }
 
     #[test]

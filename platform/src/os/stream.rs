@@ -1,8 +1,8 @@
 //! Standard output and standard error, written without waiting for ever.
 //!
 //! A reader that does not read fills the pipe, and an ordinary write would then block whatever
-//! signals arrive. So each write first waits in `Signals::wait` until the stream can take some
-//! bytes.
+//! signals arrive. So each write first waits in `Signals::wait_for_reader` until the stream can
+//! take some bytes. A write calls no function of its caller.
 
 use std::cell::RefCell;
 use std::io::{Error, ErrorKind, Result};
@@ -122,13 +122,13 @@ impl Stream {
     fn wait(&self, deadline: Option<Instant>) -> Result<()> {
         let writable = [PollFd::new(self.descriptor(), PollFlags::POLLOUT)];
         let signals = self.signals.borrow();
-        match signals.wait(&writable, deadline, 0)? {
+        match signals.wait_for_reader(&writable, deadline, 0)? {
             Woken::Ready => return Ok(()),
             Woken::TimedOut => return Err(Error::from(ErrorKind::TimedOut)),
             Woken::Stopped => {}
         }
         let last = Instant::now() + LAST_WORDS;
-        match signals.wait(&writable, Some(last), u32::MAX)? {
+        match signals.wait_for_reader(&writable, Some(last), u32::MAX)? {
             Woken::Ready => Ok(()),
             Woken::TimedOut | Woken::Stopped => Err(Error::from(ErrorKind::BrokenPipe)),
         }
