@@ -28,6 +28,8 @@ use std::io::Read;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use ccm_core::text::secret::Secrets;
+
 mod accounts;
 pub mod bundle;
 pub mod cache;
@@ -97,6 +99,8 @@ pub struct Linux {
     journal: Option<Rc<journal::Writer>>,
     /// What servers have said in this run.
     servers: Rc<source::copy::Servers>,
+    /// Private values, such as those that `kvGet` has read.
+    private: Rc<RefCell<Secrets>>,
     /// The NATS server of this run.
     #[cfg(feature = "nats")]
     nats: std::sync::Arc<net::nats::Nats>,
@@ -129,6 +133,7 @@ impl Linux {
             scratch: RefCell::new(vec![0; Self::CHUNK].into_boxed_slice()),
             journal: None,
             servers: Rc::default(),
+            private: Rc::default(),
             #[cfg(feature = "nats")]
             nats: std::sync::Arc::default(),
         }
@@ -142,6 +147,7 @@ impl Linux {
             sync: self.sync,
             signals: self.signals.clone(),
             servers: self.servers.clone(),
+            private: self.private.clone(),
             #[cfg(feature = "nats")]
             nats: self.nats.clone(),
             ..Self::new()
@@ -184,6 +190,14 @@ impl Linux {
         {
             self.nats = self.nats.changed(|settings| settings.registry = stream);
         }
+        self
+    }
+
+    /// Shares the private values with the caller, who shows text too. Each value that is read from
+    /// a key-value bucket is added to them.
+    #[must_use]
+    pub fn with_private(mut self, private: Rc<RefCell<Secrets>>) -> Self {
+        self.private = private;
         self
     }
 

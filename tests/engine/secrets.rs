@@ -136,3 +136,20 @@ fn a_token_in_a_name_is_not_saved_and_a_later_call_finds_the_event() {
         );
     }
 }
+
+#[test]
+fn a_value_of_a_bucket_is_hidden_in_properties_errors_and_names_of_checks() {
+    let token = "{{ kvGet('SECRETS', 'token') }}";
+    for resource in [
+        format!("exec: {{name: login, command: \"/bin/login {token}\"}}"),
+        format!("file: {{name: /etc/a, ensure: present, mode: '0644', content: \"{token}\"}}"),
+        format!("exec: {{name: /bin/true, health_checks: [command: \"/bin/login {token}\"]}}"),
+    ] {
+        let quotes = Reply::says("wrong: a/canary").exiting(2);
+        let host = machine().with_command("/bin/login *", quotes);
+        assert_hidden(
+            &resource,
+            host.with_key_value("SECRETS", "token", "a/canary"),
+        );
+    }
+}

@@ -245,7 +245,7 @@ impl Console {
     /// Writes a line that a command has printed. Of a progress bar only the last state is shown.
     pub(crate) fn output(&self, line: &str) {
         let line = line.trim_end_matches('\r');
-        let line = line.rsplit('\r').next().unwrap_or(line);
+        let line = &self.private.hide(line.rsplit('\r').next().unwrap_or(line));
         if self.format() != Format::Report {
             return self.user(Level::Info, line, &[]);
         }

@@ -62,6 +62,7 @@ impl<'a> Setup<'a> {
         console.choose(options.format);
         let lines = console.clone();
         let machine = Linux::new()
+            .with_private(console.private.shared())
             .with_nats_context(options.context.clone())
             .with_registry(options.registration.clone());
         let mut host = machine.streaming_to(move |text, deadline| {
@@ -341,7 +342,6 @@ impl<'a> Setup<'a> {
             console: self.console,
             has_warned: Cell::default(),
         };
-        session.hide(console.private.secrets());
         let mut traced;
         let machine: &mut dyn Host = if self.console.shows(Level::Info) {
             traced = Traced::new(&mut self.host, self.console);

@@ -5,7 +5,6 @@
 //! with `--debug`. Other runs do not use it.
 
 use core::net::IpAddr;
-use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -16,6 +15,7 @@ use ccm_core::host::{
     FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless, Network,
     Output, Probes, Processes, Stat, Stop, Timestamp, Unpack, UnpackOptions, Written,
 };
+use ccm_core::text::secret::Secrets;
 use ccm_core::text::shell;
 use ccm_core::value::Value;
 use ccm_platform::Linux;
@@ -91,12 +91,13 @@ fn log(
     began: Instant,
     result: std::result::Result<String, String>,
 ) {
+    let hide = |text: &str| console.private.hide(text);
     let result = match result {
-        Ok(seen) => ("result", seen),
-        Err(error) => ("error", error),
+        Ok(seen) => ("result", hide(&seen)),
+        Err(error) => ("error", hide(&error)),
     };
     let runtime = ("runtime", precise(began.elapsed()));
-    console.diagnose(level, what, &[("path", path.into()), result, runtime]);
+    console.diagnose(level, what, &[("path", hide(path)), result, runtime]);
 }
 
 /// Most calls take less than a millisecond.
@@ -114,13 +115,14 @@ fn command(
     command: &Command,
     run: impl FnOnce(&Command) -> Result<Output>,
 ) -> Result<Output> {
-    let pairs = [("command", command_line(command))];
+    let private = console.private.secrets();
+    let pairs = [("command", command_line(command, &private))];
     console.diagnose(level, "command starts", &pairs);
     let began = Instant::now();
     let result = run(command);
     let end = match &result {
         Ok(output) => ("exit", output.code.to_string()),
-        Err(error) => ("error", error.to_string()),
+        Err(error) => ("error", hide(&error.to_string(), command, &private)),
     };
     let runtime = ("runtime", precise(began.elapsed()));
     console.diagnose(level, "command ended", &[end, runtime]);
@@ -137,23 +139,28 @@ fn command(
 fn show_output(console: &Console, command: &Command, output: &Output) {
     for (name, stream) in [("stdout", &output.stdout), ("stderr", &output.stderr)] {
         let text = String::from_utf8_lossy(stream);
-        let text = command.secrets.hide(text.trim_end());
-        console.diagnose(Level::Debug, "command output", &[(name, text.into_owned())]);
+        let text = hide(text.trim_end(), command, &console.private.secrets());
+        console.diagnose(Level::Debug, "command output", &[(name, text)]);
     }
 }
 
 /// A command as it would be typed in a shell. If it has secrets, they are replaced, and the words
 /// have no quotes: with them, a secret would not be found.
-fn command_line(command: &Command) -> String {
+fn command_line(command: &Command, private: &Secrets) -> String {
     let words = || std::iter::once(&command.program).chain(&command.arguments);
     let plain: Vec<&str> = words().map(String::as_str).collect();
-    match command.secrets.hide(&plain.join(" ")) {
-        Cow::Owned(shown) => shown,
-        Cow::Borrowed(_) => {
-            let words: Vec<String> = words().map(|word| shell::word(word)).collect();
-            words.join(" ")
-        }
+    let plain = plain.join(" ");
+    let shown = hide(&plain, command, private);
+    if shown != plain {
+        return shown;
     }
+    let words: Vec<String> = words().map(|word| shell::word(word)).collect();
+    words.join(" ")
+}
+
+/// A text without the secrets of a command and without private values.
+fn hide(text: &str, command: &Command, private: &Secrets) -> String {
+    private.hide(&command.secrets.hide(text)).into_owned()
 }
 
 fn status(stat: &Option<Stat>) -> String {
@@ -375,7 +382,8 @@ impl Processes for Traced<'_> {
         let found = self.host.find(program);
         if self.found.borrow_mut().insert(program.into()) {
             let place = found.as_deref().unwrap_or("not on this machine");
-            let pairs = [("program", program.into()), ("result", place.into())];
+            let hide = |text| self.console.private.hide(text);
+            let pairs = [("program", hide(program)), ("result", hide(place))];
             self.console
                 .diagnose(Level::Debug, "program searched", &pairs);
         }
@@ -509,6 +517,10 @@ impl Network for Traced<'_> {
         self.saw("value read", &path, read, bytes)
     }
 
+    fn private_values(&self) -> Secrets {
+        self.host.private_values()
+    }
+
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {
         self.is_current_with(path, address, &[])
     }
@@ -559,8 +571,11 @@ mod tests {
             arguments: vec!["it's".into(), "here".into()],
             ..Command::default()
         };
-        assert_eq!(command_line(&command), r"echo 'it'\''s' here");
+        let mut private = Secrets::default();
+        assert_eq!(command_line(&command, &private), r"echo 'it'\''s' here");
+        private.add("it's");
+        assert_eq!(command_line(&command, &private), "echo REDACTED here");
         command.secrets.add("it's here");
-        assert_eq!(command_line(&command), "echo REDACTED");
+        assert_eq!(command_line(&command, &private), "echo REDACTED");
     }
 }

@@ -21,7 +21,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
                 break;
             }
         }
-        stage.observer.begin(resource);
+        stage.show_begin(resource);
         if group.is_finished() {
             let rest = plan.resources.get(at..).unwrap_or_default();
             group = together::prepare(rest, plan, run, stage);
@@ -77,7 +77,7 @@ fn end_turn(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>)
     }
     let saved = stage.session.record(event, &mut *stage.host);
     stage.warn_if_unsaved(saved);
-    stage.observer.event(event, run.within.as_deref());
+    stage.show(event, run.within.as_deref());
     ending::note(resource, event, run, stage);
 }
 

@@ -94,11 +94,11 @@ fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
         return stage.observer.note(&Note::Fault(&error));
     }
     event.fail(error, &resource.common);
-    event.hide_secrets(&stage.session.private);
+    event.hide_secrets(&stage.private());
     (event.reached, event.status) = ("".into(), None);
     tally.changed = tally.changed.saturating_sub(1);
     tally.failed += 1;
     let saved = stage.session.record_late_failure(&event, &mut *stage.host);
     stage.warn_if_unsaved(saved);
-    stage.observer.event(&event, within.as_deref());
+    stage.show(&event, within.as_deref());
 }

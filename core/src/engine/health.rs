@@ -15,7 +15,7 @@ use crate::render::Env;
 use crate::resource::HealthCheck;
 use crate::resource::exec;
 use crate::resource::property::common::Probe;
-use crate::text::secret::Secrets;
+use crate::text::secret::{Secrets, hide_user_info};
 
 /// The results of all checks of one resource.
 #[derive(Debug, Default)]
@@ -43,10 +43,13 @@ pub(super) fn check(
     observer: &mut dyn Observer,
 ) -> Verdict {
     let mut verdict = Verdict::default();
-    for check in checks {
+    for (index, check) in checks.iter().enumerate() {
         if host.stop_requested().is_some() {
             break;
         }
+        let mut check = check.clone();
+        check.name = check.name_without(&subject.secrets, index);
+        let check = &check;
         let (checked, error) = attempts(check, subject, env, host, observer);
         verdict.errors.extend(error);
         verdict.checked.push(checked);
@@ -91,7 +94,7 @@ fn attempts(
         }
         observer.note(&Note::CheckFailed {
             kind: subject.kind,
-            name: subject.name,
+            name: &hide_user_info(subject.name),
             check,
             checked: &checked,
         });

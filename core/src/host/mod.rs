@@ -635,6 +635,12 @@ pub trait Network {
         Err(RenderFault::Unavailable { function: "kvGet" }.into())
     }
 
+    /// The values that must not be shown. Those that [`Network::key_value`] has returned are among
+    /// them.
+    fn private_values(&self) -> Secrets {
+        Secrets::default()
+    }
+
     /// Whether the regular file at a path has the content of the file at an address. `false` if
     /// there is no file at the path.
     ///

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
+use super::Reference;
 use crate::host::{Host, Stat};
 use crate::text::secret::Secrets;
 
@@ -129,6 +130,11 @@ impl Deltas {
                 (delta.from, delta.to) = (None, None);
             }
             delta.what = private.hide(&delta.what).into_owned();
+            for cause in delta.because.iter_mut().flatten() {
+                if let Some(reference) = Reference::parse(cause.as_str()) {
+                    *cause = reference.without(private).as_str().into();
+                }
+            }
         }
     }
 }

@@ -5,8 +5,10 @@
 //! titles pass [`hide_credentials`].
 
 use alloc::borrow::Cow;
-use alloc::string::{String, ToString};
+use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::cmp::Ordering;
 use core::fmt;
 
 /// Shown in place of a secret.
@@ -15,9 +17,9 @@ pub const REDACTED: &str = "REDACTED";
 /// Shorter texts are not secrets: to replace each `no` or `1` would only make messages unreadable.
 const SHORTEST: usize = 4;
 
-/// Texts that must not be shown, the longest first.
+/// Texts that must not be shown, the longest first. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct Secrets(Vec<String>);
+pub struct Secrets(Option<Arc<[Arc<str>]>>);
 
 impl Secrets {
     /// Adds a text, and each line of it, since programs print text line by line. Of a template that
@@ -39,16 +41,49 @@ impl Secrets {
     pub fn add_all(&mut self, texts: &[&str]) {
         let all = texts.iter().flat_map(|text| text.lines().chain([*text]));
         let all = all.map(str::trim).filter(|text| text.len() >= SHORTEST);
-        self.0.extend(all.map(ToString::to_string));
-        self.0
-            .sort_by(|a, b| b.len().cmp(&a.len()).then_with(|| a.cmp(b)));
-        self.0.dedup();
+        let new = all.filter(|text| !self.has(text)).map(Arc::from);
+        self.extend(new.collect());
+    }
+
+    /// Adds the texts of other secrets. This costs nothing if they are a clone of these.
+    pub(crate) fn merge(&mut self, other: &Self) {
+        if core::ptr::eq(self.texts(), other.texts()) {
+            return;
+        }
+        let own = core::mem::replace(self, other.clone());
+        let new = own.texts().iter().filter(|text| !other.has(text));
+        self.extend(new.cloned().collect());
+    }
+
+    /// The secrets that a text has.
+    pub(crate) fn found_in<'a>(&'a self, text: &'a str) -> impl Iterator<Item = &'a str> {
+        let all = self.texts().iter().map(|secret| &**secret);
+        all.filter(|secret| text.contains(*secret))
+    }
+
+    fn extend(&mut self, new: Vec<Arc<str>>) {
+        if new.is_empty() {
+            return;
+        }
+        let mut all = [self.texts(), &new].concat();
+        all.sort_by(|a, b| longest_first(a, b));
+        all.dedup();
+        self.0 = Some(all.into());
+    }
+
+    fn has(&self, text: &str) -> bool {
+        let found = self.texts().binary_search_by(|it| longest_first(it, text));
+        found.is_ok()
+    }
+
+    fn texts(&self) -> &[Arc<str>] {
+        self.0.as_deref().unwrap_or_default()
     }
 
     /// Whether there is nothing to hide.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.0.is_none()
     }
 
     /// The text without secrets and without the user info of addresses.
@@ -61,11 +96,7 @@ impl Secrets {
     /// `/etc/nginx`.
     #[must_use]
     pub fn hide_except<'a>(&self, text: &'a str, names: &[&str]) -> Cow<'a, str> {
-        let secrets: Vec<&String> = self
-            .0
-            .iter()
-            .filter(|secret| text.contains(secret.as_str()))
-            .collect();
+        let secrets: Vec<&str> = self.found_in(text).collect();
         if secrets.is_empty() {
             return hide_credentials(text);
         }
@@ -94,24 +125,26 @@ impl Secrets {
     /// Copies bytes without the secrets in them. Returns how many bytes were used: the others may
     /// be the beginning of a secret whose end has not arrived.
     fn copy(&self, bytes: &[u8], end: End, shown: &mut Vec<u8>) -> usize {
-        let begins = |byte: &u8| self.0.iter().any(|secret| secret.as_bytes()[0] == *byte);
+        let all = self.texts();
+        let begins = |byte: &u8| all.iter().any(|secret| secret.as_bytes()[0] == *byte);
         let mut at = 0;
         while let Some(plain) = bytes[at..].iter().position(begins) {
             shown.extend_from_slice(&bytes[at..at + plain]);
             at += plain;
             let rest = &bytes[at..];
-            let is_cut =
-                |secret: &String| secret.len() > rest.len() && secret.as_bytes().starts_with(rest);
+            let is_cut = |secret: &Arc<str>| {
+                secret.len() > rest.len() && secret.as_bytes().starts_with(rest)
+            };
             match end {
-                End::Later if self.0.iter().any(is_cut) => return at,
-                End::Sudden if rest.len() >= SHORTEST && self.0.iter().any(is_cut) => {
+                End::Later if all.iter().any(is_cut) => return at,
+                End::Sudden if rest.len() >= SHORTEST && all.iter().any(is_cut) => {
                     shown.extend_from_slice(REDACTED.as_bytes());
                     return bytes.len();
                 }
                 _ => {}
             }
-            let is_here = |secret: &&String| rest.starts_with(secret.as_bytes());
-            if let Some(secret) = self.0.iter().find(is_here) {
+            let is_here = |secret: &&Arc<str>| rest.starts_with(secret.as_bytes());
+            if let Some(secret) = all.iter().find(is_here) {
                 shown.extend_from_slice(REDACTED.as_bytes());
                 at += secret.len();
             } else {
@@ -122,6 +155,10 @@ impl Secrets {
         shown.extend_from_slice(&bytes[at..]);
         bytes.len()
     }
+}
+
+fn longest_first(a: &str, b: &str) -> Ordering {
+    b.len().cmp(&a.len()).then_with(|| a.cmp(b))
 }
 
 /// What comes after the bytes at hand.
@@ -136,7 +173,7 @@ enum End {
 /// The number of secrets, never the secrets.
 impl fmt::Debug for Secrets {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} secrets", self.0.len())
+        write!(f, "{} secrets", self.texts().len())
     }
 }
 

@@ -20,6 +20,7 @@ mod list;
 pub mod lookup;
 pub mod merge;
 mod name_map;
+mod private;
 mod record;
 pub(crate) mod serializer;
 pub mod show;

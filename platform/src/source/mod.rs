@@ -10,6 +10,7 @@ use ccm_core::error::{Cause, Kind};
 use ccm_core::host::Network;
 #[cfg(feature = "nats")]
 use ccm_core::registration::{Entry, Filter};
+use ccm_core::text::secret::Secrets;
 #[cfg(feature = "nats")]
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
@@ -253,7 +254,13 @@ impl Network for Linux {
     #[cfg(feature = "nats")]
     fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>> {
         let item = crate::net::nats::Item::Key(bucket.to_owned(), key.to_owned());
-        all(&mut Input::of_item(self, item, None)?, Vec::new())
+        let value = all(&mut Input::of_item(self, item, None)?, Vec::new())?;
+        self.private.borrow_mut().add_stored(&value);
+        Ok(value)
+    }
+
+    fn private_values(&self) -> Secrets {
+        self.private.borrow().clone()
     }
 
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {

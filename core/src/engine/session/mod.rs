@@ -252,7 +252,12 @@ impl Session {
             return Ok(());
         };
         let path = format!("{directory}/{}.event", event.id);
-        let written = json::to_string(event, JsonStyle::PRETTY)
+        let mut shown = event.without(&self.private);
+        if shown.name != event.name {
+            // Later calls find the event by its name.
+            shown.to_mut().name = event.name.clone();
+        }
+        let written = json::to_string(&*shown, JsonStyle::PRETTY)
             .and_then(|json| files.write(&path, Content::Bytes(json.as_bytes()), &PRIVATE));
         self.own.unsaved += u64::from(written.is_err());
         written.map(drop)

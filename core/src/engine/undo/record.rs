@@ -70,6 +70,9 @@ impl Recorder {
             if let Some(reason) = irreversible {
                 entry.insert("irreversible", reason);
             }
+            if let Some(Step::Revert(command) | Step::Refresh(command)) = &mut undo.step {
+                command.note_private(private);
+            }
             if let Some(step) = &undo.step {
                 entry.insert("step", step.to_value());
             }

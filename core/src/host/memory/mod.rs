@@ -18,6 +18,7 @@ use super::{
     AccountLock, Accounts, Clock, Files, HttpAnswer, HttpRequest, Network, Probes, Stop, Timestamp,
 };
 use crate::error::{Cause, Error, Kind, RenderFault, Result, System};
+use crate::text::secret::Secrets;
 use crate::value::Value;
 use files::{Entry, What};
 use script::Scripted;
@@ -37,6 +38,8 @@ pub struct Memory {
     zones: BTreeMap<String, Vec<u8>>,
     /// Values by `bucket/key`.
     key_values: BTreeMap<String, Vec<u8>>,
+    /// The values that were read.
+    private: RefCell<Secrets>,
     /// Files on servers by address.
     downloads: BTreeMap<String, Vec<u8>>,
     registrations: Option<Value>,
@@ -79,6 +82,7 @@ impl Memory {
             commands: Vec::new(),
             zones: BTreeMap::new(),
             key_values: BTreeMap::new(),
+            private: RefCell::default(),
             downloads: BTreeMap::new(),
             registrations: None,
             refusals: BTreeMap::new(),
@@ -164,6 +168,11 @@ impl Memory {
             self.place_directory(parent(path));
             self.put(path, What::Directory, 0o755);
         }
+    }
+
+    /// Removes a file, a symlink or an empty directory, for the effect of a command.
+    pub fn take_away(&mut self, path: &str) {
+        self.entries.remove(path);
     }
 
     /// As [`Memory::place_directory`].
@@ -373,8 +382,13 @@ impl Network for Memory {
     fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>> {
         let value = self.key_values.get(&format!("{bucket}/{key}"));
         value
+            .inspect(|value| self.private.borrow_mut().add_stored(value))
             .cloned()
             .ok_or_else(|| RenderFault::Unavailable { function: "kvGet" }.into())
+    }
+
+    fn private_values(&self) -> Secrets {
+        self.private.borrow().clone()
     }
 
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {

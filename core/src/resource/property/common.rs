@@ -15,7 +15,7 @@ use crate::render::{self, Env, has_expression, literal, literals, whole_expressi
 use crate::resource::Type;
 use crate::span::Site;
 use crate::text::path;
-use crate::text::secret::hide_credentials;
+use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::{Text, Value};
 use crate::yaml::Node;
 
@@ -46,6 +46,8 @@ pub struct Common {
     written: [Option<Node>; 2],
     /// The entry of `each` that the resource stands for.
     pub(crate) entry: Option<Arc<render::Entry>>,
+    /// What the event must not show of the other properties. Only set in a copy for observers.
+    pub(crate) private: Secrets,
 }
 
 impl Common {
@@ -125,6 +127,7 @@ impl Common {
             site,
             written: written.map(Option::<&Node>::cloned),
             entry,
+            private: Secrets::default(),
         })
     }
 }

@@ -1,14 +1,15 @@
 //! Undoes a command: by its `undo`, or by repeating a refresh when the old files are back.
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::{Action, Exec, KEPT, Shell, bad_exit, command};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::{Command, Host};
 use crate::resource::undo::{self, Step, Undo};
 use crate::text::path;
+use crate::text::secret::Secrets;
 use crate::value::{Map, Value};
 
 /// The time limit of a command that has none of its own.
@@ -22,6 +23,8 @@ pub(crate) struct Stored {
     returns: Vec<i32>,
     /// How many variables at the end of the environment are from the manifest, and so are secret.
     secret_variables: usize,
+    /// The private values in the command. An undo does not read the data that they came from.
+    private: Vec<String>,
 }
 
 /// How to undo the command of a resource.
@@ -49,6 +52,7 @@ pub(super) fn plan(
         command: command(wanted, line, shell, host)?,
         returns,
         secret_variables: wanted.environment.len(),
+        private: Vec::new(),
     };
     let folder = wanted.cwd.unpacked_folder();
     let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
@@ -66,6 +70,15 @@ fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {
 }
 
 impl Stored {
+    /// Notes which private values the command has.
+    pub(crate) fn note_private(&mut self, private: &Secrets) {
+        let command = &self.command;
+        let words = [&command.program].into_iter().chain(&command.arguments);
+        let words = words.chain(&command.directory).chain(&command.search);
+        let line = words.map(String::as_str).collect::<Vec<_>>().join(" ");
+        self.private = private.found_in(&line).map(String::from).collect();
+    }
+
     pub(crate) fn to_map(&self) -> Map {
         let command = &self.command;
         let mut map = Map::new();
@@ -73,6 +86,7 @@ impl Stored {
         map.insert("arguments", undo::texts(&command.arguments));
         map.insert("environment", undo::texts(&command.environment));
         map.insert("secret_variables", self.secret_variables as u64);
+        map.insert("private", undo::texts(&self.private));
         let returns = self.returns.iter().map(|code| i64::from(*code).into());
         map.insert("returns", Value::list(returns.collect()));
         for (key, text) in [("path", &command.search), ("cwd", &command.directory)] {
@@ -103,6 +117,7 @@ impl Stored {
             },
             returns: returns.filter_map(|code| code.try_into().ok()).collect(),
             secret_variables: step.number("secret_variables")?.try_into().ok()?,
+            private: step.texts("private"),
         })
     }
 
@@ -117,7 +132,10 @@ impl Stored {
             let (_, value) = variable.split_once('=').unwrap_or_default();
             command.secrets.add(value);
         }
-        let output = host.run(&command)?;
+        self.private.iter().for_each(|it| command.secrets.add(it));
+        let hide = |text: &str| command.secrets.hide(text).into_owned();
+        let output = host.run(&command);
+        let output = output.map_err(|error| Error::invalid(hide(&error.to_string())))?;
         let allowed: &[i32] = if self.returns.is_empty() {
             &[0]
         } else {

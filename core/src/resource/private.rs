@@ -1,0 +1,114 @@
+//! A resource as it is shown: without the values of private data.
+//!
+//! The engine works with the resource itself, and gives observers the copies that are made here.
+//! A name identifies its resource and stays, except for the arguments of a command in it.
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::sync::Arc;
+
+use super::property::common::Probe;
+use super::{Common, Details, Fields, HealthCheck, Planned, Ready, Reference, Type};
+use crate::text::secret::Secrets;
+use crate::value::Text;
+
+impl Planned {
+    /// This resource as it is shown.
+    pub(crate) fn without(&self, private: &Secrets) -> Self {
+        Self {
+            common: without(&self.common, self.kind, private),
+            ..self.clone()
+        }
+    }
+}
+
+impl Ready {
+    /// This resource as it is shown.
+    pub(crate) fn without(&self, private: &Secrets) -> Self {
+        Self {
+            common: without(&self.common, self.kind, private),
+            ..self.clone()
+        }
+    }
+}
+
+impl Reference {
+    /// This reference as it is shown.
+    pub(crate) fn without(&self, private: &Secrets) -> Self {
+        let is_path = Type::from_name(self.kind()).is_some_and(|kind| kind.is_path);
+        let shown = without_arguments(self.as_str(), private).filter(|_| !is_path);
+        shown.and_then(Self::parse).unwrap_or_else(|| self.clone())
+    }
+}
+
+impl HealthCheck {
+    /// The name of this check as it is shown. `index` is its place among the checks of its
+    /// resource: names that have lost a secret are numbered, so that they still differ.
+    pub(crate) fn name_without(&self, secrets: &Secrets, index: usize) -> Text {
+        let shown = match &self.probe {
+            // A default name starts after the last `/`, which may be part of a secret.
+            Probe::Nagios { command } if *self.name == Self::label(&self.probe) => {
+                let command = secrets.hide(command).into();
+                Cow::Owned(Self::label(&Probe::Nagios { command }))
+            }
+            Probe::Nagios { .. } | Probe::Goss { .. } => secrets.hide(&self.name),
+        };
+        if shown == Secrets::default().hide(&self.name) {
+            return self.name.clone();
+        }
+        format!("{shown} #{}", index + 1).into()
+    }
+}
+
+impl Details {
+    /// Removes private values from the state of the resource of this name.
+    pub(crate) fn hide(&mut self, private: &Secrets, name: &str) {
+        let (Self::Metadata(fields) | Self::Beside(fields)) = self;
+        hide_fields(fields, private, name);
+    }
+}
+
+/// Removes private values from the properties or the state of the resource of this name.
+pub(super) fn hide_fields(fields: &mut Fields, private: &Secrets, name: &str) {
+    // Programs compare these with fixed words, which private data may have too.
+    const WORDS: [&str; 4] = ["ensure", "mode", "provider", "type"];
+    for (_, value) in fields.iter_mut().filter(|(key, _)| !WORDS.contains(key)) {
+        *value = private.hide_in(value, &[name]);
+    }
+}
+
+fn without(common: &Arc<Common>, kind: &Type, private: &Secrets) -> Arc<Common> {
+    if private.is_empty() {
+        return common.clone();
+    }
+    let mut shown = Common::clone(common);
+    if !kind.is_path
+        && let Some(name) = without_arguments(&common.name, private)
+        // A manifest is not private, so what is typed in it is not either.
+        && !common.place("name").line().contains(&*common.name)
+    {
+        shown.name = name;
+    }
+    for (index, check) in shown.health_checks.iter_mut().enumerate() {
+        check.name = check.name_without(private, index);
+        match &mut check.probe {
+            Probe::Nagios { command } => *command = private.hide(command).into(),
+            Probe::Goss { rules } => *rules = private.hide_in(rules, &[]),
+        }
+    }
+    for reference in shown.require.iter_mut().chain(&mut shown.subscribe) {
+        *reference = reference.without(private);
+    }
+    for entry in &mut shown.register_when_stable {
+        *entry = private.hide_in(entry, &[]);
+    }
+    shown.private = private.clone();
+    Arc::new(shown)
+}
+
+/// A name of several words without the secrets after its first word. `None` if it has none.
+fn without_arguments(name: &str, private: &Secrets) -> Option<Text> {
+    let (first, _) = name.split_once(' ')?;
+    let shown = private.hide_except(name, &[first]);
+    (shown != Secrets::default().hide(name)).then(|| shown.into())
+}

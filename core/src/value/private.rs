@@ -1,0 +1,69 @@
+//! Values as secrets: which texts of private data are hidden, and how a value is shown without them.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::{Text, Value, json, show};
+use crate::text::secret::Secrets;
+
+impl Secrets {
+    /// Adds the texts and numbers of private data. Its keys are not secrets.
+    pub fn add_value(&mut self, value: &Value) {
+        let mut texts = Vec::new();
+        collect(value, &mut texts);
+        self.add_all(&texts.iter().map(String::as_str).collect::<Vec<_>>());
+    }
+
+    /// Adds a value of a key-value bucket. If it is JSON, templates take it apart, so the values
+    /// in it are added too.
+    pub fn add_stored(&mut self, bytes: &[u8]) {
+        let text = String::from_utf8_lossy(bytes);
+        let parts = json::parse(&text).unwrap_or_default();
+        self.add_value(&Value::list([Value::text(text), parts].into()));
+    }
+
+    /// A value whose texts are without secrets. Keys and `names` stay whole.
+    pub(crate) fn hide_in(&self, value: &Value, names: &[&str]) -> Value {
+        let entry = |(key, value): (&Text, &Value)| (key.clone(), self.hide_in(value, names));
+        match value {
+            Value::Text(text) => Value::text(self.hide_except(text, names)),
+            Value::List(items) => {
+                Value::list(items.iter().map(|it| self.hide_in(it, names)).collect())
+            }
+            Value::Map(map) => Value::Map(map.iter().map(entry).collect()),
+            Value::Null | Value::Bool(_) | Value::Int(_) | Value::Float(_) => value.clone(),
+        }
+    }
+}
+
+fn collect(value: &Value, texts: &mut Vec<String>) {
+    match value {
+        Value::Map(map) => map.iter().for_each(|(_, value)| collect(value, texts)),
+        Value::List(items) => items.iter().for_each(|item| collect(item, texts)),
+        Value::Text(text) => {
+            // Some messages and diffs have a text in quotes, with escapes.
+            let mut in_json = String::new();
+            json::quote(&mut in_json, text, false);
+            for quoted in [format!("{text:?}"), in_json] {
+                texts.push(quoted[1..quoted.len() - 1].into());
+            }
+            texts.push(text.to_string());
+        }
+        Value::Int(_) | Value::Float(_) => texts.push(show::text(value).to_string()),
+        Value::Null | Value::Bool(_) => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_values_in_stored_json_are_secrets_and_its_keys_are_not() {
+        let mut secrets = Secrets::default();
+        secrets.add_stored(br#"{"password": "hunter2", "pins": [4711]}"#);
+        let shown = secrets.hide("password hunter2, pins 4711");
+        assert_eq!(shown, "password REDACTED, pins REDACTED");
+    }
+}
