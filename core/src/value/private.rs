@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::{Text, Value, json, show};
+use crate::text::escaping::Escaping;
 use crate::text::secret::Secrets;
 
 impl Secrets {
@@ -48,6 +49,8 @@ fn collect(value: &Value, texts: &mut Vec<String>) {
             for quoted in [format!("{text:?}"), in_json] {
                 texts.push(quoted[1..quoted.len() - 1].into());
             }
+            let escaped = Escaping::ALL.map(|it| it.apply(text));
+            texts.extend(escaped.into_iter().filter(|it| it.len() > text.len()));
             texts.push(text.to_string());
         }
         Value::Int(_) | Value::Float(_) => texts.push(show::text(value).to_string()),
