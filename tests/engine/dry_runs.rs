@@ -54,6 +54,21 @@ const SERVICE: &str = "    - service: {name: chrony, enable: true}\n";
 const CONFIGURATION: &str = "    - file: {name: /etc/chrony/chrony.conf, ensure: present, owner: _chrony, group: root, mode: '0644', content: x}\n";
 
 #[test]
+fn a_script_that_is_not_executable_fails_the_dry_run() {
+    let mut host = Memory::new()
+        .with_command("/etc/init.d/rcS", Reply::exits(0))
+        .with_command("pidof *", Reply::exits(1))
+        .with_file("/etc/init.d/web", "start-stop-daemon -S -x /bin/web\n");
+    let text = "ccm: {resources: [service: {name: web, provider: sysv}]}";
+    let (_, told) = Case::new(&[("m.yaml", text)]).run(NOOP, &mut host).unwrap();
+    assert!(
+        told.notes
+            .concat()
+            .contains("/etc/init.d/web is not executable")
+    );
+}
+
+#[test]
 fn the_service_and_the_directory_of_a_package_may_be_missing_until_it_is_installed() {
     let said = dry_run(&[PACKAGE, CONFIGURATION, SERVICE].concat(), debian());
     assert_eq!(

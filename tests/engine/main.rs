@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod checks;
+mod conflicts;
 mod differences;
 mod dry_runs;
 mod each;
@@ -14,6 +15,7 @@ mod new_files;
 mod noise;
 mod offline;
 mod parts;
+mod purge;
 mod refreshes;
 mod registrations;
 mod resources;

@@ -1,24 +1,92 @@
-//! Records the paths that a manifest manages, before its resources run.
+//! Tells `purge` of the resources of a manifest, before they run.
+
+use alloc::rc::Rc;
+use alloc::vec::Vec;
 
 use super::control::is_managed;
-use super::{Note, Plan, Run, Stage};
+use super::{Plan, Run, Stage, nested};
+use crate::error::Result;
+use crate::host::{FileKind, Host};
+use crate::manifest::{self, Document};
+use crate::render::Env;
+use crate::resource::system::managed::Manifest;
+use crate::resource::{Planned, Ready};
+use crate::text::address::{NO_DIRECTORY, has_scheme};
 
 /// Adds the resources of a manifest whose paths are to exist.
-pub(super) fn paths(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
-    let managed = &stage.session.known.managed;
+pub(super) fn paths(plan: &Plan, run: &Run, stage: &Stage<'_>) {
+    let known = &stage.session.known;
     if run.within.is_none() {
-        managed.clear();
+        known.managed.clear();
+        known.conflicts.take();
     }
     if let Some(directory) = plan.world.unpacked() {
-        managed.add_unpacked(directory);
+        known.managed.add_unpacked(directory);
     }
-    let env = plan.env(&*stage.host);
-    for resource in &plan.resources {
-        // A `control` that cannot be evaluated yet may be true when its turn comes.
+    let parents = known.managed.begin(wanted(plan, &*stage.host));
+    // The children of an outer manifest are not inside of this one.
+    let run = || Run {
+        chain: Vec::new(),
+        ..run.clone()
+    };
+    for parent in parents {
+        foresee_children(&parent, &run(), stage);
+    }
+}
+
+fn wanted(plan: &Plan, host: &dyn Host) -> Manifest {
+    let env = plan.env(host);
+    // A `control` that cannot be evaluated yet may be true when its turn comes.
+    let is_wanted = |resource: &&Planned| {
         let common = &resource.common;
-        let is_wanted = &*common.ensure != "absent" && is_managed(common, &env).unwrap_or(true);
-        if is_wanted && let Err(warning) = managed.add(resource) {
-            stage.observer.note(&Note::Fault(&warning));
+        &*common.ensure != "absent" && is_managed(common, &env).unwrap_or(true)
+    };
+    Manifest {
+        world: plan.world.for_paths(),
+        resources: plan.resources.iter().filter(is_wanted).cloned().collect(),
+    }
+}
+
+/// Reads the child manifests before their turn, since an `apply` has the files of its children.
+fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
+    let (managed, host) = (&stage.session.known.managed, &*stage.host);
+    let env = Env::new(&parent.world, host);
+    for resource in parent.resources.iter().filter(|it| it.kind.name == "apply") {
+        // The turn of the `apply` reports an error. An earlier resource may also write its manifest.
+        let child = resource
+            .resolve(&env)
+            .and_then(|it| read_child(&it, &env, run, stage));
+        if let Ok(Some((plan, run))) = child {
+            let child = Rc::new(wanted(&plan, host));
+            managed.foresee(child.clone());
+            foresee_children(&child, &run, stage);
         }
     }
+}
+
+/// `None` for a manifest that must be read only once: from a server, or from a pipe.
+fn read_child(
+    resource: &Ready,
+    env: &Env<'_>,
+    run: &Run,
+    stage: &Stage<'_>,
+) -> Result<Option<(Plan, Run)>> {
+    let (name, host) = (&*resource.common.name, &*stage.host);
+    let path = env.locate(name);
+    let is_local = !has_scheme(name) && name != "-" && !path.starts_with(NO_DIRECTORY);
+    let Some(child) = resource.child().filter(|_| is_local) else {
+        return Ok(None);
+    };
+    if host
+        .stat_target(&path)?
+        .is_some_and(|it| matches!(it.kind, FileKind::Special(_)))
+    {
+        return Ok(None);
+    }
+    stage.session.known.managed.keep(&path, host);
+    let (loaded, run) = nested::open(name, child, env.world(), run, stage.load)?;
+    let document = Document::read(&loaded.source, run.unknown)?;
+    let inputs = nested::inputs(&loaded, &run, Some(child), host);
+    let manifest = manifest::Manifest::resolve_with(document, &inputs, nested::lists(child), None)?;
+    Ok(Some((Plan::of(manifest, &run, host, stage.session)?, run)))
 }

@@ -2,7 +2,7 @@
 
 use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, pending, undo};
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{Deltas, Listener, Occasion, Ready, Taken, Turn, Undo};
 
@@ -16,7 +16,6 @@ pub(super) fn make(
     deltas: &mut Deltas,
 ) -> Result<Taken> {
     let refresh = before(resource, run, stage)?;
-    let disk_errors = stage.host.disk_errors();
     let details = stage.session.keeps_events() || stage.observer.wants_status();
     let known = stage.session.known.clone();
     let mut change = Change {
@@ -42,10 +41,6 @@ pub(super) fn make(
     let taken = resource.take_turn(turn, &mut *stage.host)?;
     if taken.would.is_none() {
         change.cancel(&*stage.host);
-    }
-    // Types take an unreadable optional file for a missing one, so "unchanged" may be wrong.
-    if taken.would.is_none() && stage.host.disk_errors() != disk_errors {
-        return Err(Error::invalid("the state is not known: a disk has failed"));
     }
     if !run.mode.noop && refresh != Refresh::Later {
         after(resource, stage);

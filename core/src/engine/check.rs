@@ -10,15 +10,15 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::references::Earlier;
-use super::{Loaded, Run, Session, control, each, health, nested, plan, register};
+use super::{Loaded, Run, Session, control, each, health, nested, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Document, GivenLists, Items, Manifest, message};
 use crate::render::{Env, Known, Target, World, has_expression};
 use crate::resource::apply::Apply;
-use crate::resource::file::Overlaps;
+use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
-use crate::resource::{Planned, offer};
+use crate::resource::{Planned, Ready, offer};
 use crate::text::address::has_scheme;
 use crate::value::NameMap;
 
@@ -77,7 +77,7 @@ impl Check {
             check: self,
             target: Rc::new(target),
             earlier: Earlier::default(),
-            overlaps: Overlaps::default(),
+            conflicts: Conflicts::default(),
             host,
             load,
         };
@@ -137,7 +137,7 @@ struct Walk<'a> {
     check: &'a mut Check,
     target: Rc<Target>,
     earlier: Earlier,
-    overlaps: Overlaps,
+    conflicts: Conflicts,
     host: &'a dyn Host,
     load: &'a Load<'a>,
 }
@@ -249,7 +249,6 @@ impl Walk<'_> {
                 self.check.add(error, is_mistake, false);
             }
         }
-        self.mistakes(plan::contested(&all));
         if let Some(Err(error)) =
             parent.map(|parent| nested::require_allowed(items.source.name(), parent, &all))
         {
@@ -268,9 +267,8 @@ impl Walk<'_> {
             return;
         }
         let ready = self.step(resource, resource.resolve(env));
-        if let (Some(ready), Some(true)) = (&ready, is_managed) {
-            let added = self.overlaps.add(ready);
-            self.step(resource, added);
+        if is_managed == Some(true) && run.mode.changes() {
+            self.compare(resource, ready.as_ref(), env);
         }
         self.step(resource, register::entries(common, env));
         for check in &common.health_checks {
@@ -291,6 +289,22 @@ impl Walk<'_> {
         match self.step(resource, child) {
             Some((loaded, run)) => self.manifest(&loaded, &run, Some(wanted)),
             None => self.earlier.is_incomplete = true,
+        }
+    }
+
+    /// Reports the first earlier resource that this one undoes.
+    fn compare(&mut self, resource: &Planned, ready: Option<&Ready>, env: &Env<'_>) {
+        let found = match ready {
+            Some(ready) => self.conflicts.add(ready, self.host, true),
+            // What only the target can evaluate is compared as it is written.
+            None => {
+                let preview = resource.preview(&env.world().for_paths(), self.host);
+                self.target.take_unknown();
+                preview.map_or(Vec::new(), |it| self.conflicts.add(&it, self.host, false))
+            }
+        };
+        if let Some(conflict) = found.first() {
+            self.blame(resource, Error::invalid(self.conflicts.message(conflict)));
         }
     }
 

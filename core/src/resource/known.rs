@@ -9,15 +9,16 @@
 
 use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::any::Any;
 use core::cell::{OnceCell, RefCell};
 use core::fmt::Debug;
 use core::panic::AssertUnwindSafe;
 
+use super::conflicts::RunConflicts;
 use super::system::layout::Layout;
 use super::system::managed::Managed;
+use super::system::optional::cached;
 use super::system::parsed::ParsedFiles;
 use super::system::text_file;
 use super::types::service::later;
@@ -49,8 +50,8 @@ pub struct Known {
     pub(super) services: service::Known,
     /// The files with entries of many resources.
     pub(super) files: AssertUnwindSafe<ParsedFiles>,
-    /// What the `uci` resources so far have needed for each section and option.
-    pub(super) uci_values: RefCell<NameMap<String>>,
+    /// What the resources so far enforce.
+    pub(crate) conflicts: AssertUnwindSafe<RefCell<RunConflicts>>,
     layout: OnceCell<&'static Layout>,
 }
 
@@ -115,8 +116,8 @@ impl Known {
     }
 
     /// Where this kind of system reads its settings.
-    pub(super) fn layout(&self, host: &dyn Host) -> &'static Layout {
-        self.layout.get_or_init(|| Layout::of(host))
+    pub(super) fn layout(&self, host: &dyn Host) -> Result<&'static Layout> {
+        cached(&self.layout, || Layout::of(host)).copied()
     }
 
     /// The parsed content of a file that is only read. A missing file is empty.

@@ -18,10 +18,10 @@ use super::turn::{self, Ask, Taken, Turn};
 use super::types::apply;
 use super::{
     Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Provider, Purpose, Reading,
-    Reference, Resource, Type, Writes, offer,
+    Reference, Resource, Type, Wants, Writes, offer,
 };
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::render::{Env, World};
 use crate::span::{Site, Source, Span};
 use crate::text::secret::{Secrets, hide_user_info};
@@ -112,6 +112,14 @@ pub(super) trait Acting: Any {
     fn take(&self, of: &Common, turn: Turn<'_>, host: &mut dyn Host) -> Result<Taken>;
     fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
     fn writes(&self, of: &Common, known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()>;
+    fn wants(&self, of: &Common, files: Option<&dyn Files>, to: &mut Wants);
+    fn edited(
+        &self,
+        of: &Common,
+        path: &str,
+        old: &[u8],
+        files: Option<&dyn Files>,
+    ) -> Option<Vec<u8>>;
     fn unseen(&self) -> Cow<'static, str>;
     fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
     fn shown(&self) -> Fields;
@@ -166,6 +174,20 @@ impl<R: Resource> Acting for R {
             known,
         };
         Resource::writes(self, &cx, host, to)
+    }
+
+    fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
+        Resource::wants(self, common, files, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        files: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        Resource::edited(self, common, path, old, files)
     }
 
     fn unseen(&self) -> Cow<'static, str> {
@@ -295,17 +317,32 @@ impl Planned {
         Ok(common)
     }
 
-    /// As [`Ready::writes`], before its turn. With [`World::for_paths`], no content is evaluated.
-    pub(crate) fn writes(&self, world: &World, known: &Known, host: &dyn Host) -> Writes {
+    /// As [`Planned::resolve`], before its turn. With [`World::for_paths`], no content is evaluated.
+    pub(crate) fn preview(&self, world: &World, host: &dyn Host) -> Result<Ready> {
         let env = &self.common.env(&Env::new(world, host));
-        let mut writes = Writes::default();
-        // A user who does not exist yet has no files.
-        if let Ok(common) = self.at_home(env) {
-            let own = self.own.preview(&common, env);
-            let listed = own.and_then(|own| own.writes(&common, known, host, &mut writes));
-            note_failure(listed, self.kind, &common, &mut writes);
+        let common = self.at_home(env)?;
+        Ok(Ready {
+            kind: self.kind,
+            own: self.own.preview(&common, env)?,
+            common,
+            deltas: Deltas::default(),
+        })
+    }
+
+    /// As [`Ready::writes`], before its turn.
+    pub(crate) fn writes(&self, world: &World, known: &Known, host: &dyn Host) -> Writes {
+        match self.preview(world, host) {
+            Ok(preview) => preview.writes(known, host),
+            Err(error) => {
+                let mut writes = Writes::default();
+                let env = Env::new(world, host);
+                // A user who does not exist yet has no files.
+                if let Ok(common) = self.at_home(&env) {
+                    note_failure(Err(error), self.kind, &common, &mut writes);
+                }
+                writes
+            }
         }
-        writes
     }
 
     /// The secrets in the properties, as far as they are known.
@@ -397,6 +434,21 @@ impl Ready {
         writes
     }
 
+    /// See [`Resource::wants`].
+    pub(super) fn wants(&self, files: Option<&dyn Files>, to: &mut Wants) {
+        self.own.wants(&self.common, files, to);
+    }
+
+    /// See [`Resource::edited`].
+    pub(super) fn edited(
+        &self,
+        path: &str,
+        old: &[u8],
+        files: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        self.own.edited(&self.common, path, old, files)
+    }
+
     /// See [`Resource::creates`].
     pub(crate) fn creates(&self) -> Option<&str> {
         self.own.creates(&self.common)
@@ -425,7 +477,21 @@ impl Ready {
 
     /// As [`Ready::take`], within a run.
     pub(crate) fn take_turn(&self, turn: Turn<'_>, host: &mut dyn Host) -> Result<Taken> {
-        self.own.take(&self.common, turn, host)
+        let (known, is_dry, listener) = (turn.known, turn.occasion.noop, turn.listener);
+        known.managed.begin_turn(self, known, host);
+        let turn = Turn {
+            listener: &mut *listener,
+            ..turn
+        };
+        let taken = self.own.take(&self.common, turn, host)?;
+        let conflict = known
+            .conflicts
+            .borrow_mut()
+            .add(self, taken.would.is_some(), is_dry, host);
+        for warning in known.managed.take_warnings().into_iter().chain(conflict) {
+            listener.warn(&warning);
+        }
+        Ok(taken)
     }
 
     /// Reads the state.

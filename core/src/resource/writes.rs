@@ -22,6 +22,8 @@ pub struct Writes(Vec<(String, Extent)>);
 pub(crate) enum Extent {
     /// A file or a symlink.
     File,
+    /// A file of others, from which it only takes an entry. `purge` may remove it.
+    Foreign,
     /// A directory that the manifest names. `purge` of a directory above it does not look inside.
     Directory,
     /// A directory that comes with others, as in a copied tree. Its files are listed too.
@@ -50,7 +52,9 @@ impl Writes {
 
     /// The paths of files and symlinks.
     pub fn files(&self) -> impl Iterator<Item = &str> {
-        let files = self.iter().filter(|(_, extent)| *extent == Extent::File);
+        let files = self
+            .iter()
+            .filter(|(_, extent)| matches!(extent, Extent::File | Extent::Foreign));
         files.map(|(path, _)| path)
     }
 

@@ -64,10 +64,6 @@ pub(crate) use staging::Staging;
 const MAX_KEPT: u64 = 64 << 20;
 
 impl Files for Linux {
-    fn disk_errors(&self) -> usize {
-        crate::os::errno::disk_errors()
-    }
-
     fn stat(&self, path: &str) -> Result<Option<Stat>> {
         self.reach(path)?;
         found(path, lstat(path))

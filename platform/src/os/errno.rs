@@ -1,32 +1,18 @@
 //! The system's error numbers as errors of core.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-
 use ccm_core::Error;
 use ccm_core::error::{Cause, Kind, System};
 use nix::errno::Errno;
 
-static DISK_ERRORS: AtomicUsize = AtomicUsize::new(0);
-
-/// How many operations of this process have failed because of a disk or a damaged file system.
-pub(crate) fn disk_errors() -> usize {
-    DISK_ERRORS.load(Ordering::Relaxed)
-}
-
 /// An operation on an object that the system refused.
 #[cold]
 pub(crate) fn fault(operation: &'static str, object: impl Into<String>, errno: Errno) -> Error {
-    counted_fault(operation, object.into(), errno)
+    fault_of(operation, object.into(), errno)
 }
 
+/// Not generic, so that the program has one copy.
 #[inline(never)]
-fn counted_fault(operation: &'static str, object: String, errno: Errno) -> Error {
-    // Some kernel parameters have no value, and answer with EIO.
-    if matches!(errno, Errno::EIO | Errno::EUCLEAN | Errno::EBADMSG)
-        && !object.starts_with("/proc/")
-    {
-        DISK_ERRORS.fetch_add(1, Ordering::Relaxed);
-    }
+fn fault_of(operation: &'static str, object: String, errno: Errno) -> Error {
     refusal(operation, object, cause(errno), sentence(errno))
 }
 

@@ -1,5 +1,5 @@
 # A purged directory also holds what other resources manage.
-# Right: that stays. What is stray, or switched off by control, goes. A manifest that is read too late warns.
+# Right: that stays. What is stray, or switched off by control, goes. The files of a later manifest stay too.
 mkdir tree; echo a >tree/a; tar cf a.tar tree
 echo '- file: [/srv/d/late: {ensure: present}]' | manifest late.yaml
 for purge in 'file: [/srv/d: {ensure: directory, recurse: true' 'scaffold: [/srv/d: {ensure: present'; do
@@ -15,5 +15,5 @@ EOF
     applies; stable
     [ ! -e /srv/d/off ] && [ ! -e /srv/d/sub/stray ] || fail "not purged"
     echo '    - apply: {name: late.yaml}' >>m.yaml
-    applies; applies; grep 'purge has removed /srv/d/late' out.txt || fail "no warning"
+    applies; stable
 done

@@ -69,7 +69,7 @@ impl NewFiles {
         }
         let age = |(path, extent)| match extent {
             _ if is_new(path) => Age::New,
-            Extent::File | Extent::Unknown => Age::Old,
+            Extent::File | Extent::Foreign | Extent::Unknown => Age::Old,
             Extent::Directory | Extent::Subdirectory | Extent::Unpacked => Age::Empty,
         };
         writes.iter().map(age).max().unwrap_or_default()

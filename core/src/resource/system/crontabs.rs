@@ -10,7 +10,7 @@ use crate::text::lines;
 
 /// Removes the table of a user.
 pub(crate) fn remove_table(user: &str, known: &Known, host: &mut dyn Host) -> Result<()> {
-    for folder in known.layout(host).cron_tables {
+    for folder in known.layout(host)?.cron_tables {
         let path = format!("{folder}/{user}");
         if host
             .stat(&path)?

@@ -45,6 +45,14 @@ pub(crate) fn set(old: &[u8], key_of: KeyOf, key: &str, mut text: Option<&str>) 
     new
 }
 
+/// As [`set`], but a file that has the line stays as it is, also without a line end.
+pub(crate) fn set_if_needed(old: &[u8], key_of: KeyOf, key: &str, text: Option<&str>) -> Vec<u8> {
+    if Entries::parse(old, key_of).get(key) == text.as_slice() {
+        return old.into();
+    }
+    set(old, key_of, key, text)
+}
+
 /// A file in which the lines with a key are comments.
 pub(crate) fn comment_out(old: &[u8], key_of: KeyOf, key: &str) -> Vec<u8> {
     let mut new = Vec::with_capacity(old.len() + 1);

@@ -7,7 +7,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::optional::{find, leads_somewhere, list_optional, read_optional};
 use crate::text::os_release::OsRelease;
 use crate::value::NameMap;
 
@@ -60,33 +62,30 @@ use BootFiles::{File, Folders};
 
 impl Layout {
     /// The layout of a machine.
-    pub(crate) fn of(host: &dyn Host) -> &'static Self {
+    pub(crate) fn of(host: &dyn Host) -> Result<&'static Self> {
         let by_id = |id: &str| LAYOUTS.iter().find(|layout| layout.ids.contains(&id));
-        let exists = |path: &str| matches!(host.stat_target(path), Ok(Some(_)));
-        let by_sign = || {
-            LAYOUTS
-                .iter()
-                .find(|layout| layout.sign.is_some_and(exists))
+        if let Some(layout) = os_release(host)?.ids().find_map(by_id) {
+            return Ok(layout);
+        }
+        let has_sign = |it: &&Self| {
+            it.sign
+                .map_or(Ok(false), |sign| leads_somewhere(sign, host))
         };
-        os_release(host)
-            .ids()
-            .find_map(by_id)
-            .or_else(by_sign)
-            .unwrap_or(&OTHER)
+        Ok(find(&LAYOUTS, has_sign)?.unwrap_or(&OTHER))
     }
 }
 
 impl BootFiles {
     /// The paths in the order in which they are read. `planned` is a file that counts as existing.
-    pub(crate) fn paths(self, planned: Option<&str>, host: &dyn Host) -> Vec<String> {
+    pub(crate) fn paths(self, planned: Option<&str>, host: &dyn Host) -> Result<Vec<String>> {
         let (folders, ending) = match self {
-            File(path) => return [path.into()].into(),
+            File(path) => return Ok([path.into()].into()),
             Folders(folders, ending) => (folders, ending),
         };
         let planned = planned.and_then(|path| path.rsplit_once('/'));
         let mut by_name = NameMap::default();
         for folder in folders.iter().rev() {
-            let mut names = host.list(folder).unwrap_or_default();
+            let mut names = list_optional(folder, host)?.unwrap_or_default();
             names.extend(
                 planned
                     .filter(|(at, _)| at == folder)
@@ -99,14 +98,14 @@ impl BootFiles {
                 by_name.insert(name.as_str().into(), format!("{folder}/{name}"));
             }
         }
-        by_name.iter().map(|(_, path)| path.clone()).collect()
+        Ok(by_name.iter().map(|(_, path)| path.clone()).collect())
     }
 }
 
 /// The description that a system gives of itself. Empty if it has none.
-pub(crate) fn os_release(host: &dyn Host) -> OsRelease {
-    let bytes = host.read("/etc/os-release", 1 << 16).unwrap_or_default();
-    OsRelease::parse(&String::from_utf8_lossy(&bytes))
+pub(crate) fn os_release(host: &dyn Host) -> Result<OsRelease> {
+    let bytes = read_optional("/etc/os-release", 1 << 16, host)?.unwrap_or_default();
+    Ok(OsRelease::parse(&String::from_utf8_lossy(&bytes)))
 }
 
 const MODULES_LOAD: BootFiles = Folders(&["/etc/modules-load.d"], ".conf");

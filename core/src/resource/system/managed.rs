@@ -1,63 +1,220 @@
-//! The paths that the resources of a run manage, so that one resource does not undo another.
+//! The paths that the resources of a run manage, so that `purge` does not remove them.
+//!
+//! They are only listed in a run with `purge`: those of a resource at its turn, and those of all
+//! others when the first `purge` needs them.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use crate::error::{Error, Result};
-use crate::resource::{Planned, Purpose};
+use super::real_path;
+use crate::error::Result;
+use crate::host::Host;
+use crate::render::World;
+use crate::resource::{Common, Extent, Known, Planned, Ready, Writes};
+use crate::text::path;
 use crate::value::{NameMap, Text};
 
 /// What the manifests that have been read so far manage.
 #[derive(Debug, Default)]
 pub(crate) struct Managed {
-    /// The resources whose paths are to exist, in the order of their manifests.
-    resources: RefCell<Vec<Planned>>,
-    /// Their paths. They are only collected for a run with `purge`.
+    /// The manifests that have begun.
+    begun: RefCell<Vec<Rc<Manifest>>>,
+    /// The manifests whose paths are not listed yet. Some of them have not begun.
+    unlisted: RefCell<Vec<Rc<Manifest>>>,
+    /// The number of those in `begun` whose children have been read.
+    searched: Cell<usize>,
+    /// Whether a manifest that has begun has a `purge`.
+    has_purge: Cell<bool>,
+    /// The resources that were listed at their turn, by their address.
+    listed: RefCell<BTreeMap<usize, Arc<Common>>>,
+    /// What `purge` leaves alone. A directory with a `/` at its end stays, but its files need not.
     paths: RefCell<BTreeSet<Text>>,
-    /// The number of resources whose paths are collected.
-    collected: Cell<usize>,
+    /// For each directory with files that cannot be listed, the resources that write them.
+    unknown: RefCell<NameMap<BTreeMap<String, Extent>>>,
     /// What `purge` has removed.
     purged: RefCell<BTreeSet<Text>>,
+    /// The warnings for the current resource.
+    warnings: RefCell<BTreeSet<String>>,
     /// The content of each block, by its file and its mark.
     blocks: RefCell<NameMap<Text>>,
     /// The directories of manifests that came in a tarball or bundle.
     unpacked: RefCell<BTreeSet<Text>>,
 }
 
+/// The resources of a manifest whose paths are to exist.
+#[derive(Debug)]
+pub(crate) struct Manifest {
+    /// See [`World::for_paths`].
+    pub(crate) world: World,
+    pub(crate) resources: Vec<Planned>,
+}
+
+/// What other resources have in a directory that is purged. Paths are relative to it.
+pub(crate) struct Others<'a> {
+    managed: &'a Managed,
+    /// The directory as it is written, and without symlinks.
+    tops: [String; 2],
+}
+
 impl Managed {
     /// Forgets the previous run of the session.
     pub(crate) fn clear(&self) {
-        self.resources.take();
+        self.begun.take();
+        self.unlisted.take();
+        self.searched.take();
+        self.has_purge.take();
+        self.listed.take();
         self.paths.take();
-        self.collected.take();
+        self.unknown.take();
         self.purged.take();
         self.blocks.take();
         self.unpacked.take();
     }
 
-    /// Adds a resource that will run.
-    ///
-    /// # Errors
-    /// A warning if it comes too late, because `purge` has removed its path.
-    pub(crate) fn add(&self, resource: &Planned) -> Result<()> {
-        self.resources.borrow_mut().push(resource.clone());
-        let purged = self.purged.borrow();
-        if purged.is_empty() {
-            return Ok(());
+    /// Adds a manifest that is about to run. If it has a `purge`, returns the manifests whose
+    /// children must be read for [`Managed::foresee`].
+    pub(crate) fn begin(&self, manifest: Manifest) -> Vec<Rc<Manifest>> {
+        let has_purge = manifest.resources.iter().any(|it| purges(&it.common));
+        let (manifest, mut begun) = (Rc::new(manifest), self.begun.borrow_mut());
+        self.unlisted.borrow_mut().push(manifest.clone());
+        begun.push(manifest);
+        if !has_purge {
+            return Vec::new();
         }
-        for path in paths_of(resource) {
-            if with_parents(&path).any(|path| purged.contains(path)) {
-                let text = format!(
-                    "purge has removed {path} before this manifest was read: add it to keep, or \
-                     apply this manifest first"
-                );
-                return Err(Error::invalid(text).at(resource.common.site.clone()));
+        self.has_purge.set(true);
+        let searched = self.searched.replace(begun.len());
+        begun.iter().skip(searched).cloned().collect()
+    }
+
+    /// Adds a child manifest before its turn.
+    pub(crate) fn foresee(&self, manifest: Rc<Manifest>) {
+        self.unlisted.borrow_mut().push(manifest);
+    }
+
+    /// Leaves a file alone that no resource writes, such as a child manifest.
+    pub(crate) fn keep(&self, path: &str, host: &dyn Host) {
+        self.add_path(path, Extent::File, &mut NameMap::default(), host);
+    }
+
+    /// Lists the paths of a resource whose turn begins, and those of all others if it purges.
+    pub(crate) fn begin_turn(&self, resource: &Ready, known: &Known, host: &dyn Host) {
+        let common = &resource.common;
+        if !self.has_purge.get() || &*common.ensure == "absent" {
+            return;
+        }
+        self.warnings.take();
+        self.listed
+            .borrow_mut()
+            .insert(address(common), common.clone());
+        if purges(common) {
+            self.list_others(known, host);
+        }
+        let (id, writes) = (
+            with_place(&resource.id(), common),
+            resource.writes(known, host),
+        );
+        // What could not be listed earlier may have come since, as a source from an archive does.
+        if let Some(writers) = self.unknown.borrow_mut().get_mut(&common.name) {
+            writers.remove(&id);
+        }
+        self.add(&id, &writes, &mut NameMap::default(), host);
+        let purged = self.purged.borrow();
+        let is_purged = |path: &&str| with_parents(path).any(|path| purged.contains(path));
+        if let Some(path) = writes.iter().map(|(path, _)| path).find(is_purged) {
+            self.warnings.borrow_mut().insert(format!(
+                "purge has removed {path} before this resource was known: add it to keep, or let \
+                 purge come later"
+            ));
+        }
+    }
+
+    /// The warnings for the current resource.
+    pub(crate) fn take_warnings(&self) -> BTreeSet<String> {
+        self.warnings.take()
+    }
+
+    fn list_others(&self, known: &Known, host: &dyn Host) {
+        let mut real = NameMap::default();
+        for manifest in self.unlisted.take() {
+            for resource in &manifest.resources {
+                if !self
+                    .listed
+                    .borrow()
+                    .contains_key(&address(&resource.common))
+                {
+                    let writes = resource.writes(&manifest.world, known, host);
+                    let id = with_place(&resource.id(), &resource.common);
+                    self.add(&id, &writes, &mut real, host);
+                }
             }
         }
-        Ok(())
+    }
+
+    /// `real` remembers where directories lead.
+    fn add(&self, id: &str, writes: &Writes, real: &mut NameMap<String>, host: &dyn Host) {
+        for (path, extent) in writes.iter().filter(|(_, it)| *it != Extent::Foreign) {
+            let spellings = self.add_path(path, extent, real, host);
+            if matches!(extent, Extent::Unpacked | Extent::Unknown) {
+                for path in &spellings {
+                    self.unknown
+                        .borrow_mut()
+                        .or_default(path)
+                        .insert(id.into(), extent);
+                }
+            }
+        }
+    }
+
+    /// Adds a path, and the symlinks on the way to it. Returns it as written, and without these.
+    fn add_path(
+        &self,
+        written: &str,
+        extent: Extent,
+        real: &mut NameMap<String>,
+        host: &dyn Host,
+    ) -> [String; 2] {
+        let written = path::clean(written);
+        let (directory, name) = match extent {
+            Extent::File => (path::parent(&written), path::name(&written)),
+            _ => (written.clone(), ""),
+        };
+        if real.get(&directory).is_none() {
+            // `purge` cannot read a directory either if this fails.
+            let (found, links) = real_path::with_links(&directory, host)
+                .unwrap_or_else(|_| (directory.clone(), Vec::new()));
+            links.iter().for_each(|link| self.insert(link));
+            real.insert(directory.as_str().into(), found);
+        }
+        let resolved = path::join(&[real.get(&directory).unwrap_or(&directory), name]);
+        let spellings = [resolved, written];
+        for path in &spellings {
+            match extent {
+                Extent::Subdirectory => self.insert(&format!("{path}/")),
+                _ => self.insert(path),
+            }
+        }
+        spellings
+    }
+
+    fn insert(&self, path: &str) {
+        let mut paths = self.paths.borrow_mut();
+        paths.insert(path.into());
+        for parent in with_parents(path).skip(1) {
+            paths.insert(format!("{parent}/").into());
+        }
+    }
+
+    /// What other resources have in a directory.
+    pub(crate) fn others_in(&self, top: &str, host: &dyn Host) -> Result<Others<'_>> {
+        Ok(Others {
+            managed: self,
+            tops: [top.into(), real_path::of(top, host)?],
+        })
     }
 
     pub(crate) fn add_purged(&self, path: &str) {
@@ -72,21 +229,11 @@ impl Managed {
         self.unpacked.borrow().contains(directory)
     }
 
-    /// Whether a resource manages this path.
-    pub(crate) fn has(&self, path: &str) -> bool {
-        self.collect();
-        self.paths.borrow().contains(path)
-    }
-
-    /// Whether a resource manages something in this directory.
-    pub(crate) fn has_below(&self, directory: &str) -> bool {
-        self.has(&format!("{directory}/"))
-    }
-
     /// Whether a resource named `second` comes after one named `first`.
     pub(crate) fn comes_after(&self, second: &str, first: &str) -> bool {
-        let resources = self.resources.borrow();
-        let names = resources.iter().map(|resource| &*resource.common.name);
+        let begun = self.begun.borrow();
+        let resources = begun.iter().flat_map(|manifest| &manifest.resources);
+        let names = resources.map(|resource| &*resource.common.name);
         names
             .skip_while(|name| *name != first)
             .any(|name| name == second)
@@ -100,19 +247,49 @@ impl Managed {
             None => blocks.insert(key.into(), content.clone()).is_none(),
         }
     }
+}
 
-    /// Adds the paths of new resources, and the directories above them with a `/` at the end.
-    fn collect(&self) {
-        let (resources, mut paths) = (self.resources.borrow(), self.paths.borrow_mut());
-        let new = resources
-            .iter()
-            .skip(self.collected.replace(resources.len()));
-        for path in new.flat_map(paths_of) {
-            for parent in with_parents(&path).skip(1) {
-                paths.insert(format!("{parent}/").into());
-            }
-            paths.insert(path.into());
-        }
+impl Others<'_> {
+    /// Whether a resource manages this path, with everything below it.
+    pub(crate) fn has(&self, below: &str) -> bool {
+        let paths = self.managed.paths.borrow();
+        self.spellings(below).any(|path| paths.contains(&*path))
+    }
+
+    /// Whether a resource needs this directory.
+    pub(crate) fn needs(&self, below: &str) -> bool {
+        let paths = self.managed.paths.borrow();
+        self.spellings(below)
+            .any(|path| paths.contains(&*(path + "/")))
+    }
+
+    /// Whether any entry of this directory may be of another resource. That gives a warning.
+    /// `has_keep` says that the user has named the files of archives.
+    pub(crate) fn may_have_any(&self, below: &str, has_keep: bool) -> bool {
+        let unknown = self.managed.unknown.borrow();
+        let reason = |directory: &String| {
+            with_parents(directory).find_map(|above| {
+                unknown
+                    .get(above)?
+                    .iter()
+                    .find_map(|(id, extent)| match extent {
+                        Extent::Unknown => Some(format!("the files of {id} cannot be listed")),
+                        _ if has_keep || above != directory => None,
+                        _ => Some(format!("{id} unpacks files there")),
+                    })
+            })
+        };
+        let Some(reason) = self.spellings(below).find_map(|it| reason(&it)) else {
+            return false;
+        };
+        let directory = path::join(&[&self.tops[0], below]);
+        let warning = format!("purge removes nothing from {directory}, since {reason}");
+        self.managed.warnings.borrow_mut().insert(warning);
+        true
+    }
+
+    fn spellings(&self, below: &str) -> impl Iterator<Item = String> {
+        self.tops.iter().map(move |top| path::join(&[top, below]))
     }
 }
 
@@ -121,35 +298,16 @@ pub(crate) fn with_parents(path: &str) -> impl Iterator<Item = &str> {
     core::iter::successors(Some(path), |path| Some(path.rsplit_once('/')?.0))
 }
 
-/// The paths that a resource writes, as far as its properties show them.
-fn paths_of(resource: &Planned) -> Vec<String> {
-    let name = &*resource.common.name;
-    let mut paths = match resource.kind.name {
-        "cron" => Vec::from([format!("/etc/cron.d/{name}")]),
-        "module" => Vec::from([
-            format!("/etc/modules-load.d/{name}.conf"),
-            format!("/etc/modules.d/{name}"),
-        ]),
-        _ if resource.kind.is_path => Vec::from([name.into()]),
-        _ => Vec::new(),
-    };
-    for (key, value) in resource.own.shown(Purpose::Render) {
-        if PATH_PROPERTIES.contains(&(resource.kind.name, key))
-            && let Some(path) = value.as_text()
-        {
-            // An archive in its own directory is the sign that the rest is there: it goes with it.
-            paths.retain(|name| !with_parents(name).any(|above| above == path));
-            paths.push(path.into());
-        }
-    }
-    paths
+/// Names a resource also if another has its name, and however often its manifest was read.
+fn with_place(id: &str, common: &Common) -> String {
+    format!("{id} at {}", common.site)
 }
 
-/// Types, and their properties that name a path which they write. `creates` is not one: if it
-/// stayed while the files beside it were purged, these would never be made again.
-const PATH_PROPERTIES: [(&str, &str); 4] = [
-    ("archive", "extract_parent"),
-    ("line", "path"),
-    ("sysctl", "file"),
-    ("user", "home"),
-];
+fn purges(common: &Common) -> bool {
+    common.gives("purge")
+}
+
+/// What tells a resource from others of the same name and place, such as those of one `each`.
+fn address(common: &Arc<Common>) -> usize {
+    Arc::as_ptr(common).addr()
+}

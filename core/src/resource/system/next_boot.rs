@@ -5,18 +5,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::real_path;
+use crate::error::Result;
 use crate::host::Host;
 use crate::text::path;
 
 /// The file name of the program that an offline system starts first, such as `systemd` or
 /// `busybox`. `None` if it has none, or if the system runs and so has better signs in `/run`.
-pub(crate) fn first_program(host: &dyn Host) -> Option<String> {
+pub(crate) fn first_program(host: &dyn Host) -> Result<Option<String>> {
     if !host.is_offline() {
-        return None;
+        return Ok(None);
     }
-    let program = real_path::of("/sbin/init", host).ok()?;
-    host.stat(&program).ok()??;
-    Some(path::name(&program).into())
+    let program = real_path::of("/sbin/init", host)?;
+    Ok(host.stat(&program)?.map(|_| path::name(&program).into()))
 }
 
 /// The warning about a resource that is only for the running kernel, if that belongs to another

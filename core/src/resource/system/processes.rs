@@ -2,9 +2,11 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::optional::{any, unless_refused};
 
 /// The kernel keeps this many bytes of the name of a process.
 const MAX_NAME: usize = 15;
@@ -16,14 +18,24 @@ const MAX_NAME: usize = 15;
 pub(crate) fn is_running(name: &str, host: &dyn Host) -> Result<bool> {
     let entries = host.list("/proc")?;
     let is_number = |entry: &&String| entry.bytes().all(|byte| byte.is_ascii_digit());
-    let mut processes = entries.iter().filter(is_number);
-    Ok(processes.any(|process| has_name(process, name, host)))
+    any(entries.iter().filter(is_number), |process| {
+        has_name(process, name, host)
+    })
 }
 
 /// Whether a process exists and has this name.
-pub(crate) fn has_name(process: &str, name: &str, host: &dyn Host) -> bool {
-    let comm = host.read(&format!("/proc/{process}/comm"), 64);
+pub(crate) fn has_name(process: &str, name: &str, host: &dyn Host) -> Result<bool> {
     let wanted = name.as_bytes();
     let wanted = wanted.get(..MAX_NAME).unwrap_or(wanted);
-    comm.is_ok_and(|comm| comm.strip_suffix(b"\n").unwrap_or(&comm) == wanted)
+    let comm = read(process, "comm", host)?;
+    Ok(comm.is_some_and(|comm| comm.strip_suffix(b"\n").unwrap_or(&comm) == wanted))
+}
+
+/// A file about a process; `None` if the process has ended, or is hidden from this user.
+pub(crate) fn read(process: &str, file: &str, host: &dyn Host) -> Result<Option<Vec<u8>>> {
+    match unless_refused(host.read(&format!("/proc/{process}/{file}"), 1 << 20)) {
+        // A process that ends while its file is open gives ESRCH.
+        Err(_) if host.stat(&format!("/proc/{process}"))?.is_none() => Ok(None),
+        read => read,
+    }
 }

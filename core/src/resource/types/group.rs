@@ -6,12 +6,14 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
+use crate::resource::system::settings;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, REMOVAL_OF, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, REMOVAL_OF, Resource, Wants, Writes,
+    member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -70,6 +72,35 @@ impl Resource for Group {
 
     fn writes(&self, _: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         Tables::list(&FILES, host, to)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        to.flag(settings::account(Self::NAME, name), is_present);
+        to.entry(File::Group.path(), "accounts", is_present);
+        if !is_present {
+            return;
+        }
+        if let Some(gid) = self.gid {
+            to.value(format!("`gid` of group {name}"), gid.to_string());
+        }
+        for member in &self.members {
+            to.member(&settings::groups_of(member), name, true);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        Some(settings::with_account(
+            old,
+            &common.name,
+            self.ensure == Ensure::Present,
+        ))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -7,15 +7,15 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::Result;
-use crate::host::{Attributes, Content, Host};
+use crate::host::{Attributes, Content, Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
-use crate::resource::system::{entries, next_boot};
+use crate::resource::system::{entries, next_boot, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes,
 };
 use crate::value::Text;
 
@@ -87,11 +87,37 @@ impl Resource for Hostname {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        match cx.known.layout(host).settings {
+        match cx.known.layout(host)?.settings {
             _ if !self.persist => Ok(()),
             Settings::Files => to.followed(STORED, host),
             Settings::Uci => to.followed(&uci::path("system"), host),
         }
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        to.value(settings::parameter("kernel/hostname"), &*common.name);
+        if self.persist {
+            to.entry(STORED, Self::NAME, true);
+            settings::system_option("hostname", &common.name, to);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = &*common.name;
+        if path != STORED {
+            return uci::with_system_option(old, "hostname", name);
+        }
+        Some(if name_in(old) == name {
+            old.into()
+        } else {
+            with_name(old, name)
+        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -108,7 +134,7 @@ impl Resource for Hostname {
             // which is an error.
             needs_kernel: is_running && (kernel.is_some() || !self.persist),
             kernel,
-            stored: match cx.known.layout(host).settings {
+            stored: match cx.known.layout(host)?.settings {
                 Settings::Files => read(STORED)?,
                 Settings::Uci => uci::system_option("hostname", cx.known, host)?,
             },
@@ -203,11 +229,10 @@ impl Hostname {
     fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
         let name = &*cx.common.name;
         let mut edits = Edits::default();
-        match cx.known.layout(host).settings {
+        match cx.known.layout(host)?.settings {
             _ if !self.persist => {}
             Settings::Files => {
-                let key_of = |line: &str| has_name(line).then(String::new);
-                let edit = move |old: &[u8]| Ok(entries::set(old, key_of, "", Some(name)));
+                let edit = move |old: &[u8]| Ok(with_name(old, name));
                 edits.add_if_needed(TextFile::at(STORED, host)?, Box::new(edit), host)?;
             }
             Settings::Uci => {
@@ -237,6 +262,10 @@ fn name_in(file: &[u8]) -> String {
     let text = String::from_utf8_lossy(file);
     let name = text.lines().find(|line| has_name(line));
     name.unwrap_or_default().trim().to_string()
+}
+
+fn with_name(old: &[u8], name: &str) -> Vec<u8> {
+    entries::set(old, |line| has_name(line).then(String::new), "", Some(name))
 }
 
 fn has_name(line: &str) -> bool {

@@ -5,12 +5,14 @@ use alloc::format;
 use alloc::string::String;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, FileKind, Host};
+use crate::host::{Attributes, FileKind, Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
-use crate::resource::system::real_path;
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, Writes, member};
+use crate::resource::system::{real_path, settings};
+use crate::resource::{
+    Common, Context, Deltas, Details, Done, Offer, Resource, Wants, Writes, member,
+};
 use crate::text::path;
 use crate::value::Text;
 
@@ -86,6 +88,24 @@ impl Resource for Link {
     fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
         to.file(&*cx.common.name);
         Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let path = &*common.name;
+        let Some(target) = self
+            .target
+            .as_deref()
+            .filter(|_| self.ensure == Ensure::Present)
+        else {
+            return to.value_in(path, "the link", "");
+        };
+        to.link(path, target);
+        if self.force {
+            to.replaces(path, true);
+        }
+        if let ("/etc/localtime", Some((_, zone))) = (path, target.split_once("zoneinfo/")) {
+            to.value(settings::TIME_ZONE, zone);
+        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

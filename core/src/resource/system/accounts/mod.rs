@@ -59,7 +59,7 @@ impl File {
         Self::Passwd,
     ];
 
-    fn path(self) -> &'static str {
+    pub(crate) fn path(self) -> &'static str {
         match self {
             Self::Passwd => "/etc/passwd",
             Self::Shadow => "/etc/shadow",

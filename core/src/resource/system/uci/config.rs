@@ -56,7 +56,7 @@ pub(crate) enum Selector<'a> {
 }
 
 impl Config {
-    pub(super) fn parse(mut text: &[u8]) -> Result<Self> {
+    pub(crate) fn parse(mut text: &[u8]) -> Result<Self> {
         let mut config = Self::default();
         let mut current = None;
         while !text.is_empty() {

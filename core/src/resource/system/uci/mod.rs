@@ -85,6 +85,30 @@ pub(crate) fn system_option(name: &str, known: &Known, host: &dyn Host) -> Resul
         .map(Into::into))
 }
 
+/// The content of a file after a change; `None` if the change fails.
+pub(crate) fn edited(old: &[u8], change: &Change<'_>) -> Option<Vec<u8>> {
+    if change.is_needed(&Config::parse(old).ok()?).ok()? {
+        return change.apply(old).ok();
+    }
+    Some(old.into())
+}
+
+/// The content of the file `system` with an option of the system's own section.
+pub(crate) fn with_system_option(old: &[u8], option: &str, value: &str) -> Option<Vec<u8>> {
+    let options = [(option, Setting::Option(value.into()))].into();
+    let wanted = Wanted::Present {
+        kind: None,
+        options,
+    };
+    edited(
+        old,
+        &Change {
+            section: SYSTEM,
+            wanted,
+        },
+    )
+}
+
 /// The edits that set options of the system's own section.
 pub(crate) fn system_edits<'a>(
     options: Vec<(&'a str, Setting)>,

@@ -10,14 +10,14 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Archive as Source, FileKind, Host, Stat};
+use crate::host::{Archive as Source, FileKind, Files, Host, Stat};
 use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::sources::Copied;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::{address, path};
 use crate::value::{Map, Text};
@@ -53,12 +53,17 @@ properties! {
     ///
     /// Nothing is unpacked if a member is a device, has a setuid or setgid bit, or is a link out of the
     /// directory. A link to an installed program, as in a Python environment, is accepted. Directories that
-    /// exist keep their owner and mode, and no file is removed.
+    /// exist keep their owner and mode, and no file is removed. A directory is never replaced by a file, or
+    /// the reverse. Also refused are names from Unix that are not UTF-8, tar members of 8 GiB or more in pax
+    /// format, and zip members with another compression than deflate or bzip2.
+    ///
+    /// Unlike with `unzip`, a time without a zone is UTC, and a member that all users could write loses that
+    /// right.
     ///
     /// The archive is unpacked again when `creates` is missing, when `checksum` changes (without one: the
     /// address apart from its signature, or the content of a local file), and when another archive has
     /// replaced the file in `creates`, or else its largest program. ccm remembers this of the last 500
-    /// archives that it has unpacked.
+    /// archives that it has unpacked. Without such a record, a new `url` alone changes nothing.
     pub struct Archive {
         /// the wanted state
         ensure: Ensure,
@@ -148,6 +153,24 @@ impl Resource for Archive {
         Ok(())
     }
 
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (path, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        to.exists(path, is_present && !self.cleanup);
+        if !is_present {
+            return;
+        }
+        for path in self.creates.iter().chain(&self.extract_parent) {
+            to.exists(path, true);
+        }
+        if !self.cleanup {
+            let owners = [self.owner.as_deref(), self.group.as_deref()];
+            to.attributes(path, owners, self.mode.map(Mode::bits));
+            if let Some(checksum) = &self.checksum {
+                to.value_in(path, "the checksum", checksum.as_str());
+            }
+        }
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
         let found = host.stat(path)?;
@@ -166,7 +189,7 @@ impl Resource for Archive {
             .map(|path| host.stat_target(path));
         Ok(State {
             is_outdated: self.ensure == Ensure::Present
-                && record::is_outdated(self, path, cx.known, host),
+                && record::is_outdated(self, path, cx.known, host)?,
             has_no_directory: matches!(parent.transpose()?, Some(None)),
             found,
             digest,

@@ -13,6 +13,7 @@ use super::Archive;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
+use crate::resource::system::optional::{optional, unless_refused};
 use crate::text::secret::hide_user_info;
 use crate::text::{address, hex, path};
 use crate::value::NameMap;
@@ -43,13 +44,13 @@ impl<'a> Record<'a> {
     }
 
     /// Whether the recorded archive is the wanted one. A local source that is gone has not changed.
-    fn is_of(&self, wanted: &Archive, host: &dyn Host) -> bool {
-        match wanted_digest(wanted, host).unwrap_or(None) {
+    fn is_of(&self, wanted: &Archive, host: &dyn Host) -> Result<bool> {
+        Ok(match optional(wanted_digest(wanted, host))?.flatten() {
             Some(digest) => digest == self.digest,
             None => {
                 !address::is_remote(wanted.url.as_str()) || self.address == address_hash(wanted)
             }
-        }
+        })
     }
 }
 
@@ -84,32 +85,42 @@ fn find<'a>(lines: &'a NameMap<String>, key: &str) -> Option<Record<'a>> {
 }
 
 /// Whether the records show that the machine has something else than the wanted archive.
-pub(super) fn is_outdated(wanted: &Archive, name: &str, known: &Known, host: &dyn Host) -> bool {
-    let mark = mark(name, host).and_then(|mark| host.read_unfollowed(&mark, LARGEST).ok());
+pub(super) fn is_outdated(
+    wanted: &Archive,
+    name: &str,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<bool> {
+    let (Some(file), Some(mark)) = (file(host), mark(name, host)) else {
+        return Ok(false);
+    };
+    // The state of another user is closed to this one, who has unpacked nothing then.
+    let mark = unless_refused(host.read_unfollowed(&mark, LARGEST))?;
     if mark.is_some_and(|mark| mark == identity(wanted, host).as_bytes()) {
-        return true;
+        return Ok(true);
     }
-    let records = file(host).and_then(|file| known.parsed(&file, host, &Latest::parse).ok());
-    let records = records.unwrap_or_default();
+    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
+    let is_other = |record: Option<Record<'_>>| {
+        record.map_or(Ok(false), |it| it.is_of(wanted, host).map(|is_of| !is_of))
+    };
     // A later resource of the run replaces the file on purpose, as a patch does.
     let is_replaced = |main: &str| {
-        find(&records.by_main, main).is_some_and(|last| {
-            last.name != name
-                && !known.managed.comes_after(last.name, name)
-                && !last.is_of(wanted, host)
-        })
+        let last = find(&records.by_main, main);
+        is_other(
+            last.filter(|last| last.name != name && !known.managed.comes_after(last.name, name)),
+        )
     };
     let place = place_hash(wanted);
     if let Some(own) = find(&records.by_place_and_name, &[&place, name].concat()) {
-        return !own.is_of(wanted, host) || is_replaced(own.main);
+        return Ok(!own.is_of(wanted, host)? || is_replaced(own.main)?);
     }
     let elsewhere = find(&records.by_name, name).filter(|_| !wanted.cleanup);
     let is_unpacked = match (&wanted.extract_parent, &wanted.creates) {
         (None, _) => true,
-        (Some(_), Some(creates)) => !is_replaced(&hash(creates)),
+        (Some(_), Some(creates)) => !is_replaced(&hash(creates))?,
         (Some(_), None) => elsewhere.is_none(),
     };
-    !is_unpacked || elsewhere.is_some_and(|it| !it.is_of(wanted, host))
+    Ok(!is_unpacked || is_other(elsewhere)?)
 }
 
 /// Leaves a mark, so that a run that is killed before [`finish`] is repeated.
@@ -170,6 +181,7 @@ fn mark(name: &str, host: &dyn Host) -> Option<String> {
 
 /// The content of a mark. After a failed download the previous release is still stable.
 fn identity(wanted: &Archive, host: &dyn Host) -> String {
+    // The download reports a source that cannot be read.
     let digest = wanted_digest(wanted, host).unwrap_or(None);
     digest.unwrap_or_else(|| address_hash(wanted))
 }

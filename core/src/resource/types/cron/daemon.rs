@@ -1,11 +1,13 @@
 //! Finds out which cron a machine has, and where it reads jobs.
 
 use alloc::format;
+use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Host, Stat};
+use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::layout::Settings;
+use crate::resource::system::optional::{find, leads_somewhere, target_optional, unless_refused};
 
 /// The cron of a machine.
 pub(super) struct Daemon {
@@ -29,50 +31,49 @@ pub(super) enum Dialect {
 }
 
 impl Daemon {
-    pub(super) fn of(known: &Known, host: &dyn Host) -> Self {
-        let exists = |path: &&str| stat(path, host).is_some();
-        let has_folder = exists(&FOLDER);
-        if exists(&DEBIAN) && (has_folder || exists(&"/etc/crontab")) {
-            return Self {
+    pub(super) fn of(known: &Known, host: &dyn Host) -> Result<Self> {
+        let exists = |path: &&str| leads_somewhere(path, host);
+        let has_folder = exists(&FOLDER)?;
+        if exists(&DEBIAN)? && (has_folder || exists(&"/etc/crontab")?) {
+            return Ok(Self {
                 dialect: Dialect::Debian,
                 program: Some(DEBIAN),
                 reads_folder: true,
                 tables: None,
-            };
+            });
         }
-        let folders = known.layout(host).cron_tables.iter().copied();
-        let tables = folders.clone().find(exists);
-        let program = OTHERS.into_iter().find(exists);
-        let size = |path| stat(path, host).map(|file| file.size);
+        let folders = known.layout(host)?.cron_tables.iter().copied();
+        let tables = find(folders.clone(), exists)?;
+        let program = find(OTHERS, exists)?;
+        let size = |path| target_optional(path, host).map(|file| file.map(|it| it.size));
         let is_busybox = match program {
             // It can be a symlink, a hard link or a copy.
-            Some(program) => size(program) == size(BUSYBOX),
+            Some(program) => size(program)? == size(BUSYBOX)?,
             // Packages also create /etc/cron.d on machines with BusyBox, which does not read it.
             None => !has_folder || tables.is_some_and(|folder| folder.starts_with("/etc/")),
         };
         if !is_busybox {
-            return Self {
+            return Ok(Self {
                 dialect: Dialect::Cronie,
                 program,
                 reads_folder: has_folder,
                 tables,
-            };
+            });
         }
         let mut folders = folders.filter(|folder| folder.ends_with("/crontabs"));
-        let tables = folders.clone().find(exists).or_else(|| {
-            let code = host.read(program?, LARGEST_PROGRAM).unwrap_or_default();
-            folders
-                .clone()
-                .find(|folder| contains(&code, folder))
-                .or(folders.next())
-        });
-        Self {
+        let mut tables = find(folders.clone(), exists)?;
+        if let (None, Some(program)) = (tables, program) {
+            let code = code_of(program, host)?;
+            let named = folders.clone().find(|folder| contains(&code, folder));
+            tables = named.or(folders.next());
+        }
+        Ok(Self {
             dialect: Dialect::BusyBox,
             // A script can start `busybox crond` without a link.
-            program: program.or(Some(BUSYBOX).filter(exists)),
+            program: program.or(find([BUSYBOX], exists)?),
             reads_folder: false,
             tables,
-        }
+        })
     }
 
     /// Checks that the daemon can run a job at boot, which depends on how BusyBox was built.
@@ -80,13 +81,13 @@ impl Daemon {
         if self.dialect != Dialect::BusyBox {
             return Ok(());
         }
-        let code = host.read(BUSYBOX, LARGEST_PROGRAM).unwrap_or_default();
+        let code = code_of(BUSYBOX, host)?;
         // These are the letters of the options of crond. A build that has the words but not the
         // option -d crashes when it reads one of them, and then runs no job at all.
         let is_able = if contains(&code, "fbSc:") {
             contains(&code, "annually") && contains(&code, "fbSc:d:")
         } else {
-            known.layout(host).settings != Settings::Uci
+            known.layout(host)?.settings != Settings::Uci
         };
         let text = "the crond of this BusyBox cannot run @reboot: use a service, or a line in /etc/rc.local";
         is_able
@@ -101,8 +102,9 @@ impl Daemon {
     }
 }
 
-fn stat(path: &str, host: &dyn Host) -> Option<Stat> {
-    host.stat_target(path).ok()?
+/// The bytes of a program. Empty if it may only be executed: the usual build is assumed then.
+fn code_of(program: &str, host: &dyn Host) -> Result<Vec<u8>> {
+    Ok(unless_refused(host.read(program, LARGEST_PROGRAM))?.unwrap_or_default())
 }
 
 fn contains(code: &[u8], text: &str) -> bool {

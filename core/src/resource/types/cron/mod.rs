@@ -9,13 +9,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
 use crate::resource::system::{crontabs, processes};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
+    member,
 };
 use crate::value::Text;
 
@@ -27,6 +28,7 @@ mod table;
 
 use daemon::{Daemon, Dialect};
 use place::{Place, users_in};
+use table::{Job, Table};
 
 properties! {
     /// Runs a command at certain times.
@@ -40,7 +42,8 @@ properties! {
     ///
     /// The job goes to /etc/cron.d/NAME, or with BusyBox to the table of the user. In a file with
     /// other lines it ends with `# ccm NAME`, and the other lines stay. If /etc/cron.d/NAME has only
-    /// one line, that line is taken to be the job. When `user` changes, the job moves.
+    /// one line, that line is taken to be the job, and so is a job below a line `# ccm NAME`. When
+    /// `user` changes, the job moves. Only with BusyBox can jobs of several users have one name.
     ///
     /// What the daemon would misread is translated: `0/15`, `22-6`, `sunday`, the weekday 7, `@daily`,
     /// and special characters of the command. Debian's cron cannot run a command of more than 998
@@ -100,18 +103,65 @@ impl Resource for Cron {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let daemon = Daemon::of(cx.known, host);
-        let own_file = format!("{}/{}", daemon::FOLDER, cx.common.name);
-        let Some(folder) = daemon.tables.filter(|_| !daemon.reads_folder) else {
-            return to.followed(&own_file, host);
+        let daemon = Daemon::of(cx.known, host)?;
+        match daemon.tables.filter(|_| !daemon.reads_folder) {
+            Some(folder) => to.followed(&format!("{folder}/{}", self.user), host)?,
+            None => to.followed(&format!("{}/{}", daemon::FOLDER, cx.common.name), host)?,
+        }
+        if let Some(folder) = daemon.tables {
+            to.file(format!("{folder}/{}", crontabs::UPDATES));
+        }
+        let own = self.own_place(&daemon, cx, host)?;
+        for place in self.wrong_places(own, &daemon, cx, host)? {
+            to.add(place.path, Extent::Foreign);
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        let line = self.line(Dialect::Debian, true).ok().filter(|_| is_present);
+        to.value(
+            format!("the job {name}\n{}", self.user),
+            line.unwrap_or_default(),
+        );
+        to.entry(
+            &format!("{}/{name}", daemon::FOLDER),
+            Self::NAME,
+            is_present,
+        );
+        to.entry(&format!("/etc/crontabs/{}", self.user), Self::NAME, false);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let has_own_file = path.starts_with(daemon::FOLDER);
+        let dialect = if has_own_file {
+            Dialect::Debian
+        } else {
+            Dialect::BusyBox
         };
-        // Copies of the job in other files are removed, but these files are not its own.
-        to.file(format!("{folder}/{}", crontabs::UPDATES));
-        to.followed(&format!("{folder}/{}", self.user), host)
+        let line = (self.ensure == Ensure::Present).then(|| self.line(dialect, has_own_file));
+        let job = Job {
+            name: &common.name,
+            has_own_file,
+            line: line.transpose().ok()?,
+        };
+        let table = Table::parse(old);
+        Some(if table.is_right(&job) {
+            old.into()
+        } else {
+            table.with(&job)
+        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let daemon = Daemon::of(cx.known, host);
+        let daemon = Daemon::of(cx.known, host)?;
         let own = self.own_place(&daemon, cx, host)?;
         let (path, exists) = (own.path.clone(), own.has_job());
         let warning = self.warning(&daemon, &own);
@@ -131,7 +181,7 @@ impl Resource for Cron {
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
         self.foresee(cx, to, host)?;
-        let daemon = Daemon::of(cx.known, host);
+        let daemon = Daemon::of(cx.known, host)?;
         let own = self.own_place(&daemon, cx, host)?;
         let is_first =
             self.ensure == Ensure::Present && !own.job.has_own_file && !own.table.has_jobs();
@@ -158,7 +208,7 @@ impl Resource for Cron {
     }
 
     fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
-        let daemon = Daemon::of(cx.known, host);
+        let daemon = Daemon::of(cx.known, host).ok()?;
         let own = self.own_place(&daemon, cx, host).ok()?;
         let wrong = self.wrong_places(own, &daemon, cx, host).ok()?;
         let each = wrong.iter().filter_map(|place| place.difference(host));
@@ -180,7 +230,7 @@ impl Resource for Cron {
         if self.ensure == Ensure::Absent {
             return deltas.act("remove", "");
         }
-        let own = self.own_place(&Daemon::of(cx.known, host), cx, host);
+        let own = Daemon::of(cx.known, host).and_then(|daemon| self.own_place(&daemon, cx, host));
         match own {
             Ok(own) if own.has_job() => own.table.deltas(&own.job, deltas),
             _ if seen.exists => deltas.act("move", ""),
@@ -231,15 +281,8 @@ impl Cron {
             return Ok(place);
         }
         self.require_support(daemon, cx, host)?;
-        let typed = self.schedule.as_deref().unwrap_or_default();
-        let schedule = schedule::translate(typed, daemon.dialect)
-            .ok_or_else(|| Error::invalid(schedule::expected()))?;
-        let command =
-            command::translate(self.command.as_deref().unwrap_or_default(), daemon.dialect)?;
-        place.job.line = Some(match tables {
-            Some(_) => format!("{schedule} {command}"),
-            None => format!("{schedule} {} {command}", self.user),
-        });
+        place.job.line = Some(self.line(daemon.dialect, tables.is_none())?);
+        let command = self.command(daemon.dialect)?;
         let length = command.len() + place.table.mark_length(&place.job);
         if daemon.dialect == Dialect::Debian && length > LONGEST_ON_DEBIAN {
             let text = format!(
@@ -248,6 +291,23 @@ impl Cron {
             return Err(Error::invalid(text).about("command"));
         }
         Ok(place)
+    }
+
+    /// The line of the job. Only a file in `/etc/cron.d` names the user.
+    fn line(&self, dialect: Dialect, has_user: bool) -> Result<String> {
+        let typed = self.schedule.as_deref().unwrap_or_default();
+        let schedule = schedule::translate(typed, dialect)
+            .ok_or_else(|| Error::invalid(schedule::expected()))?;
+        let command = self.command(dialect)?;
+        Ok(if has_user {
+            format!("{schedule} {} {command}", self.user)
+        } else {
+            format!("{schedule} {command}")
+        })
+    }
+
+    fn command(&self, dialect: Dialect) -> Result<String> {
+        command::translate(self.command.as_deref().unwrap_or_default(), dialect)
     }
 
     /// Refuses a job that the daemon cannot run, however it is written.
@@ -287,7 +347,7 @@ impl Cron {
         if let Some(folder) = daemon.tables {
             // Several users can each have a job of this name.
             let is_shared = cx.known.is_repeated_job(name);
-            for user in users_in(folder, host) {
+            for user in users_in(folder, host)? {
                 if !is_shared || *user == *self.user {
                     wrong.push(Place::read(name, Some((folder, user)), cx.known, host)?);
                 }

@@ -10,6 +10,7 @@ use super::table::{Job, Table};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::system::crontabs::announce;
+use crate::resource::system::optional::{filter, list_optional, target_optional};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Difference, Known};
 
@@ -112,18 +113,10 @@ impl<'a> Place<'a> {
 }
 
 /// The users that have a table in a directory.
-pub(super) fn users_in(folder: &str, host: &dyn Host) -> Vec<String> {
-    let mut names = host.list(folder).unwrap_or_default();
+pub(super) fn users_in(folder: &str, host: &dyn Host) -> Result<Vec<String>> {
     // A name of no user is a backup or a temporary file.
-    names.retain(|name| {
-        let file = host.stat_target(&format!("{folder}/{name}"));
-        matches!(
-            file,
-            Ok(Some(Stat {
-                kind: FileKind::Regular,
-                ..
-            }))
-        ) && matches!(host.user(name), Ok(Some(_)))
-    });
-    names
+    filter(list_optional(folder, host)?.unwrap_or_default(), |name| {
+        let file = target_optional(&format!("{folder}/{name}"), host)?;
+        Ok(file.is_some_and(|it| it.kind == FileKind::Regular) && host.user(name)?.is_some())
+    })
 }

@@ -53,7 +53,7 @@ pub(super) fn carry_out(
         Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
         Action::MakeDirectory => {
             make_parents(path, &attributes, host)?;
-            let mode = tree::copied_mode(wanted, managed, host).or(attributes.mode);
+            let mode = tree::copied_mode(wanted, managed, host)?.or(attributes.mode);
             host.make_directory(path, &Attributes { mode, ..attributes })?;
         }
         Action::Write { .. } => {

@@ -12,6 +12,7 @@ use crate::host::{FileKind, Files, Host, Stat};
 use crate::resource::Common;
 use crate::resource::property::RawText;
 use crate::resource::system::managed::Managed;
+use crate::resource::system::optional::unless_refused;
 
 /// Reads the state of the path.
 ///
@@ -37,7 +38,10 @@ pub(super) fn observe(
         Some(Stat {
             kind: FileKind::Symlink,
             ..
-        }) => host.stat_target(path).unwrap_or(None),
+        }) => {
+            // A symlink that cannot be followed is replaced.
+            unless_refused(host.stat_target(path))?.flatten()
+        }
         _ => None,
     };
     let mut state = State {
@@ -134,7 +138,7 @@ fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Res
             let bytes = content.as_bytes();
             met.size == bytes.len() as u64
                 && if seen.is_link() {
-                    host.read(path, met.size).is_ok_and(|found| found == bytes)
+                    unless_refused(host.read(path, met.size))?.is_some_and(|found| found == bytes)
                 } else {
                     host.holds(path, bytes)?
                 }
@@ -147,7 +151,7 @@ fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Res
             met.size == source_size(source, host)?
                 && if seen.is_link() {
                     let digest = host.digest(source)?;
-                    host.digest(path).is_ok_and(|found| found == digest)
+                    unless_refused(host.digest(path))?.is_some_and(|found| found == digest)
                 } else {
                     host.same(path, source)?
                 }

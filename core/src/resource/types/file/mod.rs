@@ -8,7 +8,7 @@
 //! - `read` checks the properties of a manifest, `look` compares them with the machine.
 //! - `difference` decides what is to be done, `act` does it.
 //! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
-//! - `backup` keeps the old content.
+//! - `backup` keeps the old content. `wants` tells other resources what this one enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
 //!   and `ini` and `json` are the editors of the two formats.
 
@@ -18,14 +18,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::error::{Cause, Error, Kind, Result};
-use crate::host::{FileKind, Host, Modeless, Stat};
+use crate::error::{Error, Result};
+use crate::host::{FileKind, Files, Host, Modeless, Stat};
 use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
-use crate::resource::{Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Writes};
+use crate::resource::system::optional::caused_by;
+use crate::resource::{
+    Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Wants, Writes,
+};
 use crate::text::path;
 use crate::value::{Map, Text};
 
@@ -38,17 +41,16 @@ mod json;
 mod keep;
 mod look;
 mod metadata;
-mod overlap;
 mod place;
 mod read;
 mod settings;
 mod source;
 mod tree;
 mod values;
+mod wants;
 
 pub use crate::resource::property::Mode;
 pub use crate::resource::system::validate::Validate;
-pub(crate) use overlap::Overlaps;
 pub use source::Source;
 pub use values::Values;
 
@@ -71,6 +73,12 @@ properties! {
     ///
     /// `source` copies a file as it is. To have the `{{ }}` in a file computed, use
     /// `content: "{{ template('motd.templ') }}"`.
+    ///
+    /// `purge` leaves alone what other resources of the run write, wherever they stand: also the keys
+    /// of a `user`, the file of a `sysctl` and the links of a `service`. It does not know what packages
+    /// and commands write. A nested manifest from a server is only read at its turn: apply it first,
+    /// or name its files in `keep`. Without `keep`, nothing is removed from a directory that an
+    /// `archive` is unpacked into.
     ///
     /// `into: ini` and `into: json` set some keys of a file that others own, and keep all other
     /// bytes. Null removes a key. `ensure: absent` removes the named keys, and never the file.
@@ -115,8 +123,7 @@ properties! {
         mode: Option<Mode>,
         /// copy everything in the source, which is a directory
         recurse: bool = false,
-        /// remove what the source does not have and no other resource manages. A nested manifest that
-/// is applied later is not known yet: name its files in keep
+        /// remove what the source does not have and no other resource manages
         purge: bool = false,
         /// what purge leaves alone: names or paths below the directory, in which * stands for any
         /// text, ? for a character, and `[0-9]` for one of these
@@ -221,7 +228,7 @@ impl Resource for File {
         let content = read.content.as_ref().map(|content| content.0.as_ref());
         let source = read.source.as_ref().map(|source| source.0.as_ref());
         let mut claims = Vec::from([("ensure", read.ensure.word().into())]);
-        if read.manages_content() {
+        if read.manages_content() && read.replace {
             claims.push(("content", format!("{source:?} {content:?}")));
         }
         claims
@@ -246,8 +253,8 @@ impl Resource for File {
         if top != name {
             to.add(top, extent);
         }
-        tree::list(self, host, &mut |below, kind| {
-            let is_directory = kind == FileKind::Directory;
+        tree::list(self, host, &mut |below, source| {
+            let is_directory = source.kind == FileKind::Directory;
             let extent = if is_directory {
                 Extent::Subdirectory
             } else {
@@ -255,6 +262,20 @@ impl Resource for File {
             };
             to.add(path::join(&[top, below]), extent);
         })
+    }
+
+    fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
+        wants::list(self, common, files, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        files: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        wants::edited(self, common, path, old, files)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -654,8 +675,4 @@ impl fmt::Display for Difference {
 
 fn number(name: Option<&str>, find: impl Fn(&str) -> Result<Option<u32>>) -> Result<Option<u32>> {
     name.map_or(Ok(None), find)
-}
-
-fn caused_by(error: &Error, cause: Cause) -> bool {
-    matches!(error.kind(), Kind::System(system) if system.cause == cause)
 }

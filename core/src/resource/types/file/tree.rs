@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 use super::keep::Keep;
 use super::{File, Source};
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Host, Stat};
+use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
 use crate::resource::system::diff::{Difference, FileChange, Side};
-use crate::resource::system::managed::{Managed, with_parents};
+use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::{purge, real_path};
 use crate::text::path;
 
@@ -148,8 +148,8 @@ pub(super) fn copy(
 /// Visits everything in the source of a directory that is copied, with its path below the source.
 pub(super) fn list(
     wanted: &File,
-    host: &dyn Host,
-    visit: &mut dyn FnMut(&str, FileKind),
+    host: &dyn Files,
+    visit: &mut dyn FnMut(&str, &Stat),
 ) -> Result<()> {
     let Some(Source(source)) = wanted.source.as_ref().filter(|_| wanted.is_tree()) else {
         return Ok(());
@@ -161,7 +161,7 @@ pub(super) fn list(
             let Some(found) = host.stat(&path::join(&[source, &below]))? else {
                 continue;
             };
-            visit(&below, found.kind);
+            visit(&below, &found);
             // The copy refuses more levels.
             if found.kind == FileKind::Directory && below.matches('/').count() < DEPTH {
                 left.push(below + "/");
@@ -172,12 +172,19 @@ pub(super) fn list(
 }
 
 /// The mode that a new directory takes from its source. A private directory stays private.
-pub(super) fn copied_mode(wanted: &File, managed: &Managed, host: &dyn Host) -> Option<u32> {
+pub(super) fn copied_mode(
+    wanted: &File,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<Option<u32>> {
     let is_copied = wanted.is_tree() && wanted.mode.is_none();
-    let Source(source) = wanted.source.as_ref().filter(|_| is_copied)?;
-    let mode = host.stat_target(source).ok()??.mode;
-    // The folder of a tarball is private whatever the tarball says.
-    (!managed.is_unpacked(source)).then_some(mode)
+    match wanted.source.as_ref().filter(|_| is_copied) {
+        // The folder of a tarball is private whatever the tarball says.
+        Some(Source(source)) if !managed.is_unpacked(source) => {
+            Ok(host.stat_target(source)?.map(|it| it.mode))
+        }
+        _ => Ok(None),
+    }
 }
 
 type Steps = Vec<(String, Step, Attributes)>;
@@ -211,7 +218,7 @@ fn steps(
     }
     let mut walk = Walk {
         keep: Keep::new(&wanted.keep, top),
-        managed,
+        others: managed.others_in(top, host)?,
         wanted,
         owner,
         host,
@@ -223,7 +230,7 @@ fn steps(
 
 struct Walk<'a> {
     keep: Keep,
-    managed: &'a Managed,
+    others: Others<'a>,
     wanted: &'a File,
     owner: &'a Attributes,
     host: &'a dyn Host,
@@ -256,10 +263,17 @@ impl Walk<'_> {
             return Ok(());
         }
         for name in self.host.list(&here)? {
-            let below = format!("{below}{name}");
-            if names.binary_search(&name).is_err() && !self.keep.has(&below) {
-                self.surplus(top, &below, depth)?;
+            let entry = format!("{below}{name}");
+            if names.binary_search(&name).is_ok()
+                || self.keep.has(&entry)
+                || self.others.has(&entry)
+            {
+                continue;
             }
+            if self.others.may_have_any(below, !self.keep.is_empty()) {
+                break;
+            }
+            self.surplus(top, &entry, depth)?;
         }
         Ok(())
     }
@@ -322,15 +336,11 @@ impl Walk<'_> {
     }
 
     fn attributes(&self, from: &str, source: &Stat, found: Option<&Stat>) -> Attributes {
-        let mode = match (self.wanted.mode, source.kind) {
-            (None, FileKind::Directory) => source.mode,
-            (None, _) if source.mode & 0o6000 != 0 && self.keeps_ids(from, source, found) => {
-                source.mode
-            }
-            (None, _) => source.mode & 0o1777,
-            (Some(mode), FileKind::Directory) => mode.of_directory(),
-            (Some(mode), _) if source.mode & 0o111 != 0 => mode.bits() | (mode.bits() & 0o444) >> 2,
-            (Some(mode), _) => mode.bits(),
+        let has_ids = self.wanted.mode.is_none() && source.mode & 0o6000 != 0;
+        let mode = if has_ids && self.keeps_ids(from, source, found) {
+            source.mode
+        } else {
+            mode_of_copy(self.wanted, source)
         };
         Attributes {
             mode: Some(mode),
@@ -348,16 +358,14 @@ impl Walk<'_> {
     /// Removes something that the source does not have, except for what is kept or managed.
     fn surplus(&mut self, top: &str, below: &str, depth: usize) -> Result<()> {
         let path = path::join(&[top, below]);
-        if self.managed.has(&path) {
-            return Ok(());
-        }
         let found = purge::stat_listed(&path, self.host)?;
         let is_directory = found.is_some_and(|found| found.kind == FileKind::Directory);
-        if is_directory && (!self.keep.is_empty() || self.managed.has_below(&path)) {
+        let is_needed = self.others.needs(below);
+        if is_directory && (is_needed || !self.keep.is_empty()) {
             purge::require_unmounted(&path, self.host)?;
             let before = self.steps.len();
             self.directory(None, top, &format!("{below}/"), depth - 1)?;
-            if !self.is_emptied(&path, before)? {
+            if is_needed || !self.is_emptied(&path, before)? {
                 return Ok(());
             }
             self.steps.truncate(before);
@@ -379,7 +387,19 @@ impl Walk<'_> {
     }
 }
 
-/// Whether only root and the caller can replace what is at a path.
+/// The mode of the copy of an entry, unless it keeps a setuid or setgid bit.
+pub(super) fn mode_of_copy(wanted: &File, source: &Stat) -> u32 {
+    match (wanted.mode, source.kind) {
+        (None, FileKind::Directory) => source.mode,
+        (None, _) => source.mode & 0o1777,
+        (Some(mode), FileKind::Directory) => mode.of_directory(),
+        (Some(mode), _) if source.mode & 0o111 != 0 => mode.bits() | (mode.bits() & 0o444) >> 2,
+        (Some(mode), _) => mode.bits(),
+    }
+}
+
+/// Whether only root and the caller can replace what is at a path. False if that is not known, which
+/// is the safe answer.
 fn is_protected(path: &str, host: &dyn Host) -> bool {
     let is_safe = |stat: Stat| {
         let is_shared = stat.mode & 0o022 != 0 && stat.mode & 0o1000 == 0;

@@ -9,7 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
+use crate::resource::conflicts;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
@@ -17,7 +18,9 @@ use crate::resource::system::diff::Difference;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Resource, Writes, member};
+use crate::resource::{
+    Common, Context, Deltas, Details, Done, Offer, Resource, Wants, Writes, member,
+};
 use crate::text::path;
 use crate::text::ssh_config::Reader;
 use crate::value::Text;
@@ -161,10 +164,32 @@ impl Resource for Line {
         to.followed(self.path(cx), host)
     }
 
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let path = self.path.as_deref().unwrap_or(&common.name);
+        if self.ensure == Ensure::Present {
+            to.exists(path, true);
+        }
+        // The name of the setting, also in a comment or a pattern.
+        let line = self.line.as_ref().map(|line| &*line.0);
+        let literals = self.pattern.as_ref().map(|it| it.0.literals().join(" "));
+        let text = line.or(literals.as_deref()).unwrap_or_default();
+        let mut words = text.split([' ', '\t', '=', '#', ';']);
+        let key = words.find(|word| !word.is_empty()).unwrap_or_default();
+        to.content(path, conflicts::Edit::Lines(key.into()));
+        if let (Some(line), None | Some(false)) = (line, self.backrefs) {
+            let is_present = self.ensure == Ensure::Present;
+            to.value_in(path, format!("the line\n{line}"), format!("{is_present}"));
+        }
+    }
+
+    fn edited(&self, _: &Common, path: &str, old: &[u8], _: Option<&dyn Files>) -> Option<Vec<u8>> {
+        self.edit(path).ok()?.apply(old).ok()
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         Ok(match self.lines(cx, host)? {
             None => State::Missing,
-            Some(lines) if self.edit(cx)?.patches(&lines)?.is_empty() => State::Right,
+            Some(lines) if self.edit(self.path(cx))?.patches(&lines)?.is_empty() => State::Right,
             Some(_) => State::Wrong,
         })
     }
@@ -178,7 +203,10 @@ impl Resource for Line {
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
         self.foresee(cx, &self.ensure, host)?;
-        let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit(cx)?);
+        let (file, edit) = (
+            TextFile::at(self.path(cx), host)?,
+            self.edit(self.path(cx))?,
+        );
         let warnings =
             file.write_validated(&|old| edit.apply(old), self.validate.as_ref(), host)?;
         Ok(Done {
@@ -189,7 +217,7 @@ impl Resource for Line {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Ensure, host: &dyn Host) -> Result<()> {
         let path = self.path(cx);
-        let (file, edit) = (TextFile::at(path, host)?, self.edit(cx)?);
+        let (file, edit) = (TextFile::at(path, host)?, self.edit(self.path(cx))?);
         if !file.exists {
             if !self.create {
                 let text = format!("file {path} does not exist: `create: true` creates it");
@@ -216,13 +244,16 @@ impl Resource for Line {
         _: &Ensure,
         host: &dyn Host,
     ) -> Option<Difference> {
-        let (file, edit) = (TextFile::at(self.path(cx), host).ok()?, self.edit(cx).ok()?);
+        let (file, edit) = (
+            TextFile::at(self.path(cx), host).ok()?,
+            self.edit(self.path(cx)).ok()?,
+        );
         file.difference(&|old| edit.apply(old), host)
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
-            (self.ensure, self.lines(cx, host), self.edit(cx))
+            (self.ensure, self.lines(cx, host), self.edit(self.path(cx)))
         else {
             return Vec::new();
         };
@@ -255,7 +286,7 @@ impl Resource for Line {
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit(cx)) else {
+        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit(self.path(cx))) else {
             return deltas.act("create", "the file");
         };
         for (at, patch) in edit.patches(&lines).unwrap_or_default() {
@@ -313,7 +344,7 @@ impl Line {
     ///
     /// # Errors
     /// When the line, now evaluated, is more than one line.
-    fn edit(&self, cx: &Context<'_, Self>) -> Result<Edit<'_>> {
+    fn edit(&self, path: &str) -> Result<Edit<'_>> {
         let line = self.line.as_ref().map(|line| &*line.0);
         line.map_or(Ok(()), check_text).map_err(Error::invalid)?;
         if let (Some(line), Some(pattern), None, Ensure::Present) =
@@ -334,10 +365,7 @@ impl Line {
             matches: self.choice,
             backrefs: self.backrefs == Some(true),
             place,
-            reader: Reader::of(
-                self.path(cx),
-                self.validate.as_ref().map_or(&[], Validate::words),
-            ),
+            reader: Reader::of(path, self.validate.as_ref().map_or(&[], Validate::words)),
         })
     }
 }

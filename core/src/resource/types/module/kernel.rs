@@ -7,6 +7,7 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::entries::{Entries, KeyOf};
+use crate::resource::system::optional::read_optional;
 use crate::text::{lines, path};
 
 /// The name of a module at the start of a line. The kernel writes `_` where a name may have `-`.
@@ -41,7 +42,7 @@ pub(super) fn has(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
     // Most aliases are patterns for devices, which a manifest cannot name.
     let key_of =
         |line: &str| first_name(line.strip_prefix("alias ").filter(|it| !it.contains(':'))?);
-    let alias = line_in(&index("modules.alias", host), key_of, name, known, host)?;
+    let alias = line_in(&index("modules.alias", host)?, key_of, name, known, host)?;
     let module = alias.as_deref().and_then(|line| line.rsplit(' ').next());
     module.map_or(Ok(false), has_module)
 }
@@ -49,13 +50,11 @@ pub(super) fn has(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
 /// Whether a module is a part of the kernel. Only those with parameters are in `/sys/module`.
 pub(super) fn is_built_in(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
     let key_of = |line: &str| first_name(path::name(line).strip_suffix(".ko")?);
-    Ok(line_in(&index("modules.builtin", host), key_of, name, known, host)?.is_some())
+    Ok(line_in(&index("modules.builtin", host)?, key_of, name, known, host)?.is_some())
 }
 
 /// The path of an index of the running kernel's modules.
-fn index(name: &str, host: &dyn Host) -> String {
-    let release = host
-        .read("/proc/sys/kernel/osrelease", 256)
-        .unwrap_or_default();
-    format!("/lib/modules/{}/{name}", lines::text(&release))
+fn index(name: &str, host: &dyn Host) -> Result<String> {
+    let release = read_optional("/proc/sys/kernel/osrelease", 256, host)?.unwrap_or_default();
+    Ok(format!("/lib/modules/{}/{name}", lines::text(&release)))
 }

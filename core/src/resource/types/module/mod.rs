@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Host};
+use crate::host::{FileKind, Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
@@ -15,7 +15,7 @@ use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{command, entries, next_boot};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
 };
 use crate::value::Text;
 
@@ -75,13 +75,53 @@ impl Resource for Module {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let places = cx.known.layout(host).modules;
+        let places = cx.known.layout(host)?.modules;
         let paths = match self.ensure {
             _ if !self.persist => Vec::new(),
             Ensure::Present => [own_list(&cx.common.name, places, host)?].into(),
             Ensure::Absent => lists_with_module(places, cx, host)?,
         };
         paths.iter().try_for_each(|path| to.followed(path, host))
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        to.flag(
+            format!("`ensure` of module {}", name.replace('-', "_")),
+            is_present,
+        );
+        if !self.persist {
+            return;
+        }
+        for own in [
+            format!("/etc/modules-load.d/{name}.conf"),
+            format!("/etc/modules.d/{name}"),
+        ] {
+            to.entry(&own, Self::NAME, is_present);
+        }
+        if !is_present {
+            to.entry("/etc/modules", Self::NAME, false);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let key = common.name.replace('-', "_");
+        let line = (self.ensure == Ensure::Present).then_some(&*common.name);
+        // A line with parameters is right too.
+        let is_listed = !entries::Entries::parse(old, first_name)
+            .get(&key)
+            .is_empty();
+        Some(if is_listed == line.is_some() {
+            old.into()
+        } else {
+            entries::set(old, first_name, &key, line)
+        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -105,7 +145,7 @@ impl Resource for Module {
         if to.live {
             let program = match self.ensure {
                 Ensure::Present => &["modprobe"],
-                Ensure::Absent => cx.known.layout(host).unload,
+                Ensure::Absent => cx.known.layout(host)?.unload,
             };
             command::run(&[program, &[&cx.common.name]].concat(), host)?;
         }
@@ -130,7 +170,9 @@ impl Resource for Module {
         if self.ensure == Ensure::Present || !self.persist {
             return next_boot::unless_persistent(self.persist, &cx.common.name, host);
         }
-        let lists = lists_with_module(cx.known.layout(host).packaged_modules, cx, host);
+        // Without these files only the warning is missing.
+        let layout = cx.known.layout(host);
+        let lists = layout.and_then(|it| lists_with_module(it.packaged_modules, cx, host));
         let lists = lists.unwrap_or_default();
         let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
         let remedy = "an empty file of that name in /etc/modules-load.d hides it";
@@ -188,7 +230,7 @@ impl Resource for Module {
 impl Module {
     /// The edits for the next boot.
     fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
-        let (name, places) = (&*cx.common.name, cx.known.layout(host).modules);
+        let (name, places) = (&*cx.common.name, cx.known.layout(host)?.modules);
         let paths = match self.ensure {
             _ if !self.persist => Vec::new(),
             Ensure::Present => {
@@ -217,7 +259,7 @@ fn lists_with_module(
 ) -> Result<Vec<String>> {
     let mut lists = Vec::new();
     for files in places {
-        for path in files.paths(None, host) {
+        for path in files.paths(None, host)? {
             let is_file = host
                 .stat_target(&path)?
                 .is_some_and(|it| it.kind == FileKind::Regular);

@@ -44,8 +44,16 @@ impl Fstab {
             .collect()
     }
 
+    /// Whether the file has only this entry for the names of a mount point, in a right place.
+    pub(super) fn is_right(&self, names: &[String], wanted: Option<&Entry>) -> bool {
+        match (&self.at(names)[..], wanted) {
+            ([(at, old)], Some(wanted)) => old == wanted && !self.hides_another(*at, &wanted.point),
+            (listed, _) => listed.is_empty() && wanted.is_none(),
+        }
+    }
+
     /// Whether a line would hide a file system that an earlier line has mounted.
-    pub(super) fn hides_another(&self, at: usize, point: &str) -> bool {
+    fn hides_another(&self, at: usize, point: &str) -> bool {
         self.first_below.get(point).is_some_and(|first| *first < at)
     }
 }

@@ -8,6 +8,7 @@ use super::options::is_bind;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Special};
 use crate::resource::Known;
+use crate::resource::system::optional::{leads_somewhere, target_optional};
 use crate::resource::system::{command, real_path};
 use crate::text::lines;
 use crate::text::mount_table::Entry;
@@ -89,39 +90,38 @@ pub(super) fn remount(wanted: &Entry, path: &str, host: &mut dyn Host) -> Result
 }
 
 /// Whether the mounted file system is certainly not the wanted one.
-pub(super) fn is_other(wanted: &Entry, live: &Entry, path: &str, host: &dyn Host) -> bool {
+pub(super) fn is_other(wanted: &Entry, live: &Entry, path: &str, host: &dyn Host) -> Result<bool> {
     let device = &*wanted.device;
     if is_bind(wanted) {
-        return !host.is_same_inode(device, path);
+        return Ok(!host.is_same_inode(device, path));
     }
-    let is_gone = device.starts_with("/dev/")
-        && device != live.device
-        && matches!(host.stat_target(device), Ok(None));
+    let is_gone =
+        device.starts_with("/dev/") && device != live.device && !leads_somewhere(device, host)?;
     if is_gone
         || !wanted
             .fstype
             .split(',')
             .any(|kind| may_be(kind, &live.fstype))
     {
-        return true;
+        return Ok(true);
     }
     let is_remote = |device: &str| device.contains(":/") || device.starts_with("//");
     if is_remote(device) && is_remote(&live.device) {
-        return device.trim_end_matches('/') != live.device.trim_end_matches('/');
+        return Ok(device.trim_end_matches('/') != live.device.trim_end_matches('/'));
     }
     let device = match device.split_once('=') {
         Some((tag, name)) => format!("/dev/disk/by-{}/{name}", tag.to_ascii_lowercase()),
         None => device.into(),
     };
-    let is_disk = |path: &str| {
-        let found = host.stat_target(path).ok().flatten();
-        found.is_some_and(|it| it.kind == FileKind::Special(Special::BlockDevice))
+    let is_disk = |path: &str| -> Result<bool> {
+        let found = target_optional(path, host)?;
+        Ok(found.is_some_and(|it| it.kind == FileKind::Special(Special::BlockDevice)))
     };
     // btrfs can have several disks, and lists any one of them.
-    live.fstype != "btrfs"
-        && is_disk(&device)
-        && is_disk(&live.device)
-        && !host.is_same_inode(&device, &live.device)
+    Ok(live.fstype != "btrfs"
+        && is_disk(&device)?
+        && is_disk(&live.device)?
+        && !host.is_same_inode(&device, &live.device))
 }
 
 /// Whether the mount contradicts a flag in the options. Other options cannot be compared,

@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Host};
+use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Path, keywords, properties};
 use crate::resource::system::command;
@@ -18,8 +18,8 @@ use crate::resource::system::layout::Settings;
 use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Undo, Writes,
-    member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Undo, Wants,
+    Writes, member,
 };
 use crate::text::mount_table::Entry;
 use crate::value::Text;
@@ -45,6 +45,9 @@ properties! {
     /// `/etc/fstab` is only changed after the mount has worked. ccm does not unmount another file
     /// system that it finds at the path. Do not mount in a directory that other users can write to:
     /// they could redirect the mount with a symlink, also at boot.
+    ///
+    /// An existing line that names its mount point through a symlink is only found by that name. If a
+    /// remount ignores an option, only the run that changes the option warns.
     ///
     /// The mount point is made if it is missing. With `--root`, in a chroot, or without /proc,
     /// nothing is mounted or unmounted, and the device need not exist. On OpenWrt a disk is also
@@ -135,10 +138,46 @@ impl Resource for Mount {
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.add(&*cx.common.name, Extent::Directory);
-        if cx.known.layout(host).settings == Settings::Uci {
+        if cx.known.layout(host)?.settings == Settings::Uci {
             openwrt::list(host, to)?;
         }
         to.followed(FSTAB, host)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let path = &*common.name;
+        let entry = (self.ensure != Ensure::Absent).then(|| self.entry(path));
+        to.value(
+            format!("the boot entry of {path}"),
+            entry.as_ref().map(Entry::line).unwrap_or_default(),
+        );
+        if self.ensure != Ensure::Present {
+            to.flag(
+                format!("`ensure` of mount {path}"),
+                self.ensure == Ensure::Mounted,
+            );
+        }
+        to.entry(FSTAB, Self::NAME, entry.is_some());
+        if entry.is_some_and(|it| it.fstype != "swap") {
+            to.exists(path, true);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let names = [String::from(&*common.name)];
+        let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(&common.name));
+        let is_right = Fstab::parse(old).ok()?.is_right(&names, wanted.as_ref());
+        Some(if is_right {
+            old.into()
+        } else {
+            fstab::set(old, &names, wanted.as_ref())
+        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -149,7 +188,7 @@ impl Resource for Mount {
         let live = match (self.ensure, &mounted) {
             _ if !live::is_running(host)? => None,
             (Ensure::Mounted, None) => Some(Live::Mount),
-            (Ensure::Mounted, Some(live)) if live::is_other(&wanted, live, &real, host) => {
+            (Ensure::Mounted, Some(live)) if live::is_other(&wanted, live, &real, host)? => {
                 let text = format!("another file system is mounted at {path}: unmount it first");
                 return Err(Error::invalid(text).about("device"));
             }
@@ -343,7 +382,7 @@ impl Mount {
         let path = &*cx.common.name;
         let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(path));
         let mut edits = Edits::default();
-        if cx.known.layout(host).settings == Settings::Uci {
+        if cx.known.layout(host)?.settings == Settings::Uci {
             openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
         }
         let file = TextFile {
@@ -353,12 +392,8 @@ impl Mount {
         let table = file.parsed(cx.known, host, &Fstab::parse)?;
         let mut names = Vec::from([path.into(), live::mount_point(path, cx.known, host)?]);
         names.dedup();
-        let listed = table.at(&names);
-        let is_right = match (&listed[..], &wanted) {
-            ([(at, old)], Some(wanted)) => old == wanted && !table.hides_another(*at, path),
-            _ => listed.is_empty() && wanted.is_none(),
-        };
-        let old = listed.last().map(|(_, old)| old.clone());
+        let is_right = table.is_right(&names, wanted.as_ref());
+        let old = table.at(&names).last().map(|(_, old)| old.clone());
         if !is_right {
             edits.add(
                 file,

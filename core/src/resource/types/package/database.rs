@@ -11,6 +11,7 @@ use super::call::{ask, failed};
 use super::manager::{Manager, Query};
 use crate::error::Result;
 use crate::host::{Host, Output};
+use crate::resource::system::optional::{list_optional, read_optional};
 use crate::value::NameMap;
 
 /// How to read all packages at once.
@@ -72,24 +73,35 @@ impl Snapshot {
             marks: OnceCell::new(),
             locks: OnceCell::new(),
         };
-        if let Database::File {
+        // The manager itself is asked for what its files do not tell, and reports their errors.
+        snapshot.is_complete = snapshot.is_usual && snapshot.add_file(host).unwrap_or(false);
+        snapshot
+    }
+
+    /// Reads the file of the installed packages. False if there is none that is up to date.
+    fn add_file(&mut self, host: &dyn Host) -> Result<bool> {
+        let Database::File {
             paths,
             keys,
             journal,
-        } = manager.database
-            && snapshot.is_usual
-        {
-            let architectures = journal.and_then(|_| text(ARCHITECTURES, host));
-            snapshot.native = architectures.and_then(|all| Some(all.lines().next()?.into()));
-            let is_behind = |folder| host.list(folder).is_ok_and(|names| !names.is_empty());
-            if !journal.is_some_and(is_behind)
-                && let Some(text) = paths.iter().find_map(|path| text(path, host))
-            {
-                snapshot.add_paragraphs(&text, keys);
-                snapshot.is_complete = true;
+        } = self.manager.database
+        else {
+            return Ok(false);
+        };
+        if let Some(journal) = journal {
+            let architectures = text(ARCHITECTURES, host)?;
+            self.native = architectures.and_then(|all| Some(all.lines().next()?.into()));
+            if list_optional(journal, host)?.is_some_and(|names| !names.is_empty()) {
+                return Ok(false);
             }
         }
-        snapshot
+        for path in paths {
+            if let Some(text) = text(path, host)? {
+                self.add_paragraphs(&text, keys);
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Whether many packages can be looked at without a command for each.
@@ -279,10 +291,11 @@ pub(super) fn paragraphs(text: &str, keys: &Keys, each: &mut dyn FnMut([&str; 6]
     }
 }
 
-/// The text of a file of a manager; `None` if it cannot be read.
-pub(super) fn text(path: &str, host: &dyn Host) -> Option<String> {
-    let text = String::from_utf8(host.read(path, LARGEST).ok()?);
-    Some(text.unwrap_or_else(|other| String::from_utf8_lossy(other.as_bytes()).into()))
+/// The text of a file of a manager; `None` if it does not exist.
+pub(super) fn text(path: &str, host: &dyn Host) -> Result<Option<String>> {
+    let text = read_optional(path, LARGEST, host)?.map(String::from_utf8);
+    Ok(text
+        .map(|text| text.unwrap_or_else(|other| String::from_utf8_lossy(other.as_bytes()).into())))
 }
 
 fn is_usual(manager: &Manager, host: &dyn Host) -> bool {

@@ -8,6 +8,7 @@ use super::known::Scope;
 use super::{call, database, marks, names};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::optional::{cached, find};
 use crate::value::NameMap;
 
 /// How a manager holds packages.
@@ -29,29 +30,27 @@ pub(super) enum Record {
     World,
 }
 
-pub(super) fn is_held(found: &Found, scope: Scope<'_>, host: &dyn Host) -> bool {
-    match scope.manager.holds.record {
+pub(super) fn is_held(found: &Found, scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
+    Ok(match scope.manager.holds.record {
         Record::Database => found.is_held,
         Record::VersionLock => {
             let database = scope.database(host);
-            database
-                .locks
-                .get_or_init(|| locks(host))
+            cached(&database.locks, || locks(host))?
                 .get(&found.name)
                 .is_some()
         }
         Record::World => {
-            let entry = marks::entry(&found.name, scope, host).unwrap_or_default();
+            let entry = marks::entry(&found.name, scope, host)?.unwrap_or_default();
             let (_, condition) = split_condition(&entry);
             condition.starts_with('=') || condition.starts_with("><")
         }
-    }
+    })
 }
 
 /// Holds or releases a package, if it is installed and that is a change.
 pub(super) fn set(name: &str, hold: bool, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let installed = names::installed(name, scope, host).pop();
-    let Some(found) = installed.filter(|it| is_held(it, scope, host) != hold) else {
+    let Some(found) = find(installed, |it| Ok(is_held(it, scope, host)? != hold))? else {
         return Ok(());
     };
     let holds = &scope.manager.holds;
@@ -61,7 +60,7 @@ pub(super) fn set(name: &str, hold: bool, scope: Scope<'_>, host: &mut dyn Host)
         (Verb::Release, holds.release)
     };
     // The tag of `zsh@edge` stays.
-    let entry = marks::entry(name, scope, host).filter(|_| holds.record == Record::World);
+    let entry = marks::entry(name, scope, host)?.filter(|_| holds.record == Record::World);
     let (tagged, _) = split_condition(entry.as_deref().unwrap_or(name));
     let output = call::run(&call::words(line, &[tagged], &found.version), host)?;
     if output.code != 0 {
@@ -76,10 +75,10 @@ fn split_condition(entry: &str) -> (&str, &str) {
 }
 
 /// The lines that lock a version, by the name of their package.
-fn locks(host: &dyn Host) -> NameMap<String> {
+fn locks(host: &dyn Host) -> Result<NameMap<String>> {
     let mut locks = NameMap::default();
     // dnf 4: `zsh-0:5.8-9.el9.*`
-    let list = database::text("/etc/dnf/plugins/versionlock.list", host);
+    let list = database::text("/etc/dnf/plugins/versionlock.list", host)?;
     for line in list.unwrap_or_default().lines() {
         if let Some(name) = line.trim().rsplitn(3, '-').nth(2) {
             locks.insert(name.into(), line.into());
@@ -87,7 +86,7 @@ fn locks(host: &dyn Host) -> NameMap<String> {
     }
     // dnf 5: a table with `name = "zsh"`, followed by its conditions.
     let mut name = "";
-    let tables = database::text("/etc/dnf/versionlock.toml", host).unwrap_or_default();
+    let tables = database::text("/etc/dnf/versionlock.toml", host)?.unwrap_or_default();
     for line in tables.lines() {
         if let Some(quoted) = line.strip_prefix("name = ") {
             name = quoted.trim_matches('"');
@@ -95,5 +94,5 @@ fn locks(host: &dyn Host) -> NameMap<String> {
             locks.insert(name.into(), line.into());
         }
     }
-    locks
+    Ok(locks)
 }

@@ -8,9 +8,12 @@ use core::time::Duration;
 
 use super::known::Scope;
 use super::{Manager, call};
-use crate::error::Error;
+use crate::error::{Error, Result};
 use crate::host::{Host, Output, Timestamp};
 use crate::resource::system::command;
+use crate::resource::system::optional::{
+    any, leads_somewhere, list_optional, target_optional, unless_refused,
+};
 use crate::text::path;
 use crate::text::secret::hide_user_info;
 
@@ -40,40 +43,44 @@ pub(super) struct Fetch {
 }
 
 /// Whether the lists are missing, older than their sources, or older than a limit.
-pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host) -> bool {
-    let sources = source_times(scope.manager, host);
+pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
+    let sources = source_times(scope.manager, host)?;
     if let Some(fetch) = latest(scope) {
-        return fetch.sources != sources || limit.is_some_and(|limit| limit < fetch.age);
+        return Ok(fetch.sources != sources || limit.is_some_and(|limit| limit < fetch.age));
     }
     let Some(lists) = &scope.manager.lists else {
         // The manager compares the limit itself.
-        return limit.is_some();
+        return Ok(limit.is_some());
     };
-    if !exists(&path::parent(lists.folder), host) {
-        return false;
+    if !leads_somewhere(&path::parent(lists.folder), host)? {
+        return Ok(false);
     }
-    let Some(fetched) = lists.fetched(host) else {
-        return true;
+    let Some(fetched) = lists.fetched(host)? else {
+        return Ok(true);
     };
     let age = u64::try_from(host.now().seconds.saturating_sub(fetched.seconds)).unwrap_or_default();
-    limit.is_some_and(|limit| age >= limit.as_secs())
+    Ok(limit.is_some_and(|limit| age >= limit.as_secs())
         || sources.iter().any(|changed| *changed > fetched)
-        || failure_mark(host).is_some_and(|mark| exists(&mark, host))
+        || any(failure_mark(host), |mark| leads_somewhere(mark, host))?)
 }
 
 /// Whether a name that the lists do not have is in none of the sources.
-pub(super) fn are_complete(scope: Scope<'_>, host: &dyn Host) -> bool {
-    !are_due(None, scope, host) && latest(scope).is_none_or(|fetch| fetch.failure.is_none())
+pub(super) fn are_complete(scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
+    Ok(!are_due(None, scope, host)? && latest(scope).is_none_or(|fetch| fetch.failure.is_none()))
 }
 
 /// Fetches the lists if they are due. Returns whether they were due.
-pub(super) fn refresh(limit: Option<Duration>, scope: Scope<'_>, host: &mut dyn Host) -> bool {
-    let is_due = are_due(limit, scope, host);
+pub(super) fn refresh(
+    limit: Option<Duration>,
+    scope: Scope<'_>,
+    host: &mut dyn Host,
+) -> Result<bool> {
+    let is_due = are_due(limit, scope, host)?;
     if is_due {
         let age = limit.filter(|_| scope.manager.lists.is_none());
-        fetch(age.unwrap_or_default(), scope, host);
+        fetch(age.unwrap_or_default(), scope, host)?;
     }
-    is_due
+    Ok(is_due)
 }
 
 /// Whether a command has failed for lack of a package.
@@ -82,13 +89,13 @@ pub(super) fn lacks_package(output: &Output) -> bool {
 }
 
 /// Fetches the lists unless that cannot bring anything new. Returns whether it did.
-pub(super) fn renew(scope: Scope<'_>, host: &mut dyn Host) -> bool {
+pub(super) fn renew(scope: Scope<'_>, host: &mut dyn Host) -> Result<bool> {
     let may_help = latest(scope).is_none_or(|it| it.may_succeed_now)
-        || are_due(Some(Duration::ZERO), scope, host);
+        || are_due(Some(Duration::ZERO), scope, host)?;
     if may_help {
-        fetch(Duration::ZERO, scope, host);
+        fetch(Duration::ZERO, scope, host)?;
     }
-    may_help
+    Ok(may_help)
 }
 
 /// Allows another attempt after one that has failed.
@@ -116,29 +123,27 @@ fn latest(scope: Scope<'_>) -> Option<Fetch> {
 }
 
 /// A failure is only a warning: the package may be in a cache or on a medium.
-fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) {
+fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let Scope { manager, known } = scope;
     let failure = update(manager, age, host).err();
     let failure =
         failure.map(|why| format!("the package lists may be old: {}", hide_user_info(&why)));
-    let seem_new = manager
-        .lists
-        .as_ref()
-        .is_some_and(|it| it.fetched(host).is_some());
+    let seem_new = any(&manager.lists, |it| Ok(it.fetched(host)?.is_some()))?;
     // Without the mark, the next attempt only comes later.
     let _stored = match failure_mark(host) {
         Some(mark) if failure.is_none() => host.remove(&mark),
-        Some(mark) if seem_new && !exists(&mark, host) => host.write_state(&mark, b""),
+        Some(mark) if seem_new && !leads_somewhere(&mark, host)? => host.write_state(&mark, b""),
         _ => Ok(()),
     };
     known.warnings.borrow_mut().extend(failure.clone());
     known.fetch.replace(Some(Fetch {
         manager,
-        sources: source_times(manager, host),
+        sources: source_times(manager, host)?,
         age,
         failure,
         may_succeed_now: false,
     }));
+    Ok(())
 }
 
 fn update(manager: &Manager, age: Duration, host: &mut dyn Host) -> Result<(), String> {
@@ -157,44 +162,47 @@ fn update(manager: &Manager, age: Duration, host: &mut dyn Host) -> Result<(), S
 
 impl Lists {
     /// When the lists were fetched; `None` if there are none.
-    fn fetched(&self, host: &dyn Host) -> Option<Timestamp> {
-        let names = host.list(self.folder).ok()?;
-        names.iter().find(|name| name.contains(self.name))?;
-        if self.stamps.is_empty() {
-            return times(&[self.folder], host).into_iter().max();
+    fn fetched(&self, host: &dyn Host) -> Result<Option<Timestamp>> {
+        let names = list_optional(self.folder, host)?.unwrap_or_default();
+        if !names.iter().any(|name| name.contains(self.name)) {
+            return Ok(None);
         }
-        let paths = self.stamps.iter().chain([&self.folder]);
-        paths.filter_map(|path| modified(path, host)).max()
+        if self.stamps.is_empty() {
+            return Ok(times(&[self.folder], host)?.into_iter().max());
+        }
+        let mut latest = None;
+        for path in self.stamps.iter().chain([&self.folder]) {
+            latest = latest.max(modified(path, host)?);
+        }
+        Ok(latest)
     }
 }
 
-fn source_times(manager: &Manager, host: &dyn Host) -> Vec<Timestamp> {
+fn source_times(manager: &Manager, host: &dyn Host) -> Result<Vec<Timestamp>> {
     times(manager.lists.as_ref().map_or(&[], |it| it.sources), host)
 }
 
 /// The modification times of paths, and of the entries of those that are directories.
-fn times(paths: &[&str], host: &dyn Host) -> Vec<Timestamp> {
+fn times(paths: &[&str], host: &dyn Host) -> Result<Vec<Timestamp>> {
     let mut times = Vec::new();
     for path in paths {
-        times.extend(modified(path, host));
-        for name in host.list(path).unwrap_or_default() {
-            times.extend(modified(&path::join(&[path, &name]), host));
+        times.extend(modified(path, host)?);
+        // Only a user other than root is refused, who cannot fetch the lists either.
+        for name in unless_refused(host.list(path))?.unwrap_or_default() {
+            times.extend(modified(&path::join(&[path, &name]), host)?);
         }
     }
-    times
+    Ok(times)
 }
 
-fn modified(path: &str, host: &dyn Host) -> Option<Timestamp> {
-    Some(host.stat_target(path).ok()??.modified)
+fn modified(path: &str, host: &dyn Host) -> Result<Option<Timestamp>> {
+    let found = unless_refused(target_optional(path, host))?.flatten();
+    Ok(found.map(|it| it.modified))
 }
 
 /// A file that exists after a refresh has failed. A failed one also changes the times of the lists.
 fn failure_mark(host: &dyn Host) -> Option<String> {
     Some(host.volatile_directory()? + "/stale-package-lists")
-}
-
-fn exists(path: &str, host: &dyn Host) -> bool {
-    modified(path, host).is_some()
 }
 
 /// What the managers print when they cannot find or download a package or a dependency.

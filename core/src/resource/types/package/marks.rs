@@ -10,6 +10,7 @@ use super::known::Scope;
 use super::{call, names};
 use crate::error::Result;
 use crate::host::{Host, Output};
+use crate::resource::system::optional::{any, cached, leads_somewhere};
 use crate::value::NameMap;
 
 /// Where a manager keeps its marks.
@@ -24,28 +25,33 @@ pub(super) enum Marks {
 }
 
 /// Whether a package may be installed only as a dependency. `name` may be a name that it provides.
-pub(super) fn is_dependency(name: &str, found: &Found, scope: Scope<'_>, host: &dyn Host) -> bool {
+pub(super) fn is_dependency(
+    name: &str,
+    found: &Found,
+    scope: Scope<'_>,
+    host: &dyn Host,
+) -> Result<bool> {
     let database = scope.database(host);
-    let Some((marks, entries)) = scope.manager.marks.zip(entries(&database, host)) else {
-        return false;
+    let Some((marks, entries)) = scope.manager.marks.zip(entries(&database, host)?) else {
+        return Ok(false);
     };
     let entry = entries.get(&found.name);
-    match marks {
+    Ok(match marks {
         Marks::Apt => entry.is_some(),
         Marks::Dnf => entry.is_none_or(|all| !all.split(' ').any(|it| it == found.version)),
         Marks::World => entry.or(entries.get(name)).is_none(),
-    }
+    })
 }
 
 /// The entry of a package in the list of marks.
-pub(super) fn entry(name: &str, scope: Scope<'_>, host: &dyn Host) -> Option<String> {
-    entries(&scope.database(host), host)?.get(name).cloned()
+pub(super) fn entry(name: &str, scope: Scope<'_>, host: &dyn Host) -> Result<Option<String>> {
+    Ok(entries(&scope.database(host), host)?.and_then(|all| all.get(name).cloned()))
 }
 
 /// Marks all dependencies that a manifest wants, with one command.
 pub(super) fn mark_wanted(scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let database = scope.database(host);
-    let Some((marks, entries)) = scope.manager.marks.zip(entries(&database, host)) else {
+    let Some((marks, entries)) = scope.manager.marks.zip(entries(&database, host)?) else {
         return Ok(());
     };
     let mut unmarked = Vec::new();
@@ -56,10 +62,7 @@ pub(super) fn mark_wanted(scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     {
         let name = &declared.common.name;
         let versions = names::installed(name, scope, host);
-        if versions
-            .iter()
-            .any(|it| is_dependency(name, it, scope, host))
-        {
+        if any(&versions, |it| is_dependency(name, it, scope, host))? {
             unmarked.extend(versions);
         }
     }
@@ -75,25 +78,40 @@ pub(super) fn mark_wanted(scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     Ok(())
 }
 
-fn entries<'a>(database: &'a Snapshot, host: &dyn Host) -> Option<&'a NameMap<String>> {
-    let read = || database.manager.marks?.read(database, host);
-    database.marks.get_or_init(read).as_ref()
+fn entries<'a>(database: &'a Snapshot, host: &dyn Host) -> Result<Option<&'a NameMap<String>>> {
+    let read = || {
+        database
+            .manager
+            .marks
+            .map_or(Ok(None), |marks| marks.read(database, host))
+    };
+    cached(&database.marks, read).map(Option::as_ref)
 }
 
 impl Marks {
     /// The entries by name; `None` if there are no marks that this process could change.
-    fn read(self, database: &Snapshot, host: &dyn Host) -> Option<NameMap<String>> {
+    fn read(self, database: &Snapshot, host: &dyn Host) -> Result<Option<NameMap<String>>> {
         let mut entries = NameMap::default();
         match self {
             Self::World => {
-                for entry in database::text("/etc/apk/world", host)?.split_whitespace() {
-                    let name = entry.split(['=', '<', '>', '~', '@']).next()?;
+                let Some(world) = database::text("/etc/apk/world", host)? else {
+                    return Ok(None);
+                };
+                for entry in world.split_whitespace() {
+                    let name = entry
+                        .split(['=', '<', '>', '~', '@'])
+                        .next()
+                        .unwrap_or(entry);
                     entries.insert(name.into(), entry.into());
                 }
             }
-            Self::Apt | Self::Dnf if !database.is_usual || host.current().0 != 0 => return None,
+            Self::Apt | Self::Dnf if !database.is_usual || host.current().0 != 0 => {
+                return Ok(None);
+            }
             Self::Apt => {
-                let text = database::text("/var/lib/apt/extended_states", host)?;
+                let Some(text) = database::text("/var/lib/apt/extended_states", host)? else {
+                    return Ok(None);
+                };
                 let keys = ["Package:", "Architecture:", "Auto-Installed:", "", "", ""];
                 database::paragraphs(&text, &keys, &mut |[name, arch, automatic, ..]| {
                     if automatic == "1" {
@@ -103,10 +121,11 @@ impl Marks {
             }
             Self::Dnf => {
                 let histories = ["/var/lib/dnf", "/usr/lib/sysimage/libdnf5"];
-                histories
-                    .iter()
-                    .find_map(|path| host.stat_target(path).ok()?)?;
-                let text = record_path(host).and_then(|path| database::text(&path, host));
+                if !any(histories, |path| leads_somewhere(path, host))? {
+                    return Ok(None);
+                }
+                let text =
+                    record_path(host).map_or(Ok(None), |path| database::text(&path, host))?;
                 for (name, versions) in text
                     .unwrap_or_default()
                     .lines()
@@ -116,7 +135,7 @@ impl Marks {
                 }
             }
         }
-        Some(entries)
+        Ok(Some(entries))
     }
 
     fn mark(self, names: &[&str], host: &mut dyn Host) -> Result<()> {

@@ -16,11 +16,11 @@ use alloc::string::String;
 use core::time::Duration;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Offer, Provider, Ready, Resource, Undo,
+    Common, Context, Deltas, Details, Done, Offer, Provider, Ready, Resource, Undo, Wants,
 };
 use crate::value::Text;
 
@@ -73,6 +73,8 @@ properties! {
     /// A wanted package that came as a dependency is marked, so that `autoremove` keeps it; opkg
     /// has no command for that. `purged` also removes configuration files with apt and apk, and
     /// means `absent` for dnf and opkg.
+    ///
+    /// A dry run does not foresee conflicts, unknown names, or removals that apk and opkg refuse.
     ///
     /// A name that no package has means the package that provides it, and costs a query in each run.
     /// `absent` leaves such a package alone if the manifest wants it, or if it replaces the name.
@@ -135,6 +137,21 @@ impl Resource for Package {
             return Err(block.fault("source", text));
         }
         Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let name = &*common.name;
+        to.flag(
+            format!("`ensure` of package {name}"),
+            !self.ensure.removes(),
+        );
+        let latest = (self.ensure == Ensure::Latest).then_some("latest");
+        if let Some(version) = self.ensure.version().or(latest) {
+            to.value(format!("the version of package {name}"), version);
+        }
+        if let Some(hold) = self.hold {
+            to.flag(format!("`hold` of package {name}"), hold);
+        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

@@ -54,7 +54,7 @@ pub(super) fn resolve(
     let needs_lists = !providers.is_empty();
     // In doubt nothing changes. Without lists, `dnsmasq: absent` would seem to mean dnsmasq-full.
     if needs_lists
-        && (!removes || lists::are_complete(scope, host))
+        && (!removes || lists::are_complete(scope, host)?)
         && !database.is_offered(name, host).unwrap_or(removes)
     {
         versions = providers;

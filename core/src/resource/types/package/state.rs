@@ -10,6 +10,7 @@ use super::known::Scope;
 use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::optional::any;
 
 /// The state of a package.
 #[derive(Clone, Debug, PartialEq)]
@@ -84,8 +85,8 @@ impl State {
         let mut seen = Self {
             manager,
             is_dependency: !removes
-                && installed.is_some_and(|it| marks::is_dependency(name, it, scope, host)),
-            is_held: installed.is_some_and(|it| hold::is_held(it, scope, host)),
+                && any(installed, |it| marks::is_dependency(name, it, scope, host))?,
+            is_held: any(installed, |it| hold::is_held(it, scope, host))?,
             found,
             targets,
             is_provided,
@@ -103,7 +104,7 @@ impl State {
                 seen.available = newest(offered, manager).map(|found| found.version);
             }
             seen.is_outdated = (needs_available || meaning.needs_lists)
-                && lists::are_due(seen.max_age(wanted), scope, host);
+                && lists::are_due(seen.max_age(wanted), scope, host)?;
             if needs_available && !seen.is_outdated {
                 seen.check_available(&wanted.ensure, name)
                     .map_err(|error| lists::blame(error, scope))?;
@@ -122,7 +123,7 @@ impl State {
         let seen = Self::read(wanted, name, scope, host)?;
         let downloads = wanted.file().is_none()
             && action::needed(wanted, &seen).is_some_and(action::Verb::installs);
-        if (seen.is_outdated || downloads) && lists::refresh(seen.max_age(wanted), scope, host) {
+        if (seen.is_outdated || downloads) && lists::refresh(seen.max_age(wanted), scope, host)? {
             return Self::read(wanted, name, scope, host);
         }
         Ok(seen)

@@ -107,7 +107,7 @@ impl Transaction<'_> {
                 continue;
             }
             let is_lacking = installs && result.as_ref().is_ok_and(lists::lacks_package);
-            if is_renewed || !is_lacking || !lists::renew(self.scope, host) {
+            if is_renewed || !is_lacking || !lists::renew(self.scope, host)? {
                 return result;
             }
             is_renewed = true;

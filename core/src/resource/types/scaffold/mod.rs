@@ -12,14 +12,16 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Host};
+use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
+use crate::resource::conflicts;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
+    member,
 };
 use crate::text::path;
 use crate::value::{Map, Text, Value};
@@ -52,7 +54,8 @@ properties! {
     /// `[[ write("b.conf", "text") ]]`.
     ///
     /// New files have the mode 0644; `post` can change it with `chmod`. A file that is no longer rendered
-    /// stays, unless `purge` is set.
+    /// stays, unless `purge` is set. That leaves alone the files of other resources, as `purge` of a
+    /// `file` does. A directory is never replaced by a file, or the reverse.
     pub struct Scaffold {
         /// the wanted state
         ensure: Ensure,
@@ -71,8 +74,7 @@ properties! {
         right_delimiter: Option<Text>,
         /// data for the templates, instead of that of the manifest
         data: Option<Map>,
-        /// remove all other files in the directory, except those of other resources. A nested manifest
-/// that is applied later is not known yet
+        /// remove all other files in the directory, except those of other resources
         purge: bool = false,
         /// commands that change new files, such as a formatter. The pattern is for the name without
         /// its directory; {} is the path
@@ -135,6 +137,33 @@ impl Resource for Scaffold {
         Ok(())
     }
 
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (target, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        // The record of the files belongs to the directory.
+        to.value_in(target, "`ensure` of the scaffold", self.ensure.word());
+        if is_present {
+            to.exists(target, true);
+        }
+        for name in self.source.files().keys() {
+            let path = path::join(&[target, name]);
+            to.exists(&path, is_present);
+            if is_present {
+                to.content(&path, conflicts::Edit::Whole);
+            }
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        _: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = path.strip_prefix(&*common.name)?.trim_start_matches('/');
+        self.source.files().get(name).cloned()
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let target = &*cx.common.name;
         let record = Record::read(target, host)?;
@@ -174,6 +203,12 @@ impl Resource for Scaffold {
         match action {
             Action::Render(_) => {
                 self.write(target, &found, record, host)?;
+                let (own, others) = (
+                    self.directories(),
+                    cx.known.managed.others_in(target, host)?,
+                );
+                let is_kept = |name: &str| own.contains(name) || others.needs(name);
+                target::remove(target, &found.foreign, Some(&is_kept), host)?;
                 for name in &found.foreign {
                     cx.known.managed.add_purged(&path::join(&[target, name]));
                 }
@@ -290,7 +325,7 @@ pub enum Action {
 }
 
 impl Scaffold {
-    /// Writes files that are missing or wrong, then removes those of others.
+    /// Writes files that are missing or wrong.
     fn write(&self, target: &str, found: &Found, old: Record, host: &mut dyn Host) -> Result<()> {
         // Commands come first, so that nothing has changed if one fails.
         let rendered = self.source.files();
@@ -320,7 +355,7 @@ impl Scaffold {
             };
             host.write(&path, Content::Bytes(&text), &attributes)?;
         }
-        target::remove(target, &found.foreign, Some(&self.directories()), host)
+        Ok(())
     }
 
     /// The names of all directories that the files need, outermost first.

@@ -12,6 +12,7 @@ use super::post::Processed;
 use super::{Scaffold, post};
 use crate::error::Result;
 use crate::host::{Files, Host};
+use crate::resource::system::optional::exists;
 use crate::span::Source;
 use crate::text::{hex, path};
 use crate::value::json::{self, JsonStyle};
@@ -48,9 +49,8 @@ impl Record {
         ]))
     }
 
-    pub(super) fn exists(target: &str, files: &dyn Files) -> bool {
-        let place = Self::place(target, files);
-        place.is_some_and(|place| files.stat(&place).is_ok_and(|found| found.is_some()))
+    pub(super) fn exists(target: &str, files: &dyn Files) -> Result<bool> {
+        Self::place(target, files).map_or(Ok(false), |place| exists(&place, files))
     }
 
     /// The record of a target directory; empty if none was written.
@@ -58,7 +58,8 @@ impl Record {
     /// # Errors
     /// If it cannot be read or is damaged.
     pub(super) fn read(target: &str, host: &dyn Host) -> Result<Self> {
-        let Some(place) = Self::place(target, host).filter(|_| Self::exists(target, host)) else {
+        let is_there = Self::exists(target, host)?;
+        let Some(place) = Self::place(target, host).filter(|_| is_there) else {
             return Ok(Self::default());
         };
         let text = String::from_utf8_lossy(&host.read_unfollowed(&place, LARGEST)?).into_owned();

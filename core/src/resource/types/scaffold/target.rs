@@ -9,7 +9,7 @@ use super::record::Record;
 use super::{Ensure, Scaffold, not_a_directory, post};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
-use crate::resource::system::managed::Managed;
+use crate::resource::system::managed::{Managed, Others};
 use crate::resource::system::purge;
 use crate::text::path;
 
@@ -89,7 +89,8 @@ pub(super) fn find(
     }
     if scaffold.purge {
         purge::require_outside(scaffold.source.directory(), target, host)?;
-        foreign(target, "", scaffold, &mut found.foreign, managed, host)?;
+        let others = managed.others_in(target, host)?;
+        foreign(target, "", scaffold, &mut found.foreign, &others, host)?;
     }
     Ok(found)
 }
@@ -146,7 +147,7 @@ fn foreign(
     name: &str,
     scaffold: &Scaffold,
     found: &mut Vec<String>,
-    managed: &Managed,
+    others: &Others<'_>,
     host: &dyn Host,
 ) -> Result<()> {
     let directory = path::join(&[target, name]);
@@ -160,7 +161,7 @@ fn foreign(
     }
     let entries = host.list(&directory)?;
     let is_needed = name.is_empty() || scaffold.source.directories().contains(name);
-    if entries.is_empty() && !is_needed && !managed.has_below(&directory) {
+    if entries.is_empty() && !is_needed && !others.needs(name) {
         found.push(name.into());
     }
     for entry in entries {
@@ -169,15 +170,17 @@ fn foreign(
             name => format!("{name}/{entry}"),
         };
         let path = path::join(&[target, &inner]);
-        if managed.has(&path) && !scaffold.source.directories().contains(&inner) {
+        let is_own = scaffold.source.directories().contains(&inner);
+        let is_rendered = scaffold.source.files().contains_key(&inner);
+        if !is_own && (is_rendered || others.has(&inner) || others.may_have_any(name, false)) {
             continue;
         }
         if purge::stat_listed(&path, host)?.is_some_and(|it| it.kind == FileKind::Directory) {
-            if !scaffold.source.directories().contains(&inner) {
+            if !is_own {
                 purge::require_unmounted(&path, host)?;
             }
-            foreign(target, &inner, scaffold, found, managed, host)?;
-        } else if !scaffold.source.files().contains_key(&inner) {
+            foreign(target, &inner, scaffold, found, others, host)?;
+        } else {
             found.push(inner);
         }
     }
@@ -192,7 +195,7 @@ fn foreign(
 pub(super) fn remove(
     target: &str,
     names: &[String],
-    kept: Option<&BTreeSet<String>>,
+    kept: Option<&dyn Fn(&str) -> bool>,
     host: &mut dyn Host,
 ) -> Result<()> {
     for name in names {
@@ -207,7 +210,7 @@ pub(super) fn remove(
     for name in names {
         let mut rest = name.as_str();
         while let Some((parent, _)) = rest.rsplit_once('/') {
-            if !kept.is_some_and(|kept| kept.contains(parent)) {
+            if !kept.is_some_and(|kept| kept(parent)) {
                 remove_if_empty(&path::join(&[target, parent]), host)?;
             }
             rest = parent;

@@ -85,7 +85,7 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
         return Ok(());
     };
     if scaffold.ensure == Ensure::Absent
-        && (scaffold.source.is_missing() || env.is_for_target() || Record::exists(target, files))
+        && (scaffold.source.is_missing() || env.is_for_target() || Record::exists(target, files)?)
     {
         return Ok(());
     }

@@ -172,7 +172,7 @@ fn change_boot(unit: &Unit, boot: Option<Boot>, host: &mut dyn Host) -> Result<(
     if host.is_offline() {
         return links::enable(unit, boot != Boot::Disable, host);
     }
-    if unit.init.rules.is_job(unit, host) {
+    if unit.init.rules.is_job(unit, host)? {
         mark::keep(unit, host)?;
     }
     unit.init.rules.enable(unit, boot != Boot::Disable, host)
@@ -189,20 +189,20 @@ fn change_run(
     let mut later = later::of(cx.known);
     later.prepare(unit, host)?;
     let is_start = matches!(verb, Verb::Start | Verb::StartCrashed);
-    if !is_start && rules.is_own(unit, host) {
+    if !is_start && rules.is_own(unit, host)? {
         later.add(unit, Step::Act(verb));
         return Ok(postponed(verb, "runs ccm"));
     }
-    if verb != Verb::Stop && rules.waits_for_run(unit, host) {
+    if verb != Verb::Stop && rules.waits_for_run(unit, host)? {
         rules.act_detached(unit, verb, host)?;
         later.add(unit, Step::Queued);
         return Ok(postponed(verb, "is ordered after the unit that runs ccm"));
     }
     let done = rules.act(unit, verb, host)?;
-    if rules.is_job(unit, host) {
+    if rules.is_job(unit, host)? {
         mark::set(unit, verb, host)?;
     } else if verb != Verb::Stop {
-        let (since, process) = (host.monotonic(), rules.process(unit, host));
+        let (since, process) = (host.monotonic(), rules.process(unit, host)?);
         later.add(unit, Step::Check { since, process });
     }
     Ok(done)

@@ -139,6 +139,7 @@ fn lines(text: &str, names: &[Text], init: &Init) -> NameMap<Reported> {
 /// OpenRC knows the state of a service only if it runs the script, and the script has no `status`
 /// of its own. Before OpenRC has booted, nothing is known.
 fn table(text: &str, names: &[Text], init: &Init, host: &dyn Host) -> NameMap<Reported> {
+    // Where a file cannot be read, the service is asked alone, which reports the error.
     if !matches!(host.stat_target("/run/openrc/softlevel"), Ok(Some(_))) {
         return NameMap::default();
     }

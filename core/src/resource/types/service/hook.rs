@@ -8,11 +8,12 @@ use alloc::vec::Vec;
 
 use super::inits::{INITS, runit};
 use super::links;
-use super::unit::{Unit, exists, text_of};
+use super::unit::{Unit, text_of};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::offer;
 use crate::resource::system::command;
+use crate::resource::system::optional::exists;
 use crate::resource::system::paths::make_parents;
 use crate::resource::system::text_file::TextFile;
 use crate::text::lines;
@@ -79,7 +80,7 @@ impl Hook {
         }
         let init = offer::choose(&INITS, None, host).map(|init| init.offer.name);
         // BusyBox has no runlevels. Packages for SysV init may still have left their directories.
-        let table = text_of(INITTAB, host);
+        let table = text_of(INITTAB, host)?;
         let is_busybox = table.contains("::sysinit:") && !table.contains(":initdefault:");
         let kind = match init {
             Ok("systemd") => Kind::Systemd,
@@ -107,7 +108,7 @@ impl Hook {
         let run = format!("{program}{ARGUMENTS}");
         match self.kind {
             Kind::Systemd => {
-                let made = if exists(WANTS, host) { "" } else { MADE_WANTS };
+                let made = if exists(WANTS, host)? { "" } else { MADE_WANTS };
                 let unit = format!(
                     "{made}[Unit]\nDescription={ABOUT}\nDefaultDependencies=no\n\
                      After=systemd-remount-fs.service\nRequiresMountsFor={state} {program}\n\
@@ -126,7 +127,7 @@ impl Hook {
                      start() {{\n\t{run}\n}}\n"
                 );
                 write(SCRIPT, &script, 0o755, host)?;
-                let is_debian = text_of("/etc/init.d/rcS", host).contains("openrc sysinit");
+                let is_debian = text_of("/etc/init.d/rcS", host)?.contains("openrc sysinit");
                 let link = if is_debian {
                     OPENRC_EARLY_LINK
                 } else {
@@ -168,15 +169,15 @@ impl Hook {
     /// # Errors
     /// When a file cannot be removed.
     pub fn remove(host: &mut dyn Host) -> Result<()> {
-        if exists(UNIT, host) {
+        if exists(UNIT, host)? {
             host.remove(UNIT_LINK)?;
-            if text_of(UNIT, host).starts_with(MADE_WANTS) {
+            if text_of(UNIT, host)?.starts_with(MADE_WANTS) {
                 let _others_may_use_it = host.remove_directory(WANTS, false);
             }
             host.remove(UNIT)?;
         }
-        if exists(SCRIPT, host) {
-            let is_sysv = text_of(SCRIPT, host).contains("INIT INFO");
+        if exists(SCRIPT, host)? {
+            let is_sysv = text_of(SCRIPT, host)?.contains("INIT INFO");
             let unlist = ["update-rc.d", "-f", NAME, "remove"];
             if is_sysv {
                 command::run(&unlist, host)?;
@@ -189,11 +190,11 @@ impl Hook {
                 command::run(&unlist, host)?;
             }
         }
-        if exists(RUNIT_FOLDER, host) {
+        if exists(RUNIT_FOLDER, host)? {
             host.remove(&runit_link(host)?)?;
             host.remove_directory(RUNIT_FOLDER, true)?;
         }
-        if text_of(INITTAB, host).contains(ARGUMENTS) {
+        if text_of(INITTAB, host)?.contains(ARGUMENTS) {
             set_inittab(None, host)?;
         }
         Ok(())

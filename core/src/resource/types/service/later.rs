@@ -186,7 +186,7 @@ fn check(unit: &Unit, process: Option<u32>, was_left_alone: bool, host: &dyn Hos
     };
     let first = process.filter(|_| was_left_alone);
     let word = match report.answer {
-        Answer::Yes | Answer::Soon if unit.init.rules.has_respawned(unit, first, host) => {
+        Answer::Yes | Answer::Soon if unit.init.rules.has_respawned(unit, first, host)? => {
             "respawning"
         }
         Answer::Crashed | Answer::Failing => report.word,

@@ -9,6 +9,7 @@ use super::init::{Answer, Report};
 use super::unit::Unit;
 use crate::error::Result;
 use crate::host::{Attributes, Host};
+use crate::resource::system::optional::link_optional;
 use crate::resource::system::paths::make_parents;
 
 /// The answer for a service that has no file.
@@ -26,14 +27,9 @@ pub(super) fn enable(unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<(
 
 /// Makes a link and the directories above it, unless the link is there.
 pub(super) fn make(path: &str, target: &str, host: &mut dyn Host) -> Result<()> {
-    if host.read_link(path).is_ok_and(|old| old == target) {
+    if link_optional(path, host)?.is_some_and(|old| old == target) {
         return Ok(());
     }
     make_parents(path, &Attributes::of_mode(0o755), host)?;
     host.make_link(path, target)
-}
-
-/// Whether a path leads to something. A broken link does not.
-pub(super) fn leads_somewhere(path: &str, host: &dyn Host) -> bool {
-    matches!(host.stat_target(path), Ok(Some(_)))
 }

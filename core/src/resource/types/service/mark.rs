@@ -20,7 +20,7 @@ const ALL: [Report; 3] = [HAS_RUN, STOPPED, UNTRACKED];
 
 /// The state of a script that leaves no process. If it is enabled, the boot has run it.
 pub(super) fn state(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Report> {
-    Ok(match read(unit, host) {
+    Ok(match read(unit, host)? {
         Some(report) => report,
         None if unit.boots(host)?.answer != Answer::No => HAS_RUN,
         None if script.has("stop {") => UNTRACKED,
@@ -28,8 +28,8 @@ pub(super) fn state(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Rep
     })
 }
 
-pub(super) fn has_run(unit: &Unit, host: &dyn Host) -> bool {
-    read(unit, host) == Some(HAS_RUN)
+pub(super) fn has_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
+    Ok(read(unit, host)? == Some(HAS_RUN))
 }
 
 /// Remembers a command that has succeeded.
@@ -50,9 +50,9 @@ pub(super) fn keep(unit: &Unit, host: &mut dyn Host) -> Result<()> {
     }
 }
 
-fn read(unit: &Unit, host: &dyn Host) -> Option<Report> {
-    let word = text_of(&path(unit), host);
-    ALL.into_iter().find(|report| report.word == word)
+fn read(unit: &Unit, host: &dyn Host) -> Result<Option<Report>> {
+    let word = text_of(&path(unit), host)?;
+    Ok(ALL.into_iter().find(|report| report.word == word))
 }
 
 fn write(unit: &Unit, report: Report, host: &mut dyn Host) -> Result<()> {

@@ -15,12 +15,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::Result;
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
 use crate::resource::undo::{Step, Undo};
-use crate::resource::{Common, Context, Deltas, Details, Done, Offer, Provider, Resource, Writes};
+use crate::resource::{
+    Common, Context, Deltas, Details, Done, Offer, Provider, Resource, Wants, Writes,
+};
 use crate::value::Text;
 
 mod action;
@@ -69,6 +71,11 @@ properties! {
     /// `Type=oneshot`, instances of procd without `respawn` that exit with 0, and scripts that leave
     /// no process, such as OpenWrt's `sysctl`. To only enable a service, write `ensure: unmanaged`;
     /// `subscribe` then restarts it only if it runs.
+    ///
+    /// Three kinds of job look like a daemon that has died, and need `ensure: unmanaged`: a unit that
+    /// ends without `Type=oneshot`, a unit that `ExecCondition` skips, and a SysV script that is named
+    /// after a program. If a script names neither a pid file nor a process, ccm does not see a start or
+    /// stop by hand. A service of procd runs while one of its instances does.
     ///
     /// The service that runs ccm, such as the agent's, is restarted or stopped after the run. A unit
     /// that is ordered after the one that runs ccm, such as cloud-init's, starts after the run.
@@ -125,7 +132,9 @@ impl Provider for Init {
     }
 
     fn is_for_next_boot(&self, host: &dyn Host) -> bool {
-        next_boot::first_program(host).is_some_and(|name| self.first_programs.contains(&&*name))
+        // `observe` reports an error.
+        let first = next_boot::first_program(host).unwrap_or_default();
+        first.is_some_and(|name| self.first_programs.contains(&&*name))
     }
 }
 
@@ -179,8 +188,24 @@ impl Resource for Service {
         Ok(())
     }
 
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let name = common.name.trim_end_matches(".service");
+        let runs = self.ensure.map(|ensure| ensure == Ensure::Running);
+        // A masked service does not start at boot.
+        let enable = self
+            .enable
+            .or(self.mask.filter(|mask| *mask).map(|_| false));
+        for (key, value) in [("ensure", runs), ("enable", enable), ("mask", self.mask)] {
+            if let Some(value) = value {
+                to.flag(format!("`{key}` of service {name}"), value);
+            }
+        }
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &cx.common.name;
+        // The choice of the provider may have been wrong if this fails.
+        next_boot::first_program(host)?;
         let reported = all::reported(name, cx.provider, cx.known, host);
         let seen = state::observe(self, name, cx.provider, reported, host)?;
         if seen.runs.answer != Answer::Unknown {
@@ -200,6 +225,13 @@ impl Resource for Service {
         host: &mut dyn Host,
     ) -> Result<Done> {
         action::carry_out(self, cx, *action, host)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+        if action.run.is_none() || !cx.provider.has_scripts {
+            return Ok(());
+        }
+        unit::Unit::find(&cx.common.name, cx.provider, host)?.require_executable(host)
     }
 
     fn undo(

@@ -26,25 +26,25 @@ const LEAVE_GROUP: &str = "for root in . unified openrc; do list=/sys/fs/cgroup/
 /// Whether the process of a service is ccm or a shell around it, or the script of the service
 /// starts the agent of this run. Other ancestors, such as sshd and cron, leave their children
 /// running when they stop.
-pub(super) fn is_own(unit: &Unit, script: &str, host: &dyn Host) -> bool {
-    let own = text_of("/proc/self/cmdline", host);
+pub(super) fn is_own(unit: &Unit, script: &str, host: &dyn Host) -> Result<bool> {
+    let own = text_of("/proc/self/cmdline", host)?;
     let ccm = program(&own);
-    let script = Script::read(script, &unit.name, &|_| String::new());
+    let script = Script::read(script, &unit.name, &|_| Ok(String::new()))?;
     let starts_agent = script.has("agent") && (script.has(ccm) || script.has_program(ccm));
-    let main = unit.init.rules.process(unit, host);
-    let mut next = process::after("\nPid:\t", &text_of("/proc/self/status", host));
+    let main = unit.init.rules.process(unit, host)?;
+    let mut next = process::after("\nPid:\t", &text_of("/proc/self/status", host)?);
     for _ in 0..MAX_ANCESTORS {
         let Some(pid) = next else { break };
-        let line = text_of(&format!("/proc/{pid}/cmdline"), host);
+        let line = text_of(&format!("/proc/{pid}/cmdline"), host)?;
         if program(&line) != ccm && !SHELLS.contains(&program(&line)) {
             break;
         }
         if main == Some(pid) || starts_agent && line.contains("\0agent\0") {
-            return true;
+            return Ok(true);
         }
-        next = process::after("\nPPid:\t", &text_of(&format!("/proc/{pid}/status"), host));
+        next = process::after("\nPPid:\t", &text_of(&format!("/proc/{pid}/status"), host)?);
     }
-    false
+    Ok(false)
 }
 
 /// The name of the program in a command line from `/proc`.
@@ -54,7 +54,7 @@ fn program(line: &str) -> &str {
 
 /// Starts a command that outlives this process and its service.
 pub(super) fn detach(unit: &Unit, line: &str, host: &mut dyn Host) -> Result<()> {
-    let is_in_group = text_of(CONTROL_GROUPS, host).contains(&unit.name);
+    let is_in_group = text_of(CONTROL_GROUPS, host)?.contains(&unit.name);
     let script = [if is_in_group { LEAVE_GROUP } else { "" }, DETACH].concat();
     let mut command = unit.command(line, host);
     let program = core::mem::replace(&mut command.program, "/bin/sh".into());

@@ -5,44 +5,45 @@ use alloc::string::{String, ToString};
 
 use super::init::{Answer, Question, Report, Sign};
 use super::script::{Script, Status};
-use super::unit::{Unit, exists, text_of};
+use super::unit::Unit;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::system::processes::{has_name, is_running};
+use crate::resource::system::optional::{exists, leads_somewhere, unless_refused};
+use crate::resource::system::processes::{self, has_name, is_running};
 use crate::text::path;
 
 /// The process id in a pid file.
-pub(super) fn recorded(pid_file: &str, host: &dyn Host) -> Option<u32> {
-    let text = host.read(pid_file, 32).ok()?;
-    String::from_utf8_lossy(&text).trim().parse().ok()
+pub(super) fn recorded(pid_file: &str, host: &dyn Host) -> Result<Option<u32>> {
+    // Without the number, the process is searched by its name, or the script is asked.
+    let text = unless_refused(host.read(pid_file, 32))?.unwrap_or_default();
+    Ok(String::from_utf8_lossy(&text).trim().parse().ok())
 }
 
 /// What a script would answer to `status`. `None` if the files do not prove it: a pid file that was
 /// left behind may have the number of another process by now, and without a pid file the process
 /// may still run.
-pub(super) fn proven(status: &Status, host: &dyn Host) -> Option<Report> {
+pub(super) fn proven(status: &Status, host: &dyn Host) -> Result<Option<Report>> {
     let program = path::name(&status.program);
-    let (word, answer) = match recorded(&status.pid_file, host) {
-        Some(pid) if has_name(&pid.to_string(), program, host) && is_alive(pid, host) => {
+    let (word, answer) = match recorded(&status.pid_file, host)? {
+        Some(pid) if has_name(&pid.to_string(), program, host)? && is_alive(pid, host)? => {
             ("running", Answer::Yes)
         }
-        None if is_absent(program, host) => ("not running", Answer::No),
-        _ => return None,
+        None if is_absent(program, host)? => ("not running", Answer::No),
+        _ => return Ok(None),
     };
-    Some(Report { word, answer })
+    Ok(Some(Report { word, answer }))
 }
 
 /// Whether no process has the name of a program. `false` where `/proc` does not show processes.
-fn is_absent(program: &str, host: &dyn Host) -> bool {
-    let shows_processes = matches!(host.stat_target("/proc/self"), Ok(Some(_)));
-    shows_processes && matches!(is_running(program, host), Ok(false))
+fn is_absent(program: &str, host: &dyn Host) -> Result<bool> {
+    Ok(leads_somewhere("/proc/self", host)? && !is_running(program, host)?)
 }
 
 /// Whether a service runs, if its script has no `status`. The pid file decides, or else the name of
 /// the process.
 pub(super) fn runs_unaided(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Report> {
-    match in_pid_file(&unit.name, script, host) {
-        Some(pid) if is_alive(pid, host) => Ok(Report::new("running", Answer::Yes)),
+    match in_pid_file(&unit.name, script, host)? {
+        Some(pid) if is_alive(pid, host)? => Ok(Report::new("running", Answer::Yes)),
         Some(_) => Ok(Report::DEAD),
         None => {
             let mut processes = unit.clone();
@@ -53,25 +54,26 @@ pub(super) fn runs_unaided(unit: &Unit, script: &Script, host: &dyn Host) -> Res
 }
 
 /// The process in the pid file of a service that has a script.
-pub(super) fn of_script(unit: &Unit, host: &dyn Host) -> Option<u32> {
-    in_pid_file(&unit.name, &unit.read_script(host), host)
+pub(super) fn of_script(unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
+    in_pid_file(&unit.name, &unit.read_script(host)?, host)
 }
 
 /// The process in the pid file of the script, or else in the usual one.
-fn in_pid_file(name: &str, script: &Script, host: &dyn Host) -> Option<u32> {
+fn in_pid_file(name: &str, script: &Script, host: &dyn Host) -> Result<Option<u32>> {
     let usual = ["/run", "/var/run"].map(|folder| format!("{folder}/{name}.pid"));
-    script
-        .pid_files
-        .iter()
-        .chain(&usual)
-        .find_map(|file| recorded(file, host))
+    let files = script.pid_files.iter().chain(&usual);
+    files
+        .map(|file| recorded(file, host))
+        .find_map(Result::transpose)
+        .transpose()
 }
 
 /// Whether a process exists and is not a zombie. A daemon that ccm has started is its child, and
 /// stays a zombie until the next command.
-pub(super) fn is_alive(pid: u32, host: &dyn Host) -> bool {
-    exists(&format!("/proc/{pid}"), host)
-        && !text_of(&format!("/proc/{pid}/status"), host).contains("\nState:\tZ")
+pub(super) fn is_alive(pid: u32, host: &dyn Host) -> Result<bool> {
+    let status = processes::read(&pid.to_string(), "status", host)?.unwrap_or_default();
+    let is_zombie = String::from_utf8_lossy(&status).contains("\nState:\tZ");
+    Ok(!is_zombie && exists(&format!("/proc/{pid}"), host)?)
 }
 
 /// The process id that follows a label in a text.

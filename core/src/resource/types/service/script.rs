@@ -7,6 +7,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use crate::error::Result;
 use crate::text::path;
 
 /// What an init script reveals about the process of its service.
@@ -54,7 +55,11 @@ const RUNNERS: [&str; 4] = ["sh", "ash", "bash", "env"];
 
 impl Script {
     /// `sourced` returns the text of a file that the script reads its settings from.
-    pub(super) fn read(text: &str, service: &str, sourced: &dyn Fn(&str) -> String) -> Self {
+    pub(super) fn read(
+        text: &str,
+        service: &str,
+        sourced: &dyn Fn(&str) -> Result<String>,
+    ) -> Result<Self> {
         let mut variables = BTreeMap::new();
         let mut statuses = Vec::new();
         let mut pid_files = Vec::new();
@@ -77,7 +82,7 @@ impl Script {
             statuses.extend(status(&words));
             for pair in words.windows(2) {
                 if pair[0] == "." && pair[1].starts_with("/etc/") {
-                    let settings = sourced(&pair[1]);
+                    let settings = sourced(&pair[1])?;
                     settings
                         .lines()
                         .for_each(|line| assign(line, &mut variables));
@@ -99,7 +104,7 @@ impl Script {
             [only] => only.clone(),
             _ => None,
         };
-        Self {
+        Ok(Self {
             pid_files,
             processes,
             status: only,
@@ -108,7 +113,7 @@ impl Script {
             names_program,
             words: all_words,
             variables,
-        }
+        })
     }
 
     /// Whether the script has a word, or several in a row.
@@ -211,7 +216,7 @@ DAEMON="crond"
 PIDFILE="/var/run/${DAEMON}.pid"
 start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
 "#;
-        let script = Script::read(text, "dcron", &|_| String::new());
+        let script = Script::read(text, "dcron", &|_| Ok(String::new())).unwrap();
         assert_eq!(script.pid_files[0], "/var/run/crond.pid");
         assert_eq!(script.processes, ["dcron", "crond"]);
     }
@@ -219,7 +224,7 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
     #[test]
     fn words_that_are_not_understood_name_nothing() {
         let text = "start-stop-daemon -x $(which web) -p $NONE.pid\n";
-        let script = Script::read(text, "web", &|_| String::new());
+        let script = Script::read(text, "web", &|_| Ok(String::new())).unwrap();
         assert_eq!(script.pid_files, [""; 0]);
         assert_eq!(script.processes, ["web"]);
     }
@@ -232,11 +237,13 @@ PIDFILE=/run/web.pid
 [ -r /etc/default/web ] && . /etc/default/web
 status_of_proc -p $PIDFILE "$DAEMON" web && exit 0 || exit $?
 "#;
-        let settings = |path: &str| match path {
-            "/etc/default/web" => "PIDFILE=/run/other.pid\n".to_string(),
-            _ => String::new(),
+        let settings = |path: &str| {
+            Ok(match path {
+                "/etc/default/web" => "PIDFILE=/run/other.pid\n".to_string(),
+                _ => String::new(),
+            })
         };
-        let status = |text: &str| Script::read(text, "web", &settings).status;
+        let status = |text: &str| Script::read(text, "web", &settings).unwrap().status;
         let known = status(text).unwrap();
         assert_eq!(known.pid_file, "/run/other.pid");
         assert_eq!(known.program, "/usr/sbin/web");

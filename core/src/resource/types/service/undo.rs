@@ -14,6 +14,7 @@ use super::unit::Unit;
 use super::{OnChange, Service, State, all, later, links, state};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::optional::{any, leads_somewhere};
 use crate::resource::undo::{Stored, ensure_resource};
 use crate::resource::{Known, Ready, Resource, offer};
 use crate::value::{Map, NameMap};
@@ -165,7 +166,7 @@ impl Before {
         if self.was_enabled == Some(is_on)
             && provider == "systemd"
             && !host.is_offline()
-            && links::leads_somewhere(&script, host)
+            && leads_somewhere(&script, host)?
         {
             Unit::find(&self.name, self.init, host)?.enable(is_on, host)?;
         }
@@ -282,8 +283,7 @@ pub(crate) fn load_units<'a>(
     host: &mut dyn Host,
 ) -> Result<()> {
     let [init, ..] = &INITS;
-    let is_running = |home: &&str| links::leads_somewhere(home, host);
-    if !init.offer.home.iter().any(is_running) || host.is_in_chroot() {
+    if !any(init.offer.home, |home| leads_somewhere(home, host))? || host.is_in_chroot() {
         return Ok(());
     }
     let mut later = later::of(known);

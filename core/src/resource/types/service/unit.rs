@@ -11,6 +11,7 @@ use super::script::Script;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command;
+use crate::resource::system::optional::{any, list_optional, unless_refused};
 use crate::text::path;
 
 /// A service of an init system.
@@ -56,7 +57,7 @@ impl Unit {
             };
             unit.script = format!("{SCRIPTS}/{entry}");
         }
-        Ok(init.rules.resolve(unit, host))
+        init.rules.resolve(unit, host)
     }
 
     /// Whether the service runs.
@@ -91,17 +92,26 @@ impl Unit {
         match &self.init.boots {
             Boots::Asked(question) => known.map_or_else(|| self.ask(question, host), Ok),
             Boots::Linked(folders) => {
-                // A runlevel without a directory starts nothing.
-                let links = folders
-                    .iter()
-                    .flat_map(|folder| host.list(folder).unwrap_or_default());
-                let mut links = links.chain(self.numbered_script());
+                let script = self.numbered_script().unwrap_or_default();
+                let is_started = order(&script, &self.name) == Some('S');
                 Ok(Report::linked(
-                    links.any(|entry| order(&entry, &self.name) == Some('S')),
+                    is_started || is_started_in(folders, &self.name, host)?,
                 ))
             }
             Boots::Watched => runit::is_enabled(self, host).map(Report::linked),
         }
+    }
+
+    /// Refuses a script that was switched off with `chmod -x`.
+    pub(super) fn require_executable(&self, host: &dyn Host) -> Result<()> {
+        if host
+            .stat_target(&self.script)?
+            .is_some_and(|it| it.mode & 0o111 == 0)
+        {
+            let text = format!("{} is not executable: give it the mode 0755", self.script);
+            return Err(Error::invalid(text).with_missing(&self.script));
+        }
+        Ok(())
     }
 
     /// The file name of the script, if it is of the form `S50name`.
@@ -110,12 +120,12 @@ impl Unit {
         (entry != self.name).then(|| entry.to_string())
     }
 
-    pub(super) fn script_text(&self, host: &dyn Host) -> String {
+    pub(super) fn script_text(&self, host: &dyn Host) -> Result<String> {
         text_of(&self.script, host)
     }
 
-    pub(super) fn read_script(&self, host: &dyn Host) -> Script {
-        Script::read(&self.script_text(host), &self.name, &|path| {
+    pub(super) fn read_script(&self, host: &dyn Host) -> Result<Script> {
+        Script::read(&self.script_text(host)?, &self.name, &|path| {
             text_of(path, host)
         })
     }
@@ -267,14 +277,20 @@ pub(super) fn succeed(command: &Command, host: &mut dyn Host) -> Result<()> {
     }
 }
 
-/// The text of a file; empty if it cannot be read.
-pub(super) fn text_of(path: &str, host: &dyn Host) -> String {
-    String::from_utf8_lossy(&host.read(path, MAX_SCRIPT).unwrap_or_default()).into_owned()
+/// The text of a file; empty if it does not exist. Also empty if it is a large program, or closed
+/// to this user: such files only add details to the answers of the init system.
+pub(super) fn text_of(path: &str, host: &dyn Host) -> Result<String> {
+    let bytes = unless_refused(host.read(path, MAX_SCRIPT))?.unwrap_or_default();
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
-/// Whether anything is at a path, even a broken link.
-pub(super) fn exists(path: &str, host: &dyn Host) -> bool {
-    matches!(host.stat(path), Ok(Some(_)))
+/// Whether one of these directories has a link that starts a service. A runlevel without a
+/// directory starts nothing.
+pub(super) fn is_started_in(folders: &[&str], name: &str, host: &dyn Host) -> Result<bool> {
+    any(folders, |folder| {
+        let links = list_optional(folder, host)?.unwrap_or_default();
+        Ok(links.iter().any(|link| order(link, name) == Some('S')))
+    })
 }
 
 /// The letter that says whether a link starts or stops a service: `S` in `S50name`, `K` in

@@ -11,8 +11,9 @@ use crate::host::Host;
 use crate::resource::property::Ensure;
 use crate::resource::system::entries::{self, Entries};
 use crate::resource::system::next_boot;
+use crate::resource::system::optional::{find, unless_refused};
 use crate::resource::system::text_file::{Edits, TextFile};
-use crate::resource::{Context, Writes};
+use crate::resource::{Context, Extent, Writes};
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 
 /// What the next boot needs.
@@ -43,8 +44,8 @@ pub(super) fn plan(wanted: &Sysctl, cx: &Context<'_, Sysctl>, host: &dyn Host) -
     };
     if wanted.ensure == Ensure::Absent {
         parameter.set(&wanted.file)?;
-        parameter.set(cx.known.layout(host).last_parameters)?;
-        parameter.name_remaining(&wanted.file);
+        parameter.set(cx.known.layout(host)?.last_parameters)?;
+        parameter.name_remaining(&wanted.file)?;
     } else if wanted.persist {
         parameter.set(&wanted.file)?;
         parameter.override_later(&wanted.file)?;
@@ -63,28 +64,21 @@ pub(super) fn list(
         return Ok(());
     }
     to.followed(&wanted.file, host)?;
-    let last = cx.known.layout(host).last_parameters;
+    let last = cx.known.layout(host)?.last_parameters;
     let key = kernel_parameter::path(&cx.common.name);
-    if !cx.known.parsed(last, host, &parse)?.get(&key).is_empty() {
+    let (edits, last_file) = (plan(wanted, cx, host)?.edits, TextFile::at(last, host)?);
+    let has_line = !cx.known.parsed(last, host, &parse)?.get(&key).is_empty();
+    if has_line || edits.paths().any(|path| path == last_file.path) {
         to.followed(last, host)?;
     }
-    plan(wanted, cx, host)?
-        .edits
-        .paths()
-        .for_each(|path| to.file(path));
+    edits.paths().for_each(|path| to.add(path, Extent::Foreign));
     Ok(())
 }
 
 impl Parameter<'_> {
     /// Gives a file the line of the parameter, or removes it.
     fn set(&mut self, path: &str) -> Result<()> {
-        // With a dot in the name of a device, only slashes mean the same to every `sysctl`.
-        let name = if self.key.contains('.') {
-            &*self.key
-        } else {
-            &*self.cx.common.name
-        };
-        let line = self.value.as_ref().map(|value| format!("{name} = {value}"));
+        let line = line(&self.cx.common.name, self.value.as_deref());
         let file = TextFile::at(path, self.host)?;
         if file
             .parsed(self.cx.known, self.host, &parse)?
@@ -101,13 +95,13 @@ impl Parameter<'_> {
     /// Keeps the files that are read after ours from setting another value.
     fn override_later(&mut self, own: &str) -> Result<()> {
         let (cx, host) = (self.cx, self.host);
-        let last = cx.known.layout(host).last_parameters;
+        let last = cx.known.layout(host)?.last_parameters;
         let is_own = |path: &String| path == own || host.is_same_inode(path, own);
-        let order = self.order(own);
+        let order = self.order(own)?;
         // systemd reads /etc/sysctl.conf only through a link in one of its folders.
         let has_systemd = host.stat_target("/run/systemd/system")?.is_some()
-            || next_boot::first_program(host).is_some_and(|name| name == "systemd");
-        let is_read = |path: &String| !has_systemd || path != "/etc/sysctl.conf";
+            || next_boot::first_program(host)?.is_some_and(|name| name == "systemd");
+        let is_read = |path: &String| !has_systemd || path != LAST_FILE;
         let Some(at) = order.iter().position(|path| is_read(path) && is_own(path)) else {
             self.boot
                 .warnings
@@ -115,7 +109,7 @@ impl Parameter<'_> {
             return Ok(());
         };
         for path in order.iter().skip(at).filter(|path| !is_own(path)) {
-            if !self.has_other_value(path) {
+            if !self.has_other_value(path)? {
                 continue;
             }
             // An upgrade would take back a change in the file of a package.
@@ -144,45 +138,67 @@ impl Parameter<'_> {
     }
 
     /// Warns of another file of the operator that sets a parameter that is to be absent.
-    fn name_remaining(&mut self, own: &str) {
-        let ours = [own, self.cx.known.layout(self.host).last_parameters];
-        let is_other = |path: &str| {
+    fn name_remaining(&mut self, own: &str) -> Result<()> {
+        let ours = [own, self.cx.known.layout(self.host)?.last_parameters];
+        let is_other = |path: &String| {
             path.starts_with("/etc/") && !ours.iter().any(|our| self.host.is_same_inode(path, our))
         };
-        let order = self.order(own);
-        if let Some(path) = order
-            .iter()
-            .rfind(|path| is_other(path) && self.has_other_value(path))
-        {
+        let others = self.order(own)?.into_iter().rev().filter(is_other);
+        if let Some(path) = find(others, |path| self.has_other_value(path))? {
             self.boot
                 .warnings
                 .push(format!("{path} still sets the parameter at boot"));
         }
+        Ok(())
     }
 
     /// All files, in the order in which they are read.
-    fn order(&self, own: &str) -> Vec<String> {
-        let steps = self.cx.known.layout(self.host).parameters.iter();
-        steps
-            .flat_map(|files| files.paths(Some(own), self.host))
-            .collect()
+    fn order(&self, own: &str) -> Result<Vec<String>> {
+        let mut order = Vec::new();
+        for files in self.cx.known.layout(self.host)?.parameters {
+            order.extend(files.paths(Some(own), self.host)?);
+        }
+        Ok(order)
     }
 
-    fn has_other_value(&self, path: &str) -> bool {
-        let Ok(entries) = self.cx.known.parsed(path, self.host, &parse) else {
-            return false;
+    fn has_other_value(&self, path: &str) -> Result<bool> {
+        // Only a user other than root is refused, who could not correct the file either.
+        let Some(entries) = unless_refused(self.cx.known.parsed(path, self.host, &parse))? else {
+            return Ok(false);
         };
-        let found = entries
-            .get(&self.key)
-            .last()
-            .and_then(|line| line.split_once('='));
-        let is_wanted = |found| {
-            self.value
-                .as_ref()
-                .is_some_and(|it| is_shown_as(it, &spaced(found)))
-        };
-        found.is_some_and(|(_, found)| !is_wanted(found))
+        Ok(sets_other_value(&entries, &self.key, self.value.as_deref()))
     }
+}
+
+fn sets_other_value(entries: &Entries, key: &str, value: Option<&str>) -> bool {
+    let found = entries
+        .get(key)
+        .last()
+        .and_then(|line| line.split_once('='));
+    found.is_some_and(|(_, found)| !value.is_some_and(|it| is_shown_as(it, &spaced(found))))
+}
+
+/// A file that is read later, after [`Parameter::override_later`].
+pub(super) fn without_other_value(old: &[u8], name: &str, value: &str) -> Vec<u8> {
+    let key = kernel_parameter::path(name);
+    if sets_other_value(&Entries::parse(old, key_of), &key, Some(value)) {
+        return entries::comment_out(old, key_of, &key);
+    }
+    old.into()
+}
+
+/// The line that sets a parameter; `None` without a value.
+pub(super) fn line(name: &str, value: Option<&str>) -> Option<String> {
+    // With a dot in the name of a device, only slashes mean the same to every `sysctl`.
+    let key = kernel_parameter::path(name);
+    let name = if key.contains('.') { &key } else { name };
+    Some(format!("{name} = {}", value?))
+}
+
+/// A file with the line of a parameter, or without one.
+pub(super) fn edited(old: &[u8], name: &str, value: Option<&str>) -> Vec<u8> {
+    let (key, line) = (kernel_parameter::path(name), line(name, value));
+    entries::set_if_needed(old, key_of, &key, line.as_deref())
 }
 
 fn parse(file: &[u8]) -> Result<Entries> {
@@ -194,3 +210,8 @@ fn key_of(line: &str) -> Option<String> {
     let name = line.split_once('=')?.0.trim();
     (!name.starts_with(['#', ';'])).then(|| kernel_parameter::path(name.trim_start_matches('-')))
 }
+
+/// The directory of the operator.
+pub(super) const FOLDER: &str = "/etc/sysctl.d";
+/// Every system reads this file after that directory, if at all.
+pub(super) const LAST_FILE: &str = "/etc/sysctl.conf";

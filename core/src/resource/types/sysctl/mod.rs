@@ -6,14 +6,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, Host};
+use crate::host::{Attributes, Content, Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
-use crate::resource::system::next_boot;
+use crate::resource::system::{next_boot, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
+use crate::text::path;
 
 mod boot;
 
@@ -32,6 +33,9 @@ properties! {
     /// file of a package does, the parameter is also written to a file that is read last. A
     /// parameter that cannot be read, such as `net.ipv4.route.flush`, is set when its line changes,
     /// and in every run with `persist: false`.
+    ///
+    /// A name cannot be a pattern with `*`. If the kernel rounds a value, give the rounded one: a dry
+    /// run reports the other as a change.
     pub struct Sysctl<T> {
         /// whether the parameter is set; absent only removes it from the file
         ensure: Ensure = Ensure::Present,
@@ -81,6 +85,42 @@ impl Resource for Sysctl {
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         boot::list(self, cx, host, to)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let name = settings::parameter(&kernel_parameter::path(&common.name));
+        let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
+        if let Some(value) = &value {
+            to.value(&*name, &**value);
+        }
+        if self.persist || value.is_none() {
+            to.value_in(
+                &self.file,
+                name,
+                boot::line(&common.name, value.as_deref()).unwrap_or_default(),
+            );
+            to.entry(&self.file, Self::NAME, value.is_some());
+        }
+        if self.persist && value.is_some() && path::parent(&self.file) == boot::FOLDER {
+            to.entry(boot::LAST_FILE, Self::NAME, false);
+            to.entry_in_any(boot::FOLDER, Self::NAME);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
+        if path != &*self.file {
+            let is_later = path == boot::LAST_FILE || path.ends_with(".conf") && path > &*self.file;
+            return is_later
+                .then(|| boot::without_other_value(old, &common.name, &self.spaced_value()));
+        }
+        Some(boot::edited(old, &common.name, value.as_deref()))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Self::State> {
@@ -221,7 +261,8 @@ fn live_path(name: &str) -> String {
     format!("{PARAMETERS}/{}", kernel_parameter::path(name))
 }
 
-/// The value in the running kernel; `None` if the parameter is missing or cannot be read.
+/// The value in the running kernel; `None` if the parameter is missing or cannot be read. Some
+/// answer with EIO or EINVAL by design. The value is then written, which reports any other error.
 fn live_value(path: &str, host: &dyn Host) -> Option<String> {
     if host.is_offline() {
         return None;

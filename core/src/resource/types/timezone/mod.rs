@@ -4,17 +4,20 @@ use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Host};
+use crate::host::{FileKind, Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::layout::Settings;
+use crate::resource::system::optional::link_optional;
 use crate::resource::system::real_path::require_trust;
+use crate::resource::system::settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::path;
 
@@ -82,7 +85,7 @@ impl Resource for Timezone {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let is_uci = cx.known.layout(host).settings == Settings::Uci;
+        let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
         if is_uci {
             to.followed(&uci::path("system"), host)?;
         }
@@ -99,9 +102,32 @@ impl Resource for Timezone {
         Ok(())
     }
 
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        to.value(settings::TIME_ZONE, &*common.name);
+        if &*common.name != "UTC" {
+            to.exists(LOCALTIME, true);
+        }
+        to.entry(NAME, Self::NAME, false);
+        settings::system_option("zonename", &common.name, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = &*common.name;
+        if path != NAME {
+            return uci::with_system_option(old, "zonename", name);
+        }
+        Some(holding(old, name))
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let zone = Zone::named(&cx.common.name, host)?;
-        let is_right = match cx.known.layout(host).settings {
+        let is_right = match cx.known.layout(host)?.settings {
             Settings::Files => is_local_time(&zone, host)?,
             // The boot makes the link, if the zone is installed.
             Settings::Uci => {
@@ -110,7 +136,7 @@ impl Resource for Timezone {
         };
         Ok(State {
             localtime: !is_right,
-            files: !edits(cx, host)?.is_empty() || new_rule_link(zone.name, host).is_some(),
+            files: !edits(cx, host)?.is_empty() || new_rule_link(zone.name, host)?.is_some(),
         })
     }
 
@@ -133,7 +159,7 @@ impl Resource for Timezone {
                 host.remove(&link)?;
             }
         }
-        if let Some(target) = new_rule_link(&cx.common.name, host) {
+        if let Some(target) = new_rule_link(&cx.common.name, host)? {
             host.make_link(RULE, &target)?;
         }
         edits(cx, host)?.write(host)
@@ -239,10 +265,12 @@ fn last_link(host: &dyn Host) -> Result<String> {
 }
 
 /// The new target of `/etc/TZ`, if it is a link to another of uClibc's zones.
-fn new_rule_link(name: &str, host: &dyn Host) -> Option<String> {
-    let target = host.read_link(RULE).ok()?;
-    let (folder, zone) = target.split_once("zoneinfo/uclibc/")?;
-    (zone != name).then(|| format!("{folder}zoneinfo/uclibc/{name}"))
+fn new_rule_link(name: &str, host: &dyn Host) -> Result<Option<String>> {
+    let target = link_optional(RULE, host)?.unwrap_or_default();
+    let other = target
+        .split_once("zoneinfo/uclibc/")
+        .filter(|(_, zone)| *zone != name);
+    Ok(other.map(|(folder, _)| format!("{folder}zoneinfo/uclibc/{name}")))
 }
 
 /// The edits of the files that have the name or the rule of the zone.
@@ -252,7 +280,7 @@ fn edits(cx: &Context<'_, Timezone>, host: &dyn Host) -> Result<Edits<'static>> 
     let mut edits = Edits::default();
     // A link into the database of zones is not ours to write through.
     let mut needs_rule = rule_file.exists && !rule_file.path.contains("zoneinfo");
-    if cx.known.layout(host).settings == Settings::Uci {
+    if cx.known.layout(host)?.settings == Settings::Uci {
         let options = [
             ("zonename", Setting::Option(zone.name.into())),
             ("timezone", Setting::Option(zone.rule(host)?)),
@@ -261,14 +289,7 @@ fn edits(cx: &Context<'_, Timezone>, host: &dyn Host) -> Result<Edits<'static>> 
         needs_rule = (needs_rule || !zone.is_installed) && !host.is_in_chroot();
     }
     let mut hold = |file: TextFile, text: String| {
-        let edit = move |old: &[u8]| {
-            let is_right = old.trim_ascii() == text.as_bytes();
-            Ok(if is_right {
-                old.into()
-            } else {
-                format!("{text}\n").into_bytes()
-            })
-        };
+        let edit = move |old: &[u8]| Ok(holding(old, &text));
         edits.add_if_needed(file, Box::new(edit), host)
     };
     if name_file.exists {
@@ -278,4 +299,12 @@ fn edits(cx: &Context<'_, Timezone>, host: &dyn Host) -> Result<Edits<'static>> 
         hold(rule_file, zone.rule(host)?)?;
     }
     Ok(edits)
+}
+
+/// A file whose only line is this text.
+fn holding(old: &[u8], text: &str) -> Vec<u8> {
+    if old.trim_ascii() == text.as_bytes() {
+        return old.into();
+    }
+    format!("{text}\n").into_bytes()
 }

@@ -42,21 +42,23 @@ impl<'a> Zone<'a> {
         let file = text_file::read(&self.path, host)?;
         let footer = lines::split(&file).last().filter(|line| line.is_ascii());
         let rule = footer.map(|line| lines::text(line).into_owned());
-        rule.or_else(|| self.rule_of_luci(host))
-            .ok_or_else(|| self.missing())
+        rule.map_or_else(|| self.rule_of_luci(host), Ok)
     }
 
     /// OpenWrt comes without TZif files, but its web interface has a table of names and rules.
-    fn rule_of_luci(&self, host: &dyn Host) -> Option<String> {
+    fn rule_of_luci(&self, host: &dyn Host) -> Result<String> {
         let in_line = |line: &str| {
             let mut quoted = line.split('\'').skip(1).step_by(2);
             let (name, rule) = (quoted.next()?, quoted.next()?);
             (name.replace(' ', "_") == self.name).then(|| rule.into())
         };
-        LUCI_TABLES.iter().find_map(|path| {
-            let table = text_file::read(path, host).ok()?;
-            String::from_utf8_lossy(&table).lines().find_map(in_line)
-        })
+        for path in LUCI_TABLES {
+            let table = text_file::read(path, host)?;
+            if let Some(rule) = String::from_utf8_lossy(&table).lines().find_map(in_line) {
+                return Ok(rule);
+            }
+        }
+        Err(self.missing())
     }
 
     pub(super) fn missing(&self) -> Error {

@@ -1,43 +1,12 @@
-//! Warnings about others that change the same section: resources, and users of `uci set`.
+//! Warnings about users of `uci set` who change the same section.
 
 use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use crate::host::Host;
 use crate::resource::Known;
-use crate::resource::system::uci::{Change, UciFile, Wanted};
+use crate::resource::system::uci::{Change, UciFile};
 use crate::value::NameMap;
-
-/// Notes what a resource needs, and names what an earlier one has needed with another value.
-pub(super) fn contested(file: &str, change: &Change<'_>, known: &Known) -> Vec<String> {
-    let section = format!("{file}.{}", change.section);
-    let mut claims = known.uci_values.borrow_mut();
-    let mut warnings = Vec::new();
-    let mut claim = |name: &str, value: String| {
-        let earlier = claims.insert(name.into(), value.clone());
-        if earlier.is_some_and(|earlier| earlier != value) {
-            warnings.push(format!(
-                "an earlier resource manages {name} differently, so each run changes it twice"
-            ));
-        }
-    };
-    let Wanted::Present { kind, options } = &change.wanted else {
-        claim(&section, "absent".into());
-        return warnings;
-    };
-    if kind.is_some() {
-        claim(&section, "present".into());
-    }
-    for (option, setting) in options {
-        let statements = setting.statements();
-        let words = statements
-            .iter()
-            .flat_map(|(word, value)| [word, value, "\n"]);
-        claim(&format!("{section}.{option}"), words.collect());
-    }
-    warnings
-}
 
 /// A warning about changes that were not committed. Programs see them in place of the file.
 ///

@@ -9,16 +9,17 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
+use crate::resource::system::settings;
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{
     self, Change, Config, Selector, Setting, UciFile, Wanted, shown, terms,
 };
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
 };
 use crate::value::{NameMap, Text, Value};
 use crate::yaml::Node;
@@ -205,6 +206,42 @@ impl Resource for Uci {
         to.followed(&uci::path(path_of(cx.common)?.file), host)
     }
 
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let Some(path) = Path::parse(&common.name) else {
+            return;
+        };
+        let is_present = self.ensure == Ensure::Present;
+        to.entry(&uci::path(path.file), Self::NAME, is_present);
+        let section = format!("{}.{}", path.file, path.section);
+        if let Some(option) = path.option.filter(|_| self.merges(&path)) {
+            for value in &self.values {
+                to.member(&format!("{section}.{option}"), value, is_present);
+            }
+            return;
+        }
+        let Wanted::Present { kind, options } = self.change(&path, &Config::default()).wanted
+        else {
+            return to.flag(section, false);
+        };
+        for (option, setting) in &options {
+            settings::uci_option(&format!("{section}.{option}"), setting, to);
+        }
+        if kind.is_some() {
+            to.flag(section, true);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let change = self.change(&Path::parse(&common.name)?, &Config::parse(old).ok()?);
+        uci::edited(old, &change)
+    }
+
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         Ok(State {
             is_wrong: !self.edits(cx, host)?.is_empty(),
@@ -235,9 +272,6 @@ impl Resource for Uci {
         let change = self.change(&path, &Config::default());
         let staged = cautions::staged(path.file, &change, seen.is_wrong, cx.known, host);
         let mut warnings = Vec::from_iter(staged);
-        if !self.merges(&path) {
-            warnings.extend(cautions::contested(path.file, &change, cx.known));
-        }
         if seen.is_wrong && self.ensure == Ensure::Absent {
             let has_list = self.only_values && !self.values.is_empty();
             warnings.extend(excess(&path, cx.common, has_list).map(String::from));

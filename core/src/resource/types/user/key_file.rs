@@ -65,7 +65,7 @@ impl User {
         if self.authorized_keys.is_empty() && !self.only_keys {
             return Ok(files);
         }
-        for path in login.key_paths(known, host) {
+        for path in login.key_paths(known, host)? {
             files.extend(self.key_file(&path, Missing::Added, login, host)?);
             if self.only_keys {
                 // OpenSSH reads this file too.
@@ -120,7 +120,7 @@ impl User {
     }
 
     /// The content of a file with the wanted keys. The lines that stay keep their bytes.
-    fn with_keys(&self, old: &[u8], missing: Missing) -> Result<Vec<u8>> {
+    pub(super) fn with_keys(&self, old: &[u8], missing: Missing) -> Result<Vec<u8>> {
         let (mut is_written, mut wanted_keys) = (NameMap::default(), NameMap::default());
         for line in self.key_lines() {
             is_written.insert(line.into(), false);
@@ -157,7 +157,7 @@ impl User {
         Ok(new)
     }
 
-    fn key_lines(&self) -> impl Iterator<Item = &str> {
+    pub(super) fn key_lines(&self) -> impl Iterator<Item = &str> {
         self.authorized_keys.iter().flat_map(key::lines)
     }
 
@@ -177,7 +177,7 @@ impl User {
 
 /// What happens to the wanted keys that a file does not have.
 #[derive(Clone, Copy, PartialEq)]
-enum Missing {
+pub(super) enum Missing {
     Added,
     Ignored,
 }

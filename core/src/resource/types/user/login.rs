@@ -14,6 +14,7 @@ use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::Known;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::layout::BootFiles;
+use crate::resource::system::optional::{leads_somewhere, read_optional, unless_refused};
 use crate::resource::system::text_file;
 use crate::text::passwd::{ID, NAME};
 use crate::text::{lines, path};
@@ -53,13 +54,14 @@ impl<'a> Login<'a> {
     }
 
     /// The files in which the servers of this machine look for keys.
-    pub(super) fn key_paths(&self, known: &Known, host: &dyn Host) -> Vec<String> {
+    pub(super) fn key_paths(&self, known: &Known, host: &dyn Host) -> Result<Vec<String>> {
         let special = known
-            .layout(host)
+            .layout(host)?
             .root_keys
             .filter(|_| self.owner.uid == Some(0));
-        let at_home = (special.is_none() || exists(OPENSSH, host)).then(|| self.keys_at_home());
-        special.map(Into::into).into_iter().chain(at_home).collect()
+        let is_at_home = special.is_none() || leads_somewhere(OPENSSH, host)?;
+        let at_home = is_at_home.then(|| self.keys_at_home());
+        Ok(special.map(Into::into).into_iter().chain(at_home).collect())
     }
 
     fn keys_at_home(&self) -> String {
@@ -98,7 +100,7 @@ impl<'a> Login<'a> {
     /// since it may be a directory such as `/var/www`.
     pub(super) fn obstacle(&self, known: &Known, host: &dyn Host) -> Result<Option<String>> {
         let Self { name, home, .. } = self;
-        if !self.key_paths(known, host).contains(&self.keys_at_home()) {
+        if !self.key_paths(known, host)?.contains(&self.keys_at_home()) {
             return Ok(None);
         }
         let Some(mut found) = host.stat_target(home)? else {
@@ -111,12 +113,16 @@ impl<'a> Login<'a> {
             .tables
             .by_id(File::Group, found.gid)
             .unwrap_or_default();
-        if group.text(NAME) == *name && exists("/etc/debian_version", host) && exists(OPENSSH, host)
+        if group.text(NAME) == *name
+            && leads_somewhere("/etc/debian_version", host)?
+            && leads_somewhere(OPENSSH, host)?
         {
             found.mode &= !0o020;
         }
-        let is_strict = || sshd_setting("strictmodes", host).as_deref() != Some("no");
-        let fault = self.fault(home, &found, host).filter(|_| is_strict());
+        let mut fault = self.fault(home, &found, host);
+        if fault.is_some() && sshd_setting("strictmodes", host)?.as_deref() == Some("no") {
+            fault = None;
+        }
         Ok(fault.map(|fault| format!("SSH ignores the keys of {name}, because {home} {fault}")))
     }
 
@@ -164,10 +170,11 @@ impl<'a> Login<'a> {
 impl User {
     /// Reasons why a login may fail. They are not errors, since a later resource may remove them.
     pub(super) fn login_warnings(&self, host: &dyn Host) -> Vec<String> {
-        let mut warnings = Vec::from_iter(self.shell_warning(host));
+        // Without the files that are read here, only a warning is missing.
+        let mut warnings = Vec::from_iter(self.shell_warning(host).unwrap_or_default());
         warnings.extend(self.damaged_key());
         if !self.authorized_keys.is_empty() {
-            let places = sshd_setting("authorizedkeysfile", host);
+            let places = sshd_setting("authorizedkeysfile", host).unwrap_or_default();
             if places.is_some_and(|files| !files.contains(KEYS)) {
                 warnings.push(format!(
                     "sshd does not read ~/{KEYS}, because AuthorizedKeysFile names other files"
@@ -177,60 +184,54 @@ impl User {
         warnings
     }
 
-    fn shell_warning(&self, host: &dyn Host) -> Option<String> {
+    fn shell_warning(&self, host: &dyn Host) -> Result<Option<String>> {
         // These shells are meant to prevent a login.
         let is_real = |shell: &&str| !shell.ends_with("/nologin") && !shell.ends_with("/false");
-        let shell = self
-            .shell
-            .as_deref()
-            .filter(|shell| !shell.is_empty())
-            .filter(is_real)?;
-        if !exists(shell, host) {
-            return Some(format!(
+        let shell = self.shell.as_deref().filter(|shell| !shell.is_empty());
+        let Some(shell) = shell.filter(is_real) else {
+            return Ok(None);
+        };
+        if !leads_somewhere(shell, host)? {
+            return Ok(Some(format!(
                 "the shell {shell} does not exist, so the user cannot log in"
-            ));
+            )));
         }
-        if !exists(DROPBEAR, host) || exists(OPENSSH, host) {
-            return None;
+        if !leads_somewhere(DROPBEAR, host)? || leads_somewhere(OPENSSH, host)? {
+            return Ok(None);
         }
         // Without the file, the C library has a list of its own.
-        let shells = host
-            .read("/etc/shells", 1 << 16)
-            .unwrap_or_else(|_| "/bin/sh\n/bin/csh".into());
+        let shells = read_optional("/etc/shells", 1 << 16, host)?;
+        let shells = shells.unwrap_or_else(|| "/bin/sh\n/bin/csh".into());
         let is_listed = lines::split(&shells).any(|line| lines::text(line).trim() == shell);
-        (!is_listed).then(|| {
+        Ok((!is_listed).then(|| {
             format!("the shell {shell} is not in /etc/shells, so Dropbear refuses the user")
-        })
+        }))
     }
 }
 
 /// The first value of a keyword of OpenSSH outside of `Match` blocks, in lower case.
-fn sshd_setting(keyword: &str, host: &dyn Host) -> Option<String> {
-    let mut paths = BootFiles::Folders(&["/etc/ssh/sshd_config.d"], ".conf").paths(None, host);
+fn sshd_setting(keyword: &str, host: &dyn Host) -> Result<Option<String>> {
+    let mut paths = BootFiles::Folders(&["/etc/ssh/sshd_config.d"], ".conf").paths(None, host)?;
     paths.push("/etc/ssh/sshd_config".into());
     for path in paths {
-        let file = text_file::read(&path, host)
-            .unwrap_or_default()
-            .to_ascii_lowercase();
+        // Fedora closes these files to other users. The default of sshd is the stricter setting.
+        let file = unless_refused(text_file::read(&path, host))?;
+        let file = file.unwrap_or_default().to_ascii_lowercase();
         for line in lines::split(&file).map(lines::text) {
             match line.trim().split_once(SEPARATORS) {
                 Some(("match", _)) => break,
                 Some((word, value)) if word == keyword => {
-                    return Some(value.trim_matches(SEPARATORS).into());
+                    return Ok(Some(value.trim_matches(SEPARATORS).into()));
                 }
                 _ => {}
             }
         }
     }
-    None
-}
-
-fn exists(path: &str, host: &dyn Host) -> bool {
-    matches!(host.stat_target(path), Ok(Some(_)))
+    Ok(None)
 }
 
 /// The file of public keys, below the home directory.
-const KEYS: &str = ".ssh/authorized_keys";
+pub(super) const KEYS: &str = ".ssh/authorized_keys";
 const OPENSSH: &str = "/usr/sbin/sshd";
 const DROPBEAR: &str = "/usr/sbin/dropbear";
 /// What can be between a keyword of OpenSSH and its value.

@@ -8,13 +8,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
-use crate::resource::system::crontabs;
+use crate::resource::system::{crontabs, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
+    member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::text::path;
@@ -27,9 +28,10 @@ mod key;
 mod key_file;
 mod login;
 mod password;
+mod wants;
 
 use home::{home_of, make_home, own_home, owner_of};
-use key_file::KeyFile;
+use key_file::{KeyFile, Missing};
 use login::Login;
 use password::is_hash;
 
@@ -47,12 +49,14 @@ properties! {
     /// ```
     ///
     /// A new user follows /etc/login.defs: the ranges of numbers, the ages of passwords, `HOME_MODE`,
-    /// and subordinate ids if /etc/subuid exists. `absent` also removes the user's crontab.
+    /// and subordinate ids if /etc/subuid exists. `absent` also removes the user's crontab. An existing
+    /// user gets no subordinate ids, and the expiry date of an account is not managed.
     ///
     /// Keys go to ~/.ssh/authorized_keys; those of root on OpenWrt to /etc/dropbear/authorized_keys.
     /// If SSH would ignore the file or its directory, their owner and mode are corrected. If the
     /// home directory is the reason, the resource fails. A key that is cut off gives a warning, and
-    /// no working key is removed in its favour.
+    /// no working key is removed in its favour. An `AuthorizedKeysFile` of sshd that names other files
+    /// gives a warning.
     pub struct User {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -147,7 +151,7 @@ impl Resource for User {
         let new_home = format!("/home/{name}");
         let login = Login::planned(name, self, &new_home, &tables);
         if self.ensure == Ensure::Absent {
-            for folder in cx.known.layout(host).cron_tables {
+            for folder in cx.known.layout(host)?.cron_tables {
                 to.file(format!("{folder}/{name}"));
             }
             if self.remove_home {
@@ -159,7 +163,7 @@ impl Resource for User {
             to.add(path::clean(login.home), Extent::Directory);
         }
         if !self.authorized_keys.is_empty() || self.only_keys {
-            for path in login.key_paths(cx.known, host) {
+            for path in login.key_paths(cx.known, host)? {
                 to.followed(&path, host)?;
                 if self.only_keys {
                     to.followed(&format!("{path}2"), host)?;
@@ -167,6 +171,27 @@ impl Resource for User {
             }
         }
         Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        wants::list(self, &common.name, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        if path == File::Passwd.path() {
+            return Some(settings::with_account(
+                old,
+                &common.name,
+                self.ensure == Ensure::Present,
+            ));
+        }
+        self.with_keys(old, Missing::Added).ok()
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {

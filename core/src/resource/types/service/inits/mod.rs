@@ -32,8 +32,8 @@ pub static INITS: [Init; 5] = [
 /// The behaviour of an init system beyond its command lines. The defaults only use those lines.
 pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     /// The service that a name stands for, which is another one if the name is an alias.
-    fn resolve(&self, unit: Unit, _host: &dyn Host) -> Unit {
-        unit
+    fn resolve(&self, unit: Unit, _host: &dyn Host) -> Result<Unit> {
+        Ok(unit)
     }
 
     /// Whether a service runs. `reported` is the answer to the question for all services.
@@ -45,27 +45,27 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     }
 
     /// Whether a service leaves nothing that shows that it has run, so that it needs a mark.
-    fn is_job(&self, _unit: &Unit, _host: &dyn Host) -> bool {
-        false
+    fn is_job(&self, _unit: &Unit, _host: &dyn Host) -> Result<bool> {
+        Ok(false)
     }
 
     /// The main process of a service.
-    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32>;
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>>;
 
     /// Whether the init system has started a service again after its process had ended. `first` is
     /// the process after the start, unless another command may have restarted the service.
-    fn has_respawned(&self, _unit: &Unit, _first: Option<u32>, _host: &dyn Host) -> bool {
-        false
+    fn has_respawned(&self, _unit: &Unit, _first: Option<u32>, _host: &dyn Host) -> Result<bool> {
+        Ok(false)
     }
 
     /// Whether stopping a service would end this run.
-    fn is_own(&self, unit: &Unit, host: &dyn Host) -> bool {
-        own::is_own(unit, &unit.script_text(host), host)
+    fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        own::is_own(unit, &unit.script_text(host)?, host)
     }
 
     /// Whether the init system does not start a service before this run has ended.
-    fn waits_for_run(&self, _unit: &Unit, _host: &dyn Host) -> bool {
-        false
+    fn waits_for_run(&self, _unit: &Unit, _host: &dyn Host) -> Result<bool> {
+        Ok(false)
     }
 
     /// Makes an init system that keeps a copy of the service files read them again.

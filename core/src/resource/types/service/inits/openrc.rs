@@ -8,13 +8,14 @@ use super::Rules;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Offer;
+use crate::resource::system::optional::{any, exists, filter, leads_somewhere, list_optional};
 use crate::resource::types::service::all::{Layout, Overview};
 use crate::resource::types::service::init::Answer::{
     Crashed, Failing, Missing, No, Partly, Soon, Unknown, Yes,
 };
 use crate::resource::types::service::init::Sign::{Code, Holds};
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
-use crate::resource::types::service::unit::{Unit, exists, text_of};
+use crate::resource::types::service::unit::{Unit, text_of};
 use crate::resource::types::service::{Service, links, process};
 
 pub(super) const INIT: Init = Init {
@@ -72,18 +73,18 @@ struct OpenRc;
 impl Rules for OpenRc {
     fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
         let report = unit.ask_runs(reported, host)?;
-        if !exists("/proc/1", host) {
+        if !exists("/proc/1", host)? {
             return Ok(report);
         }
-        let Some(child) = child(unit, host) else {
-            let has_crashed = report.word == "started" && has_died_unnoticed(unit, host);
+        let Some(child) = child(unit, host)? else {
+            let has_crashed = report.word == "started" && has_died_unnoticed(unit, host)?;
             return Ok(if has_crashed {
                 Report::new("crashed", Crashed)
             } else {
                 report
             });
         };
-        match (report.word, process::is_alive(child, host)) {
+        match (report.word, process::is_alive(child, host)?) {
             // OpenRC only looks at the supervisor.
             ("started", false) => Ok(Report::new("respawning", Failing)),
             // A start would add a second process, and a stop would leave this one.
@@ -97,21 +98,21 @@ impl Rules for OpenRc {
 
     fn boots(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
         let report = unit.ask_boots(reported, host)?;
-        let is_enabled = report.answer == Partly && is_in_custom_runlevel(&unit.name, host);
+        let is_enabled = report.answer == Partly && is_in_custom_runlevel(&unit.name, host)?;
         Ok(if is_enabled { ENABLED } else { report })
     }
 
     fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
-        if !links::leads_somewhere(&format!("{SCRIPTS}/{}", unit.name), host) {
+        if !leads_somewhere(&format!("{SCRIPTS}/{}", unit.name), host)? {
             return Ok(links::NOT_FOUND);
         }
-        let levels = linked_levels(&unit.name, host);
+        let levels = linked_levels(&unit.name, host)?;
         let report = in_levels(&levels.join(" "));
         self.boots(unit, Some(report), host)
     }
 
     fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
-        let mut levels = linked_levels(&unit.name, host);
+        let mut levels = linked_levels(&unit.name, host)?;
         levels.push("default".into());
         let link = |level: &String| format!("{RUNLEVELS}/{level}/{}", unit.name);
         Ok(levels.iter().map(link).collect())
@@ -123,35 +124,39 @@ impl Rules for OpenRc {
             let link = format!("{RUNLEVELS}/default/{name}");
             return links::make(&link, &format!("{SCRIPTS}/{name}"), host);
         }
-        linked_levels(name, host)
+        linked_levels(name, host)?
             .iter()
             .try_for_each(|level| host.remove(&format!("{RUNLEVELS}/{level}/{name}")))
     }
 
-    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
-        child(unit, host).or_else(|| process::of_script(unit, host))
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
+        child(unit, host)?.map_or_else(|| process::of_script(unit, host), |pid| Ok(Some(pid)))
     }
 
-    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> bool {
-        let respawns = supervised(unit, "start_count", host);
-        respawns.is_some_and(|count| count > 0) && child(unit, host) != first
+    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> Result<bool> {
+        let respawns = supervised(unit, "start_count", host)?;
+        Ok(respawns.is_some_and(|count| count > 0) && child(unit, host)? != first)
     }
 }
 
 /// On Debian, scripts use the `start-stop-daemon` of dpkg, which does not tell OpenRC the process.
-fn has_died_unnoticed(unit: &Unit, host: &dyn Host) -> bool {
-    !exists(&format!("/run/openrc/daemons/{}", unit.name), host)
-        && unit.read_script(host).has("command_background")
-        && process::of_script(unit, host).is_some_and(|pid| !process::is_alive(pid, host))
+fn has_died_unnoticed(unit: &Unit, host: &dyn Host) -> Result<bool> {
+    Ok(
+        !exists(&format!("/run/openrc/daemons/{}", unit.name), host)?
+            && unit.read_script(host)?.has("command_background")
+            && any(process::of_script(unit, host)?, |pid| {
+                Ok(!process::is_alive(*pid, host)?)
+            })?,
+    )
 }
 
 /// The process that `supervise-daemon` has started last.
-fn child(unit: &Unit, host: &dyn Host) -> Option<u32> {
+fn child(unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
     supervised(unit, "child_pid", host)
 }
 
 /// A number that `supervise-daemon` keeps about a service.
-fn supervised(unit: &Unit, key: &str, host: &dyn Host) -> Option<u32> {
+fn supervised(unit: &Unit, key: &str, host: &dyn Host) -> Result<Option<u32>> {
     process::recorded(&format!("/run/openrc/options/{}/{key}", unit.name), host)
 }
 
@@ -177,20 +182,20 @@ fn in_levels(levels: &str) -> Report {
 }
 
 /// The runlevels that have a link to a service.
-fn linked_levels(name: &str, host: &dyn Host) -> Vec<String> {
-    let mut levels = host.list(RUNLEVELS).unwrap_or_default();
-    levels.retain(|level| exists(&format!("{RUNLEVELS}/{level}/{name}"), host));
-    levels
+fn linked_levels(name: &str, host: &dyn Host) -> Result<Vec<String>> {
+    let levels = list_optional(RUNLEVELS, host)?.unwrap_or_default();
+    filter(levels, |level| {
+        exists(&format!("{RUNLEVELS}/{level}/{name}"), host)
+    })
 }
 
 /// Whether a service is in the runlevel that this machine has booted, or in one stacked on it.
-fn is_in_custom_runlevel(name: &str, host: &dyn Host) -> bool {
-    let folder = match text_of("/run/openrc/softlevel", host).trim() {
+fn is_in_custom_runlevel(name: &str, host: &dyn Host) -> Result<bool> {
+    let folder = match text_of("/run/openrc/softlevel", host)?.trim() {
         "" | "nonetwork" | "single" | "sysinit" | "boot" => format!("{RUNLEVELS}/default"),
         current => format!("{RUNLEVELS}/{current}"),
     };
-    let entries = host.list(&folder).unwrap_or_default();
-    entries
-        .iter()
-        .any(|entry| entry == name || exists(&format!("{folder}/{entry}/{name}"), host))
+    any(list_optional(&folder, host)?.unwrap_or_default(), |entry| {
+        Ok(entry == name || exists(&format!("{folder}/{entry}/{name}"), host)?)
+    })
 }

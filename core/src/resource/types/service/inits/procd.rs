@@ -11,6 +11,7 @@ use super::Rules;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Offer;
+use crate::resource::system::optional::{filter, link_optional, list_optional};
 use crate::resource::types::service::all::{Layout, Overview};
 use crate::resource::types::service::init::Answer::{
     Ended, Failing, No, Outdated, Partly, Unknown, Yes,
@@ -66,7 +67,7 @@ struct Procd;
 impl Rules for Procd {
     fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
         let report = unit.ask_runs(reported, host)?;
-        let script = unit.read_script(host);
+        let script = unit.read_script(host)?;
         match report {
             INACTIVE if is_job(&script) => mark::state(unit, &script, host),
             INACTIVE if !uses_procd(&script) => process::runs_unaided(unit, &script, host),
@@ -79,9 +80,9 @@ impl Rules for Procd {
     }
 
     fn boots(&self, unit: &Unit, _: Option<Report>, host: &dyn Host) -> Result<Report> {
-        let script = unit.read_script(host);
+        let script = unit.read_script(host)?;
         let only_stops = script.value("START").is_none() && script.value("STOP").is_some();
-        let links = links(unit, if only_stops { 'K' } else { 'S' }, host);
+        let links = links(unit, if only_stops { 'K' } else { 'S' }, host)?;
         Ok(match start_link(unit, &script) {
             Some(wanted) if links.iter().any(|link| *link != wanted) => {
                 Report::new("linked", Outdated)
@@ -91,7 +92,7 @@ impl Rules for Procd {
     }
 
     fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
-        let script = unit.read_script(host);
+        let script = unit.read_script(host)?;
         let mut names = Vec::new();
         for (letter, key) in [('S', "START"), ('K', "STOP")] {
             names.extend(
@@ -99,7 +100,7 @@ impl Rules for Procd {
                     .value(key)
                     .map(|order| format!("{letter}{order}{}", unit.name)),
             );
-            names.extend(links(unit, letter, host));
+            names.extend(links(unit, letter, host)?);
         }
         Ok(names.iter().map(|name| format!("{LINKS}/{name}")).collect())
     }
@@ -107,7 +108,7 @@ impl Rules for Procd {
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         let mut wanted = Vec::new();
         if enable {
-            let script = unit.read_script(host);
+            let script = unit.read_script(host)?;
             for (letter, key) in [('S', "START"), ('K', "STOP")] {
                 match script.value(key).unwrap_or_default() {
                     "" => {}
@@ -124,32 +125,32 @@ impl Rules for Procd {
         for link in &wanted {
             make(&format!("{LINKS}/{link}"), &target, host)?;
         }
-        let old = [links(unit, 'S', host), links(unit, 'K', host)].concat();
+        let old = [links(unit, 'S', host)?, links(unit, 'K', host)?].concat();
         let mut left = old.iter().filter(|link| !wanted.contains(link));
         left.try_for_each(|link| host.remove(&format!("{LINKS}/{link}")))
     }
 
-    fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
-        is_job(&unit.read_script(host))
+    fn is_job(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        Ok(is_job(&unit.read_script(host)?))
     }
 
-    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
         let listed = process::after("\"pid\": ", &unit.printed(INIT.runs.line, host));
-        listed.or_else(|| process::of_script(unit, host))
+        listed.map_or_else(|| process::of_script(unit, host), |pid| Ok(Some(pid)))
     }
 
     /// `enable` leaves the link of an earlier `START`, and `disable` only finds two digits.
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         unit.enable(enable, host)?;
-        let mut left = links(unit, 'S', host);
+        let mut left = links(unit, 'S', host)?;
         if enable {
-            let wanted = start_link(unit, &unit.read_script(host));
+            let wanted = start_link(unit, &unit.read_script(host)?);
             let Some(at) = left.iter().position(|link| Some(link) == wanted.as_ref()) else {
                 return Ok(());
             };
             left.remove(at);
         } else {
-            left.extend(links(unit, 'K', host));
+            left.extend(links(unit, 'K', host)?);
         }
         left.iter()
             .try_for_each(|link| host.remove(&format!("{LINKS}/{link}")))
@@ -209,16 +210,14 @@ fn start_link(unit: &Unit, script: &Script) -> Option<String> {
 }
 
 /// The names of the links that start (`S`) or stop (`K`) a service.
-fn links(unit: &Unit, letter: char, host: &dyn Host) -> Vec<String> {
+fn links(unit: &Unit, letter: char, host: &dyn Host) -> Result<Vec<String>> {
     // The name alone is ambiguous without a fixed number of digits: `S506in4`.
-    let leads_there = |link: &str| {
-        let target = host.read_link(&format!("{LINKS}/{link}"));
-        target.is_ok_and(|target| path::name(&target) == unit.name)
+    let leads_there = |link: &str| -> Result<bool> {
+        let target = link_optional(&format!("{LINKS}/{link}"), host)?;
+        Ok(target.is_some_and(|target| path::name(&target) == unit.name))
     };
-    let mut links = host.list(LINKS).unwrap_or_default();
-    links.retain(|link| {
+    filter(list_optional(LINKS, host)?.unwrap_or_default(), |link| {
         let may_be = link.starts_with(letter) && link.ends_with(&unit.name);
-        may_be && (order(link, &unit.name).is_some() || leads_there(link))
-    });
-    links
+        Ok(may_be && (order(link, &unit.name).is_some() || leads_there(link)?))
+    })
 }

@@ -8,6 +8,7 @@ use core::time::Duration;
 use super::Rules;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
+use crate::resource::system::optional::{any, leads_somewhere};
 use crate::resource::system::processes;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::all::{Layout, Overview};
@@ -90,7 +91,7 @@ impl Rules for Runit {
 
     fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
         let places = [format!("{SERVICES}/{}", unit.name), link(unit, host)?];
-        if !places.iter().any(|it| links::leads_somewhere(it, host)) {
+        if !any(places, |it| leads_somewhere(it, host))? {
             return Ok(links::NOT_FOUND);
         }
         self.boots(unit, None, host)
@@ -111,17 +112,20 @@ impl Rules for Runit {
         self.enable(unit, enable, host)
     }
 
-    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
-        process::after("(pid ", without_logger(&unit.printed(INIT.runs.line, host)))
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
+        Ok(process::after(
+            "(pid ",
+            without_logger(&unit.printed(INIT.runs.line, host)),
+        ))
     }
 
-    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> bool {
-        first.is_some() && self.process(unit, host) != first
+    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> Result<bool> {
+        Ok(first.is_some() && self.process(unit, host)? != first)
     }
 
-    fn is_own(&self, unit: &Unit, host: &dyn Host) -> bool {
-        let script = format!("{}/run", link(unit, host).unwrap_or_default());
-        own::is_own(unit, &text_of(&script, host), host)
+    fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        let script = format!("{}/run", link(unit, host)?);
+        own::is_own(unit, &text_of(&script, host)?, host)
     }
 
     /// `sv` gives up after seven seconds, while runit goes on. A longer limit for `sv` would also
@@ -194,7 +198,7 @@ pub(in crate::resource::types::service) fn link(unit: &Unit, host: &dyn Host) ->
     Ok(format!("{}/{}", WATCHED[0], unit.name))
 }
 
-/// Whether nothing would notice a new link.
+/// Whether nothing would notice a new link. Without `/proc`, runit is taken to run.
 fn is_offline(host: &dyn Host) -> bool {
     host.is_in_chroot() || matches!(processes::is_running("runsvdir", host), Ok(false))
 }

@@ -7,11 +7,12 @@ use alloc::vec::Vec;
 use super::Rules;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Output};
+use crate::resource::system::optional::list_optional;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
-use crate::resource::types::service::unit::{Unit, order};
+use crate::resource::types::service::unit::{Unit, is_started_in, order};
 use crate::resource::types::service::{Service, mark, process};
 use crate::resource::{Done, Offer};
 
@@ -62,35 +63,35 @@ struct SysV;
 impl Rules for SysV {
     /// The script itself is only asked if its pid file does not prove the answer.
     fn runs(&self, unit: &Unit, _: Option<Report>, host: &dyn Host) -> Result<Report> {
-        let script = unit.read_script(host);
+        let script = unit.read_script(host)?;
         if script.knows_status {
             let proven = script
                 .status
-                .and_then(|status| process::proven(&status, host));
+                .map_or(Ok(None), |status| process::proven(&status, host))?;
             return unit.ask_runs(proven, host);
         }
         let report = process::runs_unaided(unit, &script, host)?;
-        if report.answer == No && report != Report::DEAD && self.is_job(unit, host) {
+        if report.answer == No && report != Report::DEAD && self.is_job(unit, host)? {
             return mark::state(unit, &script, host);
         }
         Ok(report)
     }
 
     /// A program with the name of the service may go into the background by itself.
-    fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
-        let script = unit.read_script(host);
+    fn is_job(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        let script = unit.read_script(host)?;
         let has_program = host.find(&unit.name).is_some() || script.has_program(&unit.name);
-        !script.knows_status && !script.has_daemon() && !has_program
+        Ok(!script.knows_status && !script.has_daemon() && !has_program)
     }
 
-    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
         process::of_script(unit, host)
     }
 
     /// A script without `reload` may exit with 0, after its usage or without a word.
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
         let output = unit.act(verb, host)?;
-        if verb == Verb::Reload && !has_reloaded(&unit.script_text(host), &output) {
+        if verb == Verb::Reload && !has_reloaded(&unit.script_text(host)?, &output) {
             return Err(Error::invalid(format!(
                 "the script of {} has no reload: use `on_change: restart`",
                 unit.name
@@ -112,7 +113,7 @@ impl Rules for SysV {
             .filter_map(|enable| renamed(unit, enable))
             .collect();
         for folder in RUNLEVELS.iter().chain(&OTHER_RUNLEVELS) {
-            let names = host.list(folder).unwrap_or_default();
+            let names = list_optional(folder, host)?.unwrap_or_default();
             let own = names
                 .iter()
                 .filter(|name| order(name, &unit.name).is_some());
@@ -153,11 +154,8 @@ fn renamed(unit: &Unit, enable: bool) -> Option<String> {
 }
 
 /// Whether a runlevel starts a script.
-pub(super) fn is_linked(script: &str, host: &dyn Host) -> bool {
-    let mut links = RUNLEVELS
-        .iter()
-        .flat_map(|folder| host.list(folder).unwrap_or_default());
-    links.any(|link| order(&link, script) == Some('S'))
+pub(super) fn is_linked(script: &str, host: &dyn Host) -> Result<bool> {
+    is_started_in(&RUNLEVELS, script, host)
 }
 
 /// Whether a `reload` that has succeeded was understood by the script.

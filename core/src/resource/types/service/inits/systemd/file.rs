@@ -4,9 +4,11 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Writes;
-use crate::resource::types::service::unit::{exists, text_of};
+use crate::resource::system::optional::{self, exists, link_optional, unless_refused};
+use crate::resource::types::service::unit::text_of;
 use crate::text::path;
 
 /// The directory of the administrator.
@@ -35,18 +37,18 @@ pub(super) struct UnitFile {
 }
 
 impl UnitFile {
-    pub(super) fn read(name: &str, host: &dyn Host) -> Self {
+    pub(super) fn read(name: &str, host: &dyn Host) -> Result<Self> {
         let mut file = Self {
             name: full_name(name),
             settings: Vec::new(),
         };
-        for path in find(&file.name, host)
+        for path in find(&file.name, host)?
             .into_iter()
-            .chain(drop_ins(&file.name, host))
+            .chain(drop_ins(&file.name, host)?)
         {
-            file.add(&text_of(&path, host));
+            file.add(&text_of(&path, host)?);
         }
-        file
+        Ok(file)
     }
 
     fn add(&mut self, text: &str) {
@@ -159,20 +161,25 @@ pub(super) fn template(name: &str) -> Option<String> {
 }
 
 /// The unit that an alias stands for; `None` if the name is not an alias.
-pub(super) fn aliased(name: &str, host: &dyn Host) -> Option<String> {
-    let follow = |name: &String| {
-        let link = find(name, host)?;
-        let target = path::clean(&path::resolve(
-            &path::parent(&link),
-            &host.read_link(&link).ok()?,
-        ));
-        let instance = format!("@{}.", instance(name).unwrap_or_default());
+pub(super) fn aliased(name: &str, host: &dyn Host) -> Result<Option<String>> {
+    let mut last = None;
+    for _ in 0..MAX_ALIASES {
+        let name = last.clone().unwrap_or_else(|| full_name(name));
+        let Some(link) = find(&name, host)? else {
+            break;
+        };
+        let Some(target) = link_optional(&link, host)? else {
+            break;
+        };
+        let target = path::clean(&path::resolve(&path::parent(&link), &target));
+        let instance = format!("@{}.", instance(&name).unwrap_or_default());
         let other = path::name(&target).replace("@.", &instance);
-        (is_unit_path(&target) && other != *name).then_some(other)
-    };
-    core::iter::successors(follow(&full_name(name)), follow)
-        .take(MAX_ALIASES)
-        .last()
+        if !is_unit_path(&target) || other == name {
+            break;
+        }
+        last = Some(other);
+    }
+    Ok(last)
 }
 
 /// The paths that the file of a unit can have, the most important first.
@@ -183,20 +190,21 @@ fn candidates(name: &str) -> Vec<String> {
         .collect()
 }
 
-pub(super) fn find(name: &str, host: &dyn Host) -> Option<String> {
-    candidates(name).into_iter().find(|path| exists(path, host))
+pub(super) fn find(name: &str, host: &dyn Host) -> Result<Option<String>> {
+    optional::find(candidates(name), |path| exists(path, host))
 }
 
 /// The drop-in files, sorted by name. Of those with the same name, the most important one counts.
-fn drop_ins(name: &str, host: &dyn Host) -> Vec<String> {
+fn drop_ins(name: &str, host: &dyn Host) -> Result<Vec<String>> {
     let mut files: Vec<String> = Vec::new();
     for unit in candidates(name) {
-        for entry in host.list(&format!("{unit}.d")).unwrap_or_default() {
+        // The settings are also left out of a file that is closed to this user: see `text_of`.
+        for entry in unless_refused(host.list(&format!("{unit}.d")))?.unwrap_or_default() {
             let place = files.binary_search_by(|file| path::name(file).cmp(&entry));
             if let (Err(at), true) = (place, entry.ends_with(".conf")) {
                 files.insert(at, format!("{unit}.d/{entry}"));
             }
         }
     }
-    files
+    Ok(files)
 }

@@ -11,8 +11,9 @@ use super::LOAD;
 use super::file::{self, LOCAL, RUNTIME, UNITS, UnitFile};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::optional::{any, exists, filter, link_optional, list_optional};
 use crate::resource::types::service::init::Answer;
-use crate::resource::types::service::unit::{Unit, exists};
+use crate::resource::types::service::unit::Unit;
 
 /// The keys of the section, each with the ending of the folder in which it creates links.
 pub(super) const KEYS: [(&str, &str); 3] = [
@@ -22,22 +23,18 @@ pub(super) const KEYS: [(&str, &str); 3] = [
 ];
 
 /// The meaning of a word of `is-enabled` for a unit; `None` if its files add nothing.
-pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Option<Answer> {
+pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Result<Option<Answer>> {
     let file = || UnitFile::read(name, host);
-    match word {
+    Ok(match word {
         // One link is enough for this word, even if the section has changed since.
         "enabled" => {
-            let is_anywhere = |link: &Link| UNITS.iter().any(|units| is_linked(units, link, host));
-            (!links(&file()).iter().all(is_anywhere)).then_some(Answer::Outdated)
+            let is_missing = |link: &Link| Ok(!any(UNITS, |units| is_linked(units, link, host))?);
+            any(links(&file()?), is_missing)?.then_some(Answer::Outdated)
         }
-        "enabled-runtime" => has_runtime_link(&file(), host).then_some(Answer::Partly),
+        "enabled-runtime" => has_runtime_link(&file()?, host)?.then_some(Answer::Partly),
         "indirect" => {
-            let links = links_with_others(&file(), host);
-            match links
-                .iter()
-                .filter(|link| is_linked(LOCAL, link, host))
-                .count()
-            {
+            let links = links_with_others(&file()?, host)?;
+            match filter(&links, |link| is_linked(LOCAL, link, host))?.len() {
                 _ if links.is_empty() => None,
                 0 => Some(Answer::No),
                 count if count == links.len() => Some(Answer::Yes),
@@ -45,20 +42,22 @@ pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Option<Answer> 
             }
         }
         _ => None,
-    }
+    })
 }
 
 /// Disables a unit, also for the time until the next boot.
 pub(super) fn disable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
-    let file = UnitFile::read(&unit.name, host);
-    let path = file::find(&file.name, host).unwrap_or_default();
-    let target = host.read_link(&path);
-    if has_runtime_link(&file, host) {
+    let file = UnitFile::read(&unit.name, host)?;
+    let path = file::find(&file.name, host)?.unwrap_or_default();
+    let target = link_optional(&path, host)?;
+    if has_runtime_link(&file, host)? {
         unit.run("systemctl disable --system --runtime <name>", host)?;
     }
     let disabled = unit.enable(false, host);
     // If the unit file is itself a link, systemctl has removed that too.
-    if let (Ok(target), false) = (target, exists(&path, host)) {
+    if let Some(target) = target
+        && !exists(&path, host)?
+    {
         host.make_link(&path, &target)?;
         let _offline = unit.run(LOAD, host);
     }
@@ -92,28 +91,26 @@ fn links(file: &UnitFile) -> Vec<Link> {
 }
 
 /// The links of a unit and of those in its `Also`.
-fn links_with_others(file: &UnitFile, host: &dyn Host) -> Vec<Link> {
+fn links_with_others(file: &UnitFile, host: &dyn Host) -> Result<Vec<Link>> {
     let mut all = links(file);
     for other in file.names("[Install]Also") {
-        all.extend(links(&UnitFile::read(&other, host)));
+        all.extend(links(&UnitFile::read(&other, host)?));
     }
-    all
+    Ok(all)
 }
 
-fn has_runtime_link(file: &UnitFile, host: &dyn Host) -> bool {
-    links(file)
-        .iter()
-        .any(|link| is_linked(RUNTIME, link, host))
+fn has_runtime_link(file: &UnitFile, host: &dyn Host) -> Result<bool> {
+    any(links(file), |link| is_linked(RUNTIME, link, host))
 }
 
 /// Whether a directory of units has a link. For a template, that of any instance counts.
-fn is_linked(units: &str, link: &Link, host: &dyn Host) -> bool {
+fn is_linked(units: &str, link: &Link, host: &dyn Host) -> Result<bool> {
     let folder = format!("{units}/{}", link.folder);
     if !file::is_template(&link.unit) {
         return exists(&format!("{folder}/{}", link.unit), host);
     }
-    let entries = host.list(&folder).unwrap_or_default();
-    entries
+    let entries = list_optional(&folder, host)?.unwrap_or_default();
+    Ok(entries
         .iter()
-        .any(|entry| file::template(entry).as_ref() == Some(&link.unit))
+        .any(|entry| file::template(entry).as_ref() == Some(&link.unit)))
 }

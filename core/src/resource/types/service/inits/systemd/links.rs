@@ -9,12 +9,15 @@ use super::file::{self, LOCAL, UNITS, UnitFile};
 use super::install::{self, KEYS};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
+use crate::resource::system::optional::{
+    any, exists, find, leads_somewhere, link_optional, list_optional,
+};
 use crate::resource::system::real_path;
 use crate::resource::types::service::Service;
 use crate::resource::types::service::init::SCRIPTS;
 use crate::resource::types::service::inits::sysv;
-use crate::resource::types::service::links::{leads_somewhere, make};
-use crate::resource::types::service::unit::{Unit, exists};
+use crate::resource::types::service::links::make;
+use crate::resource::types::service::unit::Unit;
 use crate::text::path;
 
 /// The target of a mask.
@@ -23,19 +26,19 @@ const ALIAS: &str = "[Install]Alias";
 const ALSO: &str = "[Install]Also";
 
 /// The word that `systemctl is-enabled` prints for a unit that is not an alias.
-pub(super) fn word(name: &str, host: &dyn Host) -> &'static str {
-    let file = UnitFile::read(name, host);
-    let Some(path) = file_path(&file.name, host) else {
-        return match script(&file.name, host) {
-            Some(script) if sysv::is_linked(script, host) => "enabled",
+pub(super) fn word(name: &str, host: &dyn Host) -> Result<&'static str> {
+    let file = UnitFile::read(name, host)?;
+    let Some(path) = file_path(&file.name, host)? else {
+        return Ok(match script(&file.name, host)? {
+            Some(script) if sysv::is_linked(script, host)? => "enabled",
             Some(_) => "disabled",
             None => "not-found",
-        };
+        });
     };
-    if is_mask(&path, host) {
-        return "masked";
+    if is_mask(&path, host)? {
+        return Ok("masked");
     }
-    let (links, aliases) = (links_to(&file, LOCAL, host), aliases(&file));
+    let (links, aliases) = (links_to(&file, LOCAL, host)?, aliases(&file));
     let default = file.default_name();
     let has_known_name = |link: &String| {
         let name = path::name(link);
@@ -43,11 +46,11 @@ pub(super) fn word(name: &str, host: &dyn Host) -> &'static str {
     };
     let is_instance = file::instance(&file.name).is_some_and(|it| !it.is_empty());
     // Links of the vendor only count for an instance.
-    let has_link_in = |units: &&str| !links_to(&file, units, host).is_empty();
+    let has_link_in = |units: &&str| Ok(!links_to(&file, units, host)?.is_empty());
     let has = |key| !file.words(key).is_empty();
-    if links.iter().any(has_known_name) {
+    Ok(if links.iter().any(has_known_name) {
         "enabled"
-    } else if is_instance && UNITS.iter().any(has_link_in) {
+    } else if is_instance && any(UNITS, has_link_in)? {
         "static"
     } else if !file::is_unit_path(&path) {
         "linked"
@@ -59,7 +62,7 @@ pub(super) fn word(name: &str, host: &dyn Host) -> &'static str {
         "indirect"
     } else {
         "static"
-    }
+    })
 }
 
 /// Makes the links that a unit and those in its `Also` ask for.
@@ -68,12 +71,12 @@ pub(super) fn word(name: &str, host: &dyn Host) -> &'static str {
 /// When the unit is masked, or another unit has one of its aliases. Nothing is written then.
 pub(super) fn enable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
     let name = file::full_name(&unit.name);
-    let files = match file_path(&name, host) {
-        Some(path) if is_mask(&path, host) => {
+    let files = match file_path(&name, host)? {
+        Some(path) if is_mask(&path, host)? => {
             let text = format!("{name} is masked and cannot be enabled: add `mask: false`");
             return Err(Error::invalid(text).about("enable"));
         }
-        Some(_) => with_others(&name, host),
+        Some(_) => with_others(&name, host)?,
         None => None,
     };
     let Some(files) = files else {
@@ -83,7 +86,7 @@ pub(super) fn enable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
     for (file, target) in &files {
         for link in wanted(file)? {
             let real = real_path::of(&link, host)?;
-            if !exists(&real, host) {
+            if !exists(&real, host)? {
                 links.push((link, target));
             } else if path::name(&real) != path::name(target) && path::parent(&link) == LOCAL {
                 let text = format!("{} cannot be enabled: {link} exists already", file.name);
@@ -98,12 +101,12 @@ pub(super) fn enable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
 
 /// Removes all links to a unit and to those in its `Also`. A unit file that is a link stays.
 pub(super) fn disable(unit: &Unit, host: &mut dyn Host) -> Result<()> {
-    let Some(files) = with_others(&file::full_name(&unit.name), host).filter(|it| !it.is_empty())
+    let Some(files) = with_others(&file::full_name(&unit.name), host)?.filter(|it| !it.is_empty())
     else {
         return install::disable(unit, host);
     };
     for (file, _) in &files {
-        for link in links_to(file, LOCAL, host) {
+        for link in links_to(file, LOCAL, host)? {
             host.remove(&link)?;
             let folder = path::parent(&link);
             if folder != LOCAL && host.list(&folder)?.is_empty() {
@@ -121,15 +124,15 @@ pub(super) fn paths(service: &Service, name: &str, host: &dyn Host) -> Result<Ve
     let Some(enable) = service.enable else {
         return Ok(paths);
     };
-    let files = match with_others(&name, host) {
+    let files = match with_others(&name, host)? {
         Some(files) => files.into_iter().map(|(file, _)| file).collect(),
-        None => Vec::from([UnitFile::read(&name, host)]),
+        None => Vec::from([UnitFile::read(&name, host)?]),
     };
     for file in &files {
         if enable {
             paths.extend(wanted(file)?);
         }
-        paths.extend(links_to(file, LOCAL, host));
+        paths.extend(links_to(file, LOCAL, host)?);
     }
     Ok(paths)
 }
@@ -144,8 +147,8 @@ pub(in crate::resource::types::service) fn mask(
     host: &mut dyn Host,
 ) -> Result<()> {
     let link = format!("{LOCAL}/{}", file::full_name(name));
-    match (mask, is_mask(&real_path::of(&link, host)?, host)) {
-        (true, false) if leads_somewhere(&link, host) => {
+    match (mask, is_mask(&real_path::of(&link, host)?, host)?) {
+        (true, false) if leads_somewhere(&link, host)? => {
             let text = format!("{name} cannot be masked: {link} exists already");
             Err(Error::invalid(text).about("mask"))
         }
@@ -156,53 +159,61 @@ pub(in crate::resource::types::service) fn mask(
 }
 
 /// The path of the file of a unit. If that is a link, its target.
-fn file_path(name: &str, host: &dyn Host) -> Option<String> {
-    let mut found = file::find(name, host)?;
-    if host.read_link(&found).is_ok() {
-        found = real_path::of(&found, host).ok()?;
+fn file_path(name: &str, host: &dyn Host) -> Result<Option<String>> {
+    let Some(mut found) = file::find(name, host)? else {
+        return Ok(None);
+    };
+    if link_optional(&found, host)?.is_some() {
+        found = real_path::of(&found, host)?;
     }
-    (found == NULL || exists(&found, host)).then_some(found)
+    Ok((found == NULL || exists(&found, host)?).then_some(found))
 }
 
 /// An empty file masks a unit too.
-fn is_mask(real: &str, host: &dyn Host) -> bool {
-    real == NULL
-        || matches!(host.stat(real), Ok(Some(it)) if it.kind == FileKind::Regular && it.size == 0)
+fn is_mask(real: &str, host: &dyn Host) -> Result<bool> {
+    Ok(real == NULL
+        || host
+            .stat(real)?
+            .is_some_and(|it| it.kind == FileKind::Regular && it.size == 0))
 }
 
 /// The name of the SysV script from which systemd generates a unit at boot.
-fn script<'a>(name: &'a str, host: &dyn Host) -> Option<&'a str> {
-    let script = name.strip_suffix(".service")?;
-    leads_somewhere(&format!("{SCRIPTS}/{script}"), host).then_some(script)
+fn script<'a>(name: &'a str, host: &dyn Host) -> Result<Option<&'a str>> {
+    find(name.strip_suffix(".service"), |script| {
+        leads_somewhere(&format!("{SCRIPTS}/{script}"), host)
+    })
 }
 
 /// A unit and all that its `Also` leads to, with the paths of their files. Missing and masked units
 /// are left out. `None` if a section has a name that only systemctl can judge.
-fn with_others(name: &str, host: &dyn Host) -> Option<Vec<(UnitFile, String)>> {
+fn with_others(name: &str, host: &dyn Host) -> Result<Option<Vec<(UnitFile, String)>>> {
     let mut files: Vec<(UnitFile, String)> = Vec::new();
     let mut left = Vec::from([String::from(name)]);
     while let Some(name) = left.pop() {
-        let name = file::aliased(&name, host).unwrap_or(name);
+        let name = file::aliased(&name, host)?.unwrap_or(name);
         let is_new = files.iter().all(|(file, _)| file.name != name);
-        let Some(path) = file_path(&name, host).filter(|it| is_new && !is_mask(it, host)) else {
+        let Some(path) = find(file_path(&name, host)?, |it| {
+            Ok(is_new && !is_mask(it, host)?)
+        })?
+        else {
             continue;
         };
-        let file = UnitFile::read(&name, host);
+        let file = UnitFile::read(&name, host)?;
         let keys = KEYS.iter().map(|(key, _)| *key).chain([ALIAS, ALSO]);
         let mut names = keys
             .flat_map(|key| file.names(key))
             .chain([file.default_name()]);
         if names.any(|name| name.contains(['%', '/']) || name != file::full_name(&name)) {
-            return None;
+            return Ok(None);
         }
         // `Also=a-%N.service` in a template could go on for ever.
         if files.len() == MAX_UNITS {
-            return None;
+            return Ok(None);
         }
         left.extend(file.names(ALSO));
         files.push((file, path));
     }
-    Some(files)
+    Ok(Some(files))
 }
 
 /// The paths of the links that a unit asks for.
@@ -234,31 +245,31 @@ fn aliases(file: &UnitFile) -> Vec<String> {
 
 /// The paths of the links in a directory of units that pull a unit in or give it another name. For
 /// a template, those of all instances.
-fn links_to(file: &UnitFile, units: &str, host: &dyn Host) -> Vec<String> {
+fn links_to(file: &UnitFile, units: &str, host: &dyn Host) -> Result<Vec<String>> {
     let (template, aliases) = (file::template(&file.name), aliases(file));
-    let leads_there = |link: &str| {
-        let target = host.read_link(link).unwrap_or_default();
-        let target = path::name(&target);
+    let leads_there = |link: &str, target: &str| {
+        let target = path::name(target);
         target == file.name
             || template.as_deref() == Some(target)
                 && aliases.iter().any(|it| it == path::name(link))
     };
     let mut links = Vec::new();
-    for entry in host.list(units).unwrap_or_default() {
+    for entry in list_optional(units, host)?.unwrap_or_default() {
         let path = format!("{units}/{entry}");
         if !KEYS.iter().any(|(_, kind)| entry.ends_with(kind)) {
-            links.extend((entry != file.name && leads_there(&path)).then_some(path));
+            let is_alias = link_optional(&path, host)?.is_some_and(|it| leads_there(&path, &it));
+            links.extend((entry != file.name && is_alias).then_some(path));
             continue;
         }
-        for name in host.list(&path).unwrap_or_default() {
+        for name in list_optional(&path, host)?.unwrap_or_default() {
             let link = format!("{path}/{name}");
             let is_named = name == file.name || file::template(&name).as_ref() == Some(&file.name);
-            if leads_there(&link) || is_named && host.read_link(&link).is_ok() {
+            if link_optional(&link, host)?.is_some_and(|it| is_named || leads_there(&link, &it)) {
                 links.push(link);
             }
         }
     }
-    links
+    Ok(links)
 }
 
 /// The most units that are enabled together.

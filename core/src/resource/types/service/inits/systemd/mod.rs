@@ -104,11 +104,11 @@ const ENDED: Report = Report::new("ended", Ended);
 struct Systemd;
 
 impl Rules for Systemd {
-    fn resolve(&self, mut unit: Unit, host: &dyn Host) -> Unit {
-        if let Some(name) = file::aliased(&unit.name, host) {
+    fn resolve(&self, mut unit: Unit, host: &dyn Host) -> Result<Unit> {
+        if let Some(name) = file::aliased(&unit.name, host)? {
             unit.name = name;
         }
-        unit
+        Ok(unit)
     }
 
     fn runs(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
@@ -116,9 +116,9 @@ impl Rules for Systemd {
             return Ok(Report::new("a template", No));
         }
         Ok(match unit.ask_runs(reported, host)? {
-            report @ (INACTIVE | ENDED) => why_inactive(unit, report, host),
+            report @ (INACTIVE | ENDED) => why_inactive(unit, report, host)?,
             // A job is activating for as long as it runs.
-            report if report.word == "activating" && contains_run(unit, host) => {
+            report if report.word == "activating" && contains_run(unit, host)? => {
                 Report::new(report.word, Yes)
             }
             report => report,
@@ -127,12 +127,12 @@ impl Rules for Systemd {
 
     fn boots(&self, unit: &Unit, reported: Option<Report>, host: &dyn Host) -> Result<Report> {
         let report = unit.ask_boots(reported, host)?;
-        let answer = install::answer(&unit.name, report.word, host);
+        let answer = install::answer(&unit.name, report.word, host)?;
         Ok(Report::new(report.word, answer.unwrap_or(report.answer)))
     }
 
     fn read_links(&self, unit: &Unit, host: &dyn Host) -> Result<Report> {
-        self.boots(unit, boots_named(links::word(&unit.name, host)), host)
+        self.boots(unit, boots_named(links::word(&unit.name, host)?), host)
     }
 
     fn link_paths(&self, wanted: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
@@ -147,29 +147,29 @@ impl Rules for Systemd {
         }
     }
 
-    fn is_job(&self, unit: &Unit, host: &dyn Host) -> bool {
-        UnitFile::read(&unit.name, host).is_job()
+    fn is_job(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        Ok(UnitFile::read(&unit.name, host)?.is_job())
     }
 
-    fn process(&self, unit: &Unit, host: &dyn Host) -> Option<u32> {
-        value(&show(unit, "MainPID", host), "MainPID").parse().ok()
+    fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
+        Ok(value(&show(unit, "MainPID", host), "MainPID").parse().ok())
     }
 
-    fn has_respawned(&self, unit: &Unit, _: Option<u32>, host: &dyn Host) -> bool {
+    fn has_respawned(&self, unit: &Unit, _: Option<u32>, host: &dyn Host) -> Result<bool> {
         let shown = show(unit, "NRestarts,SubState,Result", host);
-        !matches!(value(&shown, "NRestarts"), "" | "0")
+        Ok(!matches!(value(&shown, "NRestarts"), "" | "0")
             || !matches!(value(&shown, "Result"), "" | "success")
-            || value(&shown, "SubState").starts_with("auto-restart")
+            || value(&shown, "SubState").starts_with("auto-restart"))
     }
 
     /// With `KillMode=process`, as for sshd and cron, only the main process is ended.
-    fn is_own(&self, unit: &Unit, host: &dyn Host) -> bool {
-        contains_run(unit, host)
+    fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        Ok(contains_run(unit, host)?
             && (value(&show(unit, "KillMode", host), "KillMode") != "process"
-                || own::is_own(unit, "", host))
+                || own::is_own(unit, "", host)?))
     }
 
-    fn waits_for_run(&self, unit: &Unit, host: &dyn Host) -> bool {
+    fn waits_for_run(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
         order::waits_for_run(unit, host)
     }
 
@@ -236,21 +236,21 @@ fn boots_named(word: &str) -> Option<Report> {
 }
 
 /// Tells a stopped unit from a job that has run, and from a unit that systemd would skip.
-fn why_inactive(unit: &Unit, report: Report, host: &dyn Host) -> Report {
-    let file = UnitFile::read(&unit.name, host);
+fn why_inactive(unit: &Unit, report: Report, host: &dyn Host) -> Result<Report> {
+    let file = UnitFile::read(&unit.name, host)?;
     // systemd forgets an inactive unit that no other unit refers to.
-    let has_run = || {
-        report == ENDED
-            || mark::has_run(unit, host)
-            || has_succeeded(&show(unit, "ExecMainCode,ExecMainStatus", host))
+    let has_run = || -> Result<bool> {
+        Ok(report == ENDED
+            || mark::has_run(unit, host)?
+            || has_succeeded(&show(unit, "ExecMainCode,ExecMainStatus", host)))
     };
-    if file.is_job() && has_run() {
+    Ok(if file.is_job() && has_run()? {
         ENDED
     } else if unit.may_be_skipped && has_unmet_condition(unit, &file, host) {
         Report::new("condition not met", Skipped)
     } else {
         INACTIVE
-    }
+    })
 }
 
 /// Whether the main process has exited (`CLD_EXITED` is 1) with status 0.
@@ -284,8 +284,8 @@ fn forget_failures(unit: &Unit, verb: Verb, host: &mut dyn Host) {
 }
 
 /// Whether this process belongs to a unit.
-fn contains_run(unit: &Unit, host: &dyn Host) -> bool {
-    order::own_unit(host) == Some(file::full_name(&unit.name))
+fn contains_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
+    Ok(order::own_unit(host)? == Some(file::full_name(&unit.name)))
 }
 
 fn show(unit: &Unit, properties: &str, host: &dyn Host) -> String {

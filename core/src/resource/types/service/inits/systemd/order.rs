@@ -9,30 +9,31 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::value;
+use crate::error::Result;
 use crate::host::Host;
 use crate::resource::types::service::own::CONTROL_GROUPS;
 use crate::resource::types::service::unit::{Unit, text_of};
 use crate::value::Text;
 
 /// The service that this process belongs to.
-pub(super) fn own_unit(host: &dyn Host) -> Option<String> {
-    let groups = text_of(CONTROL_GROUPS, host);
+pub(super) fn own_unit(host: &dyn Host) -> Result<Option<String>> {
+    let groups = text_of(CONTROL_GROUPS, host)?;
     let lines = groups.lines();
     let lines = lines.filter(|line| line.starts_with("0::") || line.contains(":name=systemd:"));
     let mut parts = lines.flat_map(|line| line.rsplit('/'));
-    parts
+    Ok(parts
         .find(|part| part.ends_with(".service"))
-        .map(String::from)
+        .map(String::from))
 }
 
 /// Searches the units that come before a unit, breadth first.
-pub(super) fn waits_for_run(unit: &Unit, host: &dyn Host) -> bool {
+pub(super) fn waits_for_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
     let show = |names: &str| {
         let line = format!("systemctl show --system --property=ActiveState,Job,After -- {names}");
         unit.printed(&line, host)
     };
-    let Some(own) = own_unit(host).filter(|own| has_job(&show(own))) else {
-        return false;
+    let Some(own) = own_unit(host)?.filter(|own| has_job(&show(own))) else {
+        return Ok(false);
     };
     let mut seen: BTreeSet<Text> = BTreeSet::new();
     let mut next = earlier(&show(&unit.name));
@@ -47,7 +48,7 @@ pub(super) fn waits_for_run(unit: &Unit, host: &dyn Host) -> bool {
             .collect();
         next.retain(|name| seen.insert(name.as_str().into()));
     }
-    !next.is_empty()
+    Ok(!next.is_empty())
 }
 
 fn has_job(shown: &str) -> bool {

@@ -1,0 +1,352 @@
+//! Finds resources that undo each other, so that every run changes the machine.
+//!
+//! Each type says what it enforces, in the terms of `wants`. Values are compared through an index.
+//! Edits of one file are tried on a text: if the first resource would change what the second has
+//! left, the two never agree. `run` decides which resources of a run are compared.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Ready;
+use super::system::managed::with_parents;
+use crate::host::Files;
+use crate::text::path;
+use crate::value::NameMap;
+
+mod run;
+mod wants;
+
+pub(crate) use run::RunConflicts;
+pub use wants::Wants;
+pub(crate) use wants::{BLOCK, Edit};
+use wants::{Setting, Want};
+
+/// What the resources so far enforce. Resources are named by their index.
+#[derive(Debug, Default)]
+pub(crate) struct Conflicts {
+    /// Each resource, and whether its sources can be read.
+    resources: Vec<(Ready, bool)>,
+    /// The latest value of each setting.
+    values: NameMap<(String, usize)>,
+    lists: NameMap<List>,
+    /// The paths that must exist, and the directories above them.
+    present: NameMap<usize>,
+    absent: NameMap<usize>,
+    /// The target of each symlink, as an absolute path.
+    links: NameMap<String>,
+    files: NameMap<File>,
+    /// The resources that edit any file in a directory.
+    directories: NameMap<Vec<Editor>>,
+    /// The bytes of whole files that edits were tried on.
+    tried: usize,
+}
+
+/// A resource that the latest one undoes.
+pub(crate) struct Conflict {
+    /// Its index, in the order in which the resources were added.
+    pub(crate) earlier: usize,
+    /// What the earlier resource does, as the end of a sentence.
+    text: String,
+}
+
+#[derive(Debug, Default)]
+struct List {
+    /// The items that were wanted since the latest [`Want::Only`].
+    members: Vec<(String, usize)>,
+    /// The sorted items of the latest [`Want::Only`].
+    only: Option<(Vec<String>, usize)>,
+}
+
+/// The resources that write into one file.
+#[derive(Debug, Default)]
+struct File {
+    whole: Option<Editor>,
+    /// The parts since `whole`.
+    parts: Vec<Editor>,
+    /// The latest index in `parts` for each key of [`Edit::Lines`].
+    keys: NameMap<usize>,
+}
+
+#[derive(Clone, Debug)]
+struct Editor {
+    resource: usize,
+    /// The path as the resource spells it.
+    path: String,
+    edit: Edit,
+}
+
+impl Conflicts {
+    /// Adds a resource, and returns the earlier ones that it undoes. `is_readable` says whether
+    /// `files` has its sources.
+    pub(crate) fn add(
+        &mut self,
+        resource: &Ready,
+        files: &dyn Files,
+        is_readable: bool,
+    ) -> Vec<Conflict> {
+        let own = self.resources.len();
+        self.resources.push((resource.clone(), is_readable));
+        let mut wants = Wants::default();
+        resource.wants(is_readable.then_some(files), &mut wants);
+        let mut found = Vec::new();
+        for want in wants.0 {
+            found.extend(match want {
+                Want::Value(setting, value) => self.value(&setting, value, own),
+                Want::Member(list, item, is_member) => self.member(&list, item, is_member, own),
+                Want::Only(list, items) => self.only(&list, items, own),
+                Want::Exists(path, exists) => self.exists(&path, exists, own),
+                Want::Link(path, target) => {
+                    let link = self.resolve(&path, false);
+                    let target = path::clean(&path::resolve(&path::parent(&link), &target));
+                    self.links.insert(link.into(), target);
+                    None
+                }
+                Want::Directory(path, edit) => self.directory(
+                    Editor {
+                        resource: own,
+                        path,
+                        edit,
+                    },
+                    files,
+                ),
+                Want::Content(path, edit) => self.content(
+                    Editor {
+                        resource: own,
+                        path,
+                        edit,
+                    },
+                    files,
+                ),
+            });
+        }
+        found.retain(|conflict| conflict.earlier != own);
+        found
+    }
+
+    /// The message for the resource that has caused a conflict.
+    pub(crate) fn message(&self, conflict: &Conflict) -> String {
+        let earlier = self.resources.get(conflict.earlier);
+        let earlier = earlier.map(|(it, _)| format!("{} at {}", it.id(), it.common.site));
+        format!("{} {}", earlier.unwrap_or_default(), conflict.text)
+    }
+
+    /// Follows the symlinks that resources make. The one at the end only if `follows`.
+    fn resolve(&self, written: &str, follows: bool) -> String {
+        let mut resolved = path::clean(written);
+        for _ in 0..MAX_LINKS.min(self.links.len()) {
+            let follow = |link: &str| {
+                Some(path::join(&[
+                    self.links.get(link)?,
+                    resolved.strip_prefix(link)?,
+                ]))
+            };
+            let next = with_parents(&resolved)
+                .skip(usize::from(!follows))
+                .find_map(follow);
+            let Some(next) = next else { break };
+            resolved = next;
+        }
+        resolved
+    }
+
+    fn value(&mut self, setting: &Setting, value: String, own: usize) -> Option<Conflict> {
+        let path = self.resolve(&setting.path, false);
+        let key = format!("{path}\n{}", setting.name);
+        let (old, earlier) = self.values.insert(key.into(), (value.clone(), own))?;
+        (old != value).then(|| disagreement(setting, earlier))
+    }
+
+    fn member(
+        &mut self,
+        list: &Setting,
+        item: String,
+        is_member: bool,
+        own: usize,
+    ) -> Option<Conflict> {
+        let setting = Setting {
+            path: String::new(),
+            name: format!("{}\n{item}", list.name),
+        };
+        let found = self.value(&setting, format!("{is_member}"), own);
+        if !is_member {
+            return found;
+        }
+        let known = self.lists.or_default(&list.name);
+        let only = known.only.as_ref();
+        let lacking = only.filter(|(items, _)| items.binary_search(&item).is_err());
+        let found = found.or(lacking.map(|(_, earlier)| disagreement(list, *earlier)));
+        known.members.push((item, own));
+        found
+    }
+
+    fn only(&mut self, list: &Setting, items: Vec<String>, own: usize) -> Option<Conflict> {
+        let known = self.lists.or_default(&list.name);
+        let surplus = known
+            .members
+            .iter()
+            .find(|(item, _)| items.binary_search(item).is_err());
+        let found = surplus.map(|(_, earlier)| disagreement(list, *earlier));
+        known.members.retain(|(_, resource)| *resource == own);
+        known.only = Some((items, own));
+        found
+    }
+
+    fn exists(&mut self, written: &str, exists: bool, own: usize) -> Option<Conflict> {
+        let path = self.resolve(written, false);
+        if !exists {
+            self.absent.insert(path.as_str().into(), own);
+            return Some(Conflict {
+                earlier: *self.present.get(&path)?,
+                text: format!("needs {written}, which this one removes in each run"),
+            });
+        }
+        for path in with_parents(&path) {
+            *self.present.or_default(path) = own;
+        }
+        let (removed, earlier) = with_parents(&path).find_map(|it| self.absent.get_full(it))?;
+        Some(Conflict {
+            earlier: *earlier,
+            text: format!("removes {removed}, which this one makes again in each run"),
+        })
+    }
+
+    fn content(&mut self, later: Editor, files: &dyn Files) -> Option<Conflict> {
+        let path = self.resolve(&later.path, later.edit != Edit::Whole);
+        let mut rivals = self.files.or_default(&path).add(&later);
+        let of_directory = self
+            .directories
+            .get(&path::parent(&path))
+            .into_iter()
+            .flatten();
+        let of_directory = of_directory
+            .take(MAX_PAIRED)
+            .filter(|it| it.edit != later.edit);
+        rivals.extend(of_directory.map(|it| it.at(&path)));
+        self.first_undone(&rivals, &later, &path, files)
+    }
+
+    fn directory(&mut self, later: Editor, files: &dyn Files) -> Option<Conflict> {
+        let start = format!("{}/", later.path);
+        let paths: Vec<_> = self
+            .files
+            .starting_with(&start)
+            .take(MAX_PAIRED)
+            .cloned()
+            .collect();
+        self.directories.or_default(&later.path).push(later.clone());
+        paths.iter().find_map(|path| {
+            let rivals = self.files.get(path)?.rivals(&later.edit);
+            self.first_undone(&rivals, &later.at(path), path, files)
+        })
+    }
+
+    fn first_undone(
+        &mut self,
+        rivals: &[Editor],
+        later: &Editor,
+        path: &str,
+        files: &dyn Files,
+    ) -> Option<Conflict> {
+        let earlier = rivals
+            .iter()
+            .find(|earlier| self.undoes(earlier, later, files))?;
+        let text = match (earlier.is_whole(), later.is_whole()) {
+            (true, true) => format!("gives {path} other content, so each run changes it twice"),
+            (false, false) => {
+                format!("sets what this one changes again in {path}, so each run changes it twice")
+            }
+            (true, false) | (false, true) => format!(
+                "also writes {path}, one the whole content and one a part, so each run changes it \
+                 twice: put the part into the content, or give the whole one replace: false"
+            ),
+        };
+        Some(Conflict {
+            earlier: earlier.resource,
+            text,
+        })
+    }
+
+    /// Whether the earlier resource would change a file that both have edited.
+    fn undoes(&mut self, earlier: &Editor, later: &Editor, files: &dyn Files) -> bool {
+        let has_whole = earlier.is_whole() != later.is_whole();
+        if earlier.resource == later.resource || has_whole && self.tried > MAX_TRIED {
+            return false;
+        }
+        let edited = |editor: &Editor, old: &[u8]| {
+            let (resource, is_readable) = self.resources.get(editor.resource)?;
+            resource.edited(&editor.path, old, is_readable.then_some(files))
+        };
+        let first = edited(earlier, b"").unwrap_or_default();
+        // An edit that fails here fails in the run too, and changes nothing.
+        let Some(both) = edited(later, &first) else {
+            return false;
+        };
+        let is_undone = edited(earlier, &both).is_some_and(|again| again != both);
+        self.tried += if has_whole { both.len() } else { 0 };
+        is_undone
+    }
+}
+
+impl File {
+    /// Adds an editor, and returns the earlier ones that it may undo.
+    fn add(&mut self, editor: &Editor) -> Vec<Editor> {
+        if editor.is_whole() {
+            let File { whole, parts, .. } = core::mem::take(self);
+            self.whole = Some(editor.clone());
+            return whole.into_iter().chain(parts).collect();
+        }
+        let mut rivals = self.rivals(&editor.edit);
+        if let Edit::Lines(key) = &editor.edit {
+            let latest = self.keys.insert(key.as_str().into(), self.parts.len());
+            rivals.extend(latest.and_then(|at| self.parts.get(at)).cloned());
+        }
+        self.parts.push(editor.clone());
+        rivals
+    }
+
+    /// The editors that the edit of a part is tried with.
+    fn rivals(&self, edit: &Edit) -> Vec<Editor> {
+        let parts = if self.parts.len() <= MAX_PAIRED {
+            &*self.parts
+        } else {
+            &[]
+        };
+        let may_meet = |other: &&Editor| matches!(edit, Edit::Lines(_)) || other.edit != *edit;
+        self.whole
+            .iter()
+            .chain(parts.iter().filter(may_meet))
+            .cloned()
+            .collect()
+    }
+}
+
+impl Editor {
+    fn at(&self, path: &str) -> Self {
+        Self {
+            path: path.into(),
+            ..self.clone()
+        }
+    }
+
+    fn is_whole(&self) -> bool {
+        matches!(self.edit, Edit::Whole | Edit::Followed)
+    }
+}
+
+fn disagreement(setting: &Setting, earlier: usize) -> Conflict {
+    let name = setting.name.lines().next().unwrap_or_default();
+    let text = if setting.name.starts_with(BLOCK) {
+        "has a block with the same marks: give this one an alias".into()
+    } else {
+        format!("gives {name} another value, so each run changes it twice")
+    };
+    Conflict { earlier, text }
+}
+
+/// The longest chain of symlinks that is followed.
+const MAX_LINKS: usize = 8;
+/// So many parts of a file are all tried with each other. Later ones are found by their key.
+const MAX_PAIRED: usize = 64;
+/// Each part is tried on the whole content of its file, until this many bytes have been edited.
+const MAX_TRIED: usize = 64 << 20;

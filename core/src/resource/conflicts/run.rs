@@ -1,0 +1,72 @@
+//! Warns in a run of resources that undo each other.
+//!
+//! One of two such resources changes in every run. So nothing is compared before the first change,
+//! and a run without changes only keeps a list.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Conflicts;
+use crate::host::Files;
+use crate::resource::{Common, Ready};
+use crate::value::Text;
+
+/// The resources of a run that have had their turn.
+#[derive(Debug, Default)]
+pub(crate) struct RunConflicts {
+    /// Those that make changes, and those of dry runs. A child manifest can be a dry run by itself.
+    groups: [Group; 2],
+    /// The places in manifests that have got a warning. All entries of an `each` share one.
+    warned: BTreeSet<Text>,
+}
+
+#[derive(Debug, Default)]
+struct Group {
+    /// The resources before the first change.
+    unchanged: Vec<Ready>,
+    conflicts: Conflicts,
+    /// Whether each resource in `conflicts` has changed.
+    changed: Vec<bool>,
+}
+
+impl RunConflicts {
+    /// Adds a resource after its turn, and returns a warning.
+    pub(crate) fn add(
+        &mut self,
+        resource: &Ready,
+        has_changed: bool,
+        is_dry: bool,
+        files: &dyn Files,
+    ) -> Option<String> {
+        if may_run_once(&resource.common) {
+            return None;
+        }
+        let group = &mut self.groups[usize::from(is_dry)];
+        if !has_changed && group.changed.is_empty() {
+            group.unchanged.push(resource.clone());
+            return None;
+        }
+        for earlier in core::mem::take(&mut group.unchanged) {
+            group.conflicts.add(&earlier, files, true);
+            group.changed.push(false);
+        }
+        group.changed.push(has_changed);
+        let found = group.conflicts.add(resource, files, true);
+        // In a dry run, the later one sees the machine without the change of the earlier one.
+        let is_real =
+            |earlier: usize| has_changed || is_dry && group.changed.get(earlier) == Some(&true);
+        let conflict = found.iter().find(|it| is_real(it.earlier))?;
+        let place = alloc::format!("{}", resource.common.site);
+        self.warned
+            .insert(place.into())
+            .then(|| group.conflicts.message(conflict))
+    }
+}
+
+/// Whether `control` looks at files, so that the next run may skip the resource.
+fn may_run_once(common: &Common) -> bool {
+    let conditions = common.control.iter().flat_map(|it| [&it.when, &it.unless]);
+    let mut expressions = conditions.flatten().map(|it| &it.expression);
+    expressions.any(|it| it.contains("file(") || it.contains("fileExists("))
+}

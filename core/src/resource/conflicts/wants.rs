@@ -1,0 +1,168 @@
+//! What a resource needs of the machine, in terms that can be compared: see
+//! [`Resource::wants`](crate::resource::Resource::wants).
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+/// What a resource enforces in every run. What it only sets once, when it creates something, is
+/// left out.
+#[derive(Debug, Default)]
+pub struct Wants(pub(super) Vec<Want>);
+
+#[derive(Debug)]
+pub(super) enum Want {
+    /// A setting and its value.
+    Value(Setting, String),
+    /// A list has an item, or must not have it.
+    Member(Setting, String, bool),
+    /// A list has no other items.
+    Only(Setting, Vec<String>),
+    /// A path exists, or must not exist.
+    Exists(String, bool),
+    /// A path is a symlink with this target.
+    Link(String, String),
+    /// A file has the content that `edited` gives.
+    Content(String, Edit),
+    /// As `Content`, for each file in a directory.
+    Directory(String, Edit),
+}
+
+/// Something that has one value at a time.
+#[derive(Debug)]
+pub(super) struct Setting {
+    /// The file that it belongs to; empty if it belongs to the machine.
+    pub(super) path: String,
+    /// Its name in messages. What follows a line end is not shown, so it can be a secret.
+    pub(super) name: String,
+}
+
+/// How a resource changes the content of a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Edit {
+    /// It replaces all of it, and a symlink at the path too.
+    Whole,
+    /// It replaces all of it, behind any symlinks.
+    Followed,
+    /// It sets entries in the format with this name. Entries of one format are compared as values.
+    Entries(&'static str),
+    /// It changes lines. Edits with the same key probably concern the same lines.
+    Lines(String),
+}
+
+impl Wants {
+    /// A setting of the machine, such as `the host name`.
+    pub(crate) fn value(&mut self, name: impl Into<String>, value: impl Into<String>) {
+        self.value_in("", name, value);
+    }
+
+    /// A setting in a file, or an attribute of the file.
+    pub(crate) fn value_in(
+        &mut self,
+        path: &str,
+        name: impl Into<String>,
+        value: impl Into<String>,
+    ) {
+        self.0.push(Want::Value(setting(path, name), value.into()));
+    }
+
+    /// A setting that is on or off.
+    pub(crate) fn flag(&mut self, name: impl Into<String>, is_on: bool) {
+        self.value(name, if is_on { "on" } else { "off" });
+    }
+
+    /// Whether a list has an item.
+    pub(crate) fn member(&mut self, list: &str, item: &str, is_member: bool) {
+        self.0
+            .push(Want::Member(setting("", list), item.into(), is_member));
+    }
+
+    /// All items of a list.
+    pub(crate) fn only<'a>(&mut self, list: &str, items: impl Iterator<Item = &'a str>) {
+        let mut items: Vec<String> = items.map(Into::into).collect();
+        items.sort_unstable();
+        items.dedup();
+        items.iter().for_each(|item| self.member(list, item, true));
+        self.0.push(Want::Only(setting("", list), items));
+    }
+
+    /// Whether anything is at a path.
+    pub(crate) fn exists(&mut self, path: &str, exists: bool) {
+        self.0.push(Want::Exists(path.into(), exists));
+    }
+
+    pub(crate) fn link(&mut self, path: &str, target: &str) {
+        self.exists(path, true);
+        self.value_in(path, "the link", target);
+        self.value_in(path, KIND, "link");
+        self.0.push(Want::Link(path.into(), target.into()));
+    }
+
+    /// The content of a file, or a part of it.
+    pub(crate) fn content(&mut self, path: &str, edit: Edit) {
+        if edit == Edit::Whole {
+            self.value_in(path, KIND, "file");
+        }
+        self.0.push(Want::Content(path.into(), edit));
+    }
+
+    /// An entry that is taken out of any file in a directory.
+    pub(crate) fn entry_in_any(&mut self, directory: &str, format: &'static str) {
+        self.0
+            .push(Want::Directory(directory.into(), Edit::Entries(format)));
+    }
+
+    /// Whether a path is a symlink, for resources that replace the other kind at times: a link with
+    /// `force`, and a file that does not accept a broken link.
+    pub(crate) fn replaces(&mut self, path: &str, is_link: bool) {
+        self.value_in(path, format!("{KIND}\nreplaced"), format!("{is_link}"));
+    }
+
+    /// An entry in a file of the system, which is created for it if `is_present`.
+    pub(crate) fn entry(&mut self, path: &str, format: &'static str, is_present: bool) {
+        if is_present {
+            self.exists(path, true);
+        }
+        self.content(path, Edit::Entries(format));
+    }
+
+    /// The owner, group and mode of a path.
+    pub(crate) fn attributes(
+        &mut self,
+        path: &str,
+        [owner, group]: [Option<&str>; 2],
+        mode: Option<u32>,
+    ) {
+        for (name, account) in [("the owner", owner), ("the group", group)] {
+            account
+                .into_iter()
+                .for_each(|it| self.account(path, name, it));
+        }
+        if let Some(mode) = mode {
+            self.value_in(path, "the mode", format!("{mode}"));
+        }
+    }
+
+    /// A user or group. Only the machine can compare a name with a number, except for root.
+    pub(crate) fn account(&mut self, path: &str, name: &str, account: &str) {
+        let spellings: &[&str] = match account {
+            "root" | "0" => &["root", "0"],
+            _ => &[account],
+        };
+        for account in spellings {
+            let is_number = account.bytes().all(|it| it.is_ascii_digit());
+            self.value_in(path, format!("{name}\n{is_number}"), *account);
+        }
+    }
+}
+
+fn setting(path: &str, name: impl Into<String>) -> Setting {
+    Setting {
+        path: path.into(),
+        name: name.into(),
+    }
+}
+
+const KIND: &str = "the type of the file";
+/// The start of the name of a block. Its value is the content.
+pub(crate) const BLOCK: &str = "the block\n";

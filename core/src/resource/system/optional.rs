@@ -1,0 +1,125 @@
+//! Reads files and directories that need not exist.
+//!
+//! Only a path that does not exist gives `None`. Every other error is passed on: to take a failing
+//! disk or too many open files for "missing" would report a wrong state as right.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::OnceCell;
+
+use crate::error::{Cause, Error, Kind, Result};
+use crate::host::{FileKind, Files, Stat};
+
+/// The content of a file. Symlinks are followed.
+pub(crate) fn read_optional(path: &str, limit: u64, host: &dyn Files) -> Result<Option<Vec<u8>>> {
+    optional(host.read(path, limit))
+}
+
+/// The names in a directory.
+pub(crate) fn list_optional(path: &str, host: &dyn Files) -> Result<Option<Vec<String>>> {
+    optional(host.list(path))
+}
+
+/// The target of a symlink; `None` also if something else is at the path.
+pub(crate) fn link_optional(path: &str, host: &dyn Files) -> Result<Option<String>> {
+    match optional(host.stat(path))?.flatten() {
+        Some(found) if found.kind == FileKind::Symlink => optional(host.read_link(path)),
+        _ => Ok(None),
+    }
+}
+
+/// The status of what a path leads to. A loop of symlinks leads to nothing.
+pub(crate) fn target_optional(path: &str, host: &dyn Files) -> Result<Option<Stat>> {
+    match host.stat_target(path) {
+        Err(error) if caused_by(&error, Cause::Symlink) => Ok(None),
+        found => optional(found).map(Option::flatten),
+    }
+}
+
+/// Whether anything is at a path, even a broken link.
+pub(crate) fn exists(path: &str, host: &dyn Files) -> Result<bool> {
+    Ok(optional(host.stat(path))?.flatten().is_some())
+}
+
+/// Whether a path leads to something. A broken link does not.
+pub(crate) fn leads_somewhere(path: &str, host: &dyn Files) -> Result<bool> {
+    Ok(target_optional(path, host)?.is_some())
+}
+
+/// The result of an operation on a path; `None` if the path does not exist.
+pub(crate) fn optional<T>(result: Result<T>) -> Result<Option<T>> {
+    match result {
+        Err(error)
+            if caused_by(&error, Cause::NotFound) || caused_by(&error, Cause::NotDirectory) =>
+        {
+            Ok(None)
+        }
+        result => result.map(Some),
+    }
+}
+
+/// As [`optional`], but also `None` for what is not meant to be read: a file that is closed to this
+/// user, is too large, or is not a regular file. The caller says why that is harmless.
+pub(crate) fn unless_refused<T>(result: Result<T>) -> Result<Option<T>> {
+    let is_refused = |error: &Error| match error.kind() {
+        Kind::System(system) => REFUSALS.contains(&system.cause),
+        _ => true,
+    };
+    match result {
+        Err(error) if is_refused(&error) => Ok(None),
+        result => optional(result),
+    }
+}
+
+/// The value of a cell, which is read if it has none. An error is not kept.
+pub(crate) fn cached<T>(cell: &OnceCell<T>, read: impl FnOnce() -> Result<T>) -> Result<&T> {
+    match cell.get() {
+        Some(value) => Ok(value),
+        None => read().map(|value| cell.get_or_init(|| value)),
+    }
+}
+
+/// Whether the test is true of any item.
+pub(crate) fn any<T>(
+    items: impl IntoIterator<Item = T>,
+    test: impl Fn(&T) -> Result<bool>,
+) -> Result<bool> {
+    Ok(find(items, test)?.is_some())
+}
+
+/// The first item of which the test is true.
+pub(crate) fn find<T>(
+    items: impl IntoIterator<Item = T>,
+    test: impl Fn(&T) -> Result<bool>,
+) -> Result<Option<T>> {
+    for item in items {
+        if test(&item)? {
+            return Ok(Some(item));
+        }
+    }
+    Ok(None)
+}
+
+/// The items of which the test is true.
+pub(crate) fn filter<T>(
+    items: impl IntoIterator<Item = T>,
+    test: impl Fn(&T) -> Result<bool>,
+) -> Result<Vec<T>> {
+    let keep = |item| {
+        test(&item)
+            .map(|is_kept| is_kept.then_some(item))
+            .transpose()
+    };
+    items.into_iter().filter_map(keep).collect()
+}
+
+pub(crate) fn caused_by(error: &Error, cause: Cause) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == cause)
+}
+
+const REFUSALS: [Cause; 4] = [
+    Cause::Denied,
+    Cause::IsDirectory,
+    Cause::Symlink,
+    Cause::Unsupported,
+];

@@ -1,0 +1,167 @@
+//! What a `file` enforces, to find resources that undo each other.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::block::{self, After};
+use super::settings::Edit;
+use super::values::Setting;
+use super::{Ensure, File, Part, ini, tree};
+use crate::error::Result;
+use crate::host::{FileKind, Files};
+use crate::resource::conflicts::{self, BLOCK};
+use crate::resource::{Common, Purpose, Wants};
+use crate::text::path;
+use crate::value::{Text, show};
+
+pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
+    let (path, is_wanted) = (&*common.name, file.ensure != Ensure::Absent);
+    if is_wanted || file.part.is_none() {
+        to.exists(path, is_wanted);
+    }
+    if is_wanted {
+        to.attributes(path, owners(file), file.wanted_mode());
+    }
+    if file.ensure == Ensure::Present && !file.follow {
+        to.replaces(path, false);
+    }
+    if let Some(part) = file.part {
+        to.content(path, conflicts::Edit::Entries(part.word()));
+        return list_part(file, common, to);
+    }
+    if file.ensure == Ensure::Present && file.manages_content() && file.replace {
+        let edit = if file.follow {
+            conflicts::Edit::Followed
+        } else {
+            conflicts::Edit::Whole
+        };
+        to.content(path, edit);
+    }
+    if let Some(files) = files {
+        // The turn of the resource reports a source that cannot be read.
+        let _ = list_tree(file, path, files, to);
+    }
+}
+
+fn owners(file: &File) -> [Option<&str>; 2] {
+    [file.owner.as_deref(), file.group.as_deref()]
+}
+
+fn list_part(file: &File, common: &Common, to: &mut Wants) {
+    let path = &*common.name;
+    if file.into.is_some() && (file.replace || file.ensure == Ensure::Absent) {
+        let name = [BLOCK, &block::marks(file, common)].concat();
+        match file
+            .content
+            .as_ref()
+            .filter(|_| file.ensure == Ensure::Present)
+        {
+            Some(content) => to.value_in(path, name, format!("={}", content.0)),
+            None => to.value_in(path, name, ""),
+        }
+    }
+    // The turn of the resource reports values that are not valid.
+    for (key, value) in keys(file, path).unwrap_or_default() {
+        to.value_in(path, format!("{}\n{key}", key.replace('\0', ".")), value);
+    }
+}
+
+fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut Wants) -> Result<()> {
+    tree::list(file, files, &mut |below, found| {
+        let path = path::join(&[top, below]);
+        if found.kind == FileKind::Symlink {
+            let target = source_of(file, below).and_then(|link| files.read_link(&link).ok());
+            return to.link(&path, &target.unwrap_or_default());
+        }
+        to.exists(&path, true);
+        to.attributes(&path, owners(file), Some(tree::mode_of_copy(file, found)));
+        if found.kind == FileKind::Regular {
+            to.content(&path, conflicts::Edit::Whole);
+        }
+    })
+}
+
+/// The source of the file, or of an entry of the directory.
+fn source_of(file: &File, below: &str) -> Option<String> {
+    let source = &file.source.as_ref()?.0;
+    Some(match below {
+        "" => String::from(&**source),
+        below => path::join(&[source, below]),
+    })
+}
+
+pub(super) fn edited(
+    file: &File,
+    common: &Common,
+    path: &str,
+    old: &[u8],
+    files: Option<&dyn Files>,
+) -> Option<Vec<u8>> {
+    if file.part.is_some() {
+        return Some(
+            match block::changed(file, common, Some(old).filter(|it| !it.is_empty())).ok()? {
+                After::Same => old.into(),
+                After::Bytes(new) => new,
+                After::Gone => Vec::new(),
+            },
+        );
+    }
+    if let Some(content) = &file.content {
+        return Some(content.0.as_bytes().into());
+    }
+    let source = source_of(file, path.strip_prefix(&*common.name)?)?;
+    let files = files.filter(|_| {
+        file.source
+            .as_ref()
+            .is_some_and(|it| it.address().is_none())
+    });
+    // Content that is too large or not at hand is known by its checksum, or else by its source.
+    let name = || {
+        let checksum = file.checksum.as_ref().map(|it| it.as_str().into());
+        checksum
+            .or_else(|| files?.digest(&source).ok())
+            .unwrap_or_else(|| source.clone())
+    };
+    let read = files.and_then(|files| files.read(&source, block::LIMIT).ok());
+    Some(read.unwrap_or_else(|| name().into()))
+}
+
+/// The keys of a resource and their values. A key that is removed has an empty one.
+fn keys(file: &File, path: &str) -> Result<Vec<(String, String)>> {
+    let Some(values) = &file.values else {
+        return Ok(Vec::new());
+    };
+    let edit = Edit::of(file, &values.0, path)?;
+    if file.part == Some(Part::Ini) {
+        return Ok(ini::claims(edit));
+    }
+    let mut keys = Vec::new();
+    add_json("", edit.members, edit.removes, &mut keys);
+    Ok(keys)
+}
+
+/// The names on the way to a key are joined by NUL, since they can have dots themselves.
+fn add_json(
+    above: &str,
+    members: &[(Text, Setting)],
+    removes: bool,
+    keys: &mut Vec<(String, String)>,
+) {
+    for (name, setting) in members {
+        let key = [above, name].concat();
+        match setting {
+            Setting::Map(inner) => {
+                if !removes {
+                    keys.push((key.clone(), "{}".into()));
+                }
+                add_json(&(key + "\0"), inner, removes, keys);
+            }
+            _ if removes || matches!(setting, Setting::Null) => keys.push((key, String::new())),
+            _ => {
+                let value = setting.to_value(Purpose::Event);
+                keys.push((key, format!("={}", show::text(&value))));
+            }
+        }
+    }
+}
