@@ -105,7 +105,8 @@ pub trait Files {
     /// When the path cannot be examined.
     fn is_mount_point(&self, path: &str) -> Result<bool>;
 
-    /// How many operations have failed because of a disk or a damaged file system.
+    /// How many operations have failed because of a disk or a damaged file system. ccm does not use
+    /// this number: each operation returns its own error.
     fn disk_errors(&self) -> usize {
         0
     }
