@@ -10,6 +10,7 @@
 //! - Everything that can fail again and again has a [`Backoff`].
 //!
 //! [`config`] reads the configuration file. [`fleet`] is the status that a machine reports.
+//! [`trial`] decides about a new revision.
 
 pub mod backoff;
 pub mod config;
@@ -19,6 +20,7 @@ mod source;
 pub mod standing;
 #[cfg(test)]
 mod tests;
+pub mod trial;
 
 use alloc::vec::Vec;
 use core::iter::from_fn;

@@ -10,8 +10,10 @@
 //! A step that fails does not stop the others. Every step is safe to take twice, so an undo that
 //! was interrupted is repeated from its start.
 
+mod decide;
 mod files;
 mod new_files;
+mod reason;
 pub(super) mod record;
 
 use alloc::format;
@@ -27,7 +29,9 @@ use crate::value::{NameMap, Value};
 
 pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
+pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 pub use files::{back_up, difference, size};
+pub use reason::Reason;
 
 /// What a run with a journal does about failures and about changes that cannot be undone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

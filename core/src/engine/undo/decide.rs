@@ -1,0 +1,246 @@
+//! Whether a run is kept or undone: at its end, and when a later process finds its journal open.
+//!
+//! The caller gathers the facts, and carries the decision out.
+
+use super::{Policy, Reason};
+
+/// The facts at the end of a run with a journal.
+#[derive(Debug, Clone, Copy, Default)]
+#[non_exhaustive]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts")]
+pub struct EndedRun {
+    /// Whether the machine is different from before.
+    pub has_changed: bool,
+    /// Whether a resource or a health check has failed.
+    pub has_failed: bool,
+    /// Whether a signal has ended the run.
+    pub is_stopped: bool,
+    /// Whether its last resource has taken all the time of the trial.
+    pub was_overdue: bool,
+    /// Whether its watcher runs.
+    pub has_watcher: bool,
+}
+
+/// What becomes of a run at its end.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Ending {
+    /// There is nothing to undo, so the journal is removed.
+    Discard,
+    /// The changes stay.
+    Keep,
+    /// The changes stay only if the trial is confirmed.
+    AwaitConfirmation,
+    /// The watcher has ended a resource that took too long, and the run is undone.
+    UndoOverdue,
+    /// The run is undone.
+    Undo(Reason),
+}
+
+impl EndedRun {
+    /// Decides about the run.
+    #[must_use]
+    pub fn ending(self, policy: Policy) -> Ending {
+        let is_trial = matches!(policy, Policy::Trial | Policy::RiskyTrial);
+        if !self.has_changed {
+            Ending::Discard
+        } else if policy == Policy::Record {
+            Ending::Keep
+        } else if self.is_stopped && is_trial && self.was_overdue {
+            Ending::UndoOverdue
+        } else if self.is_stopped {
+            Ending::Undo(Reason::Interrupted)
+        } else if self.has_failed {
+            Ending::Undo(Reason::Failed)
+        } else if !is_trial {
+            Ending::Keep
+        } else if self.has_watcher {
+            Ending::AwaitConfirmation
+        } else {
+            Ending::Undo(Reason::Lost)
+        }
+    }
+}
+
+/// How far a run with an open journal has come.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Phase {
+    /// It has not reached its end.
+    #[default]
+    Running,
+    /// It waits for its confirmation.
+    Trial,
+    /// Its undo was decided, and is not finished. The journal may lack the reason.
+    Undoing(Option<Reason>),
+}
+
+/// The facts about a run whose journal is open.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct OpenRun {
+    /// How far it has come.
+    pub phase: Phase,
+    /// `None` if the journal does not say so: then only the user undoes the run.
+    pub policy: Option<Policy>,
+    /// Whether a process works on it: the run itself, or one that undoes it.
+    pub is_claimed: bool,
+    /// Whether a watcher runs.
+    pub has_watcher: bool,
+}
+
+/// What a process that has the run lock does about an open run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Recovery {
+    /// The run goes on or waits for its confirmation, so nothing else may change the machine.
+    Refuse,
+    /// The run has died, and its changes stay.
+    Keep,
+    /// The run is undone.
+    Undo(Reason),
+    /// Its undo is finished.
+    FinishUndo,
+}
+
+impl OpenRun {
+    /// Decides about the run.
+    #[must_use]
+    pub fn recovery(&self) -> Recovery {
+        match (&self.phase, self.policy) {
+            (Phase::Running, _) if self.is_claimed => Recovery::Refuse,
+            (Phase::Trial, _) if self.has_watcher => Recovery::Refuse,
+            (Phase::Running, None | Some(Policy::Record)) => Recovery::Keep,
+            (Phase::Running, Some(Policy::StopAtFailure)) => Recovery::Undo(Reason::Aborted),
+            (Phase::Running, Some(Policy::Trial | Policy::RiskyTrial)) | (Phase::Trial, _) => {
+                Recovery::Undo(Reason::Lost)
+            }
+            (Phase::Undoing(_), _) => Recovery::FinishUndo,
+        }
+    }
+
+    /// Whether the process of the run or of its undo has died. A command then recovers before it
+    /// reads anything from a machine that is half changed.
+    #[must_use]
+    pub fn is_abandoned(&self) -> bool {
+        match self.phase {
+            Phase::Running => !self.is_claimed,
+            Phase::Trial => false,
+            Phase::Undoing(Some(Reason::Aborted | Reason::Killed)) => true,
+            Phase::Undoing(_) => !self.is_claimed && !self.has_watcher,
+        }
+    }
+}
+
+/// Which steps an undo takes. One that ends ccm each time must not block all later runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Extent {
+    /// All steps.
+    All,
+    /// Only files, since a command or a service may be what ends the undo.
+    Files,
+    /// None.
+    Nothing,
+}
+
+impl Extent {
+    /// The extent after this many attempts that have not reached their end.
+    #[must_use]
+    pub fn after(attempts: usize) -> Self {
+        match attempts {
+            0..=2 => Self::All,
+            3 => Self::Files,
+            _ => Self::Nothing,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use Policy::{Record, RiskyTrial, StopAtFailure, Trial};
+
+    #[test]
+    fn the_end_of_a_run_depends_on_its_policy() {
+        use Ending::{AwaitConfirmation, Discard, Keep, Undo, UndoOverdue};
+        let [failed, interrupted, lost] =
+            [Reason::Failed, Reason::Interrupted, Reason::Lost].map(Undo);
+        // The facts, and the ending for `Record`, for `StopAtFailure` and for both trials.
+        let table = [
+            ("watched", [&Discard, &Discard, &Discard]),
+            ("failed stopped", [&Discard, &Discard, &Discard]),
+            ("changed watched", [&Keep, &Keep, &AwaitConfirmation]),
+            (
+                "changed watched overdue",
+                [&Keep, &Keep, &AwaitConfirmation],
+            ),
+            ("changed", [&Keep, &Keep, &lost]),
+            ("changed failed", [&Keep, &failed, &failed]),
+            ("changed failed watched", [&Keep, &failed, &failed]),
+            (
+                "changed failed stopped",
+                [&Keep, &interrupted, &interrupted],
+            ),
+            (
+                "changed stopped overdue",
+                [&Keep, &interrupted, &UndoOverdue],
+            ),
+        ];
+        for (facts, [record, stop, trial]) in table {
+            let run = EndedRun {
+                has_changed: facts.contains("changed"),
+                has_failed: facts.contains("failed"),
+                is_stopped: facts.contains("stopped"),
+                was_overdue: facts.contains("overdue"),
+                has_watcher: facts.contains("watched"),
+            };
+            let endings = [Record, StopAtFailure, Trial, RiskyTrial].map(|it| run.ending(it));
+            assert_eq!(endings.each_ref(), [record, stop, trial, trial], "{facts}");
+        }
+    }
+
+    #[test]
+    fn an_open_run_is_recovered_unless_it_is_alive() {
+        use Phase::{Running, Undoing};
+        use Reason::{Aborted, Killed, Lost, Requested};
+        use Recovery::{FinishUndo, Keep, Refuse, Undo};
+        let (stop, trial) = (Some(StopAtFailure), Some(Trial));
+        // The last column says whether the run is abandoned.
+        let table = [
+            (Running, None, "claimed", Refuse, false),
+            (Running, stop, "claimed watched", Refuse, false),
+            (Running, None, "", Keep, true),
+            (Running, Some(Record), "", Keep, true),
+            (Running, stop, "", Undo(Aborted), true),
+            (Running, stop, "watched", Undo(Aborted), true),
+            (Running, trial, "", Undo(Lost), true),
+            (Running, Some(RiskyTrial), "watched", Undo(Lost), true),
+            (Phase::Trial, trial, "watched", Refuse, false),
+            (Phase::Trial, trial, "", Undo(Lost), false),
+            (Phase::Trial, None, "", Undo(Lost), false),
+            (Undoing(None), None, "", FinishUndo, true),
+            (Undoing(Some(Requested)), None, "claimed", FinishUndo, false),
+            (Undoing(Some(Lost)), trial, "watched", FinishUndo, false),
+            (Undoing(Some(Killed)), trial, "watched", FinishUndo, true),
+            (Undoing(Some(Aborted)), stop, "claimed", FinishUndo, true),
+        ];
+        for (phase, policy, facts, recovery, is_abandoned) in table {
+            let run = OpenRun {
+                phase,
+                policy,
+                is_claimed: facts.contains("claimed"),
+                has_watcher: facts.contains("watched"),
+            };
+            let found = (run.recovery(), run.is_abandoned());
+            assert_eq!(found, (recovery, is_abandoned), "{run:?}");
+        }
+    }
+
+    #[test]
+    fn an_undo_that_never_ends_is_given_up() {
+        use Extent::{All, Files, Nothing};
+        let extents = [0, 1, 2, 3, 4, 5].map(Extent::after);
+        assert_eq!(extents, [All, All, All, Files, Nothing, Nothing]);
+    }
+}
