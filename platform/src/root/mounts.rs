@@ -28,7 +28,13 @@ const NONE: Option<&str> = None;
 /// Gives this process mounts of its own.
 pub(super) fn make_private() -> Result<()> {
     unshare(CloneFlags::CLONE_NEWNS).map_err(refused)?;
-    mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_PRIVATE, NONE).map_err(refused)
+    match mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_PRIVATE, NONE) {
+        Err(Errno::EINVAL) => Err(Error::invalid(
+            "--root cannot be used in a chroot into a plain folder: leave it, make the folder a \
+             mount point with `mount --rbind FOLDER FOLDER`, and enter it again",
+        )),
+        made => made.map_err(refused),
+    }
 }
 
 /// Makes a directory the root. Returns a directory in RAM, if the disk has a place for one.

@@ -1,0 +1,13 @@
+# The rescue system is itself a chroot into a plain folder, where the kernel has no private mounts.
+# Right: the error names that cause, and its advice works.
+need busybox
+busybox_system /srv/rescue && busybox_system /srv/rescue/disk
+program=$(command -v ccm)
+install "$program" /srv/rescue/bin/ccm
+for library in $(ldd "$program" 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "/srv/rescue$library"; done
+mkdir /srv/rescue/proc && mount -t proc proc /srv/rescue/proc
+ends 1 chroot /srv/rescue /bin/ccm history --root /disk
+grep -q 'chroot into a plain folder' out.txt || fail "the error: $(cat out.txt)"
+mount --rbind /srv/rescue /srv/rescue
+ends 0 chroot /srv/rescue /bin/ccm ensure --root /disk file /etc/motd present --content hello
+grep -q hello /srv/rescue/disk/etc/motd || fail "the file is not on the disk"
