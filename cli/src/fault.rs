@@ -1,11 +1,75 @@
-//! The message of a panic: where it happened and how to report it.
+//! The message of a panic: where it happened, what becomes of the run, and how to report it.
 //!
-//! No input should lead to a panic, so each one is a fault of this program.
+//! No input should lead to a panic, so each one is a fault of this program. A process with a fault
+//! is not trusted with an undo: it only ends, and [`crate::run::undo`] does the rest from another.
 
 use std::io::Write;
 use std::panic::{self, PanicHookInfo};
+use std::sync::Mutex;
+
+use ccm_core::host::Files;
+use ccm_platform::{Linux, lock};
 
 use crate::exit;
+
+/// What becomes of the run with this number if the process ends now.
+#[derive(Clone, Copy)]
+pub(crate) enum Outlook {
+    NoJournal,
+    Stays(u64),
+    /// Its watcher undoes it.
+    Watched(u64),
+    /// The next command undoes it.
+    Unwatched(u64),
+    /// It is a trial that waits for its confirmation.
+    Unconfirmed(u64),
+    Undoing(u64),
+}
+
+static OUTLOOK: Mutex<Outlook> = Mutex::new(Outlook::NoJournal);
+
+/// Sets what a panic says about the run.
+pub(crate) fn set_outlook(outlook: Outlook) {
+    if let Ok(mut current) = OUTLOOK.lock() {
+        *current = outlook;
+    }
+}
+
+impl Outlook {
+    fn sentence(self) -> String {
+        match self {
+            Self::NoJournal => {
+                "The run has ended here, and the next one continues its work.".into()
+            }
+            Self::Stays(run) => {
+                format!("Run {run} has ended here. Its changes stay: `ccm undo` takes them back.")
+            }
+            Self::Watched(run) => {
+                format!(
+                    "Run {run} has ended here, and is being undone: `ccm history` has the result."
+                )
+            }
+            Self::Unwatched(run) => format!(
+                "Run {run} has ended here. `ccm undo` takes it back, and so does the next run on \
+                 that system."
+            ),
+            Self::Unconfirmed(run) => format!("Run {run} is undone unless `ccm confirm` keeps it."),
+            Self::Undoing(run) => format!(
+                "The undo of run {run} has ended here. It is repeated, at the latest by the next run."
+            ),
+        }
+    }
+}
+
+/// Panics if the run directory has the file `ccm-test-panic-POINT`. Only a build with debug
+/// assertions does that.
+pub(crate) fn panic_for_tests(point: &str) {
+    let is_asked = || {
+        let path = lock::run_directory().map(|it| format!("{it}/ccm-test-panic-{point}"));
+        path.is_some_and(|path| matches!(Linux::new().stat(&path), Ok(Some(_))))
+    };
+    debug_assert!(!is_asked(), "a test has asked for this panic");
+}
 
 /// Makes a panic in any thread print its message and end the process.
 pub(crate) fn explain_panics() {
@@ -28,8 +92,12 @@ fn message(panic: &PanicHookInfo<'_>) -> String {
         "" => String::new(),
         repository => format!(" at {repository}"),
     };
+    let outlook = OUTLOOK
+        .lock()
+        .map_or(Outlook::NoJournal, |it| *it)
+        .sentence();
     format!(
-        "\nccm has a fault at {place}{reason}\nThe run has ended here, and the next one continues its work. Please report \
+        "\nccm has a fault at {place}{reason}\n{outlook} Please report \
          this{address}, with this text and the command that you ran (ccm {version}, {}).\n",
         std::env::consts::ARCH
     )

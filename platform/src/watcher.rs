@@ -1,4 +1,5 @@
-//! The process that undoes a trial if it is not confirmed, or if its run dies or hangs.
+//! The process that undoes a trial if it is not confirmed, or if its run dies or hangs. A run that
+//! undoes itself after a failure has one too, which only waits for the run to die.
 //!
 //! The watcher holds a lock on the directory of the journals. A trial without that lock has lost
 //! its watcher, as in a reboot, and has expired. So no date is needed.
@@ -6,6 +7,7 @@
 //! The run tells its progress through a small file in the run directory, which it never has to wait
 //! for. Time is that since the boot, which goes on while the machine is suspended.
 
+use std::cell::RefCell;
 use std::fs::{File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
@@ -84,8 +86,11 @@ impl Watcher {
         let stream = if has_null { Stdio::null } else { Stdio::piped };
         command.stdin(stream()).stdout(stream()).stderr(stream());
         let started = command.args(arguments).current_dir("/").spawn();
-        drop(started.map_err(|error| io_fault("start", "the watcher", &error))?);
-        if wait_until(machine, START_TIMEOUT, &Self::runs) {
+        let mut child = started.map_err(|error| io_fault("start", "the watcher", &error))?;
+        drop((child.stdin.take(), child.stdout.take(), child.stderr.take()));
+        let child = RefCell::new(child);
+        let has_ended = || matches!(child.borrow_mut().try_wait(), Ok(Some(_)));
+        if wait_until(machine, START_TIMEOUT, &|| Self::runs() || has_ended()) && !has_ended() {
             return Ok(());
         }
         Err(Error::invalid("the watcher of the trial has not started"))
@@ -124,7 +129,7 @@ impl Watcher {
                 State::Undoing => return Verdict::Undoing,
                 State::Trial if is_stopped => return Verdict::Stopped,
                 State::Trial if is_over => return Verdict::Expired,
-                State::Running if !run.is_claimed() && Run::find(number) == Some(run) => {
+                State::Running if run.has_died() => {
                     Report::read().end_command(machine);
                     return Verdict::Killed;
                 }
@@ -132,6 +137,30 @@ impl Watcher {
                 State::Running | State::Trial => {}
             }
             pause(machine, POLL_INTERVAL);
+        }
+    }
+
+    /// Waits for the end of a run that is not a trial. Signals do not end the wait: one that is
+    /// meant for the run reaches it by itself.
+    pub fn await_end(&self, number: u64, machine: &Linux) -> Verdict {
+        if let Some(run) = Run::find(number) {
+            run.await_release();
+        }
+        if Run::find(number).is_some_and(Run::has_died) {
+            Report::read().end_command(machine);
+            return Verdict::Killed;
+        }
+        match Run::find(number) {
+            Some(run) if run.state == State::Undoing => Verdict::Undoing,
+            _ => Verdict::Settled,
+        }
+    }
+
+    /// Ends the command of a run that has just died, for a process that is faster than its watcher.
+    /// Without a watcher the report may be old, and its numbers those of other processes.
+    pub fn end_command_of(run: Run, machine: &Linux) {
+        if run.has_died() && Self::runs() {
+            Report::read().end_command(machine);
         }
     }
 }
@@ -202,6 +231,12 @@ pub fn paths_for_boot() -> Result<(String, String)> {
         }
     }
     Ok((program, state))
+}
+
+/// The first process of a container may never collect the processes that have ended.
+fn is_zombie(process: i32) -> bool {
+    let stat = procfs::process::Process::new(process).and_then(|it| it.stat());
+    stat.is_ok_and(|stat| stat.state == 'Z')
 }
 
 fn uptime() -> Duration {
@@ -277,7 +312,9 @@ impl Report {
     fn end_command(self, machine: &Linux) {
         let signal = |signal| self.group > 1 && killpg(Pid::from_raw(self.group), signal).is_ok();
         if self.is_package_manager {
-            wait_until(machine, PACKAGES_GRACE, &|| !signal(None));
+            wait_until(machine, PACKAGES_GRACE, &|| {
+                !signal(None) || is_zombie(self.group)
+            });
         } else if signal(Some(Signal::SIGTERM))
             && !wait_until(machine, COMMAND_GRACE, &|| !signal(None))
         {

@@ -167,6 +167,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
 impl Worker<'_> {
     /// Applies the manifest when no trial is open any more.
     fn run_in_turn(&mut self) -> Result<Report> {
+        self.setup.catch_up()?;
         let has_undone = trial::resume(&Cache::at(&self.config.cache_dir), self)?;
         loop {
             trial::wait_for_others(self);

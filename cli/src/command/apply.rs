@@ -157,6 +157,9 @@ impl Request {
             if let Some(warning) = &warning {
                 problem::warn(console, warning);
             }
+            if !self.render {
+                setup.catch_up()?;
+            }
             let loaded = load(&setup, &loader)?;
             revision = self.report_to.is_some().then(|| fleet::revision(&loaded));
             if self.render {

@@ -24,6 +24,7 @@ pub(crate) struct Confirm {
 impl Confirm {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         console.choose(Some(Format::Report));
+        super::history::catch_up(console);
         let text = match undo::open_trial() {
             Some(run) => {
                 self.require_new_login(run)?;
@@ -86,7 +87,7 @@ fn outcome(console: &Console) -> Result<String> {
         State::Kept => Ok(format!("Run {number} is kept.\n")),
         _ => Err(Error::invalid(format!(
             "run {number} was undone: {}",
-            record.reason()
+            record.reason_text()
         ))),
     }
 }

@@ -1,16 +1,18 @@
 //! `ccm history`: lists the runs that have a journal. It never shows the content of a file.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::engine::undo::texts;
+use ccm_core::engine::undo::{Reason, texts};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
-use ccm_platform::journal::Run;
+use ccm_platform::Linux;
+use ccm_platform::journal::{Run, State};
 
-use crate::console::logger::Console;
+use crate::console::logger::{Console, Format};
 use crate::console::problem;
 use crate::exit;
 use crate::run::undo::record::Record;
+use crate::run::{lock, undo};
 
 /// Lists the runs that have a journal, or what one of them has changed.
 #[derive(FromArgs, ArgsInfo)]
@@ -29,6 +31,7 @@ pub(crate) struct History {
 
 impl History {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        catch_up(console);
         let runs = Run::all()?;
         let (mut text, mut values) = (String::new(), Vec::new());
         let mut code = exit::SUCCESS;
@@ -62,11 +65,37 @@ impl History {
     }
 }
 
+/// Settles a run whose process has died. All text goes to standard error. A failure is a warning,
+/// since the disk may be read-only.
+pub(super) fn catch_up(console: &Console) {
+    if undo::abandoned().is_none() {
+        return;
+    }
+    let (console, mut host) = (console.clone(), Linux::new());
+    console.choose(Some(Format::Json));
+    // A signal must not end the process in the middle of an undo.
+    let watched = host.watch_signals();
+    if let Err(error) = watched.and_then(|()| undo::catch_up(lock::PATIENCE, &host, &console)) {
+        problem::warn(&console, &error.doing("ending a run that was cut short"));
+    }
+}
+
+/// The state of a run. One that has died is `aborted` until its journal can be changed.
+fn state(record: &Record) -> &'static str {
+    match record.run.state {
+        State::Running if record.is_aborted() => "aborted",
+        state => state.name(),
+    }
+}
+
 fn to_text(record: &Record, has_details: bool) -> String {
-    let (number, state) = (record.run.number, record.run.state.name());
+    let (number, state) = (record.run.number, state(record));
     let (time, manifest) = (record.header("time"), record.header("manifest"));
     let mut text = format!("{number:<4} {time}  {state:8} {manifest}\n");
-    let (reason, failures) = (record.reason(), record.failures());
+    let (reason, failures) = (record.reason_text(), record.failures());
+    if record.is_aborted() {
+        text += &format!("     {}\n", Reason::Aborted);
+    }
     if !reason.is_empty() {
         let extent = if failures.is_empty() { "" } else { " in part" };
         text += &format!("     undone{extent}: {reason}\n");
@@ -96,12 +125,15 @@ fn to_text(record: &Record, has_details: bool) -> String {
 fn to_value(record: &Record, has_details: bool) -> Value {
     let mut map = Map::new();
     map.insert("run", record.run.number);
-    map.insert("state", record.run.state.name());
+    map.insert("state", state(record));
     map.insert("trial", record.trial().is_some());
     for key in ["time", "manifest"] {
         map.insert(key, record.header(key));
     }
-    map.insert("reason", record.reason());
+    map.insert("reason", record.reason_text());
+    if record.is_aborted() {
+        map.insert("aborted", true);
+    }
     map.insert("failures", texts(&record.failures()));
     map.insert("displaced", texts(&record.displaced()));
     if has_details {

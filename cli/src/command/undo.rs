@@ -1,12 +1,13 @@
 //! `ccm undo`: takes the latest run back.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::engine::undo::{self, Stored};
+use ccm_core::engine::undo::{self, Reason, Stored};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
+use ccm_platform::watcher::Watcher;
 
-use crate::console::logger::{Console, Format};
+use crate::console::logger::{Console, Format, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::run::lock;
@@ -76,6 +77,10 @@ impl Undo {
             ..Options::default()
         };
         let _lock = lock::take(&options, host, console)?;
+        // The user may not know that, and does not mean the run before.
+        if let Some(record) = Record::unreported().filter(|_| !self.again) {
+            return report(&record, self.noop, console);
+        }
         let run = find(self.again)?;
         let number = run.number;
         if run.state == State::Running && run.is_claimed() {
@@ -90,26 +95,51 @@ impl Undo {
             return Ok(exit::SUCCESS);
         }
         if self.again {
-            reject(run, &record.reason())?;
+            reject(run, &record.reason().unwrap_or(Reason::Requested))?;
         }
+        Watcher::end_command_of(run, host);
         // The watcher may have decided the same, or the trial may have been confirmed.
         while let Some(run) = Run::find(number).filter(|run| run.state != State::Undone)
-            && !reject(run, back::REQUESTED)?
+            && !reject(run, &Reason::Requested)?
         {}
         let is_complete = back::take_back(number, Occasion::Later, console)?;
-        Ok(if is_complete {
-            exit::SUCCESS
-        } else {
-            INCOMPLETE
-        })
+        if let Some(record) = Record::unreported() {
+            let _the_next_call_reports_it_again = record.set_reported();
+        }
+        Ok(exit_code(is_complete))
     }
+}
+
+fn exit_code(is_complete: bool) -> u8 {
+    if is_complete {
+        exit::SUCCESS
+    } else {
+        INCOMPLETE
+    }
+}
+
+/// Says that a run was undone already.
+fn report(record: &Record, noop: bool, console: &Console) -> Result<u8> {
+    let (number, reason) = (record.run.number, record.reason_text());
+    let failures = record.failures();
+    for failure in &failures {
+        console.diagnose(Level::Error, failure, &[]);
+    }
+    let extent = if failures.is_empty() { "" } else { " in part" };
+    let text = format!("Run {number} was undone{extent} already: {reason}.\n");
+    problem::print(console, &text);
+    if noop {
+        return Ok(exit::SUCCESS);
+    }
+    record.set_reported()?;
+    Ok(exit_code(failures.is_empty()))
 }
 
 /// The run to undo.
 fn find(again: bool) -> Result<Run> {
     let runs = Run::all()?;
     let is_next = |run: &&Run| match run.state {
-        State::Undone => again && Record::read(**run).is_ok_and(|it| it.has_files()),
+        State::Undone => again && Record::read(**run).is_ok_and(|it| it.can_repeat()),
         _ => !again,
     };
     if again && runs.last().is_some_and(|run| run.state.is_open()) {

@@ -137,7 +137,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/run/ccm-trial*",
-        "the progress of a trial for its watcher, and the result of one without changes",
+        "the progress of a run for its watcher, and the result of a trial without changes",
     ),
     (
         "/run/ccm.lock",

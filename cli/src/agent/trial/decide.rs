@@ -6,6 +6,8 @@
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
+use ccm_core::agent::trial::{FirstRun, Retry, Verdict};
+use ccm_core::engine::undo::Reason;
 use ccm_core::host::{Clock, Processes};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
@@ -22,8 +24,6 @@ use crate::console::logger::{Level, shown};
 use crate::run::undo::record::Record;
 use crate::run::undo::{self, Outcome};
 
-/// A revision gets this many trials if its server is silent with it and without it.
-const MOST_TRIALS: u64 = 3;
 /// The longest wait for a change to take effect, and for the answer of a server.
 const LONGEST_DELAY: Duration = Duration::from_secs(10);
 /// The time between two questions to a server.
@@ -62,9 +62,13 @@ pub(in crate::agent) fn resume(cache: &Cache, worker: &Worker<'_>) -> Result<boo
 
 /// Waits while the trial of another run is open or being undone.
 pub(in crate::agent) fn wait_for_others(worker: &Worker<'_>) {
+    let last = Run::all().ok().and_then(|mut runs| runs.pop());
+    // Other runs may have a watcher too. They hold the run lock.
+    let is_trial = |run: &Run| Record::read(*run).is_ok_and(|it| it.trial().is_some());
+    let trial = last.filter(|run| run.state.is_open() && is_trial(run));
     let is_open = || {
-        let last = Run::all().ok().and_then(|mut runs| runs.pop());
-        last.is_some_and(|run| run.state.is_open()) && Watcher::runs()
+        let now = trial.and_then(|run| Run::find(run.number));
+        now.is_some_and(|run| run.state.is_open()) && Watcher::runs()
     };
     if is_open() {
         let text = "Waiting until the open trial is confirmed or undone";
@@ -95,13 +99,13 @@ impl Trial<'_> {
     pub(super) fn decide(&self, report: Report, undoes_failures: bool) -> Result<Report> {
         let setup = &self.worker.setup;
         let failure = report.failures.first().and_then(Value::as_text);
-        let outcome = match (setup.trial, setup.undone, failure) {
-            (Some(number), ..) => self.follow(number)?,
-            (_, _, Some(failure)) if undoes_failures && !is_stopped(self.worker) => {
-                Outcome::Undone(failure.to_owned())
-            }
-            (_, Some(number), _) => self.follow(number)?,
-            _ if is_stopped(self.worker) => Outcome::Undone(undo::INTERRUPTED.to_owned()),
+        let mut run = FirstRun::default();
+        (run.waiting, run.undone) = (setup.trial, setup.undone);
+        run.failure = failure.filter(|_| undoes_failures);
+        run.is_stopped = is_stopped(self.worker);
+        let outcome = match run.verdict() {
+            Verdict::Follow(number) => self.follow(number)?,
+            Verdict::Refuse(reason) => Outcome::Undone(reason),
             _ => Outcome::Kept,
         };
         self.end(outcome, report)
@@ -125,7 +129,9 @@ impl Trial<'_> {
             } else if undo::open_trial().is_some() && Instant::now() >= probe {
                 silence = self.silent_server().map(|server| {
                     let (server, time) = (hide_credentials(server), shown(time));
-                    format!("the server of {server} did not answer within {time} after the run")
+                    Reason::Other(format!(
+                        "the server of {server} did not answer within {time} after the run"
+                    ))
                 });
                 if silence.is_none() {
                     undo::confirm(number, worker.console)?;
@@ -151,7 +157,7 @@ impl Trial<'_> {
                 report.applied = self.cache.current(&self.open.source).map(|it| it.digest);
                 report.has_checks = None;
                 report.has_undone = true;
-                report.undone = Some(reason);
+                report.undone = Some(reason.to_string());
             }
         }
         Ok(report)
@@ -178,14 +184,14 @@ impl Trial<'_> {
     }
 
     /// Goes back to the confirmed revision. Returns whether the undone one gets another trial.
-    fn refuse(&self, reason: &str) -> Result<bool> {
+    fn refuse(&self, reason: &Reason) -> Result<bool> {
         let mut undone = self.undone()?;
         undone.trials += 1;
         undone.may_repeat = false;
-        reason.clone_into(&mut undone.reason);
+        undone.reason = reason.to_string();
         self.go_back(&undone)?;
-        let is_blameless = || reason == undo::INTERRUPTED || self.stays_silent();
-        if undone.trials < MOST_TRIALS && is_blameless() {
+        let retry = Retry::after(undone.trials, reason);
+        if retry == Retry::Always || retry == Retry::IfServerIsSilent && self.stays_silent() {
             undone.may_repeat = true;
             undone.store(self.cache, &self.open.source)?;
         }

@@ -54,6 +54,7 @@ impl Ensure {
         let quiet = console.with_errors_only();
         let store = self.store()?;
         let mut setup = Setup::new(options, &quiet)?;
+        setup.catch_up()?;
         let request = source::load_data(setup.host(), "-")?;
         let Request { kind, properties } = Request::read(&request.text)?;
         let mut seen = Seen {

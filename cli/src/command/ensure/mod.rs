@@ -70,6 +70,7 @@ impl Ensure {
             ));
         }
         let mut setup = Setup::new(self.all_options(), console)?;
+        setup.catch_up()?;
         let properties = self.properties(kind, &flags, setup.host())?;
         let manifest = manifest(kind.name, Value::Map(properties))?;
         let result = setup.ensure(manifest, session.as_deref(), &mut Reporter::new(console));

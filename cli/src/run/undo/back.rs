@@ -5,24 +5,20 @@
 
 use std::time::Duration;
 
-use ccm_core::engine::undo::Hook;
+use ccm_core::engine::undo::{Extent, Hook, Reason};
 use ccm_core::host::{Clock, Files};
 use ccm_core::{Error, Result};
+use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, remove_leftovers};
 use ccm_platform::watcher::{Verdict, Watcher};
-use ccm_platform::{Linux, lock};
 
 use super::displaced::Displaced;
 use super::record::{self, Record};
+use super::recover::lock_while_open;
 use super::{reject, remove_hook};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
-
-/// Why a trial without a watcher is undone.
-pub(super) const LOST: &str = "it was not confirmed before a reboot, or has lost its watcher";
-
-/// Why `ccm undo` takes a run back.
-pub(crate) const REQUESTED: &str = "`ccm undo` was called";
+use crate::fault::{self, Outlook};
 
 /// The time limit of a command that has none of its own.
 const STEP_LIMIT: Duration = Duration::from_secs(120);
@@ -31,11 +27,16 @@ const BOOT_DELAY: Duration = Duration::from_secs(20);
 /// How long the watcher waits for the run lock. Runs that find its trial end at once.
 const LOCK_PATIENCE: Duration = Duration::from_secs(5);
 
+/// The last failure of an undo that can be repeated.
+const AGAIN: &str = "the journal keeps the old files: `ccm undo --again` tries once more";
+
 /// When a run is undone.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Occasion {
     /// At its end, before other programs can have changed its files.
     AtOnce,
+    /// While its watcher runs, which has followed it until now.
+    Watched,
     Later,
     /// After the hook of the boot.
     AfterBoot,
@@ -48,6 +49,7 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
     let gone = || Error::invalid(format!("the journal of run {number} is gone"));
     let _claim = Run::find(number).ok_or_else(gone)?.claim();
     let mut run = Run::find(number).ok_or_else(gone)?;
+    fault::set_outlook(Outlook::Undoing(number));
     let failures = match Record::read(run) {
         // Another process was faster.
         record if run.state != State::Undoing => record?.failures(),
@@ -60,13 +62,14 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
         run.turn(State::Undone)?;
         remove_hook(console);
     }
+    fault::set_outlook(Outlook::NoJournal);
     for failure in &failures {
         console.diagnose(Level::Error, failure, &[]);
     }
     let record = Run::find(number).and_then(|run| Record::read(run).ok());
     let reason = record
-        .map(|it| it.reason())
-        .filter(|it| !it.is_empty() && it != REQUESTED);
+        .and_then(|it| it.reason())
+        .filter(|it| *it != Reason::Requested);
     let reason = reason.map(|it| format!(": {it}")).unwrap_or_default();
     let extent = if failures.is_empty() { "" } else { " in part" };
     console.user(
@@ -79,6 +82,14 @@ pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> R
 
 /// Takes all steps, and returns what is not as before.
 fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<Vec<String>> {
+    let extent = Extent::after(record.attempts());
+    let _a_full_disk_must_not_stop_an_undo = record.run.note(&record::mark(record::ATTEMPT));
+    if extent == Extent::Nothing {
+        let failures = [given_up("its changes may stay"), AGAIN.to_owned()];
+        let _the_state_says_enough = record.run.note(&record::result(&[], Some(&failures)));
+        return Ok(failures.into());
+    }
+    fault::panic_for_tests("undo");
     let has_rebooted = occasion == Occasion::AfterBoot || record.has_rebooted();
     let (mut files, mut host, displaced) = prepare(record, occasion, console);
     let mut has_failed = false;
@@ -90,7 +101,13 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
         restored?.inspect(|text| console.diagnose(Level::Warn, text, &[]));
         Ok(())
     };
-    let errors = record.changes.undo(&mut restore, &mut host);
+    let errors = if extent == Extent::All {
+        record.changes.undo(&mut restore, &mut host)
+    } else {
+        record.changes.undo_files(&mut restore, &mut host);
+        has_failed = true;
+        vec![Error::invalid(given_up("only files were restored"))]
+    };
     let changes = record.changes.all.iter();
     if occasion == Occasion::Stopped
         && errors.len() > changes.filter(|it| it.irreversible.is_some()).count()
@@ -107,7 +124,7 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
             .push("a part of the journal is damaged, and what it had saved stays changed".into());
     }
     if has_failed {
-        failures.push("the journal keeps the old files: `ccm undo --again` tries once more".into());
+        failures.push(AGAIN.into());
     }
     // This comes before the new state, or a power cut could leave old secrets in the journal.
     let (run, result) = (
@@ -123,6 +140,10 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
         problem::warn(console, &error);
     }
     Ok(failures)
+}
+
+fn given_up(result: &str) -> String {
+    format!("the undo was cut short again and again, so {result}")
 }
 
 /// Keeps the files that others have changed since the run. Returns two handles to the machine.
@@ -166,7 +187,7 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
         return Ok(());
     };
     let (claim, number) = (record.run.claim(), record.run.number);
-    if Run::find(number) != Some(record.run) || !reject(record.run, LOST)? {
+    if Run::find(number) != Some(record.run) || !reject(record.run, &Reason::Lost)? {
         return Ok(());
     }
     let (mut files, mut host, displaced) = prepare(&record, Occasion::AfterBoot, console);
@@ -183,7 +204,7 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
     if let Err(error) = Watcher::start(&arguments, false, &mut host) {
         return Err(error.doing("the files are back, and the next run of ccm does the rest"));
     }
-    let text = format!("The files of run {number} are back: {LOST}.");
+    let text = format!("The files of run {number} are back: {}.", Reason::Lost);
     console.user(Level::Warn, &text, &[]);
     Ok(())
 }
@@ -191,7 +212,7 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
 /// The work of the watcher.
 pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Console) -> Result<()> {
     let record = Run::find(number).map(Record::read).transpose()?;
-    let Some(time) = record.and_then(|it| it.trial()) else {
+    let Some(time) = record.and_then(|it| it.policy().map(|_| it.trial())) else {
         return Err(Error::invalid(format!("run {number} is not a trial")));
     };
     let watcher = Watcher::begin()?;
@@ -201,25 +222,31 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
         host.sleep(Duration::from_millis(200));
     }
     while !is_undoing() {
-        let reason = match watcher.follow(number, time, host) {
-            Verdict::Expired => format!("it was not confirmed within {}", shown(time)),
-            Verdict::Killed => "it was killed".into(),
-            Verdict::Stopped => "its watcher was stopped".into(),
-            Verdict::Undoing => break,
+        let verdict = match time {
+            Some(time) => watcher.follow(number, time, host),
+            None => watcher.await_end(number, host),
+        };
+        let reason = match (verdict, time) {
+            (Verdict::Expired, Some(time)) => {
+                Reason::Other(format!("it was not confirmed within {}", shown(time)))
+            }
+            (Verdict::Killed, Some(_)) => Reason::Killed,
+            (Verdict::Killed, None) => Reason::Aborted,
+            (Verdict::Stopped, _) => Reason::WatcherStopped,
+            (Verdict::Undoing, _) => break,
             _ => return Ok(()),
         };
         if let Some(run) = Run::find(number).filter(|run| run.state.is_open()) {
             reject(run, &reason)?;
         }
     }
-    let directory = lock::run_directory();
-    let _lock = lock::acquire(&Linux::new(), directory.as_deref(), LOCK_PATIENCE);
+    let _lock = lock_while_open(number, LOCK_PATIENCE, &Linux::new());
     let occasion = if is_stopped(host) {
         Occasion::Stopped
     } else if is_at_boot {
         Occasion::AfterBoot
     } else {
-        Occasion::Later
+        Occasion::Watched
     };
     take_back(number, occasion, console).map(drop)
 }

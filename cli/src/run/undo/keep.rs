@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::time::Duration;
 
-use ccm_core::engine::undo::{Hook, Policy};
+use ccm_core::engine::undo::{EndedRun, Ending, Hook, Policy, Reason};
 use ccm_core::engine::{self, Event, Mode, Note, Observer, Plan, Session, Summary};
 use ccm_core::host::Processes;
 use ccm_core::{Error, Result};
@@ -18,8 +18,9 @@ use super::record::{self, Record};
 use super::{Memo, reject, remove_hook};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
-use crate::run::Setup;
+use crate::fault::{self, Outlook};
 use crate::run::load::Loader;
+use crate::run::{Setup, lock};
 
 /// What a run with a journal remembers for its end.
 #[derive(Clone, Copy)]
@@ -56,6 +57,15 @@ impl Setup<'_> {
             }
         };
         Err(Error::invalid(text))
+    }
+
+    /// Settles a run whose process has died, unless this one only looks. Call it before anything is
+    /// loaded: that run may have left half of a manifest, or a network that does not work.
+    pub(crate) fn catch_up(&self) -> Result<()> {
+        if !self.options.changes() {
+            return Ok(());
+        }
+        super::catch_up(lock::patience(&self.options)?, &self.host, self.console)
     }
 
     /// Prepares the journal, if the run is to have one. Call it under the run lock.
@@ -101,8 +111,9 @@ impl Setup<'_> {
             });
         }
         let manifest = run.chain.first().filter(|it| !it.is_empty());
-        let header = record::header(manifest.map_or("ccm ensure", |it| it), wish.confirm_within);
-        let prepare = move |number| trial.as_ref().map(|it| it.start(number)).transpose();
+        let manifest = manifest.map_or("ccm ensure", |it| it);
+        let header = record::header(manifest, policy, wish.confirm_within);
+        let prepare = move |number| guard(number, policy, trial.as_ref());
         self.host.keep_journal(header, limits, Box::new(prepare));
         let max_runs = limits.runs;
         self.keeping = Some(Keeping { policy, max_runs });
@@ -165,57 +176,90 @@ impl Setup<'_> {
     fn decide(&mut self, Keeping { policy, .. }: Keeping, summary: &Summary) -> Result<()> {
         let (writer, console) = (self.host.take_journal(), self.console);
         let (time, stop) = (self.options.undo.confirm_within, self.host.stop_requested());
-        let has_failed = summary.exit_code(false, stop) != 0;
         let run = writer.as_ref().and_then(|writer| writer.run());
         let record = run.map(Record::read).transpose()?;
-        let Some(Record {
-            mut run, contents, ..
-        }) = record.filter(|it| !it.is_empty())
-        else {
-            if time.is_some() {
-                Memo::set(Some(if has_failed {
-                    Memo::Begun
-                } else {
-                    Memo::Unchanged
-                }));
+        fault::panic_for_tests("run");
+        let mut ended = EndedRun::default();
+        ended.has_changed = record.as_ref().is_some_and(|it| !it.is_empty());
+        ended.has_failed = summary.exit_code(false, stop) != 0;
+        ended.is_stopped = stop.is_some();
+        ended.was_overdue = writer.as_ref().is_some_and(|it| it.was_overdue());
+        ended.has_watcher = time.is_some() && Watcher::runs();
+        let (run, reason) = match (ended.ending(policy), record) {
+            (Ending::Discard, _) | (_, None) => return self.discard(run, ended.has_failed),
+            (Ending::UndoOverdue, Some(record)) => {
+                let time = shown(time.unwrap_or_default());
+                let text = format!("a resource took longer than {time}");
+                (record.run, Reason::Other(text))
             }
-            // Without a journal, no later run would look for the hook.
-            return run
-                .inspect(|_| remove_hook(console))
-                .map_or(Ok(()), Run::remove);
+            (Ending::Undo(reason), Some(record)) => (record.run, reason),
+            (Ending::AwaitConfirmation, Some(record)) => return self.keep(record, time),
+            (_, Some(record)) => return self.keep(record, None),
         };
-        let reason = match (time, stop) {
-            _ if policy == Policy::Record => None,
-            (Some(time), Some(_)) if writer.as_ref().is_some_and(|it| it.was_overdue()) => {
-                Some(format!("a resource took longer than {}", shown(time)))
-            }
-            (_, Some(_)) => Some(super::INTERRUPTED.into()),
-            _ if has_failed => Some("a resource has failed".into()),
-            (Some(_), _) if !Watcher::runs() => Some(back::LOST.into()),
-            _ => None,
-        };
-        if let Some(reason) = reason {
-            reject(run, &reason)?;
-            drop(writer);
-            self.undone = Some(run.number);
-            return back::take_back(run.number, Occasion::AtOnce, console).map(drop);
+        reject(run, &reason)?;
+        drop(writer);
+        self.undone = Some(run.number);
+        back::take_back(run.number, Occasion::AtOnce, console).map(drop)
+    }
+
+    /// Removes the journal of a run that has changed nothing.
+    fn discard(&self, run: Option<Run>, has_failed: bool) -> Result<()> {
+        if self.options.undo.confirm_within.is_some() {
+            Memo::set(Some(if has_failed {
+                Memo::Begun
+            } else {
+                Memo::Unchanged
+            }));
         }
-        if let Err(error) = run.seal(&contents) {
-            problem::warn(
-                console,
-                &error.doing("an undo will not notice later changes"),
-            );
+        let Some(run) = run else {
+            return Ok(());
+        };
+        fault::set_outlook(Outlook::NoJournal);
+        // Without a journal, no later run would look for the hook.
+        remove_hook(self.console);
+        run.remove()
+    }
+
+    /// Keeps the changes: for good, or for the time of a trial.
+    fn keep(&mut self, record: Record, time: Option<Duration>) -> Result<()> {
+        let mut run = record.run;
+        if let Err(error) = run.seal(&record.contents) {
+            let error = error.doing("an undo will not notice later changes");
+            problem::warn(self.console, &error);
         }
         let Some(time) = time else {
-            return run.turn(State::Kept).map(drop);
+            run.turn(State::Kept)?;
+            fault::set_outlook(Outlook::Stays(run.number));
+            return Ok(());
         };
         run.turn(State::Trial)?;
+        fault::set_outlook(Outlook::Unconfirmed(run.number));
         self.trial = Some(run.number);
         let (number, time) = (run.number, shown(time));
         let text = format!("Run {number} is undone in {time}, unless `ccm confirm` keeps it.");
-        console.user(Level::Warn, &text, &[]);
+        self.console.user(Level::Warn, &text, &[]);
         Ok(())
     }
+}
+
+/// Starts what undoes a run if its process dies. Call it before the first change.
+fn guard(number: u64, policy: Policy, trial: Option<&Trial>) -> Result<Option<Progress>> {
+    let mut host = Linux::new();
+    let progress = match trial {
+        Some(trial) => Some(trial.start(number)?),
+        // With `--root`, all processes end with the run.
+        None if policy == Policy::Record || host.is_offline() => None,
+        // The run does not depend on its watcher: the next command can undo it too.
+        None => Progress::begin(Duration::MAX).ok().filter(|_| {
+            Watcher::start(&["undo", "--watch", &number.to_string()], false, &mut host).is_ok()
+        }),
+    };
+    fault::set_outlook(match progress {
+        Some(_) => Outlook::Watched(number),
+        None if policy == Policy::Record => Outlook::Stays(number),
+        None => Outlook::Unwatched(number),
+    });
+    Ok(progress)
 }
 
 /// Removes the oldest runs.

@@ -6,8 +6,11 @@
 //! caller uses [`confirm`] first. [`reject`] has the watcher undo it now, and [`outcome`] says how
 //! any trial stands. While [`open_trial`] finds one, runs that change something are refused.
 //!
-//! `keep` has the part of a run, `back` takes a run back, `record` reads what a journal says about
-//! its run, `displaced` keeps the edits of others, and `config` reads `undo.yaml`.
+//! A run whose process dies is undone by its watcher, or else by [`catch_up`] in the next command.
+//!
+//! [`ccm_core::engine::undo`] makes the decisions. `keep` has the part of a run, `recover` ends runs
+//! that were left open, `back` takes a run back, `record` reads what a journal says about its run,
+//! `displaced` keeps the edits of others, and `config` reads `undo.yaml`.
 //!
 //! [`Setup`]: super::Setup
 //! [`Setup::trial`]: super::Setup::trial
@@ -17,24 +20,23 @@ mod config;
 mod displaced;
 mod keep;
 pub(crate) mod record;
+mod recover;
 
 use std::time::Duration;
 
-use ccm_core::engine::undo::{Hook, Policy};
+use ccm_core::Result;
+use ccm_core::engine::undo::{Hook, Policy, Reason};
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::text::time::duration;
-use ccm_core::{Error, Result};
 use ccm_platform::journal::{Run, State};
 use ccm_platform::watcher::Watcher;
 use ccm_platform::{Linux, lock};
 
 pub(super) use self::keep::Keeping;
 use self::record::Record;
+pub(crate) use self::recover::{abandoned, catch_up, settle};
 use crate::console::logger::Console;
 use crate::console::problem;
-
-/// Why a run is undone after a signal.
-pub(crate) const INTERRUPTED: &str = "it was interrupted";
 
 /// What the caller of a run asks for. `undo.yaml` can add a journal to every run.
 #[derive(Clone, Copy, Default)]
@@ -82,7 +84,7 @@ pub(crate) enum Outcome {
     Open,
     Kept,
     /// It was undone, for this reason.
-    Undone(String),
+    Undone(Reason),
 }
 
 /// How a trial stands; `None` if its journal is gone.
@@ -91,7 +93,8 @@ pub(crate) fn outcome(number: u64) -> Option<Outcome> {
     Some(match run.state {
         State::Kept => Outcome::Kept,
         State::Undone => {
-            Outcome::Undone(Record::read(run).map(|it| it.reason()).unwrap_or_default())
+            let reason = Record::read(run).ok().and_then(|it| it.reason());
+            Outcome::Undone(reason.unwrap_or(Reason::Other(String::new())))
         }
         _ => Outcome::Open,
     })
@@ -123,39 +126,12 @@ pub(crate) fn confirm(number: u64, console: &Console) -> Result<bool> {
 
 /// Decides to undo a run. Its watcher does that, or else the next run. `false` if another process
 /// has changed the state of the run first.
-pub(crate) fn reject(mut run: Run, reason: &str) -> Result<bool> {
+pub(crate) fn reject(mut run: Run, reason: &Reason) -> Result<bool> {
     if run.state == State::Undoing {
         return Ok(true);
     }
     let _a_full_disk_must_not_stop_an_undo = run.note(&record::reason(reason));
     run.turn(State::Undoing)
-}
-
-/// Ends what a power cut or a killed process has left open. Call it under the run lock.
-///
-/// # Errors
-/// When a trial waits for its confirmation.
-pub(crate) fn settle(console: &Console) -> Result<()> {
-    // A user who cannot read the state directory has no journals in it.
-    let Some(mut run) = Run::recover().unwrap_or_default().pop() else {
-        return Ok(());
-    };
-    let number = run.number;
-    if run.state == State::Trial && Watcher::runs()
-        || run.state == State::Running && run.is_claimed()
-    {
-        return Err(Error::invalid(format!(
-            "run {number} waits for its confirmation: `ccm confirm` keeps it, `ccm undo` takes it back"
-        )));
-    }
-    let is_trial = || Record::read(run).is_ok_and(|it| it.trial().is_some());
-    if run.state == State::Running && !is_trial() {
-        run.turn(State::Kept)?;
-    } else if run.state.is_open() && reject(run, back::LOST)? {
-        back::take_back(number, back::Occasion::Later, console)?;
-    }
-    remove_hook(console);
-    Ok(())
 }
 
 fn remove_hook(console: &Console) {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ccm_core::Result;
-use ccm_core::engine::undo::{Changes, Stored, texts};
+use ccm_core::engine::undo::{Changes, Policy, Reason, Stored, texts};
 use ccm_core::host::Files;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::Timestamp;
@@ -18,13 +18,23 @@ pub(crate) struct Record {
     pub(crate) changes: Changes,
 }
 
+/// The mark of a run that was cut short, and whose changes stay.
+pub(super) const ABORTED: &str = "aborted";
+/// The mark at the start of each attempt to undo a run.
+pub(super) const ATTEMPT: &str = "attempt";
+/// The mark of an automatic undo that `ccm undo` has reported.
+const REPORTED: &str = "reported";
+
 /// The first entry of a journal.
-pub(super) fn header(manifest: &str, trial: Option<Duration>) -> Value {
+pub(super) fn header(manifest: &str, policy: Policy, trial: Option<Duration>) -> Value {
     let mut header = Map::new();
     let Timestamp { seconds, .. } = ccm_platform::now();
     header.insert("time", Timestamp { seconds, nanos: 0 }.rfc3339());
     header.insert("manifest", &*hide_credentials(manifest));
     header.insert("boot", boot_id());
+    if policy == Policy::StopAtFailure {
+        header.insert("on_failure", true);
+    }
     if let Some(time) = trial {
         header.insert("trial", u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
         let connection = environment::SSH_CONNECTION.value();
@@ -34,9 +44,16 @@ pub(super) fn header(manifest: &str, trial: Option<Duration>) -> Value {
 }
 
 /// The entry that says why a run is undone.
-pub(super) fn reason(reason: &str) -> Value {
+pub(super) fn reason(reason: &Reason) -> Value {
     let mut entry = Map::new();
-    entry.insert("reason", reason);
+    entry.insert("reason", reason.as_str());
+    entry.into()
+}
+
+/// An entry that is only a mark.
+pub(super) fn mark(key: &str) -> Value {
+    let mut entry = Map::new();
+    entry.insert(key, true);
     entry.into()
 }
 
@@ -87,6 +104,41 @@ impl Record {
         header.number("trial").map(Duration::from_millis)
     }
 
+    /// The policy of a run that undoes itself. Journals of 0.2.0 only name trials.
+    pub(super) fn policy(&self) -> Option<Policy> {
+        let header = Stored::new(self.contents.entries().first()?);
+        match (self.trial(), header.flag("on_failure")) {
+            (Some(_), _) => Some(Policy::Trial),
+            (None, Some(true)) => Some(Policy::StopAtFailure),
+            (None, _) => None,
+        }
+    }
+
+    /// Whether the process of the run has died, and the run was not undone for it.
+    pub(crate) fn is_aborted(&self) -> bool {
+        self.latest(ABORTED).is_some() || self.run.has_died()
+    }
+
+    /// How many attempts to undo the run have not reached their end.
+    pub(super) fn attempts(&self) -> usize {
+        let entries = self.contents.entries().iter().rev().map(Stored::new);
+        let since_result = entries.take_while(|it| it.get("failures").is_none());
+        since_result.filter(|it| it.get(ATTEMPT).is_some()).count()
+    }
+
+    /// The latest run, if it was undone after a crash and `ccm undo` has not said so yet.
+    pub(crate) fn unreported() -> Option<Self> {
+        let last = Run::all().ok()?.pop();
+        let record = Self::read(last.filter(|run| run.state == State::Undone)?).ok()?;
+        let is_aborted = record.reason() == Some(Reason::Aborted);
+        (is_aborted && record.latest(REPORTED).is_none()).then_some(record)
+    }
+
+    /// Ends [`Record::unreported`].
+    pub(crate) fn set_reported(&self) -> Result<()> {
+        self.run.note(&mark(REPORTED))
+    }
+
     pub(super) fn has_rebooted(&self) -> bool {
         self.header("boot") != boot_id()
     }
@@ -97,11 +149,17 @@ impl Record {
         entries.find(|entry| entry.get(key).is_some())
     }
 
-    /// Why the run was undone; empty if it was not. A confirmation may have come first.
-    pub(crate) fn reason(&self) -> String {
+    /// Why the run was undone; `None` if it was not. A confirmation may have come first.
+    pub(crate) fn reason(&self) -> Option<Reason> {
         let is_undone = matches!(self.run.state, State::Undoing | State::Undone);
         let entry = self.latest("reason").filter(|_| is_undone);
-        entry.and_then(|it| it.text("reason")).unwrap_or("").into()
+        let text = entry?.text("reason").filter(|it| !it.is_empty());
+        text.map(Reason::parse)
+    }
+
+    /// The text of [`Record::reason`], or an empty one.
+    pub(crate) fn reason_text(&self) -> String {
+        self.reason().map_or_else(String::new, |it| it.to_string())
     }
 
     /// What the undo has not taken back.
@@ -122,9 +180,9 @@ impl Record {
         last.is_some_and(|it| Stored::new(it).get("failures").is_some())
     }
 
-    /// Whether the journal still has the old files.
-    pub(crate) fn has_files(&self) -> bool {
-        self.latest("kind").is_some()
+    /// Whether the journal still has old files or steps, with which an undo can be repeated.
+    pub(crate) fn can_repeat(&self) -> bool {
+        self.latest("kind").is_some() || self.latest(ATTEMPT).is_some()
     }
 
     /// Whether the run has changed nothing after all.
@@ -150,7 +208,7 @@ impl Record {
                 add("path", path.as_str().into());
             }
         }
-        add("reason", self.reason().into());
+        add("reason", self.reason_text().into());
         add("displaced", texts(&self.displaced()));
         entries.push(result);
         entries

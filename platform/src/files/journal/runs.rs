@@ -195,6 +195,19 @@ impl Run {
             .is_ok_and(|file| flock(file, lock) == Err(rustix::io::Errno::WOULDBLOCK))
     }
 
+    /// Whether the process of the run has ended before the run.
+    #[must_use]
+    pub fn has_died(self) -> bool {
+        self.state == State::Running && !self.is_claimed() && Self::find(self.number) == Some(self)
+    }
+
+    /// Waits until no process holds the [`Claim`], and does not take it.
+    pub(crate) fn await_release(self) {
+        if let Ok(file) = self.open() {
+            while flock(&file, FlockOperation::LockShared) == Err(rustix::io::Errno::INTR) {}
+        }
+    }
+
     /// Waits until no other process works on the run. Its state may have changed by then.
     ///
     /// # Errors

@@ -1,0 +1,136 @@
+//! Ends what a crash, a kill or a power cut has left open.
+
+use std::time::{Duration, Instant};
+
+use ccm_core::engine::undo::{OpenRun, Phase, Recovery};
+use ccm_core::error::{Cause, Kind};
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+use ccm_platform::journal::{Run, State};
+use ccm_platform::lock::{self, RunLock};
+use ccm_platform::watcher::Watcher;
+
+use super::back::{self, Occasion};
+use super::record::{self, Record};
+use super::{reject, remove_hook};
+use crate::console::logger::{Console, Level};
+
+/// How soon a process that waits for the run lock notices that another one has done its work.
+const LOCK_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Settles the latest run if its process has died. Commands call this before they read a manifest,
+/// facts or the history. Otherwise it takes no lock, and writes nothing.
+///
+/// # Errors
+/// When the run lock is not free within `patience`, or the journal cannot be changed.
+pub(crate) fn catch_up(patience: Duration, host: &Linux, console: &Console) -> Result<()> {
+    let Some(run) = abandoned() else {
+        return Ok(());
+    };
+    let waiting = format!("waiting for the end of run {}", run.number);
+    match console.during(waiting, || lock_while_open(run.number, patience, host))? {
+        // A command of the undo has started this process, or may have.
+        Some(RunLock::Inherited) => Ok(()),
+        Some(RunLock::Unavailable(_)) if run.is_claimed() => Ok(()),
+        Some(_lock) if abandoned().is_some() => settle(console),
+        Some(_) | None => Ok(()),
+    }
+}
+
+/// Keeps or undoes the latest run if it is open. Call it under the run lock.
+///
+/// # Errors
+/// When a trial waits for its confirmation.
+pub(crate) fn settle(console: &Console) -> Result<()> {
+    // A user who cannot read the state directory has no journals in it.
+    let Some(run) = Run::recover().unwrap_or_default().pop() else {
+        return Ok(());
+    };
+    if run.state.is_open() {
+        close(run, console)?;
+    }
+    remove_hook(console);
+    Ok(())
+}
+
+fn close(mut run: Run, console: &Console) -> Result<()> {
+    let (number, facts) = (run.number, facts(run));
+    match facts.recovery() {
+        Recovery::Keep => {
+            let _only_for_the_history = run.note(&record::mark(record::ABORTED));
+            if run.turn(State::Kept)? {
+                let text = format!("run {number} was cut short, and its changes stay");
+                console.diagnose(Level::Warn, &text, &[]);
+            }
+            return Ok(());
+        }
+        Recovery::Undo(reason) => {
+            Watcher::end_command_of(run, &Linux::new());
+            reject(run, &reason)?;
+        }
+        Recovery::FinishUndo => {}
+        _ => {
+            return Err(Error::invalid(format!(
+                "run {number} waits for its confirmation: `ccm confirm` keeps it, `ccm undo` takes it back"
+            )));
+        }
+    }
+    // The watcher may have decided first, or the trial may have been confirmed.
+    if Run::find(number).is_some_and(|run| run.state == State::Undoing) {
+        let occasion = if facts.has_watcher {
+            Occasion::Watched
+        } else {
+            Occasion::Later
+        };
+        back::take_back(number, occasion, console)?;
+    }
+    Ok(())
+}
+
+/// The latest run, if its process or that of its undo has died.
+pub(crate) fn abandoned() -> Option<Run> {
+    let latest = Run::all().ok()?.pop();
+    latest.filter(|run| run.state.is_open() && facts(*run).is_abandoned())
+}
+
+fn facts(run: Run) -> OpenRun {
+    let mut facts = OpenRun::default();
+    facts.is_claimed = run.is_claimed();
+    facts.has_watcher = Watcher::runs();
+    // A journal can be large, and that of a run that is alive decides nothing.
+    let is_alive = run.state == State::Trial || run.state == State::Running && facts.is_claimed;
+    let record = (!is_alive).then(|| Record::read(run).ok()).flatten();
+    facts.policy = record.as_ref().and_then(Record::policy);
+    facts.phase = match run.state {
+        State::Running => Phase::Running,
+        State::Trial => Phase::Trial,
+        _ => Phase::Undoing(record.and_then(|it| it.reason())),
+    };
+    facts
+}
+
+fn is_held(error: &Error) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == Cause::TimedOut)
+}
+
+/// Takes the run lock. `None` as soon as the run is not open any more: the process with the lock
+/// has then settled it, and may go on for a long time.
+pub(super) fn lock_while_open(
+    number: u64,
+    patience: Duration,
+    host: &Linux,
+) -> Result<Option<RunLock>> {
+    let (began, directory) = (Instant::now(), lock::run_directory());
+    while Run::find(number).is_some_and(|run| run.state.is_open()) {
+        match lock::acquire(host, directory.as_deref(), LOCK_INTERVAL.min(patience)) {
+            Err(error) if !is_held(&error) => return Err(error),
+            Err(_) if began.elapsed() < patience => {}
+            Err(_) => {
+                let text = format!("another ccm still works on run {number}, which was cut short");
+                return Err(Error::invalid(text));
+            }
+            Ok(lock) => return Ok(Some(lock)),
+        }
+    }
+    Ok(None)
+}
