@@ -81,7 +81,7 @@ fn a_run_that_was_killed_can_be_undone() {
     in_state(
         "running",
         r#"
-        is 1 running; holds conf new
+        is 1 kept; says 'cut it short' ccm history; holds conf new
         ccm undo
         is 1 undone; holds conf old
         "#,

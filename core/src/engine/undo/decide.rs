@@ -127,6 +127,8 @@ impl OpenRun {
             Phase::Running => !self.is_claimed,
             Phase::Trial => false,
             Phase::Undoing(Some(Reason::Aborted | Reason::Killed)) => true,
+            // The user calls `ccm undo` again, and must not get the run before.
+            Phase::Undoing(Some(Reason::Requested)) => false,
             Phase::Undoing(_) => !self.is_claimed && !self.has_watcher,
         }
     }
@@ -220,7 +222,8 @@ mod tests {
             (Phase::Trial, trial, "", Undo(Lost), false),
             (Phase::Trial, None, "", Undo(Lost), false),
             (Undoing(None), None, "", FinishUndo, true),
-            (Undoing(Some(Requested)), None, "claimed", FinishUndo, false),
+            (Undoing(Some(Requested)), None, "", FinishUndo, false),
+            (Undoing(Some(Lost)), trial, "claimed", FinishUndo, false),
             (Undoing(Some(Lost)), trial, "watched", FinishUndo, false),
             (Undoing(Some(Killed)), trial, "watched", FinishUndo, true),
             (Undoing(Some(Aborted)), stop, "claimed", FinishUndo, true),
