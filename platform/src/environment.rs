@@ -92,6 +92,7 @@ variables! {
     NOTIFY_SOCKET: "the socket where the agent reports its state; systemd sets it",
     WATCHDOG_PID: "the process that the watchdog of systemd expects",
     WATCHDOG_USEC: "how often the watchdog of systemd expects a sign of life, in microseconds",
+    SOURCE_DATE_EPOCH: "the date of the manual pages that ccm prints, in seconds since 1970, instead of today",
 }
 
 /// A base directory of XDG: that of its variable, or the default below the home directory.

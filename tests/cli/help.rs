@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::call::ccm;
+use super::call::{ccm, command, ended};
 use super::support::Folder;
 
 fn said(arguments: &[&str]) -> String {
@@ -183,6 +183,18 @@ fn the_manual_pages_are_valid() {
             "{complaints}"
         );
     }
+}
+
+#[test]
+fn a_manual_page_has_the_date_that_the_packager_names() {
+    let title = |epoch: &str| {
+        let mut command = command(&Folder::new(), &["--help-man"]);
+        command.current_dir("/").env("SOURCE_DATE_EPOCH", epoch);
+        let page = ended(command.output().unwrap()).stdout;
+        page.lines().next().unwrap().to_owned()
+    };
+    assert!(title("1709251199").starts_with(".TH CCM 1 \"2024-02-29\" "));
+    assert!(title("").starts_with(".TH CCM 1 \"20"));
 }
 
 #[test]

@@ -1,11 +1,13 @@
 //! Writes manual pages with the macros of man(7).
 
+use ccm_core::text::Timestamp;
+use ccm_platform::environment::SOURCE_DATE_EPOCH;
+
 /// The text of a manual page.
 pub(super) struct Page(String);
 
 impl Page {
-    /// Begins a page with its name, its section, and a summary. It has no date, so that it is
-    /// always the same.
+    /// Begins a page with its name, its section, and a summary.
     pub(super) fn new(name: &str, section: u8, summary: &str) -> Self {
         let manual = match section {
             5 => "File Formats",
@@ -14,8 +16,9 @@ impl Page {
         };
         let (title, version) = (name.to_ascii_uppercase(), env!("CARGO_PKG_VERSION"));
         let mut page = Self(format!(
-            ".TH {} {section} \"\" \"ccm {version}\" \"{manual}\"\n",
-            escaped(&title)
+            ".TH {} {section} \"{}\" \"ccm {version}\" \"{manual}\"\n",
+            escaped(&title),
+            date()
         ));
         page.section("NAME");
         page.0 += &format!("{} \\- {}\n", escaped(name), styled(summary));
@@ -109,6 +112,14 @@ impl Page {
     pub(super) fn finish(self) -> String {
         self.0
     }
+}
+
+/// The date of a page: the day that the packager names for a reproducible build, else today.
+fn date() -> String {
+    let named = SOURCE_DATE_EPOCH.value().and_then(|text| text.parse().ok());
+    let time = named.map_or_else(ccm_platform::now, |seconds| Timestamp { seconds, nanos: 0 });
+    let time = time.rfc3339();
+    time.split('T').next().unwrap_or_default().to_owned()
 }
 
 /// A line that cannot be taken for a request of roff.
