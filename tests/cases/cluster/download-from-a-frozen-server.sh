@@ -4,5 +4,5 @@
 admin object add FLEET --replicas 3
 large_site site.tar
 leads_all OBJ_FLEET
-download() { ccm apply obj://FLEET/site.tar --render --context $1; }
+download() { ccm apply obj://FLEET/site.tar --render --context $1 >$1.yaml && grep -q firmware $1.yaml; }
 survives STOP download

@@ -20,3 +20,4 @@ asyncio.run(main())
 EOF
 context SLOW 9
 ccm apply obj://FLEET/m.yaml --render --context SLOW >out.txt 2>&1 || fail "$(cat out.txt)"
+grep -q resources: out.txt || fail "no manifest was printed"
