@@ -136,6 +136,10 @@ const FILES: &[(&str, &str)] = &[
         "which services that leave no process were run or stopped since the boot",
     ),
     (
+        "/run/ccm-pending/",
+        "refreshes that are due, while the state directory is read-only",
+    ),
+    (
         "/run/ccm-trial*",
         "the progress of a run for its watcher, and the result of a trial without changes",
     ),
