@@ -318,7 +318,7 @@ impl Walk<'_> {
             let property = error.property().unwrap_or("name");
             error = error.at(resource.common.place(property));
         }
-        let secrets = resource.secrets();
+        let (error, secrets) = (resource.common.with_origin(error), resource.secrets());
         let error = error.reworded(|text| String::from(secrets.hide(text)));
         self.fault(error.doing(["in ", &resource.id()].concat()));
     }

@@ -239,7 +239,8 @@ impl Planned {
                 own,
             })
         };
-        read().map_err(|error: Error| {
+        let resource = reading.with_origins([Some(body), defaults], read);
+        resource.map_err(|error: Error| {
             let secrets = written_secrets(kind, [Some(body), defaults]);
             // An error about `values` or `options` has no value, but may have an example of one.
             let error = match error.property() {
@@ -522,7 +523,7 @@ pub(super) fn ready(
 ) -> Result<Ready> {
     let world = World::new(Value::Null, Value::Null, Map::new());
     let env = Env::new(&world, host);
-    let source = Source::new("command line", text);
+    let source = Source::internal(text);
     let document = yaml::read(&source, &yaml::Limits::default())?;
     let reading = Reading::new(&source, env, true);
     let name = (Some(&name.into()), source.at(Span::point(0)));

@@ -71,6 +71,12 @@ impl Common {
         self.written.first()?.as_ref()?.get(property)
     }
 
+    /// Adds to an error that its value comes from `defaults`, if it does.
+    pub(crate) fn with_origin(&self, error: Error) -> Error {
+        let written = self.written.each_ref().map(Option::as_ref);
+        super::defaults::with_origin(error, written, &self.site.source)
+    }
+
     /// Whether the manifest has a property, so that its value is not the default.
     pub(crate) fn gives(&self, property: &str) -> bool {
         self.written

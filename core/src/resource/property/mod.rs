@@ -17,6 +17,7 @@ use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Text, Value};
 
 pub mod common;
+pub(crate) mod defaults;
 pub(super) mod foreign;
 mod mode;
 pub mod read;

@@ -80,6 +80,21 @@ impl<'a> Reading<'a> {
         self.warnings.borrow_mut().push(warning);
     }
 
+    /// Reads one resource. Its error and its warnings say which values come from its defaults.
+    pub(crate) fn with_origins<T>(
+        &self,
+        written: [Option<&Node>; 2],
+        read: impl FnOnce() -> Result<T>,
+    ) -> Result<T> {
+        let explain = |error| super::defaults::with_origin(error, written, self.source);
+        let earlier = self.warnings.borrow().len();
+        let result = read().map_err(explain);
+        let mut warnings = self.warnings.borrow_mut();
+        let own = warnings.split_off(earlier);
+        warnings.extend(own.into_iter().map(explain));
+        result
+    }
+
     /// Reports a broken rule of the schema.
     ///
     /// # Errors

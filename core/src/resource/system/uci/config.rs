@@ -15,7 +15,7 @@ use crate::value::{NameMap, Text};
 #[derive(Default)]
 pub(crate) struct Config {
     pub(super) statements: Vec<Statement>,
-    sections: Vec<Section>,
+    pub(crate) sections: Vec<Section>,
     by_name: NameMap<usize>,
     by_kind: NameMap<Vec<usize>>,
     /// The sections for each [`Selector::ByOption`].
@@ -36,7 +36,7 @@ pub(crate) struct Section {
     pub(crate) kind: String,
     pub(crate) name: Text,
     /// Whether its name is one that `uci` has made up.
-    pub(super) is_unnamed: bool,
+    pub(crate) is_unnamed: bool,
     /// The positions of all its statements.
     pub(super) statements: Vec<usize>,
     options: NameMap<Vec<usize>>,

@@ -26,7 +26,7 @@ mod redact;
 
 pub(crate) use change::{Change, Setting, Wanted};
 pub(crate) use conditions::terms;
-pub(crate) use config::{Config, Selector};
+pub(crate) use config::{Config, Section, Selector};
 pub(crate) use redact::shown;
 
 /// One file of the configuration, with its content.

@@ -49,6 +49,9 @@ properties! {
     /// An existing line that names its mount point through a symlink is only found by that name. If a
     /// remount ignores an option, only the run that changes the option warns.
     ///
+    /// The whole line of `/etc/fstab` is managed, so `device` is needed also to change only the
+    /// options. To add an option on machines whose devices differ, use `line` with `backrefs`.
+    ///
     /// The mount point is made if it is missing. With `--root`, in a chroot, or without /proc,
     /// nothing is mounted or unmounted, and the device need not exist. On OpenWrt a disk is also
     /// entered in `/etc/config/fstab`, which needs the package block-mount; any other file system
@@ -56,7 +59,7 @@ properties! {
     pub struct Mount {
         /// the wanted state
         ensure: Ensure = Ensure::Mounted,
-        /// the device, or a label such as LABEL=data
+        /// the device, or a label such as LABEL=data. Required, except with absent
         device: Option<Path>,
         /// the type of the file system
         fstype: Text = "auto".into(),

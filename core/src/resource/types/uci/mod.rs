@@ -16,21 +16,23 @@ use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::settings;
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{
-    self, Change, Config, Selector, Setting, UciFile, Wanted, shown, terms,
+    self, Change, Config, Selector, Setting, UciFile, Wanted, terms,
 };
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes,
 };
-use crate::value::{NameMap, Text, Value};
+use crate::value::{NameMap, Text};
 use crate::yaml::Node;
 
 mod cautions;
 mod delta;
 mod options;
 mod path;
+mod status;
 
 pub use options::Options;
 use path::{Path, is_line, is_name};
+pub use status::look;
 
 properties! {
     /// Sets an option of OpenWrt, or a section with its options.
@@ -65,7 +67,8 @@ properties! {
     ///
     /// ccm changes the files in `/etc/config`, and warns of a `uci set` that was not committed.
     /// An empty value removes the option, as with `uci`. `--diff` and `ccm status` show only values
-    /// that are known to be harmless, such as addresses, names and switches.
+    /// that are known to be harmless, such as addresses, names and switches. `ccm status uci network`
+    /// lists all sections of a file.
     pub struct Uci<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -303,31 +306,9 @@ impl Resource for Uci {
     }
 
     fn details(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Details {
-        let name = member("name", Some(&*cx.common.name));
-        // `ccm status` asks with `absent`. An event must not show the values of its resource.
+        // `resource::look` asks with `absent`. An event must not show the values of its resource.
         let is_shown = self.ensure == Ensure::Absent;
-        let found = || {
-            let path = Path::parse(&cx.common.name)?;
-            let config = UciFile::read(path.file, cx.known, host).ok()?.config;
-            let section = config.find(path.section)?;
-            let value = |option: &str| {
-                let values = config.values(section, option);
-                let values: Vec<&str> = values.iter().map(|it| shown(option, it)).collect();
-                (is_shown && !values.is_empty()).then(|| Value::from(values.join(" ")))
-            };
-            if let Some(option) = path.option {
-                return Some([member("value", value(option)), None]);
-            }
-            let options = section.options();
-            let options = options.filter_map(|option| Some((option.clone(), value(option)?)));
-            let options = is_shown.then(|| Value::Map(options.collect()));
-            Some([
-                member("kind", Some(&*section.kind)),
-                member("options", options),
-            ])
-        };
-        let [first, second] = found().unwrap_or_default();
-        Details::of(&[name, first, second])
+        status::details(&cx.common.name, is_shown, cx.known, host)
     }
 }
 

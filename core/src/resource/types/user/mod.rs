@@ -141,6 +141,13 @@ impl Resource for User {
             let text = "password must be a hash as in /etc/shadow, which `openssl passwd -6` makes";
             return Err(block.fault("password", text));
         }
+        // A run warns at the turn of the resource.
+        if read.ensure == Ensure::Present
+            && block.reading().env.is_for_target()
+            && let Some(text) = read.damaged_key()
+        {
+            block.reading().warn(block.fault("authorized_keys", text));
+        }
         key::check(&read.authorized_keys).map_err(|text| block.fault("authorized_keys", text))
     }
 

@@ -1,0 +1,46 @@
+//! Says in an error that a value comes from the entry `defaults` of a list.
+
+use alloc::format;
+
+use crate::error::{Error, Kind};
+use crate::span::{Source, Span};
+use crate::yaml::{Entry, Node};
+
+/// Adds a hint if an error points at a property that a resource has only from its defaults, or says
+/// that such a property does not go with another one.
+#[cold]
+pub(crate) fn with_origin(
+    error: Error,
+    [own, defaults]: [Option<&Node>; 2],
+    source: &Source,
+) -> Error {
+    let is_inherited = |entry: &&Entry| {
+        let own = own.and_then(|own| own.get(&entry.key));
+        own.is_none_or(Node::is_null)
+    };
+    let entries = defaults.and_then(Node::entries).unwrap_or_default();
+    let inherited = || entries.iter().filter(is_inherited);
+    let is_at = |entry: &&Entry| {
+        let Span { start, end } = entry.value.span;
+        let mut sites = error.sites().iter();
+        sites.any(|site| {
+            site.source.name() == source.name() && (start..end).contains(&site.span.start)
+        })
+    };
+    let text = match error.kind() {
+        Kind::Invalid(text) if text.contains("cannot be used") => text,
+        _ => "",
+    };
+    let is_named = |entry: &&Entry| text.split([' ', ',', ':']).any(|word| word == &*entry.key);
+    let Some(entry) = inherited()
+        .find(is_at)
+        .or_else(|| inherited().find(is_named))
+    else {
+        return error;
+    };
+    let mut hint = format!("{} comes from defaults", entry.key);
+    if own.is_some_and(|own| own.span.start < entry.span.start) {
+        hint += ", which also apply to the entries above them";
+    }
+    error.with_hint(&hint)
+}
