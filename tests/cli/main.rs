@@ -14,6 +14,7 @@ mod ensure;
 mod errors;
 mod examples;
 mod help;
+mod hints;
 mod mesh;
 mod messages;
 mod nats;

@@ -287,3 +287,21 @@ fn a_refresh_that_is_due_from_an_earlier_run_says_so() {
         "{text}"
     );
 }
+
+#[test]
+fn a_dry_run_has_one_tense_and_says_what_it_cannot_know() {
+    let folder = site(&[
+        "exec: {name: up, command: /bin/true, unchanged_if: ^$}",
+        "file: {name: DIR/a, alias: a, ensure: present, source: DIR/made}",
+        "line: {name: DIR/b, alias: b, line: x}",
+        "exec: {name: guarded, command: /bin/true, unless: /bin/true}",
+    ]);
+    assert_eq!(
+        shown(&folder, &["--noop"], &UTF8, 160),
+        "may change    exec#up         run; whether that changes anything is known only afterwards\n\
+         would change  file#a (alias)  DIR/a: create, once exec#up has run\n\
+         would change  line#b (alias)  DIR/b: set the line, once exec#up has run\n\
+         may change    exec#guarded    run guard; whether the command runs is known only afterwards\n\
+         Dry run: 2 would change, 2 may change\n"
+    );
+}

@@ -158,3 +158,71 @@ fn a_dry_run_checks_only_what_is_as_wanted() {
     case.run(NOOP, &mut host).unwrap();
     assert_eq!(host.calls(), ["/bin/true"]);
 }
+
+fn packages(names: &[&str]) -> String {
+    names
+        .iter()
+        .map(|name| PACKAGE.replace("chrony", name))
+        .collect()
+}
+
+#[test]
+fn of_several_packages_only_one_with_a_similar_name_is_called_the_cause() {
+    let resources = [
+        packages(&["postfix", "nginx-light", "at", "libsasl2-modules"]),
+        file("/etc/postfix/main.cf", "ensure: present, content: x"),
+        file("/etc/postfix/master.cf", "ensure: present, content: x"),
+        file("/etc/nginx/a", "ensure: present, content: x"),
+        file("/etc/nat/a", "ensure: present, content: x"),
+        file("/etc/nat/b", "ensure: present, content: x"),
+        "    - exec: {name: newaliases}\n".into(),
+    ];
+    let said = dry_run(&resources.concat(), debian());
+    let conditions = said[4..].iter().map(|it| it.split_once(", ").unwrap().1);
+    let unknown = "if an earlier resource brings what it needs";
+    assert_eq!(
+        conditions.collect::<Vec<_>>(),
+        [
+            "once package#postfix is installed",
+            "once package#postfix is installed",
+            "once package#nginx-light is installed",
+            unknown,
+            unknown,
+            unknown,
+        ]
+    );
+}
+
+/// Whether each resource has a doubt.
+#[derive(Default)]
+struct Doubts(Vec<bool>);
+
+impl Observer for Doubts {
+    fn event(&mut self, event: &Event, _: Option<&str>) {
+        assert_eq!(event.errors, [""; 0]);
+        self.0.push(event.doubt().is_some());
+    }
+    fn note(&mut self, _: &Note<'_>) {}
+}
+
+#[test]
+fn what_is_absent_may_change_only_after_a_package_that_could_bring_it() {
+    let has_doubt = |resources: &str| {
+        let text = format!("ccm:\n  resources:\n{resources}");
+        let (case, mut doubts) = (Case::new(&[("m.yaml", &text)]), Doubts::default());
+        case.watched(&mut doubts, NOOP, &mut debian()).unwrap();
+        doubts.0
+    };
+    for resource in [
+        "file: {name: /etc/chrony/a, ensure: absent}",
+        "link: {name: /etc/chrony/a, ensure: absent}",
+        "line: {name: /etc/chrony/a, ensure: absent, line: x}",
+        "service: {name: chrony, ensure: stopped}",
+    ] {
+        let resource = format!("    - {resource}\n");
+        let both = [&resource, PACKAGE, &resource].concat();
+        assert_eq!(has_doubt(&both), [false, false, true], "{resource}");
+    }
+    let at_home = "    - file: {name: /root/a, ensure: absent}\n";
+    assert_eq!(has_doubt(&[PACKAGE, at_home].concat()), [false, false]);
+}

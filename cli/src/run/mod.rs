@@ -12,6 +12,7 @@ pub(crate) mod register;
 pub(crate) mod report;
 pub(crate) mod root;
 mod table;
+mod tense;
 pub(crate) mod trace;
 pub(crate) mod undo;
 

@@ -118,6 +118,13 @@ impl Observer for Reporter<'_> {
         {
             return;
         }
+        // The log and the event say `stable`, which scripts depend on.
+        if let Some(doubt) = event.doubt().filter(|_| !event.outcome.changed)
+            && self.console.format() != Format::Report
+        {
+            let text = format!("{} may change: {doubt}", event.title());
+            self.console.diagnose(Level::Warn, &text, &[]);
+        }
         match self.console.format() {
             Format::Report => return self.table.event(event),
             Format::Json => return self.json(json::to_string(event, JsonStyle::COMPACT)),

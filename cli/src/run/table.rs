@@ -11,6 +11,7 @@
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
 use ccm_core::resource::Delta;
 
+use super::tense::{past, present};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
 use crate::console::screen::width;
@@ -25,6 +26,8 @@ pub(super) struct Table<'a> {
     waiting: u64,
     /// The resources that would change. A real run has some if a child manifest is a dry run.
     foreseen: u64,
+    /// The resources that may change: those that the summary counts as changed, and as stable.
+    uncertain: (u64, u64),
     /// The diff of the resource at work, which is shown below its line.
     diff: String,
 }
@@ -37,6 +40,7 @@ impl<'a> Table<'a> {
             column: None,
             waiting: 0,
             foreseen: 0,
+            uncertain: (0, 0),
             diff: String::new(),
         }
     }
@@ -73,7 +77,12 @@ impl<'a> Table<'a> {
     pub(super) fn event(&mut self, event: &Event) {
         let diff = std::mem::take(&mut self.diff);
         let (word, colour) = outcome(event);
-        self.foreseen += u64::from(word == WOULD_CHANGE);
+        match (word, event.outcome.changed) {
+            (WOULD_CHANGE, _) => self.foreseen += 1,
+            (MAY_CHANGE, true) => self.uncertain.0 += 1,
+            (MAY_CHANGE, false) => self.uncertain.1 += 1,
+            _ => {}
+        }
         if colour == GREY && self.column.is_some() && !self.console.shows(Level::Info) {
             return;
         }
@@ -113,14 +122,19 @@ impl<'a> Table<'a> {
         let Mode {
             noop, health_only, ..
         } = self.mode;
-        let changed = summary.changed.saturating_sub(self.foreseen);
+        let changed = summary
+            .changed
+            .saturating_sub(self.foreseen + self.uncertain.0);
+        let stable = summary.stable.saturating_sub(self.uncertain.1);
+        let uncertain = self.uncertain.0 + self.uncertain.1;
         let passed = summary.checks[Health::Ok as usize];
         let counts = [
             (changed, "changed"),
             (self.foreseen, WOULD_CHANGE),
+            (uncertain, MAY_CHANGE),
             (summary.failed, if noop { "would fail" } else { "failed" }),
             (summary.skipped, "skipped"),
-            (if health_only { 0 } else { summary.stable }, "unchanged"),
+            (if health_only { 0 } else { stable }, "unchanged"),
             (self.waiting, "not started"),
             (
                 passed,
@@ -142,7 +156,7 @@ impl<'a> Table<'a> {
         }
         let start = match (is_interrupted, noop) {
             (true, _) => "Interrupted:",
-            (false, true) if self.foreseen + summary.failed == 0 => {
+            (false, true) if self.foreseen + uncertain + summary.failed == 0 => {
                 "Dry run: nothing would change,"
             }
             (false, true) => "Dry run:",
@@ -177,6 +191,7 @@ fn outcome(event: &Event) -> (&'static str, u8) {
         (true, _, false) => ("failed", RED),
         _ if !event.unmet.is_empty() => ("skipped", YELLOW),
         _ if outcome.skipped => ("skipped", GREY),
+        _ if event.doubt().is_some() => (MAY_CHANGE, YELLOW),
         (false, true, true) => (WOULD_CHANGE, CYAN),
         (false, true, false) => ("changed", GREEN),
         (false, false, _) => ("ok", GREY),
@@ -192,10 +207,17 @@ fn details(event: &Event) -> String {
         parts.push(format!("and {} more", differences.len() - LISTED));
     }
     // A dry run cannot look at what an earlier resource is yet to create.
-    match event.would.as_deref() {
-        Some(would) if parts.is_empty() => parts.push(would.replacen("Would", "would", 1)),
-        Some(would) => parts.extend(would.rfind(", once ").map(|at| would[at + 2..].into())),
-        None => {}
+    if let Some(would) = &event.would {
+        let start = [", once ", ", if "]
+            .iter()
+            .filter_map(|it| would.find(it))
+            .min();
+        let (change, condition) = would.split_at(start.unwrap_or(would.len()));
+        // The first word of the line says that it would change.
+        if parts.is_empty() && change != "Would have changed" {
+            parts.extend(change.split(", ").map(present));
+        }
+        parts.extend(condition.strip_prefix(", ").map(Into::into));
     }
     for reference in &event.unmet {
         parts.push(format!("requires {}", reference.as_str()));
@@ -204,6 +226,9 @@ fn details(event: &Event) -> String {
         parts.push("by its control".into());
     }
     let mut text = parts.join(", ").replace('\n', "\\n");
+    if let Some(doubt) = event.doubt() {
+        text.extend([if text.is_empty() { "" } else { "; " }, doubt]);
+    }
     for error in &event.errors {
         text.push_str(if text.is_empty() { "" } else { "; " });
         // The excerpt below names the position.
@@ -246,19 +271,8 @@ fn phrase(delta: &Delta, noop: bool) -> String {
     words.join(" ")
 }
 
-/// The past tense of the action of a difference.
-fn past(verb: &str) -> String {
-    match verb {
-        "hold" => "held".into(),
-        "run" => "ran".into(),
-        "set" => "set".into(),
-        "stop" => "stopped".into(),
-        "write" => "wrote".into(),
-        _ => [verb.strip_suffix('e').unwrap_or(verb), "ed"].concat(),
-    }
-}
-
 const WOULD_CHANGE: &str = "would change";
+const MAY_CHANGE: &str = "may change";
 /// The blanks between two columns.
 const GAP: usize = 2;
 /// How many differences of a resource are shown. Its event has all.

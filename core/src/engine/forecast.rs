@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use super::Event;
 use super::event::{Outcome, Properties};
 use crate::error::Error;
-use crate::resource::{REMOVAL_OF, Type};
+use crate::resource::{Doubt, REMOVAL_OF, Type};
 use crate::value::{NameMap, Text};
 
 /// The changes that a dry run would have made so far, and the packages that have failed.
@@ -22,6 +22,8 @@ pub(super) struct Forecast {
     failed: Vec<Change>,
     /// The titles of the resources that would have been removed, by `type#name`.
     removed: NameMap<String>,
+    /// Whether a package would have been installed or upgraded.
+    expects_package: bool,
 }
 
 #[derive(Debug)]
@@ -31,6 +33,10 @@ struct Change {
     title: String,
     /// A path that it creates.
     path: Option<String>,
+    /// Whether it may create any path, for all that is known.
+    is_guess: bool,
+    /// Whether it needs an earlier change, or stands for those of a child manifest.
+    is_waiting: bool,
 }
 
 impl Forecast {
@@ -47,15 +53,26 @@ impl Forecast {
             Outcome { changed: true, .. } if event.noop => &mut self.expected,
             _ => return,
         };
+        let resource = match &event.properties {
+            Some(Properties::Resolved(resource)) => Some(resource),
+            Some(Properties::Written(_)) | None => None,
+        };
+        let is_parent = resource.is_some_and(|it| it.child().is_some());
+        let would = event.would.as_deref().unwrap_or_default();
+        self.expects_package |= event.kind.installs && !event.outcome.failed;
         changes.push(Change {
             kind: event.kind,
             name: event.name.clone(),
             title: event.title(),
-            path: match &event.properties {
-                Some(Properties::Resolved(resource)) => resource.creates().map(Into::into),
-                Some(Properties::Written(_)) | None => None,
-            },
+            path: resource.and_then(|it| it.creates()).map(Into::into),
+            is_guess: !is_parent && (event.kind.may_create)(&event.name, ANY_PATH),
+            is_waiting: is_parent || would.contains(", once ") || would.ends_with(UNKNOWN),
         });
+    }
+
+    /// Whether the changes so far give no reason for a doubt.
+    pub(super) fn rules_out(&self, doubt: Doubt) -> bool {
+        doubt == Doubt::Missing && !self.expects_package
     }
 
     /// The change that would create what an error says is missing, as `once package#chrony is
@@ -64,31 +81,72 @@ impl Forecast {
         if let Some(id) = error.missing()?.strip_prefix(REMOVAL_OF) {
             return Some(format!("once {} is removed", self.removed.get(id)?));
         }
-        let Change { kind, title, .. } = creator(&self.expected, error.missing()?, is_local)?;
-        Some(format!("once {title} {}", kind.done))
+        Some(match creator(&self.expected, error.missing()?, is_local)? {
+            Creator::One(Change { kind, title, .. }) => format!("once {title} {}", kind.done),
+            Creator::Unknown => UNKNOWN.into(),
+        })
     }
 
     /// Adds the failed package that would have created what an error says is missing.
     pub(super) fn blame(&self, error: Error) -> Error {
         let missing = error.missing().filter(|it| !it.starts_with(REMOVAL_OF));
         match missing.and_then(|missing| creator(&self.failed, missing, false)) {
-            Some(Change { title, .. }) => error.doing(format!("after {title} failed")),
+            Some(Creator::One(Change { title, .. })) => {
+                error.doing(format!("after {title} failed"))
+            }
+            Some(Creator::Unknown) => error.doing("after several packages failed"),
             None => error,
         }
     }
 }
 
+/// What may create something that is missing.
+enum Creator<'a> {
+    One(&'a Change),
+    /// One of several packages or commands.
+    Unknown,
+}
+
 /// The change that may create what is missing.
 ///
-/// What a package or a command creates is not known. Of several, one with a similar name is chosen,
-/// else the latest.
-fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<&'a Change> {
+/// What a package or a command creates is not known. One of several is only named if its name is
+/// similar. A resource that waits for another one itself, such as a file in the directory of a
+/// package, comes last.
+fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<Creator<'a>> {
     let may_create = |change: &&Change| {
         change.path.as_deref() == Some(missing) || (change.kind.may_create)(&change.name, missing)
     };
-    let is_similar = |change: &&Change| missing.contains(&*change.name);
     let reaches = |change: &&Change| !is_local || !change.kind.is_of_the_system;
-    let mut creators = changes.iter().rev().filter(reaches).filter(may_create);
-    let latest = creators.clone().next()?;
-    Some(creators.find(is_similar).unwrap_or(latest))
+    let all = changes.iter().rev().filter(reaches).filter(may_create);
+    let latest = all.clone().next()?;
+    let is_exact = |it: &&Change| it.path.as_deref().unwrap_or(&it.name) == missing;
+    let mut guesses = all.clone().filter(|it| it.is_guess);
+    let similar =
+        |name: fn(&str) -> &str| guesses.clone().find(|it| has_word(missing, name(&it.name)));
+    let known = all
+        .clone()
+        .find(is_exact)
+        .or_else(|| similar(|name| name))
+        .or_else(|| all.clone().find(|it| !it.is_guess && !it.is_waiting))
+        // `nginx-light` for /etc/nginx.
+        .or_else(|| similar(|name| name.split('-').next().unwrap_or(name)));
+    Some(match (known, guesses.next(), guesses.next()) {
+        (Some(change), ..) | (None, Some(change), None) => Creator::One(change),
+        (None, Some(_), Some(_)) => Creator::Unknown,
+        (None, None, _) => Creator::One(latest),
+    })
 }
+
+/// Whether a name is a word of a text, or begins one as `chrony` begins `chronyd`.
+fn has_word(text: &str, name: &str) -> bool {
+    text.match_indices(name).any(|(at, _)| {
+        let (before, after) = (&text[..at], &text[at + name.len()..]);
+        let is_whole = name.len() > 3 || !after.starts_with(char::is_alphabetic);
+        is_whole && !before.ends_with(char::is_alphanumeric)
+    })
+}
+
+/// A path that no resource has by its name.
+const ANY_PATH: &str = "/\0";
+/// The condition of a change for [`Creator::Unknown`].
+const UNKNOWN: &str = "if an earlier resource brings what it needs";

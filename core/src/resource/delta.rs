@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
-use super::Reference;
+use super::{Doubt, Reference};
 use crate::host::{Host, Stat};
 use crate::text::secret::Secrets;
 
@@ -47,9 +47,9 @@ impl Serialize for Delta {
     }
 }
 
-/// Everything that differed for one resource.
+/// Everything that differed for one resource, and in a dry run what is not known.
 #[derive(Clone, Debug, Default)]
-pub struct Deltas(pub(crate) Vec<Delta>);
+pub struct Deltas(pub(crate) Vec<Delta>, Option<Doubt>);
 
 impl Deltas {
     /// Adds an action without values. `what` is empty for the resource as a whole.
@@ -109,6 +109,15 @@ impl Deltas {
             let [old, new] = [found.mode, mode].map(|bits| format!("{bits:04o}"));
             self.value("mode", &old, &new);
         }
+    }
+
+    /// Why a dry run cannot tell whether the resource changes.
+    pub(crate) fn doubt(&self) -> Option<Doubt> {
+        self.1
+    }
+
+    pub(crate) fn set_doubt(&mut self, doubt: Option<Doubt>) {
+        self.1 = doubt;
     }
 
     /// Says why the first action, which is a refresh, is necessary.

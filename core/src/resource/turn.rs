@@ -7,7 +7,7 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Context, Deltas, Details, Difference, Done, Known, Occasion, Resource, Undo};
+use super::{Context, Deltas, Details, Difference, Done, Doubt, Known, Occasion, Resource, Undo};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -129,6 +129,7 @@ fn run(steps: &mut dyn Steps, turn: Turn<'_>, host: &mut dyn Host) -> Result<Tak
     let (mut done, mut obstacle) = (Done::default(), None);
     if occasion.noop {
         obstacle = steps.foresee(host);
+        deltas.set_doubt(steps.doubt());
     } else if decision.is_some() {
         done = change(steps, listener, host)?;
         // The change may have shown something new.
@@ -189,6 +190,7 @@ trait Steps {
     fn difference(&self, host: &dyn Host) -> Option<Difference>;
     fn deltas(&self, host: &dyn Host, deltas: &mut Deltas);
     fn foresee(&self, host: &dyn Host) -> Option<Error>;
+    fn doubt(&self) -> Option<Doubt>;
     fn undo(&self, host: &dyn Host) -> Result<Undo>;
     fn carry_out(&self, host: &mut dyn Host) -> Result<Done>;
     fn is_as_seen(&self, host: &dyn Host) -> bool;
@@ -239,6 +241,10 @@ impl<R: Resource> Steps for Observed<'_, R> {
         self.resource
             .foresee(&self.cx, self.action.as_ref()?, host)
             .err()
+    }
+
+    fn doubt(&self) -> Option<Doubt> {
+        self.resource.doubt(&self.cx, &self.seen)
     }
 
     fn undo(&self, host: &dyn Host) -> Result<Undo> {

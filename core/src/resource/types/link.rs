@@ -11,7 +11,7 @@ use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::{real_path, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::path;
 use crate::value::Text;
@@ -181,6 +181,11 @@ impl Resource for Link {
             (_, State::Missing) => deltas.act("create", ""),
             (_, State::Other) => deltas.value("type", "file", "link"),
         }
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_moot = matches!(seen, State::Missing) && self.decide(cx, seen).is_none();
+        Doubt::of_missing(&cx.common.name).filter(|_| is_moot)
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -18,7 +18,8 @@ use crate::resource::property::{
 };
 use crate::resource::system::command::{TAIL, environment_of, said};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Occasion, Offer, Provider, Resource, Undo, member,
+    Common, Context, Deltas, Details, Done, Doubt, Occasion, Offer, Provider, Resource, Undo,
+    member,
 };
 use crate::text::path;
 use crate::value::{Text, Value};
@@ -213,6 +214,17 @@ impl Resource for Exec {
                 ""
             },
         );
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let reason = match decide(self, seen, cx.occasion)? {
+            Action::AskGuard => "whether the command runs is known only afterwards",
+            Action::Run { .. } if self.unchanged_if.is_some() => {
+                "whether that changes anything is known only afterwards"
+            }
+            Action::Run { .. } => return None,
+        };
+        Some(Doubt::Because(reason))
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -27,7 +27,7 @@ use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Wants, Writes,
+    Common, Context, Deltas, Details, Done, Doubt, Extent, Offer, Resource, Wants, Writes,
 };
 use crate::text::path;
 use crate::value::{Map, Text};
@@ -362,6 +362,11 @@ impl Resource for File {
         deltas: &mut Deltas,
     ) {
         delta::list(self, &cx.common.name, seen, action, host, deltas);
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_moot = seen.found.is_none() && self.decide(cx, seen).is_none();
+        Doubt::of_missing(&cx.common.name).filter(|_| is_moot)
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -19,7 +19,7 @@ use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::path;
 use crate::text::ssh_config::Reader;
@@ -287,7 +287,13 @@ impl Resource for Line {
         deltas: &mut Deltas,
     ) {
         let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit(self.path(cx))) else {
-            return deltas.act("create", "the file");
+            // Without `create`, an earlier resource must bring the file.
+            let (action, what) = if self.create {
+                ("create", "the file")
+            } else {
+                ("set", "the line")
+            };
+            return deltas.act(action, what);
         };
         for (at, patch) in edit.patches(&lines).unwrap_or_default() {
             let action = match patch {
@@ -297,6 +303,11 @@ impl Resource for Line {
             };
             deltas.act(action, &format!("line {}", at + 1));
         }
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_moot = *seen == State::Missing && self.ensure == Ensure::Absent;
+        Doubt::of_missing(self.path(cx)).filter(|_| is_moot)
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {

@@ -20,7 +20,7 @@ use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Offer, Provider, Ready, Resource, Undo, Wants,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Ready, Resource, Undo, Wants,
 };
 use crate::value::Text;
 
@@ -166,8 +166,12 @@ impl Resource for Package {
         // A failure to fetch the lists must be reported even if no package changes.
         let is_due = seen.needs_upkeep()
             || !cx.known.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest;
-        let verb = action::needed(self, seen)
+        let needed = action::needed(self, seen);
+        // After a common transaction only the hold is left, and the report names both.
+        let verb = needed
+            .filter(|verb| !matches!(verb, Verb::Hold | Verb::Release))
             .or_else(|| action::done_earlier(self, &cx.common.name, seen, cx.into()))
+            .or(needed)
             .or_else(|| (is_due && !cx.occasion.noop).then_some(Verb::Upkeep))?;
         let ensure = cx.common.ensure.clone();
         let from = action::version_before(&cx.common.name, seen, cx.into());
@@ -240,6 +244,13 @@ impl Resource for Package {
             seen.installed().map(|found| &*found.version)
         };
         action.deltas(version, deltas);
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_open = seen.is_outdated && self.decide(cx, seen).is_none();
+        is_open.then_some(Doubt::Because(
+            "the package lists are missing or old, and a run fetches them first",
+        ))
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

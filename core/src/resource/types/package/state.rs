@@ -28,7 +28,7 @@ pub struct State {
     pub(super) is_dependency: bool,
     pub(super) is_held: bool,
     /// The decision needs the lists of available packages, and they are due.
-    is_outdated: bool,
+    pub(super) is_outdated: bool,
     /// In a dry run: the other packages that a removal would remove.
     pub(super) dependants: Vec<String>,
 }

@@ -21,7 +21,7 @@ use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Offer, Provider, Resource, Wants, Writes,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Resource, Wants, Writes,
 };
 use crate::value::Text;
 
@@ -266,6 +266,11 @@ impl Resource for Service {
         deltas: &mut Deltas,
     ) {
         action.deltas(deltas);
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_moot = seen.is_missing() && self.decide(cx, seen).is_none();
+        is_moot.then_some(Doubt::Missing)
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {

@@ -31,6 +31,10 @@ impl State {
         }
     }
 
+    pub(super) fn is_missing(&self) -> bool {
+        self.boots == Report::MISSING
+    }
+
     pub(super) fn is_masked(&self) -> bool {
         self.boots.word.starts_with("masked")
     }
