@@ -11,8 +11,11 @@ pub(super) fn read(value: &str) -> Bare {
         return Bare::Typed;
     }
     let are_assignments = |all: &[String]| all.iter().all(|word| is_assignment(word));
-    // systemd removes the quotes of `A={"b":1}` too.
-    let is_of_text = |(at, _): (usize, &str)| !value[..at].ends_with(['=', ' ']);
+    // systemd removes the quotes of `A={"b":1}` and `A=--b="c"` too.
+    let is_of_text = |(at, _): (usize, &str)| {
+        let word = value[..at].rsplit(' ').next().unwrap_or_default();
+        !word.is_empty() && !matches!(word.split_once('='), Some((_, "")))
+    };
     let loses_quotes = value
         .match_indices(['"', '\''])
         .next()
