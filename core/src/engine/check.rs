@@ -287,7 +287,14 @@ impl Walk<'_> {
         let child =
             is_beside.and_then(|()| nested::open(name, wanted, env.world(), run, self.load));
         match self.step(resource, child) {
-            Some((loaded, run)) => self.manifest(&loaded, &run, Some(wanted)),
+            Some((loaded, run)) => {
+                // The check of the child reports why it cannot be read.
+                if let Ok(child) = Document::read(&loaded.source, run.unknown) {
+                    let unknown = nested::unknown_keys(common, wanted, &child, &loaded, self.host);
+                    self.mistakes(unknown);
+                }
+                self.manifest(&loaded, &run, Some(wanted));
+            }
             None => self.earlier.is_incomplete = true,
         }
     }
