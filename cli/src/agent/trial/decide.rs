@@ -127,13 +127,13 @@ impl Trial<'_> {
             if !Watcher::runs() {
                 worker.setup.settle()?;
             } else if undo::open_trial().is_some() && Instant::now() >= probe {
-                silence = self.silent_server().map(|server| {
+                // An answer leaves `silence` as it is: it may only have come because of the undo.
+                if let Some(server) = self.silent_server() {
                     let (server, time) = (hide_credentials(server), shown(time));
-                    Reason::Other(format!(
+                    silence = Some(Reason::Other(format!(
                         "the server of {server} did not answer within {time} after the run"
-                    ))
-                });
-                if silence.is_none() {
+                    )));
+                } else {
                     undo::confirm(number, worker.console)?;
                 }
                 probe = Instant::now() + PROBE_INTERVAL.min(delay(time) / 2);
