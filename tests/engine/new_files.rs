@@ -5,6 +5,7 @@ use ccm_core::engine::{Mode, Session};
 use ccm_core::host::memory::{Memory, Reply};
 
 use crate::machine::{Case, machine};
+use crate::rollback::Applied;
 
 /// Resources that write `x.service` in a directory, each with the name `it` for references.
 fn writers(directory: &str) -> Vec<(&'static str, String)> {
@@ -50,6 +51,13 @@ fn host() -> Memory {
     machine().with_file("/srv/tree/x.service", "new\n")
 }
 
+/// Adds systemd, with services that run.
+fn with_systemd(host: Memory) -> Memory {
+    host.with_command("systemctl is-active *", Reply::says("active"))
+        .with_command("systemctl is-enabled *", Reply::says("enabled"))
+        .with_command("systemctl *", Reply::exits(0))
+}
+
 #[test]
 fn a_trial_refuses_a_refresh_that_follows_only_new_files() {
     for (kind, properties) in writers("/etc/guard") {
@@ -82,11 +90,7 @@ fn a_trial_refuses_a_refresh_that_follows_only_new_files() {
 fn systemd_reads_a_unit_again_whichever_type_has_changed_it() {
     for (directory, reloads) in [("/etc/systemd/system", 1), ("/etc/other", 0)] {
         for (kind, properties) in writers(directory) {
-            let mut host = host()
-                .with_directory(directory)
-                .with_command("systemctl is-active *", Reply::says("active"))
-                .with_command("systemctl is-enabled *", Reply::says("enabled"))
-                .with_command("systemctl *", Reply::exits(0));
+            let mut host = with_systemd(host().with_directory(directory));
             let case = case(kind, &properties, "service: {name: a}");
             let (tally, told) = case.run(Mode::default(), &mut host).unwrap();
             assert_eq!(tally.failed, 0, "{:?}", told.notes);
@@ -95,4 +99,23 @@ fn systemd_reads_a_unit_again_whichever_type_has_changed_it() {
             assert_eq!(found.count(), reloads, "{properties}");
         }
     }
+}
+
+#[test]
+fn an_undo_restarts_the_subscriber_of_a_file_whose_last_part_was_refused() {
+    let text = "ccm: {resources: [\
+        line: {name: /srv/tree/x.service, line: a}, \
+        line: {name: /srv/tree/x.service, line: b, validate: /bin/false %}, \
+        service: {name: a, subscribe: ['line#/srv/tree/x.service']}]}";
+    let mut host = with_systemd(host());
+    let case = Case::new(&[("m.yaml", text)]);
+    let run = Applied::new(&case, Policy::StopAtFailure, &mut host).unwrap();
+    assert_eq!((run.tally.resources, run.tally.failed), (2, 1));
+    assert_eq!(run.undo(&mut host).errors, [""; 0]);
+    let calls = host.calls();
+    assert_eq!(
+        calls.iter().filter(|it| it.contains("restart")).count(),
+        1,
+        "{calls:?}"
+    );
 }
