@@ -1,8 +1,12 @@
 //! `cargo xtask fuzz`: a million damaged inputs for each parser and language, on a stack of 256
-//! KiB.
+//! KiB, and more seeds for the test of combinations.
 
 use crate::Outcome;
 use crate::support::shell;
+use crate::test::crates;
+
+/// The target that is not a parser.
+const COMBINATIONS: &str = "combinations";
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -10,6 +14,9 @@ pub struct Flags {
     inputs: u64,
     #[argh(option, default = "256 << 10")]
     stack: u64,
+    /// the number of seeds for each law of `combinations`
+    #[argh(option, default = "2_000")]
+    seeds: u64,
     #[argh(option)]
     seed: Option<String>,
     #[argh(option)]
@@ -18,7 +25,29 @@ pub struct Flags {
     targets: Vec<String>,
 }
 
-pub fn run(flags: Flags) -> Outcome {
+pub fn run(mut flags: Flags) -> Outcome {
+    let is_all = flags.targets.is_empty();
+    if is_all || flags.targets.iter().any(|it| it == COMBINATIONS) {
+        combinations(&flags)?;
+    }
+    flags.targets.retain(|it| it != COMBINATIONS);
+    if is_all || !flags.targets.is_empty() {
+        parsers(flags)?;
+    }
+    Ok(())
+}
+
+fn combinations(flags: &Flags) -> Outcome {
+    let from: u64 = flags.from.as_deref().map_or(Ok(0), str::parse)?;
+    let mut command = shell::cargo_for_tests("test");
+    command.args(["--test", COMBINATIONS, "--"]);
+    command.args(crates::selection(false)?);
+    command.env("PATH", std::env::join_paths(shell::search_path())?);
+    let seeds = format!("{from}..{}", from.saturating_add(flags.seeds));
+    shell::run(command.env("CCM_SEEDS", seeds))
+}
+
+fn parsers(flags: Flags) -> Outcome {
     let mut command = shell::cargo_for_tests("test");
     command.args(["--test", "fuzz", "--"]);
     command.args(["--inputs", &flags.inputs.to_string()]);

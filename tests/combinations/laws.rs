@@ -1,0 +1,232 @@
+//! The laws about what a run does to a machine. Each states its true exceptions.
+
+use super::Verdict;
+use super::generate::{LINK, places};
+use super::machine::{Machine, Mode, Ran, STORED, same, state};
+use super::memory::objection;
+use super::real::{DISK, Real};
+use super::site::{Resource, Site};
+
+/// The second run changes nothing, or `ccm check` has reported the resources that disagree.
+pub(crate) fn converges(machine: &mut impl Machine, site: &Site) -> Verdict {
+    // A part that changes after its subscriber has had its turn is made up for by the next run.
+    let all = site.all();
+    let site = site.rewritten(|at, resource| {
+        let has_part = |before: &[&Resource], reference: &str| {
+            resource.is(reference)
+                && before
+                    .iter()
+                    .any(|it| it.is(reference) && it.id() == resource.id())
+        };
+        let is_late = |(turn, subscriber): (usize, &&Resource)| {
+            let references = subscriber.references("subscribe");
+            references.iter().any(|it| has_part(&all[..turn], it))
+        };
+        !all[..at].iter().enumerate().any(is_late)
+    });
+    let (site, first) = without_failures(machine, &without_disputes(&site), Mode::Plain);
+    let before = machine.state();
+    let second = machine.apply(&site, Mode::Plain);
+    for outcome in ["failed", "changed"] {
+        if let Some(at) = second.first(outcome) {
+            let (id, errors) = (site.all()[at].id(), &second.events[at]["error"]);
+            return Err(format!("{id} has {outcome} in the second run {errors}"));
+        }
+    }
+    same(&before, &machine.state(), "after the second run")?;
+    Ok(first.changed_types())
+}
+
+/// A dry run names the same resources as the run, and writes nothing.
+pub(crate) fn foresees(machine: &mut impl Machine, site: &Site) -> Verdict {
+    let (site, run) = without_failures(machine, &without_disputes(site), Mode::Plain);
+    machine.reset(&site);
+    let everything = |machine: &dyn Machine| state(machine.files(), "", &["/var"]);
+    let before = (machine.state(), everything(machine));
+    let dry = machine.apply(&site, Mode::Dry);
+    same(&before.0, &machine.state(), "after a dry run")?;
+    same(&before.1, &everything(machine), "after a dry run")?;
+    let all = site.all();
+    let mut is_too_many = false;
+    for (at, resource) in all.iter().enumerate() {
+        let (id, errors) = (resource.id(), &dry.events[at]["error"]);
+        if dry.has(at, "failed") {
+            return Err(format!("{id} fails only in the dry run: {errors}"));
+        }
+        // A dry run looks at the machine as it is. So it also names a resource whose work an earlier
+        // one will have done, and with it its subscribers and the `apply` around it.
+        let is_done =
+            (0..at).any(|before| run.has(before, "changed") && meet(all[before], resource));
+        let follows = is_too_many && (resource.has("subscribe") || resource.kind == "apply");
+        match (dry.has(at, "changed"), run.has(at, "changed")) {
+            (false, true) => return Err(format!("the dry run does not name {id}")),
+            (true, false) if is_done || follows => is_too_many = true,
+            (true, false) => return Err(format!("only the dry run names {id}")),
+            (true, true) | (false, false) => {}
+        }
+    }
+    Ok(run.changed_types())
+}
+
+/// A subscriber is refreshed once if anything that it names has changed, and otherwise not.
+pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
+    // If a manifest has the same whole file twice, only the last one counts, as in the reference.
+    let all = site.all();
+    let is_whole = |it: &Resource| it.kind == "file" && !it.has("into");
+    let site = site.rewritten(|at, resource| {
+        let is_same = |other: &&Resource| is_whole(other) && other.name() == resource.name();
+        !is_whole(resource) || !all[..at].iter().any(is_same)
+    });
+    let (site, run) = without_failures(machine, &site, Mode::Plain);
+    let (all, state) = (site.all(), machine.state());
+    for (at, subscriber) in all.iter().enumerate() {
+        let references = subscriber.references("subscribe");
+        let is_named = |it: &Resource| references.iter().any(|reference| it.is(reference));
+        let is_due = (0..at).any(|before| is_named(all[before]) && run.has(before, "changed"));
+        let is_right = if subscriber.has("refreshonly") {
+            let ticks = state.get(&format!("/var/ticks/{}", subscriber.name()));
+            ticks.map_or(0, |text| text.matches("tick").count()) == usize::from(is_due)
+        } else if is_due && subscriber.text("ensure") == Some("running") {
+            // A service that is started needs no restart.
+            run.has(at, "changed")
+        } else {
+            !run.has(at, "refreshed")
+        };
+        if !is_right {
+            let expected = if is_due { "once" } else { "not at all" };
+            return Err(format!("{} must be refreshed {expected}", subscriber.id()));
+        }
+    }
+    Ok(run.changed_types())
+}
+
+/// `purge` removes nothing that another resource has written or would write, in any order.
+pub(crate) fn owns(machine: &mut impl Machine, site: &Site) -> Verdict {
+    // A resource that only takes something out of a file does not need that file.
+    let site = site.rewritten(|_, resource| resource.text("ensure") != Some("absent"));
+    let (site, _) = without_failures(machine, &site, Mode::Plain);
+    let purged = machine.state();
+    let gentle = site.rewritten(|_, resource| {
+        resource.properties.remove("purge");
+        true
+    });
+    machine.reset(&site);
+    let start = machine.state();
+    let run = machine.apply(&gentle, Mode::Plain);
+    if run.first("failed").is_some() {
+        // Purge has made room for a resource.
+        return Ok([].into());
+    }
+    let mut written = machine.state();
+    written.retain(|path, now| start.get(path) != Some(now));
+    machine.apply(&gentle, Mode::Plain);
+    let settled = machine.state();
+    machine.reset(&site);
+    machine.apply(&gentle, Mode::Plain);
+    machine.apply(&site, Mode::Plain);
+    let purged_later = machine.state();
+    for path in written.keys().filter(|it| !it.starts_with("/var/ticks")) {
+        if !purged.contains_key(path) {
+            return Err(format!("purge has removed {path} in a first run"));
+        }
+        if settled.contains_key(path) && !purged_later.contains_key(path) {
+            return Err(format!("purge has removed {path} in a later run"));
+        }
+    }
+    Ok(run.changed_types())
+}
+
+/// The machine ends the same if the resources are made by `each`, or split among children.
+pub(crate) fn is_the_same_when_rewritten(machine: &mut impl Machine, site: &Site) -> Verdict {
+    let (site, run) = without_failures(machine, site, Mode::Plain);
+    let expected = machine.state();
+    for (how, other) in [
+        ("in loops", site.in_loops()),
+        ("in children", site.in_children()),
+    ] {
+        succeeds(&machine.first(&other, Mode::Plain), how)?;
+        same(&expected, &machine.state(), how)?;
+    }
+    Ok(run.changed_types())
+}
+
+/// The machine ends the same with a tarball, and its disk ends the same with `--root`.
+pub(crate) fn is_the_same_when_moved(machine: &mut Real, site: &Site) -> Verdict {
+    let (site, run) = without_failures(machine, site, Mode::Plain);
+    let (expected, disk) = (machine.state(), state(machine.files(), "", &STORED));
+    machine.reset(&site);
+    succeeds(&machine.apply_tarball(&site), "from a tarball")?;
+    same(&expected, &machine.state(), "from a tarball")?;
+    machine.reset(&site);
+    let before = machine.state();
+    succeeds(&machine.apply_to_disk(&site), "with --root")?;
+    same(&disk, &state(machine.files(), DISK, &STORED), "with --root")?;
+    same(&before, &machine.state(), "outside of --root")?;
+    Ok(run.changed_types())
+}
+
+/// After an undo all is as before, except for what ccm has named.
+pub(crate) fn undoes(machine: &mut impl Machine, site: &Site) -> Verdict {
+    let (site, run) = without_failures(machine, site, Mode::Undoable);
+    if run.first("changed").is_none() {
+        return Ok([].into());
+    }
+    let mut errors = machine.undo();
+    let mut after = machine.state();
+    machine.reset(&site);
+    let mut before = machine.state();
+    for package in site.all().iter().filter(|it| it.kind == "package") {
+        let is_named = |line: &str| line.contains(&package.title()) && line.contains("be undone");
+        if run.warnings.lines().any(is_named) {
+            let path = format!("/var/packages/{}", package.name());
+            before.remove(&path);
+            after.remove(&path);
+            errors.retain(|error| !error.contains(&format!("{} stays", package.id())));
+        }
+    }
+    if let Some(error) = errors.first() {
+        return Err(format!("the undo fails: {error}"));
+    }
+    same(&before, &after, "after the undo")?;
+    Ok(run.changed_types())
+}
+
+/// The part of a site that runs without a failure, and its first run, which the machine has had.
+fn without_failures(machine: &mut impl Machine, site: &Site, mode: Mode) -> (Site, Ran) {
+    let mut site = site.clone();
+    loop {
+        let run = machine.first(&site, mode);
+        let Some(failed) = run.first("failed") else {
+            return (site, run);
+        };
+        site = site.without(failed);
+    }
+}
+
+/// The part of a site to which `ccm check` does not object.
+fn without_disputes(site: &Site) -> Site {
+    // A check has no machine, so it cannot know which names a symlink joins.
+    let mut site = site.rewritten(|_, resource| !places(resource).contains(&LINK.into()));
+    while let Some(at) = objection(&site) {
+        site = site.without(at);
+    }
+    site
+}
+
+/// Whether two resources are about the same path, or one is about a directory above the other.
+fn meet(one: &Resource, other: &Resource) -> bool {
+    let is_below = |a: &str, b: &str| format!("{a}/").starts_with(&format!("{b}/"));
+    let others = places(other);
+    let meets = |a: &String| others.iter().any(|b| is_below(a, b) || is_below(b, a));
+    places(one).iter().any(meets)
+}
+
+fn succeeds(run: &Ran, how: &str) -> Result<(), String> {
+    match run.first("failed").map(|at| &run.events[at]) {
+        Some(event) => Err(format!(
+            "{how}, {} fails: {}",
+            event["name"], event["error"]
+        )),
+        None => Ok(()),
+    }
+}

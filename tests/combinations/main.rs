@@ -1,0 +1,128 @@
+//! Laws that hold between all resource types and features, tried on random manifests.
+//!
+//! A seed gives a machine and a manifest (`generate`). Each law of `laws`, `secrets` and `output`
+//! runs them on a machine in memory, with the real binary in a throw-away machine, or both. A
+//! failure prints its seed and the smallest part of the manifest that still fails.
+//!
+//! `CCM_SEEDS=FROM..TO` replaces the fixed seeds; `cargo xtask fuzz combinations` sets it.
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
+#![allow(clippy::print_stdout)]
+
+mod generate;
+mod laws;
+mod machine;
+mod memory;
+mod output;
+mod real;
+mod secrets;
+mod site;
+#[path = "../support/mod.rs"]
+#[allow(dead_code, unreachable_pub)]
+mod support;
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use ccm_core::resource::TYPES;
+
+use self::memory::InMemory;
+use self::site::Site;
+
+/// The types that a law has seen at work, or the reason why it does not hold.
+type Verdict = Result<BTreeSet<String>, String>;
+
+/// Tests that try a law on a machine in memory.
+macro_rules! in_memory {
+    ($($test:ident: $law:expr, $seeds:literal;)*) => {$(
+        #[test]
+        fn $test() {
+            holds(&mut InMemory::default(), $law, $seeds);
+        }
+    )*};
+}
+
+in_memory! {
+    a_second_run_changes_nothing_unless_check_has_objected: laws::converges, 600;
+    a_dry_run_names_what_the_run_changes: laws::foresees, 600;
+    a_subscriber_is_refreshed_once_if_anything_it_names_has_changed: laws::refreshes, 600;
+    purge_spares_what_other_resources_write: laws::owns, 600;
+    loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
+    an_undo_restores_the_machine_in_memory: laws::undoes, 600;
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_tarball_and_another_root_give_the_same_machine() {
+    real::enter(|machine| holds(machine, laws::is_the_same_when_moved, 40));
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn an_undo_restores_the_real_machine() {
+    real::enter(|machine| holds(machine, laws::undoes, 40));
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar, nats-server"]
+fn no_private_value_in_any_property_is_shown_or_stored() {
+    real::enter(|machine| {
+        machine.start_server();
+        holds(machine, secrets::keeps_secrets, secrets::places() as u64);
+    });
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn no_format_crashes_or_loses_an_event_with_a_slow_reader() {
+    real::enter(|machine| holds(machine, output::survives, 30));
+}
+
+/// Tries a law on the first `count` seeds. Together they must have used every type.
+fn holds<M>(machine: &mut M, law: fn(&mut M, &Site) -> Verdict, count: u64) {
+    let seeds = chosen_seeds().unwrap_or(0..count);
+    let (mut seen, mut failures) = (BTreeSet::new(), Vec::new());
+    for seed in seeds.clone() {
+        let site = generate::site(seed);
+        match law(machine, &site) {
+            Ok(types) => seen.extend(types),
+            Err(reason) => {
+                let (site, reason) = shrink(site, reason, |site| law(machine, site));
+                failures.push(format!("CCM_SEEDS={seed}..{}: {reason}\n{site}", seed + 1));
+            }
+        }
+        if failures.len() == MOST_FAILURES {
+            break;
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    if seeds.end - seeds.start >= count {
+        let unseen = TYPES.iter().filter(|kind| !seen.contains(kind.name));
+        let unseen: Vec<&str> = unseen.map(|kind| kind.name).collect();
+        assert!(unseen.is_empty(), "never tried: {unseen:?}");
+    }
+    println!("holds for the seeds {seeds:?}");
+}
+
+/// After this many failures a law is not tried further.
+const MOST_FAILURES: usize = 5;
+
+fn chosen_seeds() -> Option<Range<u64>> {
+    let text = std::env::var("CCM_SEEDS").ok()?;
+    let (from, to) = text.split_once("..").expect("CCM_SEEDS=FROM..TO");
+    Some(from.parse().unwrap()..to.parse().unwrap())
+}
+
+/// Takes resources and files away for as long as the law still fails.
+fn shrink(
+    mut site: Site,
+    mut reason: String,
+    mut law: impl FnMut(&Site) -> Verdict,
+) -> (Site, String) {
+    loop {
+        let mut smaller = site.smaller().into_iter();
+        match smaller.find_map(|site| law(&site).err().map(|reason| (site, reason))) {
+            Some(failure) => (site, reason) = failure,
+            None => return (site, reason),
+        }
+    }
+}

@@ -1,0 +1,183 @@
+//! A machine in memory, and `ccm check`.
+
+use ccm_core::engine::check::Check;
+use ccm_core::engine::undo::{Changes, Policy};
+use ccm_core::engine::{self, Event, Loaded, Note, Observer, Plan, Run, Session, Stage};
+use ccm_core::host::Files;
+use ccm_core::host::memory::{Memory, Reply};
+use ccm_core::span::Source;
+use ccm_core::value::{Map, Value};
+use ccm_core::{Error, Result};
+
+use super::generate::{NAMES, ZONES};
+use super::machine::{Machine, Mode, Ran, SOURCES, install};
+use super::site::{Manifests, Site};
+
+#[derive(Default)]
+pub(crate) struct InMemory {
+    host: Memory,
+    /// Those of the last run with a journal.
+    changes: Changes,
+}
+
+impl Machine for InMemory {
+    fn reset(&mut self, site: &Site) {
+        let mut host = with_sources()
+            .with_account("olaf", 1000)
+            .with_file("/proc/sys/kernel/hostname", "box\n")
+            .with_file("/proc/sys/net/ipv4/ip_default_ttl", "64\n")
+            .with_file("/proc/sys/net/ipv4/tcp_fin_timeout", "64\n")
+            .with_file(
+                "/proc/self/mountinfo",
+                "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n",
+            );
+        for zone in ZONES {
+            host.place_file(&format!("/usr/share/zoneinfo/{zone}"), "TZif\nUTC0\n");
+        }
+        install(site, "", &mut host);
+        self.host = with_tools(host);
+        answer(&mut self.host);
+    }
+
+    fn apply(&mut self, site: &Site, mode: Mode) -> Ran {
+        let (host, manifests) = (&mut self.host, site.manifests());
+        let load = |_: &str, name: &str| load(&manifests, name);
+        let loaded = load("", "manifest.yaml").unwrap();
+        let mut run = Run::new(&loaded.identity, Value::Map(Map::new()));
+        run.mode.noop = mode == Mode::Dry;
+        let mut session = Session::memory(host).with_pending_refreshes("/var/lib/ccm/pending");
+        let plan = Plan::read(&loaded, &run, host, &session);
+        let plan = plan.unwrap_or_else(|error| panic!("{error}\n{site}"));
+        if mode == Mode::Undoable {
+            host.keep_journal();
+            session.keep_journal(Policy::Record);
+        }
+        let mut ran = Ran::default();
+        let mut stage = Stage::new(host, &mut session, &mut ran);
+        stage.load = &load;
+        engine::apply(&plan, &run, &mut stage);
+        if mode == Mode::Undoable {
+            self.changes = Changes::read(&host.end_journal());
+        }
+        ran
+    }
+
+    fn undo(&mut self) -> Vec<String> {
+        let errors = self.changes.undo_on(&mut self.host);
+        errors.iter().map(ToString::to_string).collect()
+    }
+
+    fn files(&self) -> &dyn Files {
+        &self.host
+    }
+}
+
+impl Observer for Ran {
+    fn event(&mut self, event: &Event, _: Option<&str>) {
+        self.events.push(serde_json::to_value(event).unwrap());
+    }
+
+    fn note(&mut self, note: &Note<'_>) {
+        if let Note::Warning { title, text } = note {
+            self.warnings += &format!("{title}: {text}\n");
+        }
+    }
+}
+
+/// The index of the first resource in which `ccm check` finds a mistake.
+pub(crate) fn objection(site: &Site) -> Option<usize> {
+    let manifests = site.manifests();
+    let load = |_: &str, name: &str| load(&manifests, name);
+    let loaded = load("", "manifest.yaml").unwrap();
+    let run = Run::new(&loaded.identity, Value::Map(Map::new()));
+    let mut check = Check::default();
+    check.add_machine(&loaded, Ok(run), false, (&with_sources(), &load));
+    let mistake = &check.findings().find(|it| it.is_mistake)?.error;
+    let place = mistake
+        .sites()
+        .first()
+        .unwrap_or_else(|| panic!("{mistake}"));
+    let at = site.all().iter().rposition(|it| it.line() == place.line());
+    Some(at.unwrap_or_else(|| panic!("{mistake}\n{site}")))
+}
+
+fn load(manifests: &Manifests, name: &str) -> Result<Loaded> {
+    let found = manifests.iter().find(|(other, _)| other == name);
+    let (_, text) = found.ok_or_else(|| Error::invalid(format!("{name} does not exist")))?;
+    Ok(Loaded {
+        directory: "/site".into(),
+        ..Loaded::new(Source::new(name, text.as_str()))
+    })
+}
+
+fn with_sources() -> Memory {
+    let host = Memory::new().with_file("/site/tree.tgz", "p: packed");
+    let add = |host: Memory, (path, text)| host.with_file(path, text);
+    SOURCES.into_iter().fold(host, add)
+}
+
+/// Adds the programs of `tools.sh`, and the scripts of the services.
+fn with_tools(mut host: Memory) -> Memory {
+    let mut programs = ["modprobe", "opkg", "tick", "untick", "update-rc.d"]
+        .map(String::from)
+        .to_vec();
+    programs.push("/etc/init.d/rcS".into());
+    for name in NAMES {
+        for question in [
+            format!("opkg status {name}"),
+            format!("/etc/init.d/{name} status"),
+        ] {
+            host = host.with_command(&question, Reply::exits(0));
+        }
+        programs.push(format!("/etc/init.d/{name}"));
+    }
+    for program in programs {
+        host = host.with_command(&format!("{program} *"), Reply::exits(0).doing(act));
+    }
+    host
+}
+
+/// Has the effect of the last command. As for a real program, the journal does not see it.
+fn act(host: &mut Memory) {
+    let line = host.calls().pop().unwrap();
+    let line = line.strip_prefix("/etc/init.d/").unwrap_or(&line);
+    match line.split(' ').collect::<Vec<_>>()[..] {
+        ["modprobe", "-r", name] => host.take_away(&format!("/sys/module/{name}")),
+        ["modprobe", name] => host.place_directory(&format!("/sys/module/{name}")),
+        ["opkg", verb @ ("install" | "remove"), ref names @ ..] => {
+            for path in names.iter().map(|name| format!("/var/packages/{name}")) {
+                host.take_away(&path);
+                if verb == "install" {
+                    host.place_file(&path, "1\n");
+                }
+            }
+        }
+        ["tick", name] => {
+            let path = format!("/var/ticks/{name}");
+            host.place_file(&path, host.text(&path).unwrap_or("").to_owned() + "tick\n");
+        }
+        ["untick", name] => host.take_away(&format!("/var/ticks/{name}")),
+        ["update-rc.d", name, "enable"] => {
+            let link = format!("/etc/rc2.d/S50{name}");
+            *host = std::mem::take(host).with_link(&link, &format!("../init.d/{name}"));
+        }
+        ["update-rc.d", name, "disable"] => host.take_away(&format!("/etc/rc2.d/S50{name}")),
+        [name, "start" | "restart"] => host.place_file(&format!("/run/up/{name}"), "up\n"),
+        [name, "stop"] => host.take_away(&format!("/run/up/{name}")),
+        _ => {}
+    }
+    answer(host);
+}
+
+/// Makes the answers to questions fit the files.
+fn answer(host: &mut Memory) {
+    for name in NAMES {
+        let installed = host.text(&format!("/var/packages/{name}"));
+        let status = installed.map_or_else(String::new, |_| {
+            format!("Package: {name}\nVersion: 1\nStatus: install user installed\n")
+        });
+        host.now_answers(&format!("opkg status {name}"), Reply::says(&status));
+        let code = host.text(&format!("/run/up/{name}")).map_or(3, |_| 0);
+        host.now_answers(&format!("/etc/init.d/{name} status"), Reply::exits(code));
+    }
+}
