@@ -286,6 +286,16 @@ const FIRST_LINES: [&[u8]; 3] = [b"#!", b"<?", b"#cloud-config"];
 
 const BLANKS: [char; 2] = [' ', '\t'];
 
+/// Whether a comment begins a region (true) or ends one (false), whatever its name is.
+pub(crate) fn begins(comment: &[u8]) -> Option<bool> {
+    let mut words = comment.split(u8::is_ascii_whitespace).skip(1);
+    match (words.next()?, words.next()?) {
+        (b"BEGIN", b"ccm") => Some(true),
+        (b"END", b"ccm") => Some(false),
+        _ => None,
+    }
+}
+
 fn trimmed(line: &[u8]) -> &[u8] {
     let blank = |byte: &u8| matches!(byte, b' ' | b'\t' | b'\r' | b'\n');
     let Some(first) = line.iter().position(|byte| !blank(byte)) else {

@@ -71,6 +71,16 @@ fn new_keys_and_sections_imitate_their_neighbours() {
 }
 
 #[test]
+fn a_new_key_stays_out_of_the_block_of_another_resource() {
+    const BLOCK: &str = "# BEGIN ccm b\n[s]\na=1\n# END ccm b\n";
+    let in_section = "[s]\n; BEGIN ccm b\na=1\n; END ccm b\n";
+    ini(&[
+        (BLOCK, "{s: {k: 2}}", &format!("{BLOCK}k=2\n")),
+        (in_section, "{s: {k: 2}}", &format!("{in_section}k=2\n")),
+    ]);
+}
+
+#[test]
 fn a_list_is_all_lines_of_a_key() {
     let file = "[s]\na=1\n[t]\na=2\n[s]\n# three\na=3\n";
     ini(&[

@@ -19,6 +19,7 @@ use self::wanted::{Key, Section, end_of_name, subject};
 use super::settings::{Edit, line_end};
 use crate::error::Result;
 use crate::text::lines;
+use crate::text::region;
 use crate::value::NameMap;
 
 mod dialect;
@@ -78,6 +79,7 @@ fn changed(file: &[u8], edit: Edit<'_>) -> Result<(Vec<u8>, Vec<String>)> {
         editor.change_section(section);
     }
     editor.require_effect(&sections)?;
+    editor.leave_blocks();
     // New sections come last, after the new keys of the last section.
     for section in sections.values_mut().iter() {
         editor.add_section(section);
@@ -199,6 +201,24 @@ impl<'a> Editor<'a> {
                 style => style,
             };
             self.change_key(key, &style, commented.map_or(place, |at| at + 1));
+        }
+    }
+
+    /// Moves new lines out of the blocks of other resources, which would remove them again.
+    fn leave_blocks(&mut self) {
+        // The first place in the current block from which lines can move down within their section.
+        let mut inside = None;
+        for (at, item) in self.items.iter().enumerate() {
+            match (item.kind, region::begins(item.line.trim_ascii())) {
+                (Kind::Comment, Some(true)) => inside = Some(at + 1),
+                (Kind::Header, _) => inside = inside.map(|_| at + 1),
+                (Kind::Comment, Some(false)) => {
+                    let places = &mut self.inserted[inside.take().unwrap_or(at + 1)..=at + 1];
+                    let lines = places.iter_mut().flat_map(core::mem::take).collect();
+                    self.inserted[at + 1] = lines;
+                }
+                (Kind::Comment | Kind::Blank | Kind::Entry, _) => {}
+            }
         }
     }
 
