@@ -29,6 +29,7 @@ file /d directory, source: other, recurse: true ! file /d/a present, content: b,
 file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true
 file /d directory, source: other, recurse: true ! file /d/a absent
 scaffold /d present, source: other ! line /d/a absent, line: a
+file /d/a present, content: b, parents: true ! scaffold /d absent, source: other
 link /l present, target: a ! link /l present, target: b
 link /l present, target: a ! link /l absent
 link /l present, target: a ! file /l absent

@@ -306,10 +306,10 @@ impl Walk<'_> {
             // What only the target can evaluate is compared as it is written.
             None => {
                 let preview = resource.preview(&env.world().for_paths(), self.host);
-                self.target.take_unknown();
                 preview.map_or(Vec::new(), |it| self.conflicts.add(&it, self.host, false))
             }
         };
+        self.target.take_unknown();
         if let Some(conflict) = found.first() {
             self.blame(resource, Error::invalid(self.conflicts.message(conflict)));
         }

@@ -84,11 +84,23 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
     let Some(files) = env.files() else {
         return Ok(());
     };
-    if scaffold.ensure == Ensure::Absent
-        && (scaffold.source.is_missing() || env.is_for_target() || Record::exists(target, files)?)
-    {
-        return Ok(());
+    if scaffold.ensure == Ensure::Present {
+        return render_source(scaffold, files, env);
     }
+    if scaffold.source.is_missing() {
+        Ok(())
+    } else if env.is_for_target() {
+        // A check compares the files with those of other resources. The target may have a record,
+        // so it is no mistake if they cannot be rendered.
+        render_source(scaffold, files, env).or(Ok(()))
+    } else if Record::exists(target, files)? {
+        Ok(())
+    } else {
+        render_source(scaffold, files, env)
+    }
+}
+
+fn render_source(scaffold: &mut Scaffold, files: &dyn Files, env: &Env<'_>) -> Result<()> {
     let directory = scaffold.source.directory.clone();
     env.require_readable(&directory)?;
     match files.stat_target(&directory)? {
