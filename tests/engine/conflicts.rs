@@ -250,6 +250,20 @@ fn a_file_is_recognised_behind_a_link_of_the_manifest() {
 }
 
 #[test]
+fn a_link_must_come_before_the_lines_that_go_through_it() {
+    let link = "link: {name: /l, target: /etc/x, force: true}";
+    let line = "line: {name: /l, line: a, create: true}";
+    let found = |resources: [&str; 2]| {
+        mistakes(
+            &format!("ccm: {{resources: [{}]}}", resources.join(", ")),
+            "",
+        )
+    };
+    assert_eq!(found([link, line]), [""; 0]);
+    assert!(found([line, link]).concat().contains("make the link first"));
+}
+
+#[test]
 fn a_line_is_found_among_thousands() {
     let lines = (0..3000).chain([7]).enumerate();
     let lines =

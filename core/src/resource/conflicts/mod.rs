@@ -96,12 +96,7 @@ impl Conflicts {
                 Want::Member(list, item, is_member) => self.member(&list, item, is_member, own),
                 Want::Only(list, items) => self.only(&list, items, own),
                 Want::Exists(path, exists) => self.exists(&path, exists, own),
-                Want::Link(path, target) => {
-                    let link = self.resolve(&path, false);
-                    let target = path::clean(&path::resolve(&path::parent(&link), &target));
-                    self.links.insert(link.into(), target);
-                    None
-                }
+                Want::Link(path, target) => self.link(&path, &target),
                 Want::Directory(path, edit) => self.directory(
                     Editor {
                         resource: own,
@@ -208,6 +203,16 @@ impl Conflicts {
         Some(Conflict {
             earlier: *earlier,
             text: format!("removes {removed}, which this one makes again in each run"),
+        })
+    }
+
+    fn link(&mut self, written: &str, target: &str) -> Option<Conflict> {
+        let link = self.resolve(written, false);
+        let target = path::clean(&path::resolve(&path::parent(&link), target));
+        self.links.insert(link.as_str().into(), target);
+        Some(Conflict {
+            earlier: self.files.get(&link)?.parts.first()?.resource,
+            text: format!("edits {written}, which this one replaces: make the link first"),
         })
     }
 
