@@ -6,6 +6,7 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::event::{Checked, Health};
 use super::{Note, Observer, goss};
@@ -47,18 +48,18 @@ pub(super) fn check(
         if host.stop_requested().is_some() {
             break;
         }
-        let mut check = check.clone();
-        check.name = check.name_without(&subject.secrets, index);
-        let check = &check;
-        let (checked, error) = attempts(check, subject, env, host, observer);
+        let shown = check.without(&subject.secrets, index);
+        let (checked, error) = attempts(&check.probe, &shown, subject, env, host, observer);
         verdict.errors.extend(error);
         verdict.checked.push(checked);
     }
     verdict
 }
 
-/// Repeats one check until it is OK, or has no attempts left.
+/// Repeats the probe of one check until it is OK, or has no attempts left. Only `wanted` has the
+/// secrets of the check.
 fn attempts(
+    wanted: &Probe,
     check: &HealthCheck,
     subject: &Subject<'_>,
     env: &Env<'_>,
@@ -68,7 +69,7 @@ fn attempts(
     let (mut attempt, began) = (0, host.monotonic());
     loop {
         attempt += 1;
-        let (status, output) = match probe(check, &subject.secrets, env, host) {
+        let (status, output) = match probe(wanted, check.timeout, &subject.secrets, env, host) {
             Ok((status, output)) => (status, subject.secrets.hide(&output).into_owned()),
             Err(error) => {
                 let error = error.doing(format!("health check {}", check.name));
@@ -116,12 +117,13 @@ pub(super) fn read(check: &HealthCheck, env: &Env<'_>) -> Result<()> {
 
 /// Runs a check once.
 fn probe(
-    check: &HealthCheck,
+    wanted: &Probe,
+    timeout: Option<Duration>,
     secrets: &Secrets,
     env: &Env<'_>,
     host: &dyn Host,
 ) -> Result<(Health, String)> {
-    let command = match &check.probe {
+    let command = match wanted {
         Probe::Nagios { command } => command,
         Probe::Goss { rules } => {
             let directory = env.world().directory();
@@ -138,7 +140,7 @@ fn probe(
         arguments: words.collect(),
         environment: exec::environment(host),
         directory: env.world().unpacked().map(Into::into),
-        timeout: check.timeout,
+        timeout,
         secrets: secrets.clone(),
         ..Command::default()
     })?;

@@ -42,9 +42,24 @@ impl Reference {
 }
 
 impl HealthCheck {
-    /// The name of this check as it is shown. `index` is its place among the checks of its
-    /// resource: names that have lost a secret are numbered, so that they still differ.
-    pub(crate) fn name_without(&self, secrets: &Secrets, index: usize) -> Text {
+    /// This check as it is shown. `index` is its place among the checks of its resource.
+    pub(crate) fn without(&self, secrets: &Secrets, index: usize) -> Self {
+        Self {
+            name: self.name_without(secrets, index),
+            probe: match &self.probe {
+                Probe::Nagios { command } => Probe::Nagios {
+                    command: secrets.hide(command).into(),
+                },
+                Probe::Goss { rules } => Probe::Goss {
+                    rules: secrets.hide_in(rules, &[]),
+                },
+            },
+            ..self.clone()
+        }
+    }
+
+    /// Names that have lost a secret are numbered, so that they still differ.
+    fn name_without(&self, secrets: &Secrets, index: usize) -> Text {
         let shown = match &self.probe {
             // A default name starts after the last `/`, which may be part of a secret.
             Probe::Nagios { command } if *self.name == Self::label(&self.probe) => {
@@ -90,11 +105,7 @@ fn without(common: &Arc<Common>, kind: &Type, private: &Secrets) -> Arc<Common> 
         shown.name = name;
     }
     for (index, check) in shown.health_checks.iter_mut().enumerate() {
-        check.name = check.name_without(private, index);
-        match &mut check.probe {
-            Probe::Nagios { command } => *command = private.hide(command).into(),
-            Probe::Goss { rules } => *rules = private.hide_in(rules, &[]),
-        }
+        *check = check.without(private, index);
     }
     for reference in shown.require.iter_mut().chain(&mut shown.subscribe) {
         *reference = reference.without(private);
