@@ -21,7 +21,7 @@ const FACTS: &str = r#"{"host": {"info": {"os": "linux"}}}"#;
 /// The result of an example, as the page shows it.
 fn result(example: &str, env: &Env<'_>) -> Result<String> {
     let source = Source::anonymous(example);
-    if example.contains("[[ ") {
+    if example.contains("[[ ") || example.contains("[[- ") {
         env.jet_text(&source, &Delimiters::default(), &Fuel::new())
     } else if example.contains("{{") {
         let template = gotmpl::Template::parse(&source, &gotmpl::Options::default())?;
