@@ -3,6 +3,7 @@
 //! `record.sh` has made the folder of each release with its binary. Never edit these folders: if a
 //! test fails, users would meet the same fault after an upgrade.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
+#![allow(clippy::print_stdout)]
 
 #[path = "../support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]

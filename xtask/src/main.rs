@@ -63,8 +63,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
-  fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [TARGET…]
-                           damaged input, a million of each kind
+  fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
+                           damaged input, a million of each kind; 2,000 seeds of the target `combinations`
   pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`
   reference                writes docs/reference and docs/schemas
   release VERSION [--target T]… [--edition E]…
