@@ -100,7 +100,7 @@ fn contradictions_and_impossible_requirements_give_warnings_with_their_lines() {
         warnings[0]
     );
     assert!(
-        warnings[1].contains("in line 3") && warnings[1].contains("m.yaml:4:"),
+        warnings[1].contains("at m.yaml:3:") && warnings[1].contains("m.yaml:4:"),
         "{}",
         warnings[1]
     );
