@@ -46,9 +46,21 @@ pub(crate) enum Occasion {
 
 /// Undoes a run for which that was decided. Returns whether everything is as before.
 pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> Result<bool> {
-    let gone = || Error::invalid(format!("the journal of run {number} is gone"));
-    let _claim = Run::find(number).ok_or_else(gone)?.claim();
-    let mut run = Run::find(number).ok_or_else(gone)?;
+    let _claim = find(number)?.claim();
+    take_back_claimed(number, occasion, console)
+}
+
+fn find(number: u64) -> Result<Run> {
+    Run::find(number).ok_or_else(|| Error::invalid(format!("the journal of run {number} is gone")))
+}
+
+/// As [`take_back`], for a process that has the claim on the run.
+pub(super) fn take_back_claimed(
+    number: u64,
+    occasion: Occasion,
+    console: &Console,
+) -> Result<bool> {
+    let mut run = find(number)?;
     fault::set_outlook(Outlook::Undoing(number));
     let failures = match Record::read(run) {
         // Another process was faster.

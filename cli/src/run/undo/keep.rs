@@ -197,9 +197,11 @@ impl Setup<'_> {
             (_, Some(record)) => return self.keep(record, None),
         };
         reject(run, &reason)?;
-        drop(writer);
         self.undone = Some(run.number);
-        back::take_back(run.number, Occasion::AtOnce, console).map(drop)
+        // The claim of the writer holds the watcher back, which knows no private values.
+        let result = back::take_back_claimed(run.number, Occasion::AtOnce, console);
+        drop(writer);
+        result.map(drop)
     }
 
     /// Removes the journal of a run that has changed nothing.
