@@ -240,6 +240,37 @@ fn a_child_counts_unless_it_is_a_dry_run() {
 }
 
 #[test]
+fn a_child_does_not_count_if_its_control_looks_at_the_machine() {
+    let child = manifest(&["file /a present, content: child"]);
+    let apply = r#"apply c.yaml present, control: {unless: "fileExists('/a')"}"#;
+    let (one, other) = ("file /a present, content: x", "file /a present, content: y");
+    for (resources, count) in [(&[apply, one][..], 0), (&[apply, one, other], 1)] {
+        let text = manifest(resources);
+        assert_eq!(mistakes(&text, &child).len(), count, "{text}");
+        let case = Case::new(&[("m.yaml", &text), ("c.yaml", &child)]);
+        let (tally, told) = case.run(Mode::default(), &mut system()).unwrap();
+        assert_eq!(tally.changed, resources.len() as u64);
+        let warnings = told.notes.iter().filter(|it| it.contains("twice"));
+        assert_eq!(warnings.count(), count, "{:?}", told.notes);
+    }
+}
+
+#[test]
+fn content_that_only_the_target_can_read_may_have_the_part() {
+    let line = "line /a present, line: a=1";
+    for content in [
+        "source: /b",
+        "source: 'https://example.net/b'",
+        r#"content: "{{ file('/b') }}""#,
+    ] {
+        let whole = format!("file /a present, {content}");
+        for order in [[&*whole, line], [line, &*whole]] {
+            assert_eq!(mistakes(&manifest(&order), ""), [""; 0], "{order:?}");
+        }
+    }
+}
+
+#[test]
 fn a_file_is_recognised_behind_a_link_of_the_manifest() {
     let resources = [
         "link /l present, target: a",

@@ -78,6 +78,7 @@ impl Check {
             target: Rc::new(target),
             earlier: Earlier::default(),
             conflicts: Conflicts::default(),
+            is_certain: true,
             host,
             load,
         };
@@ -138,6 +139,8 @@ struct Walk<'a> {
     target: Rc<Target>,
     earlier: Earlier,
     conflicts: Conflicts,
+    /// Whether the `control` of each `apply` around the current resource is known to allow it.
+    is_certain: bool,
     host: &'a dyn Host,
     load: &'a Load<'a>,
 }
@@ -267,7 +270,8 @@ impl Walk<'_> {
             return;
         }
         let ready = self.step(resource, resource.resolve(env));
-        if is_managed == Some(true) && run.mode.changes() {
+        let is_certain = self.is_certain && is_managed == Some(true);
+        if is_certain && run.mode.changes() {
             self.compare(resource, ready.as_ref(), env);
         }
         self.step(resource, register::entries(common, env));
@@ -293,7 +297,9 @@ impl Walk<'_> {
                     let unknown = nested::unknown_keys(common, wanted, &child, &loaded, self.host);
                     self.mistakes(unknown);
                 }
+                let around = core::mem::replace(&mut self.is_certain, is_certain);
                 self.manifest(&loaded, &run, Some(wanted));
+                self.is_certain = around;
             }
             None => self.earlier.is_incomplete = true,
         }

@@ -278,6 +278,12 @@ impl Conflicts {
         if earlier.resource == later.resource || has_whole && self.tried > MAX_TRIED {
             return false;
         }
+        // Content that only the target can read may have the part.
+        let is_known =
+            |editor: &Editor| matches!(self.resources.get(editor.resource), Some((_, true)));
+        if has_whole && !(is_known(earlier) && is_known(later)) {
+            return false;
+        }
         let edited = |editor: &Editor, old: &[u8]| {
             let (resource, is_readable) = self.resources.get(editor.resource)?;
             resource.edited(&editor.path, old, is_readable.then_some(files))

@@ -19,6 +19,8 @@ pub(crate) struct RunConflicts {
     groups: [Group; 2],
     /// The places in manifests that have got a warning. All entries of an `each` share one.
     warned: BTreeSet<Text>,
+    /// For each `apply` around the current resource, whether the next run may skip it.
+    within: Vec<bool>,
 }
 
 #[derive(Debug, Default)]
@@ -31,6 +33,15 @@ struct Group {
 }
 
 impl RunConflicts {
+    /// The resources from here to [`RunConflicts::leave_child`] belong to this `apply`.
+    pub(crate) fn enter_child(&mut self, apply: &Common) {
+        self.within.push(may_run_once(apply));
+    }
+
+    pub(crate) fn leave_child(&mut self) {
+        self.within.pop();
+    }
+
     /// Adds a resource after its turn, and returns a warning.
     pub(crate) fn add(
         &mut self,
@@ -39,7 +50,7 @@ impl RunConflicts {
         is_dry: bool,
         files: &dyn Files,
     ) -> Option<String> {
-        if may_run_once(&resource.common) {
+        if may_run_once(&resource.common) || self.within.contains(&true) {
             return None;
         }
         let group = &mut self.groups[usize::from(is_dry)];
