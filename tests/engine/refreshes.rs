@@ -398,3 +398,22 @@ fn a_subscriber_of_an_apply_that_failed_is_refreshed_by_the_next_run() {
         assert!(due(&host).is_empty());
     }
 }
+
+#[test]
+fn a_real_event_replaces_the_change_of_a_dry_run_but_not_a_real_change() {
+    let child = "ccm: {resources: [line: {name: /etc/h, line: new}]}";
+    let site = "
+ccm:
+  resources:
+    - line: {name: /etc/h, line: first}
+    - apply: {name: c.yaml, noop: true}
+    - line: {name: /etc/h, line: old}
+    - exec: {name: reload, command: /bin/again, refreshonly: true, subscribe: ['line#/etc/h']}
+";
+    let mut host = answers(Reply::exits(0)).with_file("/etc/h", "old\n");
+    for expected in ["exec#reload refreshed", "exec#reload stable"] {
+        let told = apply(&[("m.yaml", site), ("c.yaml", child)], &mut host);
+        assert_eq!(told.lines[1], "c.yaml: line#/etc/h changed");
+        assert_eq!(told.lines[4], expected);
+    }
+}

@@ -3,7 +3,7 @@
 //! A reference means every resource with that name or alias: it has changed if one of them has, and
 //! is met if none has failed. Two kinds of repetition replace the earlier result, as in the
 //! reference. A whole file that is the same again takes back its change, and any resource that
-//! succeeds takes back its own failure.
+//! succeeds takes back its own failure. A real event also replaces the changes of dry runs.
 //!
 //! A subscriber that comes twice is refreshed again only for a new change, or if the latest event
 //! of the name is a change.
@@ -45,11 +45,18 @@ pub(super) struct Past {
 
 #[derive(Clone, Debug, Default)]
 struct Marks {
-    last_change: EventId,
-    /// [`Identity::whole_file`] of each change.
-    changes: BTreeSet<Option<u64>>,
+    real: Changes,
+    /// The changes of dry runs since the latest real event.
+    dry: Changes,
     /// [`Identity::attempt`] of each failure.
     failures: BTreeSet<u64>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Changes {
+    last: EventId,
+    /// [`Identity::whole_file`] of each change.
+    files: BTreeSet<Option<u64>>,
 }
 
 /// One entry of the `subscribe` of a resource.
@@ -72,13 +79,18 @@ impl History {
 
     /// Adds an event, and returns whether it is the first one of its resource. `identity` is only
     /// called for a name that has changed or failed.
-    pub(super) fn add(&mut self, record: &Record, identity: &dyn Fn() -> Identity) -> bool {
+    pub(super) fn add(
+        &mut self,
+        record: &Record,
+        is_dry: bool,
+        identity: &dyn Fn() -> Identity,
+    ) -> bool {
         let is_repeated = core::mem::replace(
-            &mut self.add_to(&record.name, record, identity).is_name,
+            &mut self.add_to(&record.name, record, is_dry, identity).is_name,
             true,
         );
         if let Some(alias) = &record.alias {
-            self.add_to(alias, record, identity);
+            self.add_to(alias, record, is_dry, identity);
         }
         !is_repeated
     }
@@ -87,6 +99,7 @@ impl History {
         &mut self,
         name: &Text,
         record: &Record,
+        is_dry: bool,
         identity: &dyn Fn() -> Identity,
     ) -> &mut Past {
         let new = Past {
@@ -105,7 +118,7 @@ impl History {
             if self.before_run.is_some_and(|last| earlier <= last) {
                 marks.failures.clear();
             }
-            marks.add(record, identity());
+            marks.add(record, is_dry, identity());
         }
         past
     }
@@ -158,26 +171,41 @@ impl Past {
 
     /// The latest change that concerns a subscriber, given its last turn.
     pub(super) fn change_since(&self, turn: Option<EventId>) -> Option<EventId> {
-        let marks = self.marks.as_ref().filter(|it| !it.changes.is_empty())?;
-        let change = marks.last_change;
+        let marks = self.marks.as_ref()?;
+        let change = marks.real.latest().max(marks.dry.latest())?;
         (change == self.latest || Some(change) > turn).then_some(change)
     }
 }
 
 impl Marks {
-    fn add(&mut self, record: &Record, identity: Identity) {
+    fn add(&mut self, record: &Record, is_dry: bool, identity: Identity) {
         let has_run = !record.outcome.skipped;
+        if !is_dry {
+            self.dry.files.clear();
+        }
         if record.outcome.changed {
-            self.changes.insert(identity.whole_file);
-            self.last_change = record.id;
+            let changes = if is_dry {
+                &mut self.dry
+            } else {
+                &mut self.real
+            };
+            changes.files.insert(identity.whole_file);
+            changes.last = record.id;
         } else if has_run && identity.whole_file.is_some() {
-            self.changes.remove(&identity.whole_file);
+            self.real.files.remove(&identity.whole_file);
+            self.dry.files.remove(&identity.whole_file);
         }
         if !record.is_met() {
             self.failures.insert(identity.attempt);
         } else if has_run {
             self.failures.remove(&identity.attempt);
         }
+    }
+}
+
+impl Changes {
+    fn latest(&self) -> Option<EventId> {
+        (!self.files.is_empty()).then_some(self.last)
     }
 }
 

@@ -219,7 +219,7 @@ impl Session {
     pub fn record(&mut self, event: &Event, files: &mut dyn Files) -> Result<()> {
         let record = event.record();
         self.own.count(&record);
-        self.own.unique += u64::from(self.remember(&record, &|| identity(event)));
+        self.own.unique += u64::from(self.remember(&record, event.noop, &|| identity(event)));
         if let Some(Properties::Resolved(resource)) = &event.properties
             && !resource.common.subscribe.is_empty()
             && !event.health_only
@@ -266,12 +266,12 @@ impl Session {
     /// Adds the event of an earlier call.
     fn remember_saved(&mut self, record: &Record, event: &Value) {
         let identity = Identity::of_event(event);
-        self.remember(record, &|| identity);
         let event = Stored::new(event);
+        let is_dry = event.flag("noop") == Some(true);
+        self.remember(record, is_dry, &|| identity);
         let properties = event.get("properties").map(Stored::new);
         if let (Some(properties), None) = (properties, event.flag("health_check_only")) {
             let followed = properties.list("subscribe").iter();
-            let is_dry = event.flag("noop") == Some(true);
             self.add_turns(
                 record,
                 identity,
@@ -282,7 +282,7 @@ impl Session {
     }
 
     /// Adds a record, and returns whether it is the first one of its resource.
-    fn remember(&mut self, record: &Record, identity: &dyn Fn() -> Identity) -> bool {
+    fn remember(&mut self, record: &Record, is_dry: bool, identity: &dyn Fn() -> Identity) -> bool {
         self.last = self.last.max(record.id);
         self.summary.count(record);
         if self.directory.is_some() {
@@ -294,7 +294,7 @@ impl Session {
                 self.notable.insert(name.into(), ());
             }
         }
-        let first = self.history.add(record, identity);
+        let first = self.history.add(record, is_dry, identity);
         self.summary.unique += u64::from(first);
         first
     }
