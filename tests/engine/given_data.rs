@@ -53,6 +53,12 @@ fn readers() -> Vec<(String, &'static str)> {
         (file("{{ Data?.relayhost ?? 1 }}"), ""),
         (file("{{ Data['relayhost'] }}"), ""),
         (
+            file("${ join(map([1], {string(#)}),\n          Data.relayhost) }"),
+            "",
+        ),
+        (file("{{ '\\'}}' +\n          Data.relayhost }}"), ""),
+        (file(JET), "[[ Facts.a[Facts.b[0]] +\nData.relayhost ]]"),
+        (
             file("{{ lookup('data.relayhost', '') }} {{ lookup('facts.' + 'x', 1) }}"),
             "",
         ),

@@ -264,7 +264,7 @@ impl Search<'_> {
     }
 }
 
-/// The next expression or action, and the text after it. Brackets in it can look like its end, so it
+/// The next expression or action, and the text after it. The languages differ in what ends it, so it
 /// goes on to the last end in that line.
 fn next_code(text: &str) -> Option<(&str, &str)> {
     let pairs = [("{{", "}}"), ("[[", "]]"), ("${", "}")];
@@ -275,7 +275,7 @@ fn next_code(text: &str) -> Option<(&str, &str)> {
         Some((at + 2, *close))
     })?;
     let rest = text.get(start..)?;
-    let first = rest.find(close).unwrap_or(rest.len());
+    let first = end_of_code(rest, close).unwrap_or(rest.len());
     let line = rest
         .get(first..)?
         .find('\n')
@@ -284,6 +284,26 @@ fn next_code(text: &str) -> Option<(&str, &str)> {
         .iter()
         .filter_map(|(_, close)| rest.get(..line)?.rfind(close));
     rest.split_at_checked(ends.fold(first, usize::max))
+}
+
+/// The position of the first `close` outside of quotes and brackets.
+fn end_of_code(code: &str, close: &str) -> Option<usize> {
+    let (mut depth, mut quote) = (0_usize, None);
+    let mut bytes = code.bytes().enumerate();
+    while let Some((at, byte)) = bytes.next() {
+        match (quote, byte) {
+            (Some(b'"' | b'\''), b'\\') => _ = bytes.next(),
+            (Some(mark), _) => quote = quote.filter(|_| byte != mark),
+            (None, b'"' | b'\'' | b'`') => quote = Some(byte),
+            (None, b'{' | b'[') => depth += 1,
+            (None, b'}' | b']') if depth == 0 && code.get(at..)?.starts_with(close) => {
+                return Some(at);
+            }
+            (None, b'}' | b']') => depth = depth.saturating_sub(1),
+            (None, _) => {}
+        }
+    }
+    None
 }
 
 fn is_of_name(letter: char) -> bool {
