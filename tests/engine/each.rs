@@ -109,6 +109,21 @@ fn a_warning_is_given_once_for_all_entries() {
 }
 
 #[test]
+fn a_child_manifest_is_applied_for_each_entry_without_a_warning() {
+    let apply = r#"apply: {each: [a, b], name: c.yaml, data: {n: "{{ Item }}"}}"#;
+    let file = r#"file: {name: "/etc/{{ Data.n }}", ensure: present, content: x}"#;
+    let (parent, child) = (manifest("", &[apply]), manifest("", &[file]));
+    let mut host = machine();
+    let told = run_all(&[("m.yaml", &parent), ("c.yaml", &child)], &mut host);
+    assert_eq!([host.text("/etc/a"), host.text("/etc/b")], [Some("x"); 2]);
+    assert!(
+        !told.notes.concat().contains("the same name"),
+        "{:?}",
+        told.notes
+    );
+}
+
+#[test]
 fn a_rendered_manifest_gives_the_same_files() {
     let map = r#"file: {each: {"7": "{{ '$' + '{ 1 }' }}"}, name: /etc/m, ensure: present, content: "{{ Key + Item }}"}"#;
     let (text, mut host) = (manifest(TWO, &[SITES, map]), machine());

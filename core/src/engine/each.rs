@@ -150,13 +150,15 @@ impl Warnings {
     }
 }
 
-/// Warns of entries that manage the same thing. Parts of one file may share its name.
+/// Warns of entries that manage the same thing. Parts of one file may share its name, and a child
+/// manifest may be applied once for each entry.
 fn same_names(resources: &[Planned]) -> Option<Error> {
     let [first, second, ..] = resources else {
         return None;
     };
     let (one, other) = (&first.common, &second.common);
-    if one.name != other.name || one.alias != other.alias || first.is_part() {
+    let is_same = one.name == other.name && one.alias == other.alias;
+    if !is_same || first.is_part() || first.kind.name == "apply" {
         return None;
     }
     let text = "two entries of each have the same name: use Item or Key in the name";
