@@ -40,6 +40,8 @@ pub struct Known {
     names: RefCell<NameMap<BTreeSet<Text>>>,
     /// For the name of each cron job, whether several resources have it.
     jobs: RefCell<NameMap<bool>>,
+    /// The files for which a `line` so far was a `Match` of OpenSSH.
+    pub(super) with_match: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// The paths of all resources.
     pub(crate) managed: AssertUnwindSafe<Managed>,
     /// The provider of the latest resource.

@@ -21,6 +21,8 @@ pub(crate) struct Blocks {
     headers: Vec<(usize, bool)>,
     /// The line before which a new general setting goes; `None` for the end of the file.
     pub(crate) place: Option<usize>,
+    /// Whether the last setting of the file is indented; `None` if the last block has none yet.
+    is_indented: Option<bool>,
 }
 
 impl Reader {
@@ -48,7 +50,7 @@ impl Blocks {
         let is_client = reader == Some(Reader::Client);
         let mut blocks = Self::default();
         // `free` is above the comments of the next line, and above a region of ccm that has it.
-        let (mut free, mut is_in_region, mut is_indented) = (0, false, false);
+        let (mut free, mut is_in_region) = (0, false);
         for (at, line) in all().enumerate() {
             match words(line) {
                 [keyword, rest @ ..] if starts_block(keyword, is_client) => {
@@ -57,10 +59,10 @@ impl Blocks {
                         .headers
                         .push((at, !is_for_all || !rest[1].is_empty()));
                     blocks.place.get_or_insert(free);
-                    is_indented = false;
+                    blocks.is_indented = None;
                 }
                 [b"" | [b'#', ..], ..] => {}
-                _ => is_indented = line[0].is_ascii_whitespace(),
+                _ => blocks.is_indented = Some(line[0].is_ascii_whitespace()),
             }
             let mark = line.trim_ascii_start().strip_prefix(b"#");
             let is_end = mark.is_some_and(|it| it.starts_with(b" END ccm "));
@@ -70,12 +72,25 @@ impl Blocks {
                 free = at + 1;
             }
         }
-        // The client takes the first value, so general settings belong into a last `Host *`. A
-        // block without indentation may be one that is being written line by line.
-        if is_client && !(is_indented && blocks.condition(usize::MAX).is_some()) {
+        // The client takes the first value, so general settings belong into a last `Host *`.
+        if is_client && (blocks.may_grow() || blocks.condition(usize::MAX).is_none()) {
             blocks.place = None;
         }
         blocks
+    }
+
+    /// Whether the last block may be one that is being written line by line: it has a condition,
+    /// and no indentation.
+    pub(crate) fn may_grow(&self) -> bool {
+        self.is_indented != Some(true) && self.condition(usize::MAX).is_some()
+    }
+
+    /// Whether a new line without indentation is surely meant for the last block: that block is
+    /// still empty, or the setting would lock everybody else out.
+    pub(crate) fn is_continued_by(&self, line: &[u8]) -> bool {
+        let is = |keyword: &str| words(line)[0].eq_ignore_ascii_case(keyword.as_bytes());
+        self.may_grow()
+            && (self.is_indented.is_none() || is("ForceCommand") || is("ChrootDirectory"))
     }
 
     /// The line that starts the first block.

@@ -26,6 +26,8 @@ pub(super) struct Edit<'a> {
     pub(super) place: Insertion<'a>,
     /// The program of OpenSSH that reads the file, if that is known.
     pub(super) reader: Option<Reader>,
+    /// Whether an earlier resource of the run has a `Match` line for this file.
+    pub(super) follows_match: bool,
 }
 
 /// Where a new line goes.
@@ -207,10 +209,25 @@ impl Edit<'_> {
 
     /// The number that a new line gets.
     fn new_place(&self, file: &Lines) -> usize {
-        let general = || self.blocks_to_avoid(file)?.place;
         self.asked_place(file)
-            .or_else(general)
+            .or_else(|| self.general_place(file))
             .unwrap_or(file.len())
+    }
+
+    /// The place above the blocks of OpenSSH, unless the line continues the last of them.
+    fn general_place(&self, file: &Lines) -> Option<usize> {
+        let blocks = self.blocks_to_avoid(file)?;
+        let continues = self.follows_match || blocks.is_continued_by(self.line?.as_bytes());
+        blocks.place.filter(|_| !continues)
+    }
+
+    /// Whether a new line goes above the blocks, although it may be meant for the last of them.
+    pub(super) fn may_miss_block(&self, file: &Lines) -> bool {
+        let is_new = |patches: Vec<_>| matches!(patches[..], [(_, Patch::InsertBefore(_))]);
+        self.blocks_to_avoid(file).is_some_and(Blocks::may_grow)
+            && self.asked_place(file).is_none()
+            && self.general_place(file).is_some()
+            && self.patches(file).is_ok_and(is_new)
     }
 
     /// The number that `position`, `after` or `before` gives a new line; `None` for the end.

@@ -22,7 +22,7 @@ use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::path;
-use crate::text::ssh_config::Reader;
+use crate::text::ssh_config::{self, Reader};
 use crate::value::Text;
 
 mod backrefs;
@@ -187,9 +187,19 @@ impl Resource for Line {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let line = self
+            .line
+            .as_ref()
+            .filter(|_| self.ensure == Ensure::Present);
+        if line.is_some_and(|line| ssh_config::is_match(line.0.as_bytes())) {
+            cx.known
+                .with_match
+                .borrow_mut()
+                .insert(self.path(cx).into());
+        }
         Ok(match self.lines(cx, host)? {
             None => State::Missing,
-            Some(lines) if self.edit(self.path(cx))?.patches(&lines)?.is_empty() => State::Right,
+            Some(lines) if self.edit_in(cx)?.patches(&lines)?.is_empty() => State::Right,
             Some(_) => State::Wrong,
         })
     }
@@ -203,10 +213,7 @@ impl Resource for Line {
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
         self.foresee(cx, &self.ensure, host)?;
-        let (file, edit) = (
-            TextFile::at(self.path(cx), host)?,
-            self.edit(self.path(cx))?,
-        );
+        let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit_in(cx)?);
         let warnings =
             file.write_validated(&|old| edit.apply(old), self.validate.as_ref(), host)?;
         Ok(Done {
@@ -217,7 +224,7 @@ impl Resource for Line {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Ensure, host: &dyn Host) -> Result<()> {
         let path = self.path(cx);
-        let (file, edit) = (TextFile::at(path, host)?, self.edit(self.path(cx))?);
+        let (file, edit) = (TextFile::at(path, host)?, self.edit_in(cx)?);
         if !file.exists {
             if !self.create {
                 let text = format!("file {path} does not exist: `create: true` creates it");
@@ -246,14 +253,14 @@ impl Resource for Line {
     ) -> Option<Difference> {
         let (file, edit) = (
             TextFile::at(self.path(cx), host).ok()?,
-            self.edit(self.path(cx)).ok()?,
+            self.edit_in(cx).ok()?,
         );
         file.difference(&|old| edit.apply(old), host)
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
-            (self.ensure, self.lines(cx, host), self.edit(self.path(cx)))
+            (self.ensure, self.lines(cx, host), self.edit_in(cx))
         else {
             return Vec::new();
         };
@@ -270,7 +277,12 @@ impl Resource for Line {
                 place(at)
             )
         });
-        rival.into_iter().chain(condition).collect()
+        let general = edit.may_miss_block(&lines).then(|| {
+            "the line goes above the first Match, and so holds for everybody: indent it if it is \
+             meant for the last block"
+                .into()
+        });
+        rival.into_iter().chain(condition).chain(general).collect()
     }
 
     fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
@@ -286,7 +298,7 @@ impl Resource for Line {
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit(self.path(cx))) else {
+        let (Ok(Some(lines)), Ok(edit)) = (self.lines(cx, host), self.edit_in(cx)) else {
             // Without `create`, an earlier resource must bring the file.
             let (action, what) = if self.create {
                 ("create", "the file")
@@ -377,6 +389,16 @@ impl Line {
             backrefs: self.backrefs == Some(true),
             place,
             reader: Reader::of(path, self.validate.as_ref().map_or(&[], Validate::words)),
+            follows_match: false,
+        })
+    }
+
+    /// As [`Line::edit`], after the earlier resources of a run.
+    fn edit_in(&self, cx: &Context<'_, Self>) -> Result<Edit<'_>> {
+        let path = self.path(cx);
+        Ok(Edit {
+            follows_match: cx.known.with_match.borrow().contains(path),
+            ..self.edit(path)?
         })
     }
 }
