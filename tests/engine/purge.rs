@@ -202,3 +202,22 @@ fn a_manifest_from_a_server_is_not_read_ahead_and_warns() {
             .contains("purge has removed /t/real")
     );
 }
+
+#[test]
+fn nothing_is_purged_while_a_child_cannot_be_read() {
+    const CHILD: &str = "apply: {name: /child.yaml}";
+    let broken = "ccm: {resources: [file: {name: /t/real, ensure: presnt}]}";
+    for purge in PURGES.map(|it| it.replace("DIR", "/t")) {
+        for resources in [[CHILD, &purge], [&purge, CHILD]] {
+            let case = Case::new(&[("m.yaml", &manifest(&resources)), ("/child.yaml", broken)]);
+            let mut host = system("debian").with_file("/child.yaml", broken);
+            let (tally, told) = case.run(Mode::default(), &mut host).unwrap();
+            assert_eq!((tally.failed, host.text("/t/real")), (1, Some("")));
+            assert!(
+                told.notes
+                    .concat()
+                    .contains("purge removes nothing from /t")
+            );
+        }
+    }
+}

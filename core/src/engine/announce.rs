@@ -52,10 +52,20 @@ fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
     let (managed, host) = (&stage.session.known.managed, &*stage.host);
     let env = Env::new(&parent.world, host);
     for resource in parent.resources.iter().filter(|it| it.kind.name == "apply") {
-        // The turn of the `apply` reports an error. An earlier resource may also write its manifest.
+        // The turn of the `apply` reports an error.
         let child = resource
             .resolve(&env)
             .and_then(|it| read_child(&it, &env, run, stage));
+        // An earlier resource may bring a manifest that is missing.
+        let is_missing = || {
+            matches!(
+                host.stat_target(&env.locate(&resource.common.name)),
+                Ok(None)
+            )
+        };
+        if child.is_err() && !is_missing() {
+            managed.set_readable(&resource.id(), &resource.common, false);
+        }
         if let Ok(Some((plan, run))) = child {
             let child = Rc::new(wanted(&plan, host));
             managed.foresee(child.clone());

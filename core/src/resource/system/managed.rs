@@ -36,6 +36,8 @@ pub(crate) struct Managed {
     paths: RefCell<BTreeSet<Text>>,
     /// For each directory with files that cannot be listed, the resources that write them.
     unknown: RefCell<NameMap<BTreeMap<String, Extent>>>,
+    /// The `apply` resources whose manifests cannot be read, so that their files may be anywhere.
+    unreadable: RefCell<BTreeSet<String>>,
     /// What `purge` has removed.
     purged: RefCell<BTreeSet<Text>>,
     /// The warnings for the current resource.
@@ -71,6 +73,7 @@ impl Managed {
         self.listed.take();
         self.paths.take();
         self.unknown.take();
+        self.unreadable.take();
         self.purged.take();
         self.blocks.take();
         self.unpacked.take();
@@ -94,6 +97,16 @@ impl Managed {
     /// Adds a child manifest before its turn.
     pub(crate) fn foresee(&self, manifest: Rc<Manifest>) {
         self.unlisted.borrow_mut().push(manifest);
+    }
+
+    /// Notes whether the manifest of an `apply` could be read. While one cannot, nothing is purged.
+    pub(crate) fn set_readable(&self, id: &str, common: &Common, is_readable: bool) {
+        let mut unreadable = self.unreadable.borrow_mut();
+        if !is_readable {
+            unreadable.insert(with_place(id, common));
+        } else if !unreadable.is_empty() {
+            unreadable.remove(&with_place(id, common));
+        }
     }
 
     /// Leaves a file alone that no resource writes, such as a child manifest.
@@ -279,7 +292,12 @@ impl Others<'_> {
                     })
             })
         };
-        let Some(reason) = self.spellings(below).find_map(|it| reason(&it)) else {
+        let unreadable = self.managed.unreadable.borrow();
+        let of_child = unreadable
+            .first()
+            .map(|id| format!("the manifest of {id} cannot be read"));
+        let Some(reason) = of_child.or_else(|| self.spellings(below).find_map(|it| reason(&it)))
+        else {
             return false;
         };
         let directory = path::join(&[&self.tops[0], below]);

@@ -76,7 +76,7 @@ properties! {
     ///
     /// `purge` leaves alone what other resources of the run write, wherever they stand: also the keys
     /// of a `user`, the file of a `sysctl` and the links of a `service`. It does not know what packages
-    /// and commands write. A nested manifest from a server is only read at its turn: apply it first,
+    /// and commands write. Nothing is removed while a nested manifest cannot be read. One from a server is only read at its turn: apply it first,
     /// or name its files in `keep`. Without `keep`, nothing is removed from a directory that an
     /// `archive` is unpacked into.
     ///
