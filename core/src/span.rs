@@ -25,6 +25,8 @@ struct Text {
 enum Shown {
     Nothing,
     Positions,
+    /// Lines, without the private values that a template has put into them.
+    PrintedLines,
     Lines,
 }
 
@@ -49,6 +51,11 @@ impl Source {
     /// A text that may hold secrets. Errors show positions in it, but no lines and no values.
     pub fn private(name: impl Into<String>, text: impl Into<Arc<str>>) -> Self {
         Self::make(name.into(), Shown::Positions, text.into())
+    }
+
+    /// The output of a template.
+    pub(crate) fn printed(name: String, text: impl Into<Arc<str>>) -> Self {
+        Self::make(name, Shown::PrintedLines, text.into())
     }
 
     /// The same source with another text.
@@ -94,6 +101,12 @@ impl Source {
     #[must_use]
     pub fn is_private(&self) -> bool {
         self.0.shown == Shown::Positions
+    }
+
+    /// Whether the text is the output of a template, so that its lines may have private values.
+    #[must_use]
+    pub fn is_printed(&self) -> bool {
+        self.0.shown == Shown::PrintedLines
     }
 
     /// The whole text.

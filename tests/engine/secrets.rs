@@ -153,3 +153,19 @@ fn a_value_of_a_bucket_is_hidden_in_properties_errors_and_names_of_checks() {
         );
     }
 }
+
+#[test]
+fn a_secret_number_is_hidden_and_what_is_typed_in_the_manifest_is_not() {
+    let host = machine().with_key_value("S", "json", r#"{"pin": 98765432, "user": "daemon"}"#);
+    let values = "{pin: \"{{ fromJSON(kvGet('S', 'json')).pin }}\"}";
+    let own = format!("owner: daemon, mode: '0644', into: json, values: {values}");
+    let shown = shown(
+        &format!("file: {{name: /etc/a, ensure: present, {own}}}"),
+        host,
+    );
+    assert!(
+        shown.contains("\"pin\": \"REDACTED\"") && !shown.contains("98765432"),
+        "{shown}"
+    );
+    assert!(!shown.contains("\"owner\": \"REDACTED\""), "{shown}");
+}

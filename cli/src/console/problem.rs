@@ -74,7 +74,7 @@ pub(crate) fn report(console: &Console, level: Level, error: &Error) {
 fn text(error: &Error, private: &Private, screen: Option<Screen>) -> String {
     let mut text = private.message(error) + "\n";
     for site in places(error) {
-        snippet(&mut text, &site, screen);
+        snippet(&mut text, &site, private, screen);
     }
     text
 }
@@ -98,7 +98,7 @@ pub(crate) fn places(error: &Error) -> Vec<Site> {
 const WIDTH: usize = 160;
 
 /// Adds the line of a site, with marks below the wrong word. On a screen, both are made to fit.
-pub(crate) fn snippet(text: &mut String, site: &Site, screen: Option<Screen>) {
+pub(crate) fn snippet(text: &mut String, site: &Site, private: &Private, screen: Option<Screen>) {
     let place = format!("  {site}");
     if site.source.is_private() {
         return text.push_str(&format!("{place} |  (not shown: this data is private)\n"));
@@ -109,6 +109,15 @@ pub(crate) fn snippet(text: &mut String, site: &Site, screen: Option<Screen>) {
         let visible = &line[..secret];
         column = column.min(visible.chars().count() + 1);
         line = format!("{visible} {REDACTED}").into();
+    }
+    if site.source.is_printed() {
+        let before: String = line.chars().take(column).collect();
+        line = private.hide(&line).into();
+        column = private
+            .hide(&before)
+            .chars()
+            .count()
+            .min(line.chars().count());
     }
     if screen.is_some() {
         // The password of an address would not be recognised after a cut.

@@ -144,7 +144,12 @@ impl Observer for Reporter<'_> {
             .filter(|_| self.console.out.is_terminal())
         {
             let mut excerpt = String::new();
-            problem::snippet(&mut excerpt, site, Some(self.console.out.screen));
+            problem::snippet(
+                &mut excerpt,
+                site,
+                &self.console.private,
+                Some(self.console.out.screen),
+            );
             self.console.out.text(&excerpt);
         }
     }

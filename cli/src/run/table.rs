@@ -103,7 +103,7 @@ impl<'a> Table<'a> {
         }
         if let Some(site) = event.site.as_ref().filter(|_| !event.inherited) {
             line.push('\n');
-            problem::snippet(&mut line, site, Some(screen));
+            problem::snippet(&mut line, site, &self.console.private, Some(screen));
         }
         self.console
             .report(&line, start + GAP, (colour, word.len()));

@@ -60,7 +60,7 @@ impl Event {
             *would = private.hide_except(would, &names).into_owned();
         }
         if let Some(status) = &mut shown.status {
-            status.details.hide(private, &shown.name);
+            status.details.hide(after);
             status.name = shown.name.clone();
             status.noop_message.clone_from(&shown.would);
         }

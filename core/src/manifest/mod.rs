@@ -168,7 +168,7 @@ fn printed(
         &Delimiters::default(),
         &Fuel::new(),
     )?;
-    let source = Source::new(format!("{path} (printed)"), printed);
+    let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
     warnings.extend(document.ignored());
     Items::printed(document.root(), &source)

@@ -6,6 +6,7 @@
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use super::property::common::Probe;
 use super::{Common, Details, Fields, HealthCheck, Planned, Ready, Reference, Type};
@@ -76,19 +77,21 @@ impl HealthCheck {
 }
 
 impl Details {
-    /// Removes private values from the state of the resource of this name.
-    pub(crate) fn hide(&mut self, private: &Secrets, name: &str) {
+    /// Removes private values from the state of a resource, given the copy that is shown.
+    pub(crate) fn hide(&mut self, of: &Common) {
         let (Self::Metadata(fields) | Self::Beside(fields)) = self;
-        hide_fields(fields, private, name);
+        hide_fields(fields, of);
     }
 }
 
-/// Removes private values from the properties or the state of the resource of this name.
-pub(super) fn hide_fields(fields: &mut Fields, private: &Secrets, name: &str) {
+/// Removes private values from the properties or the state of a resource, given the copy that is
+/// shown.
+pub(super) fn hide_fields(fields: &mut Fields, of: &Common) {
     // Programs compare these with fixed words, which private data may have too.
     const WORDS: [&str; 4] = ["ensure", "mode", "provider", "type"];
+    let names: Vec<&str> = of.typed_texts().chain([&*of.name]).collect();
     for (_, value) in fields.iter_mut().filter(|(key, _)| !WORDS.contains(key)) {
-        *value = private.hide_in(value, &[name]);
+        *value = of.private.hide_in(value, &names);
     }
 }
 
@@ -100,7 +103,7 @@ fn without(common: &Arc<Common>, kind: &Type, private: &Secrets) -> Arc<Common> 
     if !kind.is_path
         && let Some(name) = without_arguments(&common.name, private)
         // A manifest is not private, so what is typed in it is not either.
-        && !common.place("name").line().contains(&*common.name)
+        && (common.site.source.is_printed() || !common.place("name").line().contains(&*common.name))
     {
         shown.name = name;
     }

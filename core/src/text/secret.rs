@@ -8,7 +8,6 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::cmp::Ordering;
 use core::fmt;
 
 /// Shown in place of a secret.
@@ -17,7 +16,7 @@ pub const REDACTED: &str = "REDACTED";
 /// Shorter texts are not secrets: to replace each `no` or `1` would only make messages unreadable.
 const SHORTEST: usize = 4;
 
-/// Texts that must not be shown, the longest first. Clones share them.
+/// Texts that must not be shown, sorted. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Secrets(Option<Arc<[Arc<str>]>>);
 
@@ -55,10 +54,34 @@ impl Secrets {
         self.extend(new.cloned().collect());
     }
 
-    /// The secrets that a text has.
+    /// The secrets that a text has: the longest one at each offset.
     pub(crate) fn found_in<'a>(&'a self, text: &'a str) -> impl Iterator<Item = &'a str> {
-        let all = self.texts().iter().map(|secret| &**secret);
-        all.filter(|secret| text.contains(*secret))
+        let end = if self.is_empty() { 0 } else { text.len() };
+        (0..end).filter_map(|at| self.longest_at(&text.as_bytes()[at..]))
+    }
+
+    /// The longest secret with which some bytes start.
+    fn longest_at(&self, mut bytes: &[u8]) -> Option<&str> {
+        let all = self.texts();
+        while bytes.len() >= SHORTEST {
+            let after = all.partition_point(|it| it.as_bytes() <= bytes);
+            let nearest = &all[after.checked_sub(1)?];
+            let common = nearest.bytes().zip(bytes).take_while(|(a, b)| a == *b);
+            let common = common.count();
+            if common == nearest.len() {
+                return Some(nearest);
+            }
+            // A secret that the bytes start with sorts before `nearest`, and so starts that too.
+            bytes = &bytes[..common];
+        }
+        None
+    }
+
+    /// Whether some bytes are the beginning of a longer secret.
+    fn is_cut(&self, bytes: &[u8]) -> bool {
+        let all = self.texts();
+        let next = all.get(all.partition_point(|it| it.as_bytes() <= bytes));
+        next.is_some_and(|it| it.as_bytes().starts_with(bytes))
     }
 
     fn extend(&mut self, new: Vec<Arc<str>>) {
@@ -66,13 +89,13 @@ impl Secrets {
             return;
         }
         let mut all = [self.texts(), &new].concat();
-        all.sort_by(|a, b| longest_first(a, b));
+        all.sort();
         all.dedup();
         self.0 = Some(all.into());
     }
 
-    fn has(&self, text: &str) -> bool {
-        let found = self.texts().binary_search_by(|it| longest_first(it, text));
+    pub(crate) fn has(&self, text: &str) -> bool {
+        let found = self.texts().binary_search_by(|it| (**it).cmp(text));
         found.is_ok()
     }
 
@@ -96,8 +119,7 @@ impl Secrets {
     /// `/etc/nginx`.
     #[must_use]
     pub fn hide_except<'a>(&self, text: &'a str, names: &[&str]) -> Cow<'a, str> {
-        let secrets: Vec<&str> = self.found_in(text).collect();
-        if secrets.is_empty() {
+        if self.found_in(text).next().is_none() {
             return hide_credentials(text);
         }
         let mut shown = String::with_capacity(text.len());
@@ -111,7 +133,7 @@ impl Secrets {
             if at < secret_end {
                 continue;
             }
-            match secrets.iter().find_map(|secret| end_of(secret)) {
+            match self.longest_at(&text.as_bytes()[at..]).and_then(end_of) {
                 Some(end) if end > name_end => {
                     shown.push_str(REDACTED);
                     secret_end = end;
@@ -125,26 +147,21 @@ impl Secrets {
     /// Copies bytes without the secrets in them. Returns how many bytes were used: the others may
     /// be the beginning of a secret whose end has not arrived.
     fn copy(&self, bytes: &[u8], end: End, shown: &mut Vec<u8>) -> usize {
-        let all = self.texts();
-        let begins = |byte: &u8| all.iter().any(|secret| secret.as_bytes()[0] == *byte);
+        let begins = |byte: &u8| self.is_cut(&[*byte]);
         let mut at = 0;
         while let Some(plain) = bytes[at..].iter().position(begins) {
             shown.extend_from_slice(&bytes[at..at + plain]);
             at += plain;
             let rest = &bytes[at..];
-            let is_cut = |secret: &Arc<str>| {
-                secret.len() > rest.len() && secret.as_bytes().starts_with(rest)
-            };
             match end {
-                End::Later if all.iter().any(is_cut) => return at,
-                End::Sudden if rest.len() >= SHORTEST && all.iter().any(is_cut) => {
+                End::Later if self.is_cut(rest) => return at,
+                End::Sudden if rest.len() >= SHORTEST && self.is_cut(rest) => {
                     shown.extend_from_slice(REDACTED.as_bytes());
                     return bytes.len();
                 }
                 _ => {}
             }
-            let is_here = |secret: &&Arc<str>| rest.starts_with(secret.as_bytes());
-            if let Some(secret) = all.iter().find(is_here) {
+            if let Some(secret) = self.longest_at(rest) {
                 shown.extend_from_slice(REDACTED.as_bytes());
                 at += secret.len();
             } else {
@@ -155,10 +172,6 @@ impl Secrets {
         shown.extend_from_slice(&bytes[at..]);
         bytes.len()
     }
-}
-
-fn longest_first(a: &str, b: &str) -> Ordering {
-    b.len().cmp(&a.len()).then_with(|| a.cmp(b))
 }
 
 /// What comes after the bytes at hand.
@@ -363,6 +376,13 @@ mod tests {
         let error = "hunter2: nothing at data.nam; did you mean data.name?";
         let shown = "REDACTED: nothing at data.nam; did you mean data.name?";
         assert_eq!(secrets.hide(error), shown);
+    }
+
+    #[test]
+    fn the_longest_secret_is_found_among_others_with_its_beginning() {
+        let secrets = secrets(&["pass", "passage", "password-1", "password-10", "past"]);
+        let shown = secrets.hide("password-2 password-11 passages pas");
+        assert_eq!(shown, "REDACTEDword-2 REDACTED1 REDACTEDs pas");
     }
 
     #[test]

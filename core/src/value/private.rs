@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::{Text, Value, json, show};
 use crate::text::escaping::Escaping;
-use crate::text::secret::Secrets;
+use crate::text::secret::{REDACTED, Secrets};
 
 impl Secrets {
     /// Adds the texts and numbers of private data. Its keys are not secrets.
@@ -24,17 +24,26 @@ impl Secrets {
         self.add_value(&Value::list([Value::text(text), parts].into()));
     }
 
-    /// A value whose texts are without secrets. Keys and `names` stay whole.
+    /// A value without secrets. Keys and `names` stay whole. A number only becomes text in a list
+    /// or a map, where any type is expected.
     pub(crate) fn hide_in(&self, value: &Value, names: &[&str]) -> Value {
-        let entry = |(key, value): (&Text, &Value)| (key.clone(), self.hide_in(value, names));
+        let entry = |(key, value): (&Text, &Value)| (key.clone(), self.hide_member(value, names));
         match value {
             Value::Text(text) => Value::text(self.hide_except(text, names)),
             Value::List(items) => {
-                Value::list(items.iter().map(|it| self.hide_in(it, names)).collect())
+                Value::list(items.iter().map(|it| self.hide_member(it, names)).collect())
             }
             Value::Map(map) => Value::Map(map.iter().map(entry).collect()),
             Value::Null | Value::Bool(_) | Value::Int(_) | Value::Float(_) => value.clone(),
         }
+    }
+
+    fn hide_member(&self, value: &Value, names: &[&str]) -> Value {
+        let is_number = matches!(value, Value::Int(_) | Value::Float(_));
+        if is_number && self.has(&show::text(value).to_string()) {
+            return REDACTED.into();
+        }
+        self.hide_in(value, names)
     }
 }
 

@@ -85,6 +85,14 @@ impl Common {
             .any(|map| map.get(property).is_some())
     }
 
+    /// The texts that are typed in the manifest as the values of properties.
+    pub(crate) fn typed_texts(&self) -> impl Iterator<Item = &str> {
+        let maps = self.written.iter().flatten();
+        let maps = maps.filter(|_| !self.site.source.is_printed());
+        let values = maps.filter_map(Node::entries).flatten().map(|it| &it.value);
+        values.filter(|it| !it.is_result()).filter_map(Node::text)
+    }
+
     /// An error about the name, with its position.
     #[cold]
     pub(crate) fn name_fault(&self, text: impl Into<String>) -> Error {

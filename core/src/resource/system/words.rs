@@ -25,7 +25,7 @@ pub fn split(line: &str) -> Result<Vec<String>> {
             '\\' => match rest.next() {
                 Some('\n') => {}
                 Some(escaped) => word.get_or_insert_default().push(escaped),
-                None => return Err(unterminated("backslash escape", line)),
+                None => return Err(unterminated("backslash escape")),
             },
             plain => word.get_or_insert_default().push(plain),
         }
@@ -38,7 +38,7 @@ fn single(rest: &mut core::str::Chars<'_>, word: &mut String) -> Result<()> {
     let text = rest.as_str();
     let end = text
         .find('\'')
-        .ok_or_else(|| unterminated("single-quoted string", text))?;
+        .ok_or_else(|| unterminated("single-quoted string"))?;
     let (quoted, after) = text.split_at(end);
     word.push_str(quoted);
     *rest = after.chars();
@@ -47,7 +47,6 @@ fn single(rest: &mut core::str::Chars<'_>, word: &mut String) -> Result<()> {
 }
 
 fn double(rest: &mut core::str::Chars<'_>, word: &mut String) -> Result<()> {
-    let text = rest.as_str();
     while let Some(next) = rest.next() {
         match next {
             '"' => return Ok(()),
@@ -60,15 +59,13 @@ fn double(rest: &mut core::str::Chars<'_>, word: &mut String) -> Result<()> {
             plain => word.push(plain),
         }
     }
-    Err(unterminated("double-quoted string", text))
+    Err(unterminated("double-quoted string"))
 }
 
+/// The message quotes nothing: a part of a secret would not be recognised, and so not be hidden.
 #[cold]
-fn unterminated(what: &str, text: &str) -> Error {
-    let near: String = text.chars().take(32).collect();
-    Error::invalid(alloc::format!(
-        "unterminated {what} in the command, near {near}"
-    ))
+fn unterminated(what: &str) -> Error {
+    Error::invalid(alloc::format!("unterminated {what} in the command"))
 }
 
 #[cfg(test)]
