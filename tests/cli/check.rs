@@ -128,6 +128,7 @@ fn all_mistakes_are_reported_in_one_call() {
         "has the checksum e3b0c442",
         "2:4 in scaffold#/g",
         "unknown kind prot",
+        "neither declares nor reads the key port",
         "user",
         "did you mean Data.port?",
     ];
