@@ -300,9 +300,13 @@ fn absent_removes_a_flag_and_a_section_without_keys() {
 
 #[test]
 fn a_value_in_quotes_or_brackets_may_have_several_lines() {
-    ini(&[
+    let shell = [
         ("A=\"x\nB=1\n\n# y\nz\"\nC=1\n", "{A: x}", "A=\"x\"\nC=1\n"),
         ("A='x\n[y]'\nC=1\n", "{A: null, C: 2}", "C=2\n"),
+    ];
+    check("/etc/default/x", "ini", &shell);
+    ini(&[
+        ("A=\"x\n--b=1\nhttp://c\nz\"\nC=1\n", "{A: null}", "C=1\n"),
         ("A=(\nx\n)\n", "{B: 1}", "A=(\nx\n)\nB=1\n"),
         ("a = [\n1,\n]\nb = 1\n", "{a: null}", "b = 1\n"),
         ("a = \"\"\"\nx\n\"\"\"\nb = 1\n", "{a: null}", "b = 1\n"),
@@ -311,6 +315,20 @@ fn a_value_in_quotes_or_brackets_may_have_several_lines() {
         ("a = x || (\n  n=1;\n  y\n )\n", "{a: z}", "a = z\n"),
         ("action = x\n  n=$(y)\n  z\n", "{action: z}", "action = z\n"),
     ]);
+}
+
+#[test]
+fn keys_between_two_quotes_or_brackets_stay_in_the_file_of_an_unknown_program() {
+    for (first, rest) in [
+        ("a: (\n", "user: ann\nclose: )\n"),
+        ("a: \"\n", "sep: ,\nwidth: 15\"\n"),
+        ("a='\n", "b[0]=5'\n"),
+        ("\ta = [\n", "\tb = 1]\n"),
+        ("a = (\n", "[s]\n)\n"),
+    ] {
+        ini(&[(&[first, rest].concat(), "{a: null}", rest)]);
+    }
+    check("/php.ini", "ini", &[("a=(\nb=1)\n", "{a: null}", "b=1)\n")]);
 }
 
 #[test]
@@ -333,7 +351,12 @@ fn what_would_have_no_effect_is_refused() {
         ("/php.ini", php, "{PHP: {b: 2}}", "is in [Session]"),
         ("/php.ini", php, "{PHP: {b: null}}", "is in [Session]"),
         ("/php.ini", php, "{a: null}", "is in [PHP]"),
-        ("/x", "[Journal]\n", "{journal: {a: 1}}", "spelt [Journal]"),
+        (
+            "/systemd/x",
+            "[Journal]\n",
+            "{journal: {a: 1}}",
+            "spelt [Journal]",
+        ),
         ("/x", "Port 22\n", "{Port: 1}", "has a blank"),
         ("/x", "Port\t22\nPort=1\n", "{Port: 1}", "has a blank"),
         ("/x", "SetEnv A=1\n", "{SetEnv: null}", "has a blank"),

@@ -50,6 +50,9 @@ fn shell_code_that_works_without_more_quotes_stays() {
         ("x", "\"$(a \"b c\")\"", "\"$(a \"b c\")\""),
         ("\"x\"", "/opt:$PATH", "/opt:$PATH"),
         ("x", "${b:-c d}", "${b:-c d}"),
+        ("x", "$A-$B", "$A-$B"),
+        ("x", "$A$B.$C", "$A$B.$C"),
+        ("x", "a-$B", "a-$B"),
         ("x", "~/a", "~/a"),
         ("`a`", "`b c`", "`b c`"),
         ("()", "(a b)", "(a b)"),
@@ -91,6 +94,7 @@ fn postgres_gets_single_quotes() {
         ("x", "", "''"),
         ("'x' # why", r"a' # \b", r"'a'' # \\b' # why"),
         ("x", "'a b'", "'a b'"),
+        ("x", "'%m [%p] '", "'%m [%p] '"),
     ];
     spelled("/data/postgresql.conf", ("", "a"), &rows);
 }

@@ -149,7 +149,7 @@ impl Editor<'_> {
     }
 
     /// Refuses what the program would ignore, once the changes of all sections are known.
-    pub(super) fn require_effect(&self, sections: &NameMap<Section<'_>>) -> Result<()> {
+    pub(super) fn require_effect(&mut self, sections: &NameMap<Section<'_>>) -> Result<()> {
         use Program::{NetworkManager, Other, Php, Systemd};
         // An application in PHP reads its own files with their sections.
         let is_php_ini = path::name(self.path).starts_with("php")
@@ -216,9 +216,10 @@ impl Editor<'_> {
         same.is_some_and(|it| !it.values.is_empty())
     }
 
-    /// Refuses a new `[journal]` beside `[Journal]`. `[DEFAULT]` is special in Python, and the
-    /// names in `[remote "a"]` are chosen by the user.
-    fn require_same_case(&self, sections: &NameMap<Section<'_>>) -> Result<()> {
+    /// Refuses a new `[journal]` beside `[Journal]`. An unknown program may read both, so it only
+    /// gets a warning. `[DEFAULT]` is special in Python, and the names in `[remote "a"]` are chosen
+    /// by the user.
+    fn require_same_case(&mut self, sections: &NameMap<Section<'_>>) -> Result<()> {
         let is_new = |it: &&Section<'_>| {
             it.is_new(self.removes)
                 && !it.name.contains('"')
@@ -231,10 +232,15 @@ impl Editor<'_> {
         let headers = self.items.iter().filter(|it| it.kind == Kind::Header);
         for name in headers.filter_map(|it| header(it.line)) {
             let name = String::from_utf8_lossy(name);
-            if let Some(wanted) = new.get(&name.to_ascii_lowercase()) {
-                let problem = format!("is spelt [{name}] in {}: write {name:?}", self.path);
+            let Some(wanted) = new.get(&name.to_ascii_lowercase()) else {
+                continue;
+            };
+            let problem = format!("is spelt [{name}] in {}: write {name:?}", self.path);
+            if self.dialect.program != Program::Other {
                 return Err(fault(wanted, &problem));
             }
+            let warning = format!("the new section {wanted} {problem} if that one is meant");
+            self.warnings.push(warning);
         }
         Ok(())
     }

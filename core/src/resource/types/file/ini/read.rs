@@ -133,7 +133,21 @@ fn enclosed_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<usize> 
         || !indentation(after).is_empty() && matches!(after.trim_ascii(), [b'#' | b';', ..]);
     // This quote starts the value of another key.
     let is_last = is_last && !text[from..at].trim_ascii_end().ends_with(b"=");
-    (text[at] == end && is_last).then_some(at + 1)
+    // For other programs, the mark may be all of a value: `open: (` above `close: )`.
+    let is_sure = match dialect.program {
+        Php | PhpFpm => end == opening[0],
+        program => program == Shell,
+    };
+    let is_own = |it: &[u8]| indentation(it).len() <= indentation(line).len() && may_be_item(it);
+    let has_items = !is_sure && lines::split(&text[..=at]).skip(1).any(is_own);
+    (text[at] == end && is_last && !has_items).then_some(at + 1)
+}
+
+/// Whether a line may be a header or a key with a value. An option or a URL is not a key.
+fn may_be_item(line: &[u8]) -> bool {
+    let line = line.trim_ascii();
+    let is_key = |at: usize| !b"#;-\"'".contains(&line[0]) && !line[at..].starts_with(b"://");
+    header(line).is_some() || separator(line).is_some_and(is_key)
 }
 
 /// The offset of the first `end` that no backslash escapes.

@@ -55,7 +55,7 @@ fn part(value: &str, at: usize, so_far: Bare) -> Option<(Bare, usize)> {
         [b'$', b'(', ..] => (Bare::Unclear, until(b')')?),
         [b'$', b'\'', ..] if at == 0 => (Bare::Unclear, 1),
         [b'$', b'{', ..] => (Bare::Expanded, until(b'}')?),
-        [b'$', name @ ..] => variable(before, name)?,
+        [b'$', name @ ..] => variable(before, name, so_far)?,
         [b'~'] | [b'~', b'/', ..] if matches!(before, [] | [.., b':']) => (Bare::Typed, 1),
         [b'~', ..] if matches!(before, [] | [.., b':']) => (Bare::Unclear, 1),
         [b' ' | b'\t', ..] if is_remark(&value[at..], "# ") => (Bare::Unclear, rest.len()),
@@ -65,7 +65,7 @@ fn part(value: &str, at: usize, so_far: Bare) -> Option<(Bare, usize)> {
 }
 
 /// As [`part`], for what follows a `$`. `$HOME/bin` is a variable, and `pa$word` is text.
-fn variable(before: &[u8], rest: &[u8]) -> Option<(Bare, usize)> {
+fn variable(before: &[u8], rest: &[u8], so_far: Bare) -> Option<(Bare, usize)> {
     let is_of_name = |byte: &&u8| byte.is_ascii_alphanumeric() || **byte == b'_';
     let name = &rest[..rest.iter().take_while(is_of_name).count()];
     if matches!(rest, [first, ..] if first.is_ascii_digit() || b"$@*#?!-[".contains(first)) {
@@ -73,10 +73,14 @@ fn variable(before: &[u8], rest: &[u8]) -> Option<(Bare, usize)> {
     }
     let is_apart = before.last().is_none_or(|it| b"/:=,\"'}".contains(it));
     let is_upper = !name.iter().any(u8::is_ascii_lowercase);
+    // As in `$A-$B` and `$A$B`.
+    let is_joined =
+        so_far == Bare::Expanded || before.last().is_some_and(|it| b"-._@+".contains(it));
     let bare = match (is_apart, is_upper) {
         _ if name.is_empty() => Bare::Plain,
         (true, true) => Bare::Expanded,
         (true, false) => Bare::Unclear,
+        (false, true) if is_joined => Bare::Expanded,
         (false, true) if name.len() > 1 => Bare::Unclear,
         (false, _) => return None,
     };
