@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::io::{Read, Seek, Write};
+use std::os::fd::AsFd;
 
 use ccm_core::Result;
 use ccm_core::error::Cause;
@@ -30,7 +31,8 @@ pub(super) enum NewContent<'a> {
 }
 
 /// Whether a file gets its setuid and setgid bits and its capabilities. Other users could run it
-/// with them before a check has refused it.
+/// with them before a check has refused it. Until such a file gets them, only this user can write
+/// to it: they are meant for the content that was checked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Privileges {
     Withheld,
@@ -303,13 +305,16 @@ fn set_attributes(
     };
     let now = old_status.map_or_else(|| inode.status(), Ok)?;
     let mut goal = Rights::of(&now).with(wanted);
-    if privileges == Privileges::Withheld {
-        goal.mode &= !0o6000;
-    }
     // A new file gets the default access list of its directory, which another user may have set.
     let directory = fstat(&target.directory).map_err(fail)?;
     if !goal.trust(directory.st_uid) {
         inode.remove_access_lists()?;
+    }
+    let is_withheld = privileges == Privileges::Withheld
+        && (goal.mode & 0o6000 != 0 || has_capabilities(old.as_ref(), target.path)?);
+    if is_withheld {
+        goal.uid = inode.status()?.st_uid;
+        goal.mode &= !0o6022;
     }
     if !machine.learned.set(target, goal, &inode)? {
         return Ok(());
@@ -317,14 +322,22 @@ fn set_attributes(
     if let (Some(old), Some(old_status)) = (&old, &old_status) {
         // Capabilities come after the owner, whose change would clear them.
         let is_wanted = |name: &[u8]| match name {
-            b"security.capability" => privileges == Privileges::Granted,
-            _ => !name.starts_with(b"system.") || goal.trust(old_status.st_uid),
+            CAPABILITIES => privileges == Privileges::Granted,
+            _ => !name.starts_with(b"system.") || !is_withheld && goal.trust(old_status.st_uid),
         };
         extended::copy(old, new, &is_wanted, target.path)?;
         // An access list contains a mode.
         inode.set(goal)?;
     }
     Ok(())
+}
+
+fn has_capabilities(file: Option<impl AsFd>, path: &str) -> Result<bool> {
+    let Some(file) = file else {
+        return Ok(false);
+    };
+    let all = extended::Holder::Open(file.as_fd()).read(path)?;
+    Ok(all.iter().any(|(name, _)| name == CAPABILITIES))
 }
 
 fn copy(from: &mut dyn Read, mut to: &File, path: &str) -> Result<()> {
@@ -348,3 +361,5 @@ fn flush(machine: &Linux, file: &File, target: &Target<'_>) -> Result<()> {
     file.sync_all()
         .map_err(|error| io_fault("fsync", target.path, &error))
 }
+
+const CAPABILITIES: &[u8] = b"security.capability";

@@ -97,6 +97,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("rpmbuild", ForCases("rpm")),
     ("runsv", ForCases("runit")),
     ("squid", ForCases("squid")),
+    ("setcap", ForCases("libcap2-bin")),
     ("setfacl", ForCases("acl")),
     ("ssh", ForCases("openssh-client")),
     ("sshd", ForCases("openssh-server")),
