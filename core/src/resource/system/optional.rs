@@ -46,6 +46,11 @@ pub(crate) fn leads_somewhere(path: &str, host: &dyn Files) -> Result<bool> {
     Ok(target_optional(path, host)?.is_some())
 }
 
+/// As [`leads_somewhere`], but false in a directory that is closed to this user.
+pub(crate) fn is_visible(path: &str, host: &dyn Files) -> Result<bool> {
+    Ok(unless_refused(leads_somewhere(path, host))? == Some(true))
+}
+
 /// The result of an operation on a path; `None` if the path does not exist.
 pub(crate) fn optional<T>(result: Result<T>) -> Result<Option<T>> {
     match result {

@@ -7,7 +7,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::layout::Settings;
-use crate::resource::system::optional::{find, leads_somewhere, target_optional, unless_refused};
+use crate::resource::system::optional::{find, is_visible, target_optional, unless_refused};
 
 /// The cron of a machine.
 pub(super) struct Daemon {
@@ -32,7 +32,8 @@ pub(super) enum Dialect {
 
 impl Daemon {
     pub(super) fn of(known: &Known, host: &dyn Host) -> Result<Self> {
-        let exists = |path: &&str| leads_somewhere(path, host);
+        // Only root may enter /var/spool/cron, and other users cannot change a job there either.
+        let exists = |path: &&str| is_visible(path, host);
         let has_folder = exists(&FOLDER)?;
         if exists(&DEBIAN)? && (has_folder || exists(&"/etc/crontab")?) {
             return Ok(Self {

@@ -10,7 +10,7 @@ use super::table::{Job, Table};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::system::crontabs::announce;
-use crate::resource::system::optional::{filter, list_optional, target_optional};
+use crate::resource::system::optional::{filter, target_optional, unless_refused};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Difference, Known};
 
@@ -112,11 +112,12 @@ impl<'a> Place<'a> {
     }
 }
 
-/// The users that have a table in a directory.
+/// The users that have a table in a directory; none if it is closed to this user.
 pub(super) fn users_in(folder: &str, host: &dyn Host) -> Result<Vec<String>> {
+    let names = unless_refused(host.list(folder))?.unwrap_or_default();
     // A name of no user is a backup or a temporary file.
-    filter(list_optional(folder, host)?.unwrap_or_default(), |name| {
-        let file = target_optional(&format!("{folder}/{name}"), host)?;
+    filter(names, |name| {
+        let file = unless_refused(target_optional(&format!("{folder}/{name}"), host))?.flatten();
         Ok(file.is_some_and(|it| it.kind == FileKind::Regular) && host.user(name)?.is_some())
     })
 }

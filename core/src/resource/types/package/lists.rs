@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 use crate::host::{Host, Output, Timestamp};
 use crate::resource::system::command;
 use crate::resource::system::optional::{
-    any, leads_somewhere, list_optional, target_optional, unless_refused,
+    any, is_visible, leads_somewhere, list_optional, target_optional, unless_refused,
 };
 use crate::text::path;
 use crate::text::secret::hide_user_info;
@@ -61,7 +61,7 @@ pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host
     let age = u64::try_from(host.now().seconds.saturating_sub(fetched.seconds)).unwrap_or_default();
     Ok(limit.is_some_and(|limit| age >= limit.as_secs())
         || sources.iter().any(|changed| *changed > fetched)
-        || any(failure_mark(host), |mark| leads_somewhere(mark, host))?)
+        || any(failure_mark(host), |mark| is_visible(mark, host))?)
 }
 
 /// Whether a name that the lists do not have is in none of the sources.
@@ -132,7 +132,7 @@ fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     // Without the mark, the next attempt only comes later.
     let _stored = match failure_mark(host) {
         Some(mark) if failure.is_none() => host.remove(&mark),
-        Some(mark) if seem_new && !leads_somewhere(&mark, host)? => host.write_state(&mark, b""),
+        Some(mark) if seem_new && !is_visible(&mark, host)? => host.write_state(&mark, b""),
         _ => Ok(()),
     };
     known.warnings.borrow_mut().extend(failure.clone());

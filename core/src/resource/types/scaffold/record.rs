@@ -12,7 +12,7 @@ use super::post::Processed;
 use super::{Scaffold, post};
 use crate::error::Result;
 use crate::host::{Files, Host};
-use crate::resource::system::optional::exists;
+use crate::resource::system::optional::{exists, unless_refused};
 use crate::span::Source;
 use crate::text::{hex, path};
 use crate::value::json::{self, JsonStyle};
@@ -50,7 +50,9 @@ impl Record {
     }
 
     pub(super) fn exists(target: &str, files: &dyn Files) -> Result<bool> {
-        Self::place(target, files).map_or(Ok(false), |place| exists(&place, files))
+        // A state directory that is closed to this user has no record of this user's runs.
+        let found = Self::place(target, files).map_or(Ok(false), |place| exists(&place, files));
+        Ok(unless_refused(found)? == Some(true))
     }
 
     /// The record of a target directory; empty if none was written.
