@@ -115,6 +115,29 @@ fn an_error_says_that_its_value_comes_from_defaults() {
 }
 
 #[test]
+fn a_command_that_can_work_without_a_shell_is_not_a_mistake() {
+    for command in [
+        "git config --global core.excludesfile ~/.gitignore",
+        "nft add chain inet f input { type filter hook input priority 0 ; }",
+        "sudo -u git ssh gw uptime | head",
+        "envsubst $NAME",
+        "apk add a >=1",
+    ] {
+        let folder = site("", &[&format!("exec: {{name: a, command: '{command}'}}")]);
+        assert_eq!(mistakes(&folder, &[]), [""; 0], "{command}");
+    }
+}
+
+#[test]
+fn mounted_swap_is_a_mistake() {
+    let swap = "name: /swapfile, device: /swapfile, fstype: swap";
+    let folder = site("", &[&format!("mount: {{{swap}}}")]);
+    assert!(mistake(&folder).contains("swap cannot be mounted"));
+    let folder = site("", &[&format!("mount: {{{swap}, ensure: present}}")]);
+    assert_eq!(mistakes(&folder, &[]), [""; 0]);
+}
+
+#[test]
 fn a_command_or_guard_that_needs_a_shell_is_a_mistake_and_a_warning() {
     for properties in [
         "name: /bin/true && /bin/true",

@@ -140,7 +140,9 @@ impl Resource for Exec {
 
     /// A run only warns, since the program may accept the operator as an argument.
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
-        let mut warnings = env.is_for_target().then(|| self.shell_warnings(common));
+        let mut warnings = env
+            .is_for_target()
+            .then(|| self.shell_warnings(common, operators::mistake));
         match warnings.as_mut().and_then(Iterator::next) {
             Some((property, text)) => Err(Error::invalid(text)
                 .about(property)
@@ -159,7 +161,9 @@ impl Resource for Exec {
             "undo" => action.is_some(),
             _ => is_foreseen,
         };
-        let warnings = self.shell_warnings(cx.common).filter(matters);
+        let warnings = self
+            .shell_warnings(cx.common, operators::warning)
+            .filter(matters);
         warnings.map(|(_, text)| text).collect()
     }
 

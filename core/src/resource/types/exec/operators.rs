@@ -9,10 +9,11 @@ use crate::resource::Common;
 use crate::text::path;
 
 impl Exec {
-    /// The warnings about the command, the guards and `undo`, each with its property.
+    /// What `judge` says about the command, the guards and `undo`, each with its property.
     pub(super) fn shell_warnings<'a>(
         &'a self,
         common: &'a Common,
+        judge: fn(&str) -> Option<String>,
     ) -> impl Iterator<Item = (&'static str, String)> + 'a {
         let own = if common.gives("command") {
             "command"
@@ -27,24 +28,36 @@ impl Exec {
         ];
         let has_shell = common.provider.as_deref() == Some("shell");
         let lines = lines.into_iter().filter(move |_| !has_shell);
-        lines.filter_map(|(property, line)| Some((property, warning(line?)?)))
+        lines.filter_map(move |(property, line)| Some((property, judge(line?)?)))
     }
 }
 
-/// The warning about a command line. It has no argument, since that may be a secret.
+/// The warning about a command line that may need a shell.
 pub(super) fn warning(line: &str) -> Option<String> {
+    message(line, operator)
+}
+
+/// As [`warning`], but only for a line that surely needs a shell.
+pub(super) fn mistake(line: &str) -> Option<String> {
+    message(line, sure_operator)
+}
+
+/// The text has no argument of the command, since that may be a secret.
+fn message(line: &str, operator: fn(&str) -> Option<&'static str>) -> Option<String> {
     let unquoted = without_quoted(line);
     let mut words = unquoted.split_whitespace();
     let program = words.next()?;
-    let operator = match path::name(program) {
-        // Its arguments are a line for the shell of another machine.
-        "ssh" => None,
-        // `;` ends the command of `-exec`.
-        _ if unquoted.contains(" -exec") => words.filter(|word| *word != ";").find_map(operator),
-        _ => operator(program)
-            .filter(|it| *it != "~")
-            .or_else(|| words.find_map(operator)),
-    }?;
+    // `;` ends the command of `-exec`.
+    let is_find = unquoted.contains(" -exec");
+    // The program may follow another one, such as `sudo`.
+    let is_reader = |word: &str| READERS.split(' ').any(|it| it == path::name(word));
+    if is_reader(program) {
+        return None;
+    }
+    let words = words.take_while(|word| !is_reader(word));
+    let mut words = words.filter(|word| !is_find || *word != ";");
+    let first = operator(program).filter(|it| *it != "~");
+    let operator = first.or_else(|| words.find_map(operator))?;
     let program = line
         .split_whitespace()
         .next()?
@@ -61,14 +74,21 @@ fn operator(word: &str) -> Option<&'static str> {
     let inside = ["&&", "$(", "`"].into_iter().find(|it| word.contains(it));
     let at_start = ["||", "|", "2>", "1>", "&>", ">>", ">", "<"];
     let at_start = at_start.into_iter().find(|it| word.starts_with(it));
-    let name = word.strip_prefix('$');
-    let is_variable = name.is_some_and(|name| name.starts_with(|it: char| it.is_ascii_uppercase()));
     inside
         .or(at_start)
-        .or(word.ends_with(';').then_some(";"))
+        .or((word == ";").then_some(";"))
         .or((word == "&").then_some("&"))
         .or(word.starts_with("~/").then_some("~"))
-        .or(is_variable.then_some("$NAME"))
+}
+
+/// An operator that is a word of its own, or a redirection such as `>/dev/null`.
+fn sure_operator(word: &str) -> Option<&'static str> {
+    let sign = word
+        .split_once(">/")
+        .map_or(word, |(start, _)| &word[..=start.len()]);
+    ["&&", "||", "|", ">", ">>", "<"]
+        .into_iter()
+        .find(|it| *it == sign)
 }
 
 /// A line with `_` for quotes and for what they or a backslash protect. That is meant as an argument.
@@ -91,6 +111,9 @@ fn without_quoted(line: &str) -> String {
     line.chars().map(hide).collect()
 }
 
+/// Programs that pass their arguments to a shell, or have such operators of their own.
+const READERS: &str = "ssh autossh dbclient rsh adb watch parallel nft tcpdump expr";
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -103,11 +126,9 @@ mod tests {
             ("a 'x' | b", "|"),
             ("a >/dev/null", ">"),
             ("a 2>&1", "2>"),
-            ("cd /srv; make", ";"),
-            ("true; b", ";"),
+            ("a ; b", ";"),
             ("a &", "&"),
             ("a -n $(nproc)", "$("),
-            ("a $HOME/x", "$NAME"),
             ("find . -exec rm {} ; | sort", "|"),
         ] {
             let found = warning(line).unwrap_or_default();

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host};
+use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Path, keywords, properties};
 use crate::resource::system::command;
@@ -139,6 +140,14 @@ impl Resource for Mount {
         Ok(())
     }
 
+    /// A run only fails where it would mount, which it does not with `--root`.
+    fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
+        if env.is_for_target() && self.ensure == Ensure::Mounted && &*self.fstype == "swap" {
+            return Err(swap_fault());
+        }
+        Ok(())
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.add(&*cx.common.name, Extent::Directory);
         if cx.known.layout(host)?.settings == Settings::Uci {
@@ -190,6 +199,7 @@ impl Resource for Mount {
         let (wanted, boot) = (self.entry(path), self.boot(cx, host)?);
         let live = match (self.ensure, &mounted) {
             _ if !live::is_running(host)? => None,
+            (Ensure::Mounted, None) if wanted.fstype == "swap" => return Err(swap_fault()),
             (Ensure::Mounted, None) => Some(Live::Mount),
             (Ensure::Mounted, Some(live)) if live::is_other(&wanted, live, &real, host)? => {
                 let text = format!("another file system is mounted at {path}: unmount it first");
@@ -405,6 +415,13 @@ impl Mount {
         }
         Ok(Boot { old, edits })
     }
+}
+
+#[cold]
+fn swap_fault() -> Error {
+    let text = "swap cannot be mounted: give `ensure: present` for its line in /etc/fstab, and run \
+                swapon with an exec";
+    Error::invalid(text).about("fstype")
 }
 
 /// Makes a directory, or an empty file for the bind mount of a file.
