@@ -52,7 +52,7 @@ manifest <<'M'
     - "f.@rule[name=Bob's \"a].b\" = [x]].dest": {value: lan}
 M
 applies m.yaml --noop; cmp before $file || fail "a dry run has written"
-applies; stable; ! grep -q 'earlier resource' out.txt || fail "$(cat out.txt)"
+applies; stable; ! grep -q 'changes it twice' out.txt || fail "$(cat out.txt)"
 diff - $file >diff.txt <<'END' || fail "$(cat diff.txt)"
 # About the zone.
 config zone lan
@@ -74,4 +74,4 @@ config rule
 END
 
 echo '- uci: [f.lan: {options: {mtu: 1400, a: 1}}, f.lan.a: {value: "1"}, f.lan.mtu: {value: "1500"}]' | manifest
-applies; [ "$(grep -c 'earlier resource' out.txt)" = 1 ] && grep -q 'manages f.lan.mtu' out.txt || fail "contested: $(cat out.txt)"
+applies; [ "$(grep -c 'earlier resource' out.txt)" = 1 ] && grep -q 'gives f.lan.mtu another value' out.txt || fail "contested: $(cat out.txt)"

@@ -301,6 +301,7 @@ mod tests {
             backrefs: false,
             place: Insertion::End,
             reader: None,
+            follows_match: false,
         }
     }
 
