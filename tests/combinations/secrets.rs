@@ -210,6 +210,7 @@ fn lacks_secret(place: &str, text: &str) -> Result<(), String> {
     let has_secret = |line: &&str| {
         // The directory above a path is another value, also if a secret has the slash after it.
         let line = line.replace(&format!("/srv/t/{}", PARTS[0]), "");
+        let line = line.replace(&format!("path={} ", PARTS[0]), "");
         PARTS.iter().any(|part| line.contains(part))
     };
     match text.lines().find(has_secret) {
