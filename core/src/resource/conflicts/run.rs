@@ -70,8 +70,8 @@ impl RunConflicts {
         let conflict = found.iter().find(|it| is_real(it.earlier))?;
         let place = alloc::format!("{}", resource.common.site);
         self.warned
-            .insert(place.into())
-            .then(|| group.conflicts.message(conflict))
+            .insert(place.as_str().into())
+            .then(|| alloc::format!("{} ({place})", group.conflicts.message(conflict)))
     }
 }
 
