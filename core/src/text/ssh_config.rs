@@ -21,8 +21,8 @@ pub(crate) struct Blocks {
     headers: Vec<(usize, bool)>,
     /// The line before which a new general setting goes; `None` for the end of the file.
     pub(crate) place: Option<usize>,
-    /// Whether the last setting of the file is indented; `None` if the last block has none yet.
-    is_indented: Option<bool>,
+    /// Whether the last block ends with an indented setting.
+    is_indented: bool,
 }
 
 impl Reader {
@@ -59,10 +59,10 @@ impl Blocks {
                         .headers
                         .push((at, !is_for_all || !rest[1].is_empty()));
                     blocks.place.get_or_insert(free);
-                    blocks.is_indented = None;
+                    blocks.is_indented = false;
                 }
                 [b"" | [b'#', ..], ..] => {}
-                _ => blocks.is_indented = Some(line[0].is_ascii_whitespace()),
+                _ => blocks.is_indented = line[0].is_ascii_whitespace(),
             }
             let mark = line.trim_ascii_start().strip_prefix(b"#");
             let is_end = mark.is_some_and(|it| it.starts_with(b" END ccm "));
@@ -82,15 +82,14 @@ impl Blocks {
     /// Whether the last block may be one that is being written line by line: it has a condition,
     /// and no indentation.
     pub(crate) fn may_grow(&self) -> bool {
-        self.is_indented != Some(true) && self.condition(usize::MAX).is_some()
+        !self.is_indented && self.condition(usize::MAX).is_some()
     }
 
-    /// Whether a new line without indentation is surely meant for the last block: that block is
-    /// still empty, or the setting would lock everybody else out.
+    /// Whether a new line without indentation is surely meant for the last block, since it
+    /// would lock everybody else out.
     pub(crate) fn is_continued_by(&self, line: &[u8]) -> bool {
         let is = |keyword: &str| words(line)[0].eq_ignore_ascii_case(keyword.as_bytes());
-        self.may_grow()
-            && (self.is_indented.is_none() || is("ForceCommand") || is("ChrootDirectory"))
+        self.may_grow() && (is("ForceCommand") || is("ChrootDirectory"))
     }
 
     /// The line that starts the first block.

@@ -14,8 +14,8 @@ applies; stable
 has root 'forcecommand none'; has root 'allowtcpforwarding yes'; has upload 'allowtcpforwarding no'
 
 echo 'UsePAM yes' >/etc/ssh/sshd_config
-for line in 'Match Group sftp' 'AllowTcpForwarding no' 'ChrootDirectory /srv' 'AllowUsers root upload'; do
+for line in 'Match Group sftp' 'ChrootDirectory /srv' 'AllowUsers root upload'; do
     ends 0 ccm ensure line /etc/ssh/sshd_config --line "$line"
 done
 grep -q 'holds for everybody' out.txt || fail "no warning for the last line: $(cat out.txt)"
-has root 'chrootdirectory none'; has root 'allowtcpforwarding yes'; has root 'allowusers root'; has upload 'chrootdirectory /srv'
+has root 'chrootdirectory none'; has root 'allowusers root'; has upload 'chrootdirectory /srv'
