@@ -80,20 +80,21 @@ pub(super) fn command(words: &[String], host: &dyn Host) -> Command {
 fn call(command: &Command, mut machine: Machine<'_>) -> Result<Output> {
     let mut began = None;
     loop {
-        let output = match &mut machine {
+        let result = match &mut machine {
             Machine::Look(host) => host.ask(command),
             Machine::Act(host) => host.run(command),
-        }?;
+        };
+        let is_blocked = match &result {
+            Ok(output) => output.code != 0 && is_locked(&output.stderr),
+            // apt-mark can die of SIGPIPE when dpkg ends early because of its lock.
+            Err(error) => is_locked(alloc::format!("{error}").as_bytes()),
+        };
         let host = machine.host();
         let waited = host
             .monotonic()
             .saturating_sub(*began.get_or_insert_with(|| host.monotonic()));
-        if output.code == 0
-            || waited >= LOCK_TIMEOUT
-            || !is_locked(&output.stderr)
-            || host.stop_requested().is_some()
-        {
-            return Ok(output);
+        if !is_blocked || waited >= LOCK_TIMEOUT || host.stop_requested().is_some() {
+            return result;
         }
         host.sleep(LOCK_INTERVAL);
     }
