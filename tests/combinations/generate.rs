@@ -206,7 +206,8 @@ fn line(dice: &mut Dice) -> Value {
         1 => json!({"name": dice.label("l"), "path": path, "line": "# note", "ensure": "absent"}),
         _ => json!({
             "name": dice.label("l"), "path": path, "line": text,
-            "pattern": format!("^{key} ="), "create": true,
+            // A check cannot know whether the file has blanks around its `=`, so both forms match.
+            "pattern": format!("^{key} *="), "create": true,
         }),
     }
 }

@@ -226,3 +226,16 @@ fn what_is_absent_may_change_only_after_a_package_that_could_bring_it() {
     let at_home = "    - file: {name: /root/a, ensure: absent}\n";
     assert_eq!(has_doubt(&[PACKAGE, at_home].concat()), [false, false]);
 }
+
+#[test]
+fn the_parents_of_a_link_are_there_for_later_files() {
+    let text = "ccm: {resources: [link: {name: /d/l, target: a, parents: true}, \
+                file: {name: /d/a, ensure: present}]}";
+    let mode = Mode {
+        noop: true,
+        ..Mode::default()
+    };
+    let case = Case::new(&[("m.yaml", text)]);
+    let (_, told) = case.run(mode, &mut machine()).unwrap();
+    assert_eq!(told.lines, ["link#/d/l changed", "file#/d/a changed"]);
+}

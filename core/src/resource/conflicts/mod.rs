@@ -210,8 +210,10 @@ impl Conflicts {
         let link = self.resolve(written, false);
         let target = path::clean(&path::resolve(&path::parent(&link), target));
         self.links.insert(link.as_str().into(), target);
+        let file = self.files.get(&link)?;
+        let followed = file.whole.as_ref().filter(|it| it.edit == Edit::Followed);
         Some(Conflict {
-            earlier: self.files.get(&link)?.parts.first()?.resource,
+            earlier: followed.or(file.parts.first())?.resource,
             text: format!("edits {written}, which this one replaces: make the link first"),
         })
     }

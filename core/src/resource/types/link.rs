@@ -199,7 +199,10 @@ impl Resource for Link {
     }
 
     fn may_create(path: &str, missing: &str) -> bool {
-        path == missing || path::name(path) == missing
+        // With `parents`, it makes the directories above it.
+        let below = path.strip_prefix(missing);
+        below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            || path::name(path) == missing
     }
 
     fn state_name(seen: &State) -> Text {
