@@ -40,6 +40,8 @@ pub(crate) struct Managed {
     unreadable: RefCell<BTreeSet<String>>,
     /// What `purge` has removed.
     purged: RefCell<BTreeSet<Text>>,
+    /// The current resource, as [`with_place`] names it.
+    current: RefCell<String>,
     /// The warnings for the current resource.
     warnings: RefCell<BTreeSet<String>>,
     /// The content of each block, by its file and its mark.
@@ -131,6 +133,7 @@ impl Managed {
             with_place(&resource.id(), common),
             resource.writes(known, host),
         );
+        self.current.borrow_mut().clone_from(&id);
         // What could not be listed earlier may have come since, as a source from an archive does.
         if let Some(writers) = self.unknown.borrow_mut().get_mut(&common.name) {
             writers.remove(&id);
@@ -286,6 +289,8 @@ impl Others<'_> {
                     .get(above)?
                     .iter()
                     .find_map(|(id, extent)| match extent {
+                        // The resource that purges reads its own source again, or fails.
+                        Extent::Unknown if *id == *self.managed.current.borrow() => None,
                         Extent::Unknown => Some(format!("the files of {id} cannot be listed")),
                         _ if has_keep || above != directory => None,
                         _ => Some(format!("{id} unpacks files there")),
