@@ -1,4 +1,4 @@
-//! Tells `purge` of the resources of a manifest, before they run.
+//! Registers the resources of a manifest before they run, so that `purge` keeps their files.
 
 use alloc::rc::Rc;
 use alloc::vec::Vec;

@@ -83,7 +83,7 @@ struct Change<'a> {
 }
 
 impl Change<'_> {
-    /// Tells the journal that the change has had no effect.
+    /// Records in the journal that the change has had no effect.
     fn cancel(&self, host: &dyn Host) {
         if self.is_recorded {
             undo::record::cancel(host);

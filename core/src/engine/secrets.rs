@@ -21,7 +21,7 @@ impl Stage<'_> {
         self.session.private.clone()
     }
 
-    /// Tells the observer that a resource begins.
+    /// Notifies the observer that a resource begins.
     pub(super) fn show_begin(&mut self, resource: &Planned) {
         let shown = resource.without(&self.private());
         self.observer.begin(&shown);

@@ -1,4 +1,4 @@
-//! Tells resources with the same name apart.
+//! Distinguishes resources with the same name.
 //!
 //! Several resources can manage parts of one file, and two manifests can have the same resource. A
 //! reference means all of them, unless one only repeats another.

@@ -4,8 +4,8 @@
 //! without changes. So the types read the state of all packages or services in one go. It is read
 //! again only after a command that may have changed it.
 //!
-//! The engine says when a manifest begins, and when a resource and the run end. The types that need
-//! to know are told from here.
+//! The engine reports when a manifest begins, and when a resource and the run end. This module
+//! passes that on to the types that need it.
 
 use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
@@ -74,7 +74,7 @@ impl Known {
         }
     }
 
-    /// Notes that a resource has had its turn.
+    /// Notes that a resource has run or was skipped.
     pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
         if is_package(resource) {
             self.packages.finish(&resource.common, is_skipped);

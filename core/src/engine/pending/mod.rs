@@ -18,7 +18,7 @@
 //! the subscriber. Until then, every change is kept. A `*` also follows the changes of resources that
 //! have left the manifest since, such as an entry of `each`.
 //!
-//! Several resources can have one name. If one of them changes after a subscriber has had its turn,
+//! Several resources can have one name. If one of them changes after a subscriber has run,
 //! the refresh is due in the next run.
 
 mod store;
@@ -292,7 +292,7 @@ impl Pending {
             return Ok(());
         }
         let mut names = self.changing(resource);
-        // Whoever has followed an earlier change of this name must follow this one too.
+        // A subscriber that was refreshed for an earlier change of this name is due again.
         let reset = |name: &Text| {
             (
                 name.clone(),

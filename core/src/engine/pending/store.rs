@@ -170,7 +170,7 @@ pub(super) type Changes = NameMap<Due>;
 /// The subscribers of a changed resource that are to be refreshed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Due {
-    /// One has failed, and may come back under another name: all but those that had their turn.
+    /// One has failed, and may come back under another name: all but those that have run.
     AllBut(BTreeSet<Text>),
     /// None has failed: only those that had no turn, as their `control` skipped them.
     Only(BTreeSet<Text>),
@@ -184,7 +184,7 @@ impl Due {
         }
     }
 
-    /// Removes a subscriber that had its turn.
+    /// Removes a subscriber that has run.
     pub(super) fn remove(&mut self, subscriber: &Text) {
         match self {
             Self::AllBut(done) => done.insert(subscriber.clone()),

@@ -359,7 +359,7 @@ fn disagreement(setting: &Setting, earlier: usize) -> Conflict {
 
 /// The longest chain of symlinks that is followed.
 const MAX_LINKS: usize = 8;
-/// So many parts of a file are all tried with each other. Later ones are found by their key.
+/// Up to this many parts of a file are compared in pairs. Later ones are found by their key.
 const MAX_PAIRED: usize = 64;
 /// Each part is tried on the whole content of its file, until this many bytes have been edited.
 const MAX_TRIED: usize = 64 << 20;

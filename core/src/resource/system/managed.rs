@@ -330,7 +330,7 @@ fn purges(common: &Common) -> bool {
     common.gives("purge")
 }
 
-/// What tells a resource from others of the same name and place, such as those of one `each`.
+/// A key that differs for resources of the same name and place, such as those of one `each`.
 fn address(common: &Arc<Common>) -> usize {
     Arc::as_ptr(common).addr()
 }

@@ -1,4 +1,4 @@
-//! What the path of a file tells about the program that reads it.
+//! The dialect of an INI file: which program reads it, judged by its path.
 
 use alloc::string::String;
 

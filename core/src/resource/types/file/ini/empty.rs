@@ -7,7 +7,7 @@ use crate::resource::types::file::settings::Edit;
 use crate::resource::types::file::values::Setting;
 use crate::value::{NameMap, Text};
 
-/// Tells the two meanings apart. A name that the file has keeps its meaning.
+/// Decides between a flag and a section. A name that the file has keeps its meaning.
 pub(super) struct Flags {
     dialect: Dialect,
     /// The sections of the file (false), and its keys without a value (true).
