@@ -61,7 +61,7 @@ impl Session {
         named.into()
     }
 
-    /// Tells the refreshes that are due what a subscriber with `*` follows, now that its turn has
+    /// Records for pending refreshes what a subscriber with `*` follows, now that its turn has
     /// come.
     pub(in crate::engine) fn follow_wildcards(&mut self, resource: &Planned, run: &Run) {
         if run.mode.changes() && Pending::has_wildcard(&resource.common) {
