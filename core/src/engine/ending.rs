@@ -24,6 +24,9 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         .session
         .known
         .end_resource(resource, event.outcome.skipped);
+    if event.noop && event.outcome.changed {
+        stage.session.known.skip_change();
+    }
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;
     }

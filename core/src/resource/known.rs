@@ -89,6 +89,11 @@ impl Known {
         later.take()
     }
 
+    /// Notes that a dry run has left out a change.
+    pub(crate) fn skip_change(&self) {
+        self.services.may_be_outdated.set(true);
+    }
+
     /// Whether the current resource has left its change for the end of the run.
     pub(crate) fn owes_command(&self) -> bool {
         later::of(self).owes_command()

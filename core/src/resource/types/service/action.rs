@@ -198,7 +198,9 @@ fn change_run(
         later.add(unit, Step::Queued);
         return Ok(postponed(verb, "is ordered after the unit that runs ccm"));
     }
-    let done = rules.act(unit, verb, host)?;
+    let mut done = rules.act(unit, verb, host)?;
+    let checked = cx.known.services.checked.take();
+    done.warnings.retain(|warning| !checked.contains(warning));
     if rules.is_job(unit, host)? {
         mark::set(unit, verb, host)?;
     } else if verb != Verb::Stop {

@@ -23,6 +23,10 @@ pub struct Known {
     pub(super) later: RefCell<Later>,
     /// Whether the user was told that no service of this run is started.
     pub(super) was_remarked: Cell<bool>,
+    /// The warnings from the check of the current service.
+    pub(super) checked: RefCell<Vec<String>>,
+    /// Whether a dry run has left out a change, so that a check may see old files.
+    pub(crate) may_be_outdated: Cell<bool>,
 }
 
 /// What was reported of a service. `None` if it must be asked for alone.

@@ -28,6 +28,9 @@ pub struct Init {
     pub(super) all: Option<Overview>,
     /// Prints details about a service that could not be started or stopped.
     pub(super) explain: Option<&'static str>,
+    /// Services whose script succeeds with a configuration that cannot be loaded, each with a
+    /// command that fails then.
+    pub(super) checks: &'static [(&'static str, &'static str)],
     /// Whether a service starts at boot.
     pub(super) boots: Boots,
     /// Makes a service start at boot.

@@ -27,6 +27,7 @@ use crate::value::Text;
 
 mod action;
 mod all;
+mod check;
 mod delta;
 mod hook;
 mod init;
@@ -86,6 +87,10 @@ properties! {
     ///
     /// `on_change: reload` uses the `reload` of the unit or script, and fails without one; runit
     /// sends HUP. A change of the unit or script itself needs a restart.
+    ///
+    /// What a script of procd, OpenRC or SysV init prints to standard error while it succeeds is a
+    /// warning, except lines that are known to be harmless. OpenWrt's `firewall` is checked with
+    /// `fw4 check` in every run, and fails if nft refuses its rules: the next boot would load none.
     ///
     /// With `--root`, no service is started or stopped, and a refresh counts as done. `/sbin/init`
     /// of that system decides the provider. ccm makes the links for `enable` and `mask` itself, so
@@ -211,6 +216,8 @@ impl Resource for Service {
         if seen.runs.answer != Answer::Unknown {
             later::of(cx.known).note_online(name, cx.provider);
         }
+        let warnings = check::run(self, cx, &seen, host)?;
+        cx.known.services.checked.replace(warnings);
         Ok(seen)
     }
 
@@ -307,7 +314,9 @@ impl Resource for Service {
             && self.ensure.is_some()
             && !cx.known.services.was_remarked.replace(true);
         let text = "this system is not running: services are only enabled and disabled";
-        Vec::from_iter(is_first.then(|| text.into()))
+        let mut warnings = cx.known.services.checked.borrow().clone();
+        warnings.extend(is_first.then(|| text.into()));
+        warnings
     }
 
     fn state_name(seen: &State) -> Text {

@@ -306,7 +306,7 @@ pub(super) fn order(entry: &str, name: &str) -> Option<char> {
 
 /// The error for a command that failed or gave an unknown answer.
 #[cold]
-fn refused(command: &Command, output: &Output, explanation: &str) -> Error {
+pub(super) fn refused(command: &Command, output: &Output, explanation: &str) -> Error {
     let line = format!("{} {}", command.program, command.arguments.join(" "));
     let mut said = command::said(output);
     if said.is_empty() {

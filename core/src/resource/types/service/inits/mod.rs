@@ -8,7 +8,7 @@ use core::panic::RefUnwindSafe;
 use super::action::Verb;
 use super::init::{Init, Report};
 use super::unit::Unit;
-use super::{Service, own};
+use super::{Service, check, own};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Done;
@@ -75,7 +75,10 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
 
     /// Starts, stops, restarts or reloads a service.
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
-        unit.act(verb, host).map(|_| Done::default())
+        Ok(Done {
+            warnings: check::warnings(&unit.act(verb, host)?),
+            ..Done::default()
+        })
     }
 
     /// As [`Rules::act`], but does not wait, and goes on after this process has ended.

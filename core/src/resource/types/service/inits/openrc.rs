@@ -51,6 +51,7 @@ pub(super) const INIT: Init = Init {
         layout: Layout::Table,
     }),
     explain: None,
+    checks: &[],
     boots: Boots::Asked(Question {
         line: "rc-update show",
         parse: Some(runlevels),

@@ -48,6 +48,7 @@ pub(super) const INIT: Init = Init {
         layout: Layout::Object,
     }),
     explain: None,
+    checks: &[("firewall", "fw4 check")],
     boots: Boots::Linked(&[LINKS]),
     enable: &["<script> enable"],
     disable: &["<script> disable"],

@@ -52,6 +52,7 @@ pub(super) const INIT: Init = Init {
         layout: Layout::Lines,
     }),
     explain: None,
+    checks: &[],
     boots: Boots::Watched,
     enable: &[],
     disable: &[],

@@ -13,7 +13,7 @@ use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::{Unit, is_started_in, order};
-use crate::resource::types::service::{Service, mark, process};
+use crate::resource::types::service::{Service, check, mark, process};
 use crate::resource::{Done, Offer};
 
 pub(super) const INIT: Init = Init {
@@ -38,6 +38,7 @@ pub(super) const INIT: Init = Init {
     // Most states are read from pid files.
     all: None,
     explain: None,
+    checks: &[],
     boots: Boots::Linked(&RUNLEVELS),
     // The first command creates missing links, the second turns stop links into start links.
     enable: &["update-rc.d <name> defaults", "update-rc.d <name> enable"],
@@ -97,7 +98,10 @@ impl Rules for SysV {
                 unit.name
             )));
         }
-        Ok(Done::default())
+        Ok(Done {
+            warnings: check::warnings(&output),
+            ..Done::default()
+        })
     }
 
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {

@@ -65,6 +65,7 @@ pub(super) const INIT: Init = Init {
     }),
     // The last lines are the output of the service.
     explain: Some("systemctl status --system --no-pager --full --lines=5 --output=cat <name>"),
+    checks: &[],
     boots: Boots::Asked(Question {
         line: "systemctl is-enabled --system <name>",
         parse: None,

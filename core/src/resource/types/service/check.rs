@@ -1,0 +1,123 @@
+//! What a service says about its own configuration.
+//!
+//! The script of OpenWrt's firewall exits 0 when nft refuses the rules, and the next boot then loads
+//! none. So a service with a row in [`Init::checks`](super::Init) is asked in every run. Scripts also
+//! report what they have skipped on standard error only, which becomes warnings.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::init::Answer;
+use super::unit::{Unit, refused};
+use super::{Ensure, Service, State};
+use crate::error::Result;
+use crate::host::{Host, Output};
+use crate::resource::Context;
+use crate::text::printed::condensed;
+
+/// Runs the check of a service that is to run, now or after the next boot. Returns its warnings.
+///
+/// # Errors
+/// When the check fails.
+pub(super) fn run(
+    wanted: &Service,
+    cx: &Context<'_, Service>,
+    seen: &State,
+    host: &dyn Host,
+) -> Result<Vec<String>> {
+    let name = &*cx.common.name;
+    let Some((_, line)) = cx.provider.checks.iter().find(|(of, _)| *of == name) else {
+        return Ok(Vec::new());
+    };
+    let is_in_use = match wanted.ensure {
+        Some(ensure) => ensure == Ensure::Running,
+        None if cx.occasion.refresh && seen.runs.answer == Answer::Yes => true,
+        None => wanted.enable.unwrap_or(seen.runs.answer == Answer::Yes),
+    };
+    // A check asks the kernel, which only answers root, and only for the system that runs.
+    if !is_in_use || seen.runs.answer == Answer::Unknown || host.current().0 != 0 {
+        return Ok(Vec::new());
+    }
+    let command = Unit::find(name, cx.provider, host)?.question(line, host);
+    if host.find(&command.program).is_none() {
+        return Ok(Vec::new());
+    }
+    let output = host.ask(&command)?;
+    if output.code == 0 {
+        return Ok(warnings(&output));
+    }
+    let error = refused(&command, &output, "");
+    // A dry run has checked the old files, which an earlier resource may repair.
+    if cx.occasion.noop && cx.known.services.may_be_outdated.get() {
+        return Ok([format!("before the changes of this run, {error}")].into());
+    }
+    Err(error.doing("the service refuses its configuration"))
+}
+
+/// The warnings for what a command has printed to standard error while it succeeded.
+pub(super) fn warnings(output: &Output) -> Vec<String> {
+    if output.code != 0 {
+        return Vec::new();
+    }
+    let text = condensed(&String::from_utf8_lossy(&output.stderr));
+    let mut seen = BTreeSet::new();
+    let mut lines = text.lines().map(str::trim).filter(|line| {
+        !line.is_empty() && !HARMLESS.iter().any(|it| line.contains(it)) && seen.insert(*line)
+    });
+    let shown = lines.by_ref().take(MAX_LINES);
+    let mut warnings: Vec<String> = shown.map(|it| format!("the service says: {it}")).collect();
+    let more = lines.count();
+    warnings.extend((more > 0).then(|| format!("the service has printed {more} more lines")));
+    warnings
+}
+
+/// The maximum number of lines that become warnings.
+const MAX_LINES: usize = 20;
+
+/// Parts of the lines that scripts print when all is well.
+const HARMLESS: [&str; 9] = [
+    // fw4: a section that was switched off, the rules of a package, a start after that by hotplug,
+    // and a port forwarding without `dest`, or while the uplink has no address.
+    "is disabled, ignoring section",
+    "Automatically including",
+    "appears to be already loaded",
+    "does not specify a destination, assuming",
+    "cannot be determined, disabling reflection",
+    // dnsmasq on OpenWrt looks for another DHCP server.
+    "udhcpc: ",
+    // The restart of a service that procd does not list, before and since OpenWrt 22.03.
+    "Command failed: Not found",
+    "Command failed: ubus call service delete",
+    // OpenRC.
+    "has already been started",
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn of(stderr: &str) -> Vec<String> {
+        warnings(&Output {
+            stderr: stderr.into(),
+            ..Output::default()
+        })
+    }
+
+    #[test]
+    fn each_line_that_matters_is_one_warning() {
+        let skipped = "[!] Section @rule[1] (Block) skipped due to invalid options\n";
+        let disabled = "[!] Section @rule[2] (Old) is disabled, ignoring section\n\n";
+        assert_eq!(
+            of(&[skipped, disabled, skipped].concat()),
+            [format!("the service says: {}", skipped.trim())]
+        );
+    }
+
+    #[test]
+    fn a_flood_of_lines_is_counted() {
+        let warnings = of(&(0..25).map(|at| format!("{at}\n")).collect::<String>());
+        assert_eq!(warnings[20..], ["the service has printed 5 more lines"]);
+    }
+}
