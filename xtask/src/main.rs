@@ -59,6 +59,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
+  lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N]
+                           trials that cut a virtual machine off, with Debian's network managers and firewalls
   rescue [--only TRIAL]… [--ccm BIN]
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM
   packages [--ccm BIN] [--only MANAGER]…
@@ -110,6 +112,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "initramfs" => system::initramfs::run(flags::read(rest)?),
         "inits" => system::inits::run(flags::read(rest)?),
         "lint" => flags::none(rest).and_then(|()| lint::run()),
+        "lockouts" => system::lockouts::run(flags::read(rest)?),
         "tidy" => flags::none(rest).and_then(|()| tidy::run()),
         bench::MEASURE => bench::measure_child(rest),
         "packages" => system::packages::run(flags::read(rest)?),

@@ -41,6 +41,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("mounts", Permission("unshare -mu mount -t tmpfs none /mnt")),
     ("netns", Permission("unshare -n true")),
     ("overlay", Permission(OVERLAY)),
+    ("tap", Permission("unshare -n ip tuntap add tap0 mode tap")),
     ("fuse", Permission(": </dev/fuse")),
     (
         "kernel-settings",
@@ -56,6 +57,7 @@ const NEEDS: &[(&str, Source)] = &[
     // Only this build has crond. No program has its name, so cases that name it always get it.
     ("busybox-static", Package("busybox-static")),
     ("bzip2", Package("bzip2")),
+    ("dnsmasq", Package("dnsmasq-base")),
     ("dropbear", Package("dropbear-bin")),
     ("fish", Package("fish")),
     ("groff", Package("groff-base")),
@@ -64,9 +66,11 @@ const NEEDS: &[(&str, Source)] = &[
     ("kill", Package("procps")),
     ("lintian", Package("lintian")),
     ("minisign", Package("minisign")),
+    ("mke2fs", Package("e2fsprogs")),
     ("mmdebstrap", Package("mmdebstrap")),
     ("shellcheck", Package("shellcheck")),
     ("strace", Package("strace")),
+    ("strip", Package("binutils")),
     ("tar", Package("tar")),
     ("unzip", Package("unzip")),
     ("valgrind", Package("valgrind")),

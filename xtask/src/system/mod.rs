@@ -3,6 +3,8 @@
 pub mod emulate;
 pub mod initramfs;
 pub mod inits;
+pub mod lan;
+pub mod lockouts;
 pub mod packages;
 pub mod reboot;
 pub mod rescue;

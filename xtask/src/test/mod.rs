@@ -14,7 +14,7 @@ use crate::bench::linear;
 use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::left_out;
-use crate::system::{initramfs, inits, packages, reboot, rescue, vm};
+use crate::system::{initramfs, inits, lockouts, packages, reboot, rescue, vm};
 use crate::{Outcome, cases, compat, powercut, scenarios};
 
 #[derive(argh::FromArgs)]
@@ -54,6 +54,7 @@ const SYSTEM: &[Part] = &[
     ("packages", &["root", ZIG], || packages::run(read(&[])?)),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
+    ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),

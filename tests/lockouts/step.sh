@@ -1,0 +1,51 @@
+# One step of a row, in the machine: step.sh STEP [ARGUMENT]
+set -eu
+cd /root
+. /lockouts/lib.sh
+. /lockouts/row.sh
+
+snapshot() {
+    ip address
+    ip -4 route show table all
+    ip -6 route show table all
+}
+
+# It does not call ccm, which would undo a trial that has lost its watcher.
+is_open() { ls /var/lib/ccm/journal | grep -Eq '\.(running|trial|undoing)$'; }
+
+case $1 in
+    prepare)
+        install /lockouts/ccm /usr/local/bin
+        before
+        sync
+        echo "== row: $address $ends"
+        ;;
+    remember)
+        snapshot
+        network >network.before
+        ;;
+    trial)
+        # This runs in a login, which loses its connection.
+        exec >/dev/ttyS0 2>&1
+        code=0
+        ccm apply --confirm-within "$2s" $flags m.yaml || code=$?
+        printf '== code: %s\n== applied\n' $code
+        ;;
+    during) during ;;
+    judge)
+        while is_open; do sleep 1; done
+        ccm history
+        echo "== history: $(ccm history | tail -n 1 | sed -E 's/^ +//; s/^[0-9]+ +[^ ]+ +([^ ]+) .*/\1/')"
+        network | diff network.before - || fail "the network differs"
+        after
+        ;;
+    explain)
+        set +e
+        snapshot
+        network | diff network.before -
+        ccm history 1
+        systemctl --no-pager --failed
+        ps -e -o pid,etimes,times,args | grep -v ' \['
+        journalctl --no-pager --output=short-monotonic --lines=200
+        ;;
+esac
