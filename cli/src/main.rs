@@ -32,7 +32,7 @@ fn open_streams() {
 
 fn main() -> ExitCode {
     fault::explain_panics();
-    if ccm_platform::root::serve_as_first_process() {
+    if ccm_platform::root::serve_as_first_process() || run::boot::serve() {
         return ExitCode::SUCCESS;
     }
     let mut console = Console::new(Verbosity::default());

@@ -17,6 +17,7 @@
 //!   between runs.
 //! - [`root`] makes a mounted disk the root of a run.
 //! - [`journal`] saves what a run replaces; [`watcher`] waits for the confirmation of a trial.
+//! - [`detached`] starts a process that outlives this one.
 //! - `open` opens files that another user may have put there.
 //!
 //! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
@@ -33,6 +34,7 @@ use ccm_core::text::secret::Secrets;
 mod accounts;
 pub mod bundle;
 pub mod cache;
+pub mod detached;
 pub mod environment;
 pub mod facts;
 mod files;

@@ -136,6 +136,10 @@ const FILES: &[(&str, &str)] = &[
         "which services that leave no process were run or stopped since the boot",
     ),
     (
+        "/var/run/ccm-boot/",
+        "the services that are started or stopped when the boot has ended",
+    ),
+    (
         "/run/ccm-pending/",
         "refreshes that are due, while the state directory is read-only",
     ),

@@ -1,6 +1,7 @@
 //! Runs a manifest, from the flags to the exit code. `ccm apply`, `ccm ensure` and `ccm mesh apply`
 //! use it.
 
+pub(crate) mod boot;
 pub(crate) mod environment;
 pub(crate) mod fleet;
 pub(crate) mod guard;
@@ -194,8 +195,16 @@ impl<'a> Setup<'a> {
             reporter.summarise(&summary, stop.is_some());
         }
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
-        self.end_undo(&summary);
+        self.end_run(&summary);
         Ok(summary.exit_code(self.options.detailed, stop))
+    }
+
+    /// Does what follows the last resource. Call it under the run lock.
+    fn end_run(&mut self, summary: &Summary) {
+        self.end_undo(summary);
+        if self.options.changes() {
+            boot::hand_over(self.console);
+        }
     }
 
     /// Takes over the state that an earlier version has left in RAM.
@@ -251,7 +260,7 @@ impl<'a> Setup<'a> {
         let loader = Loader::default();
         let (run, plan, _lock) = self.prepare(&loaded, &loader, &mut session)?;
         let summary = self.perform(&plan, &run, &loader, session, observer);
-        self.end_undo(&summary);
+        self.end_run(&summary);
         Ok(summary.exit_code(self.options.detailed, self.host.stop_requested()))
     }
 
@@ -269,7 +278,7 @@ impl<'a> Setup<'a> {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
         let summary = self.perform(&plan, &run, loader, session, observer);
-        self.end_undo(&summary);
+        self.end_run(&summary);
         Ok((summary, has_checks))
     }
 

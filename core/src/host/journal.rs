@@ -41,7 +41,8 @@ pub trait Rollback {
 /// version of a bundle, for example. `directories` are the state directories, and `exists` says
 /// whether something is at the path.
 pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
-    const IN_RAM: [&str; 3] = [
+    const IN_RAM: [&str; 4] = [
+        "/var/run/ccm-boot",
         "/var/run/ccm-jobs",
         "/run/ccm-pending",
         "/var/run/ccm-pending",

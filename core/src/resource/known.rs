@@ -16,6 +16,7 @@ use core::fmt::Debug;
 use core::panic::AssertUnwindSafe;
 
 use super::conflicts::RunConflicts;
+use super::system::boot::Boot;
 use super::system::layout::Layout;
 use super::system::managed::Managed;
 use super::system::optional::cached;
@@ -54,6 +55,8 @@ pub struct Known {
     pub(super) files: AssertUnwindSafe<ParsedFiles>,
     /// What the resources so far enforce.
     pub(crate) conflicts: AssertUnwindSafe<RefCell<RunConflicts>>,
+    /// How far the boot has come.
+    pub(super) boot: Boot,
     layout: OnceCell<&'static Layout>,
 }
 
@@ -97,6 +100,11 @@ impl Known {
     /// Whether the current resource has left its change for the end of the run.
     pub(crate) fn owes_command(&self) -> bool {
         later::of(self).owes_command()
+    }
+
+    /// Whether the resource that has just had its turn is a service that the boot has yet to start.
+    pub(crate) fn take_left_to_boot(&self) -> bool {
+        self.services.is_ahead.take()
     }
 
     /// Does what the changes of a run need after its last resource, before any [`FollowUp`].

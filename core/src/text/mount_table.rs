@@ -100,7 +100,7 @@ pub fn is_remote(fstype: &str) -> bool {
 }
 
 /// Writes in octal what would end a field.
-fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     text.replace('\\', r"\134")
         .replace(' ', r"\040")
         .replace('\t', r"\011")

@@ -6,7 +6,8 @@
 use std::time::Duration;
 
 use ccm_core::engine::undo::{Extent, Hook, Reason};
-use ccm_core::host::{Clock, Files};
+use ccm_core::host::Files;
+use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, remove_leftovers};
@@ -19,11 +20,10 @@ use super::{reject, remove_hook};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
 use crate::fault::{self, Outlook};
+use crate::run::boot::{hand_over, log};
 
 /// The time limit of a command that has none of its own.
 const STEP_LIMIT: Duration = Duration::from_secs(120);
-/// How long after the hook of the boot the services are restarted. Within the hook that would hang.
-const BOOT_DELAY: Duration = Duration::from_secs(20);
 /// How long the watcher waits for the run lock. Runs that find its trial end at once.
 const LOCK_PATIENCE: Duration = Duration::from_secs(5);
 
@@ -47,7 +47,9 @@ pub(crate) enum Occasion {
 /// Undoes a run for which that was decided. Returns whether everything is as before.
 pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> Result<bool> {
     let _claim = find(number)?.claim();
-    take_back_claimed(number, occasion, console)
+    let is_complete = take_back_claimed(number, occasion, console);
+    hand_over(console);
+    is_complete
 }
 
 fn find(number: u64) -> Result<Run> {
@@ -84,11 +86,12 @@ pub(super) fn take_back_claimed(
         .filter(|it| *it != Reason::Requested);
     let reason = reason.map(|it| format!(": {it}")).unwrap_or_default();
     let extent = if failures.is_empty() { "" } else { " in part" };
-    console.user(
-        Level::Warn,
-        &format!("Run {number} is undone{extent}{reason}."),
-        &[],
-    );
+    let text = format!("Run {number} is undone{extent}{reason}.");
+    console.user(Level::Warn, &text, &[]);
+    // Nobody reads the output of a watcher.
+    if matches!(occasion, Occasion::Watched | Occasion::AfterBoot) {
+        log(&text);
+    }
     Ok(failures.is_empty())
 }
 
@@ -228,10 +231,9 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
         return Err(Error::invalid(format!("run {number} is not a trial")));
     };
     let watcher = Watcher::begin()?;
-    let began = host.monotonic();
     let is_undoing = || Run::find(number).is_some_and(|run| run.state == State::Undoing);
-    while is_at_boot && host.monotonic() < began + BOOT_DELAY && is_undoing() && !is_stopped(host) {
-        host.sleep(Duration::from_millis(200));
+    if is_at_boot {
+        boot::await_end(&|| !is_undoing(), host);
     }
     while !is_undoing() {
         let verdict = match time {

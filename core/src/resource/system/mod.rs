@@ -1,6 +1,7 @@
 //! What several resource types need of a machine: files, accounts, commands and processes.
 
 pub(crate) mod accounts;
+pub(crate) mod boot;
 pub(crate) mod command;
 pub(crate) mod crontabs;
 pub mod diff;

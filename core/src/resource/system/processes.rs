@@ -8,6 +8,8 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::optional::{any, unless_refused};
 
+/// The programs that run scripts.
+pub(crate) const SHELLS: [&str; 4] = ["sh", "ash", "dash", "bash"];
 /// The kernel keeps this many bytes of the name of a process.
 const MAX_NAME: usize = 15;
 

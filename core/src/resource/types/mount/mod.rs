@@ -194,6 +194,9 @@ impl Resource for Mount {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
+        if self.ensure != Ensure::Present && !cx.occasion.noop {
+            openwrt::await_script(cx.known, host)?;
+        }
         let real = live::mount_point(path, cx.known, host)?;
         let mounted = live::mounted_at(&real, cx.known, host)?;
         let (wanted, boot) = (self.entry(path), self.boot(cx, host)?);

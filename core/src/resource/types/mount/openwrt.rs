@@ -11,11 +11,13 @@ use alloc::vec::Vec;
 use super::{fstab, live, options};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::boot::RC_LOCAL;
 use crate::resource::system::entries;
+use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Change, Selector, Setting, UciFile, Wanted};
 use crate::resource::{Known, Writes};
-use crate::text::mount_table::Entry;
+use crate::text::mount_table::{Entry, escaped};
 use crate::text::{lines, shell};
 
 /// Adds the edits that mount an entry at a path, or that no longer do.
@@ -28,10 +30,11 @@ pub(super) fn plan<'a>(
 ) -> Result<()> {
     let (section, command) = match wanted.map(|entry| (entry, disk(&entry.device))) {
         None => (Wanted::Absent, None),
-        Some((entry, None)) => (
-            Wanted::Absent,
-            (!entry.has("noauto")).then(|| command(entry)),
-        ),
+        Some((entry, None)) => {
+            let real = live::mount_point(path, known, host)?;
+            let command = (!entry.has("noauto")).then(|| command(entry, &real));
+            (Wanted::Absent, command)
+        }
         Some((entry, Some(disk))) if host.stat_target(BLOCK)?.is_some() => {
             (section(entry, disk), None)
         }
@@ -51,6 +54,14 @@ pub(super) fn plan<'a>(
     };
     let edit = move |old: &[u8]| Ok(with_command(old, path, command.as_deref()));
     edits.add_if_needed(script, Box::new(edit), host)
+}
+
+/// Lets a boot that goes on beside this run finish the script, so that only one of them mounts.
+pub(super) fn await_script(known: &Known, host: &dyn Host) -> Result<()> {
+    if known.layout(host)?.settings == Settings::Uci {
+        known.boot.turn(RC_LOCAL, true, host)?;
+    }
+    Ok(())
 }
 
 /// Lists the files that [`plan`] may edit.
@@ -96,13 +107,15 @@ fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {
     }
 }
 
-/// The line in the script. It makes the mount point, which may be in RAM.
-fn command(entry: &Entry) -> String {
+/// The line in the script. It makes the mount point, which may be in RAM. A run earlier in the
+/// boot may have mounted the file system, and a second mount would hide its files.
+fn command(entry: &Entry, real: &str) -> String {
     let words = live::command_line(entry, &entry.options, &entry.point);
     let words: Vec<String> = words.into_iter().map(shell::word).collect();
     format!(
-        "mkdir -p {}; {}{MARK}{}",
+        "mkdir -p {}; grep -qF {} /proc/mounts || {}{MARK}{}",
         shell::word(&entry.point),
+        shell::word(&format!(" {} ", escaped(real))),
         words.join(" "),
         entry.point
     )

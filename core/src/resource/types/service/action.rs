@@ -10,7 +10,7 @@ use super::inits::systemd;
 use super::later::{self, Step};
 use super::state::{State, observe};
 use super::unit::Unit;
-use super::{Ensure, OnChange, Service, links, mark};
+use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{Context, Done, Occasion};
@@ -187,6 +187,11 @@ fn change_run(
 ) -> Result<Done> {
     let rules = unit.init.rules;
     let mut later = later::of(cx.known);
+    if cx.known.services.is_ahead.get() {
+        boot::leave(unit, verb, host)?;
+        later.add(unit, Step::Queued);
+        return Ok(postponed(verb, "has not had its turn in the boot"));
+    }
     later.prepare(unit, host)?;
     let is_start = matches!(verb, Verb::Start | Verb::StartCrashed);
     if !is_start && rules.is_own(unit, host)? {

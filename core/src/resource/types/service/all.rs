@@ -23,6 +23,8 @@ pub struct Known {
     pub(super) later: RefCell<Later>,
     /// Whether the user was told that no service of this run is started.
     pub(super) was_remarked: Cell<bool>,
+    /// Whether the boot has yet to reach the current service.
+    pub(crate) is_ahead: Cell<bool>,
     /// The warnings from the check of the current service.
     pub(super) checked: RefCell<Vec<String>>,
     /// Whether a dry run has left out a change, so that a check may see old files.

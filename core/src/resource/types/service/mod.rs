@@ -7,7 +7,8 @@
 //! `inits` has the init systems, in the terms of `init`. `unit` asks and changes one service, `all`
 //! asks about all of them at once. `script`, `process`, `mark` and `own` read files that answer what
 //! no command does, or what a command would take long for. `links` enables services of a system
-//! that is not running. `undo` takes a change back, and `hook` has the boot do that.
+//! that is not running. `undo` takes a change back, and `hook` has the boot do that. `boot` leaves
+//! services to a boot that is still going on.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -27,6 +28,7 @@ use crate::value::Text;
 
 mod action;
 mod all;
+pub mod boot;
 mod check;
 mod delta;
 mod hook;
@@ -80,6 +82,12 @@ properties! {
     ///
     /// The service that runs ccm, such as the agent's, is restarted or stopped after the run. A unit
     /// that is ordered after the one that runs ccm, such as cloud-init's, starts after the run.
+    ///
+    /// During the boot of OpenWrt or BusyBox, ccm neither starts nor stops a service whose turn has
+    /// not come, and leaves out its health checks. When the boot has ended, the process
+    /// `ccm-after-boot` does what the boot has not done, such as the start of a service that was
+    /// only just enabled. It reports failures to the system log. A run that the boot has not
+    /// started, such as the agent's, first waits for the turn, up to 20 seconds for each script.
     ///
     /// systemd reads its unit files again before a service is started or stopped, and at the end of
     /// a run with services that has changed one. `enable: true` adds missing links and removes none.
@@ -212,7 +220,9 @@ impl Resource for Service {
         // The choice of the provider may have been wrong if this fails.
         next_boot::first_program(host)?;
         let reported = all::reported(name, cx.provider, cx.known, host);
+        cx.known.services.is_ahead.set(false);
         let seen = state::observe(self, name, cx.provider, reported, host)?;
+        let seen = boot::foresee(self, cx, seen, host)?;
         if seen.runs.answer != Answer::Unknown {
             later::of(cx.known).note_online(name, cx.provider);
         }

@@ -11,7 +11,7 @@ use super::action::{Action, Boot, Verb};
 use super::init::{Answer, Init, SCRIPTS};
 use super::inits::{INITS, runit, systemd};
 use super::unit::Unit;
-use super::{OnChange, Service, State, all, later, links, state};
+use super::{OnChange, Service, State, all, boot, later, links, state};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{any, leads_somewhere};
@@ -39,12 +39,15 @@ impl Before {
         let is_start = |verb| matches!(verb, Verb::Start | Verb::StartCrashed);
         let is_turned_off = action.enable == Some(Boot::Disable) || action.mask == Some(true);
         let is_turned_on = action.enable == Some(Boot::Enable) || action.mask == Some(false);
+        // Without this change, the boot would have started the service.
+        let is_due = seen.runs == boot::LINKED;
         Self {
             name: name.into(),
             init: seen.init,
-            ran: action.run.map(|verb| !is_start(verb)),
+            ran: action.run.map(|verb| is_due || !is_start(verb)),
             ran_untouched: match seen.runs.answer {
                 Answer::Yes if is_turned_off => Some(true),
+                Answer::Partly if is_turned_off && is_due => Some(true),
                 Answer::No | Answer::Unwatched if is_turned_on => Some(false),
                 _ => None,
             },

@@ -68,6 +68,12 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
         Ok(false)
     }
 
+    /// The name by which a boot that runs one script after the other sorts a service, also if it is
+    /// not enabled. `None` for other boots.
+    fn turn(&self, _unit: &Unit, _host: &dyn Host) -> Result<Option<String>> {
+        Ok(None)
+    }
+
     /// Makes an init system that keeps a copy of the service files read them again.
     fn load_files(&self, _unit: &Unit, _host: &mut dyn Host) -> Result<()> {
         Ok(())

@@ -60,6 +60,9 @@ const LINKS: &str = "/etc/rc.d";
 const INACTIVE: Report = Report::new("inactive", No);
 /// Started, and without an instance. That is right for a service that only applies settings.
 const ACTIVE: Report = Report::new("active", Yes);
+/// Started, and without the instance that its script describes.
+pub(in crate::resource::types::service) const NO_INSTANCE: Report =
+    Report::new("no instance", Partly);
 const ENDED: Report = Report::new("ended", Ended);
 
 #[derive(Debug)]
@@ -73,7 +76,7 @@ impl Rules for Procd {
             INACTIVE if is_job(&script) => mark::state(unit, &script, host),
             INACTIVE if !uses_procd(&script) => process::runs_unaided(unit, &script, host),
             // A trigger of the service can still start it.
-            ACTIVE if has_command(&script) => Ok(Report::new("no instance", Partly)),
+            ACTIVE if has_command(&script) => Ok(NO_INSTANCE),
             // procd no longer lists `respawn` once it has given up.
             ENDED if script.has("respawn") => Ok(Report::DEAD),
             _ => Ok(report),
@@ -129,6 +132,14 @@ impl Rules for Procd {
         let old = [links(unit, 'S', host)?, links(unit, 'K', host)?].concat();
         let mut left = old.iter().filter(|link| !wanted.contains(link));
         left.try_for_each(|link| host.remove(&format!("{LINKS}/{link}")))
+    }
+
+    fn turn(&self, unit: &Unit, host: &dyn Host) -> Result<Option<String>> {
+        let link = links(unit, 'S', host)?.into_iter().next();
+        let script = unit.read_script(host)?;
+        let link = link.or_else(|| start_link(unit, &script));
+        // Without a number, the service comes last.
+        Ok(link.or_else(|| Some(format!("S~{}", unit.name))))
     }
 
     fn is_job(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {

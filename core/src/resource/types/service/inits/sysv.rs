@@ -15,6 +15,7 @@ use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIP
 use crate::resource::types::service::unit::{Unit, is_started_in, order};
 use crate::resource::types::service::{Service, check, mark, process};
 use crate::resource::{Done, Offer};
+use crate::text::path;
 
 pub(super) const INIT: Init = Init {
     offer: Offer {
@@ -83,6 +84,10 @@ impl Rules for SysV {
         let script = unit.read_script(host)?;
         let has_program = host.find(&unit.name).is_some() || script.has_program(&unit.name);
         Ok(!script.knows_status && !script.has_daemon() && !has_program)
+    }
+
+    fn turn(&self, unit: &Unit, _: &dyn Host) -> Result<Option<String>> {
+        Ok(renamed(unit, true).map(|it| path::name(&it).into()))
     }
 
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {

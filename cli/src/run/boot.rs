@@ -1,0 +1,52 @@
+//! The process that starts and stops, after the boot, the services that a run has left to it.
+
+use std::time::Duration;
+
+use ccm_core::host::{Command, Processes};
+use ccm_core::resource::service::boot;
+use ccm_platform::{Linux, detached, lock};
+
+use crate::console::logger::Console;
+use crate::console::problem;
+
+/// The name of the process.
+const NAME: &str = "ccm-after-boot";
+/// How long it waits for a run to end. It goes on without the lock after that.
+const LOCK_PATIENCE: Duration = Duration::from_secs(600);
+const LOG_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Starts the process if there is work for it.
+pub(crate) fn hand_over(console: &Console) {
+    if boot::has_work(&Linux::new())
+        && let Err(error) = detached::start(NAME)
+    {
+        let error = error.doing("a service that the boot does not know stays as it is");
+        problem::warn(console, &error);
+    }
+}
+
+/// Does the work, if this is that process.
+pub(crate) fn serve() -> bool {
+    if !detached::is(NAME) {
+        return false;
+    }
+    let host = Linux::new();
+    boot::await_end(&|| !boot::has_work(&host), &host);
+    let _lock = lock::acquire(&host, lock::run_directory().as_deref(), LOCK_PATIENCE);
+    for error in boot::finish(&mut Linux::new()) {
+        log(&format!("after the boot: {error}"));
+    }
+    true
+}
+
+/// Writes a line to the system log, for a process whose output nobody reads.
+pub(crate) fn log(text: &str) {
+    let command = Command {
+        program: "logger".into(),
+        arguments: ["-t", "ccm", "-p", "daemon.warning"].map(Into::into).into(),
+        input: format!("{text}\n").into(),
+        timeout: Some(LOG_TIMEOUT),
+        ..Command::default()
+    };
+    let _the_machine_may_have_no_log = Linux::new().run(&command);
+}

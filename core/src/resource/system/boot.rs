@@ -1,0 +1,250 @@
+//! Whether the boot is still going on, and how far it has come.
+//!
+//! systemd is asked. The other init systems tell nobody, so their processes are looked for. procd
+//! and BusyBox run one script after the other, in the order of their names: the script that runs is
+//! the position of the boot.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::Cell;
+use core::time::Duration;
+
+use super::optional::{leads_somewhere, list_optional, unless_refused};
+use super::{command, processes};
+use crate::error::Result;
+use crate::host::{Command, Host};
+use crate::text::path;
+
+/// What a run knows about the boot.
+#[derive(Debug, Default)]
+pub(crate) struct Boot {
+    has_ended: Cell<bool>,
+    was_seen: Cell<bool>,
+}
+
+/// Where the boot is, seen from one of its scripts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Turn {
+    /// The boot is past the script, or has ended.
+    Passed,
+    /// The boot has yet to finish the script.
+    Ahead {
+        /// Whether the network and the other basic services have had their turn.
+        is_late: bool,
+    },
+}
+
+/// The process that does the present step of the boot.
+struct Step {
+    process: u32,
+    /// The name of the script, such as `S19dnsmasq`, if scripts run one after the other.
+    script: Option<String>,
+    age: Duration,
+}
+
+impl Boot {
+    /// The turn of a script with a name such as `S19dnsmasq`.
+    ///
+    /// A run that the boot has not started, such as the agent's, races with it. With `may_wait` it
+    /// lets the boot pass the script first, unless another script takes long.
+    pub(crate) fn turn(&self, script: &str, may_wait: bool, host: &dyn Host) -> Result<Turn> {
+        while !self.has_ended.get() && !host.is_in_chroot() {
+            let Some((step, current)) = position(host)? else {
+                self.end();
+                break;
+            };
+            self.was_seen.set(true);
+            let (is_own, is_late) = (is_ancestor(step.process, host)?, step.is_late());
+            // An `rc.local` that never returns must not hold all later runs back.
+            if *current > *script || !is_own && is_late && step.age >= LATE_LIMIT {
+                break;
+            }
+            if is_own || !may_wait || step.age >= PATIENCE || host.stop_requested().is_some() {
+                return Ok(Turn::Ahead { is_late });
+            }
+            host.sleep(POLL_INTERVAL);
+        }
+        Ok(Turn::Passed)
+    }
+
+    /// Whether the boot was going on during this run, and may have changed what was read before.
+    pub(crate) fn was_seen(&self) -> bool {
+        self.was_seen.get()
+    }
+
+    /// Makes the boot count as ended.
+    pub(crate) fn end(&self) {
+        self.has_ended.set(true);
+    }
+}
+
+/// Waits until the boot has ended, a time limit is over, or `is_moot` says that there is no reason
+/// to wait any more.
+pub fn await_end(is_moot: &dyn Fn() -> bool, host: &dyn Host) {
+    let began = host.monotonic();
+    // The last times at which the boot was seen at all, and seen before its late part.
+    let (mut seen, mut seen_early) = (began, began);
+    while !is_moot() && host.stop_requested().is_none() {
+        // A look that fails counts as a boot that goes on, so the limit ends the wait.
+        let step = find_step(host);
+        let is_early = matches!(&step, Ok(Some(step)) if step.script.is_some() && !step.is_late());
+        let goes_on = !matches!(step, Ok(None)) || is_systemd_starting(host);
+        let now = host.monotonic();
+        if goes_on {
+            seen = now;
+        }
+        if is_early {
+            seen_early = now;
+        }
+        let since = |time| now.saturating_sub(time);
+        if since(seen) >= QUIET || since(seen_early) >= LATE_LIMIT || since(began) >= LIMIT {
+            return;
+        }
+        host.sleep(POLL_INTERVAL);
+    }
+}
+
+impl Step {
+    fn is_late(&self) -> bool {
+        self.script.as_deref().is_some_and(|it| it >= RC_LOCAL)
+    }
+}
+
+/// The script that the boot runs. Between two scripts there is none for a moment.
+fn position(host: &dyn Host) -> Result<Option<(Step, String)>> {
+    let is_young = Status::of(1, host)?.is_some_and(|init| init.age < YOUNG);
+    for attempt in 0..if is_young { ATTEMPTS } else { 1 } {
+        if attempt > 0 {
+            host.sleep(GAP);
+        }
+        let step = find_step(host)?;
+        if let Some((script, step)) = step.and_then(|it| Some((it.script.clone()?, it))) {
+            return Ok(Some((step, script)));
+        }
+    }
+    Ok(None)
+}
+
+/// Looks at all processes. A script comes before the program that runs it.
+fn find_step(host: &dyn Host) -> Result<Option<Step>> {
+    let mut found = None;
+    for entry in list_optional("/proc", host)?.unwrap_or_default() {
+        let Ok(process) = entry.parse() else { continue };
+        let words = command_line(process, host)?;
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        let (script, needs_rcs) = match words[..] {
+            [.., file, "boot"] if file.starts_with("/etc/rc.d/S") => (Some(file), false),
+            [file, "start"] if file.starts_with("/etc/init.d/S") => (Some(file), true),
+            [file, ..] if DRIVERS.contains(&file) || path::name(file) == "openrc" => (None, false),
+            _ => continue,
+        };
+        // A loop that a script has left in the background keeps the command line of the script.
+        let Some(status) = Status::of(process, host)?.filter(|it| !it.is_fork) else {
+            continue;
+        };
+        if needs_rcs
+            && command_line(status.parent, host)?
+                .first()
+                .is_none_or(|it| it != RCS)
+        {
+            continue;
+        }
+        found = Some(Step {
+            process,
+            script: script.map(|it| path::name(it).into()),
+            age: status.age,
+        });
+        if script.is_some() {
+            break;
+        }
+    }
+    Ok(found)
+}
+
+/// The words of a process, without the shell that runs a script.
+fn command_line(process: u32, host: &dyn Host) -> Result<Vec<String>> {
+    let line = text(process, "cmdline", host)?;
+    let is_shell = |word: &&str| processes::SHELLS.contains(&path::name(word)) || *word == "-e";
+    let words = line.split_terminator('\0').skip_while(is_shell);
+    Ok(words.map(String::from).collect())
+}
+
+fn text(process: u32, file: &str, host: &dyn Host) -> Result<String> {
+    let bytes = processes::read(&alloc::format!("{process}"), file, host)?;
+    Ok(String::from_utf8_lossy(&bytes.unwrap_or_default()).into_owned())
+}
+
+fn is_ancestor(process: u32, host: &dyn Host) -> Result<bool> {
+    let own = unless_refused(host.read_link("/proc/self"))?;
+    let mut next = own.and_then(|it| it.parse().ok());
+    for _ in 0..MAX_ANCESTORS {
+        match next {
+            Some(id) if id != process => next = Status::of(id, host)?.map(|it| it.parent),
+            _ => break,
+        }
+    }
+    Ok(next == Some(process))
+}
+
+fn is_systemd_starting(host: &dyn Host) -> bool {
+    let command = Command {
+        program: "systemctl".into(),
+        arguments: ["is-system-running".into()].into(),
+        environment: command::environment(host),
+        timeout: Some(PATIENCE),
+        ..Command::default()
+    };
+    let is_starting = |word: &[u8]| matches!(word.trim_ascii(), b"initializing" | b"starting");
+    matches!(leads_somewhere("/run/systemd/system", host), Ok(true))
+        && host.ask(&command).is_ok_and(|it| is_starting(&it.stdout))
+}
+
+/// The fields of `/proc/PID/stat` that are needed here.
+struct Status {
+    parent: u32,
+    /// Whether the process has not started a program since its fork.
+    is_fork: bool,
+    age: Duration,
+}
+
+impl Status {
+    fn of(process: u32, host: &dyn Host) -> Result<Option<Self>> {
+        let uptime = unless_refused(host.read("/proc/uptime", 256))?.unwrap_or_default();
+        let stat = text(process, "stat", host)?;
+        Ok(Self::parse(&stat, &String::from_utf8_lossy(&uptime)))
+    }
+
+    fn parse(stat: &str, uptime: &str) -> Option<Self> {
+        const PF_FORKNOEXEC: u64 = 0x40;
+        const TICKS_PER_SECOND: u64 = 100;
+        // The name of the program comes first, and may have blanks and brackets.
+        let (_, fields) = stat.rsplit_once(") ")?;
+        let field = |at| fields.split(' ').nth(at)?.parse::<u64>().ok();
+        let now: u64 = uptime.split('.').next()?.parse().ok()?;
+        Some(Self {
+            parent: field(1)?.try_into().ok()?,
+            is_fork: field(6)? & PF_FORKNOEXEC != 0,
+            age: Duration::from_secs(now.saturating_sub(field(19)? / TICKS_PER_SECOND)),
+        })
+    }
+}
+
+/// The script of OpenWrt that runs `/etc/rc.local`.
+pub(crate) const RC_LOCAL: &str = "S95done";
+const RCS: &str = "/etc/init.d/rcS";
+/// The scripts that run the boot of BusyBox, SysV init and runit.
+const DRIVERS: [&str; 4] = [RCS, "/etc/init.d/rc", "/lib/init/rc", "/etc/runit/1"];
+/// The longest wait for the end of a boot.
+const LIMIT: Duration = Duration::from_secs(300);
+/// The same from [`RC_LOCAL`] on, and for init systems that order a start by themselves.
+const LATE_LIMIT: Duration = Duration::from_secs(60);
+/// How long a run waits for one script.
+const PATIENCE: Duration = Duration::from_secs(20);
+/// How long there must be no sign of the boot. There is none between two runlevels either.
+const QUIET: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// While init is younger than this, a run looks [`ATTEMPTS`] times, with a [`GAP`] between them.
+const YOUNG: Duration = Duration::from_secs(600);
+const ATTEMPTS: usize = 4;
+const GAP: Duration = Duration::from_millis(40);
+const MAX_ANCESTORS: usize = 64;

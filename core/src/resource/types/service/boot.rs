@@ -1,0 +1,158 @@
+//! Services whose turn in the boot has not come.
+//!
+//! The scripts of OpenWrt rely on their order: dnsmasq serves an interface only if that comes up
+//! after its start. So ccm starts and stops no such service. It leaves a note instead, and
+//! [`finish`] does after the boot what the boot has not done. procd lists its links once, and misses
+//! a service that was enabled since.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::action::Verb;
+use super::all::Reported;
+use super::init::{Answer, Report};
+use super::inits::{INITS, procd};
+use super::state::{self, State};
+use super::unit::{Unit, text_of};
+use super::{Ensure, Service, later, mark};
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Content, Host};
+use crate::resource::system::boot::Turn;
+use crate::resource::system::optional::list_optional;
+use crate::resource::undo::ensure_resource;
+use crate::resource::{Context, Known, Resource};
+
+pub use crate::resource::system::boot::await_end;
+
+/// A file for each service, with its init system and the state that it must have after the boot.
+const NOTES: &str = "/var/run/ccm-boot";
+/// The service has a link, but the boot may not know it.
+pub(super) const LINKED: Report = Report::new("not started yet", Answer::Partly);
+const DUE: Report = Report::new("starts with the boot", Answer::Yes);
+const NOT_DUE: Report = Report::new("not started", Answer::No);
+
+/// The state that a service will have after the boot, if its turn has not come. Otherwise its
+/// present state.
+pub(super) fn foresee(
+    wanted: &Service,
+    cx: &Context<'_, Service>,
+    seen: State,
+    host: &dyn Host,
+) -> Result<State> {
+    let (name, init) = (&cx.common.name, cx.provider);
+    if !init.has_scripts || seen.runs.answer == Answer::Unknown || seen.is_missing() {
+        return Ok(seen);
+    }
+    let unit = Unit::find(name, init, host)?;
+    let Some(script) = init.rules.turn(&unit, host)? else {
+        return Ok(seen);
+    };
+    // A job counts as done if it is enabled, which only holds after its turn.
+    let is_job = init.rules.is_job(&unit, host)?;
+    let is_done = matches!(seen.runs.answer, Answer::Yes | Answer::Ended);
+    let has_started = is_done && (!is_job || mark::has_run(&unit, host)?);
+    if has_started && wanted.ensure != Some(Ensure::Stopped) {
+        return Ok(seen);
+    }
+    let runs = if let Some((_, is_due)) = read(name, host)? {
+        if is_due { DUE } else { NOT_DUE }
+    } else {
+        match cx.known.boot.turn(&script, !cx.occasion.noop, host)? {
+            Turn::Ahead { .. } if is_job && seen.is_enabled() && is_done => DUE,
+            Turn::Ahead { .. } if seen.is_enabled() => LINKED,
+            Turn::Ahead { is_late: false } => seen.runs,
+            // The boot will not start this service, and has started all that it may need.
+            Turn::Ahead { is_late: true } => return Ok(seen),
+            Turn::Passed if !cx.known.boot.was_seen() => return Ok(seen),
+            Turn::Passed => return state::observe(wanted, name, init, Reported::default(), host),
+        }
+    };
+    cx.known.services.is_ahead.set(true);
+    Ok(State { runs, ..seen })
+}
+
+/// Notes what a verb would do to a service whose turn has not come.
+pub(super) fn leave(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
+    let note = format!("{} {}", unit.init.offer.name, word(verb != Verb::Stop));
+    host.make_directories(NOTES, &Attributes::of_mode(0o755))?;
+    let (path, mode) = (path(&unit.name), Attributes::of_mode(0o644));
+    host.write(&path, Content::Bytes(note.as_bytes()), &mode)
+        .map(drop)
+}
+
+/// Whether a run has left something for the end of the boot.
+#[must_use]
+pub fn has_work(host: &dyn Host) -> bool {
+    !host.is_offline() && host.list(NOTES).is_ok_and(|names| !names.is_empty())
+}
+
+/// Starts and stops the services that runs have left to the boot, in the order of the boot, unless
+/// it has done so. Returns what has failed.
+pub fn finish(host: &mut dyn Host) -> Vec<Error> {
+    let known = Known::default();
+    known.boot.end();
+    let names = match list_optional(NOTES, host) {
+        Ok(names) => names.unwrap_or_default(),
+        Err(error) => return [error].into(),
+    };
+    let (mut errors, mut due) = (Vec::new(), BTreeMap::new());
+    let blame = |name: &str, error: Error| error.doing(format!("service#{name}"));
+    for name in names {
+        match take(&name, host) {
+            Ok(note) => due.extend(note),
+            Err(error) => errors.push(blame(&name, error)),
+        }
+    }
+    for (unit, is_due) in due.values() {
+        let reached = reach(unit, *is_due, &known, host);
+        errors.extend(reached.err().map(|error| blame(&unit.name, error)));
+    }
+    errors
+}
+
+/// Removes a note. Returns the turn of its service, the service, and whether it must run.
+fn take(name: &str, host: &mut dyn Host) -> Result<Option<(String, (Unit, bool))>> {
+    let note = read(name, host)?;
+    host.remove(&path(name))?;
+    let init = |provider: &str| INITS.iter().find(|it| it.offer.name == provider);
+    let Some((Some(init), is_due)) = note.map(|(provider, is_due)| (init(&provider), is_due))
+    else {
+        return Ok(None);
+    };
+    let unit = match Unit::find(name, init, host) {
+        // An undo removes the script of a new service.
+        Err(error) if !is_due && error.missing().is_some() => return Ok(None),
+        unit => unit?,
+    };
+    let turn = init.rules.turn(&unit, host)?.unwrap_or_default();
+    Ok(Some((turn, (unit, is_due))))
+}
+
+fn reach(unit: &Unit, is_due: bool, known: &Known, host: &mut dyn Host) -> Result<()> {
+    // A service that the boot has started may still wait for an interface.
+    if is_due && unit.runs(host)? == procd::NO_INSTANCE {
+        return Ok(());
+    }
+    let (provider, ensure) = (unit.init.offer.name, word(is_due));
+    let properties = format!("{{provider: {provider}, ensure: {ensure}}}");
+    ensure_resource((Service::NAME, &unit.name), properties, false, known, host)?;
+    let _nobody_waits_for_a_second_look = later::of(known).take();
+    Ok(())
+}
+
+/// The init system in the note about a service, and whether the service must run.
+fn read(name: &str, host: &dyn Host) -> Result<Option<(String, bool)>> {
+    let note = text_of(&path(name), host)?;
+    let note = note.split_once(' ');
+    Ok(note.map(|(provider, state)| (provider.into(), state == word(true))))
+}
+
+fn word(is_due: bool) -> &'static str {
+    if is_due { "running" } else { "stopped" }
+}
+
+fn path(name: &str) -> String {
+    format!("{NOTES}/{name}")
+}

@@ -1,0 +1,29 @@
+//! Starts this program once more, for work that outlives the present process.
+
+use std::os::unix::process::CommandExt;
+use std::process::Stdio;
+
+use ccm_core::Result;
+
+use crate::os::errno::io_fault;
+use crate::process::this_program;
+
+/// Starts this program under another name, without arguments and streams.
+///
+/// # Errors
+/// When it cannot be started.
+pub fn start(name: &str) -> Result<()> {
+    let mut command = this_program();
+    command.arg0(name).current_dir("/").process_group(0);
+    command.stdin(Stdio::null()).stdout(Stdio::null());
+    let started = command.stderr(Stdio::null()).spawn();
+    started
+        .map(drop)
+        .map_err(|error| io_fault("start", name, &error))
+}
+
+/// Whether this process was started under a name.
+#[must_use]
+pub fn is(name: &str) -> bool {
+    std::env::args_os().next().is_some_and(|own| own == name)
+}

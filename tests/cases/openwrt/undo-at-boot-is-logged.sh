@@ -1,0 +1,12 @@
+# The power fails during a trial that has disabled dnsmasq. The next boot is quick.
+# Right: soon after its end dnsmasq runs, although procd has not listed its link, and the system log names the undo.
+. "$DATA/lib.sh"
+router; lan
+printf '#!/bin/sh\ncat >>/case/syslog\n' | install /dev/stdin /usr/bin/logger
+power_on
+manifest <<<'- service: [dnsmasq: {ensure: stopped, enable: false}]'
+applies --confirm-within 5m m.yaml
+pkill -KILL -f 'undo --watch' || fail "the trial has no watcher"
+power_on
+within 12 grep -qs 'Run 1 is undone: ' syslog || fail "nothing is logged: $(ccm history)"
+test -e /run/dhcp || fail "the LAN has no DHCP server"
