@@ -14,17 +14,20 @@ fail() { echo "$*"; exit 1; }
 # write PATH: writes the input to a file that only root can read, as netplan and NetworkManager demand.
 write() { mkdir -p "${1%/*}" && (umask 077 && cat >"$1"); }
 
+# start UNIT: enables and starts it.
+start() { systemctl --quiet --no-reload enable "$1" && systemctl start "$1"; }
+
 # The input is the list of resources of the trial.
 manifest() { { printf 'ccm:\n  resources:\n'; sed 's/^/    /'; } >m.yaml; }
 
 # Each of these starts a network manager. The input is its configuration of eth0.
 with_ifupdown() {
     { printf 'source /etc/network/interfaces.d/*\nauto lo eth0\niface lo inet loopback\n'; cat; } >/etc/network/interfaces
-    systemctl --quiet enable --now networking
+    start networking
 }
 with_networkd() {
     { printf '[Match]\nName=eth0\n[Network]\n'; cat; } >/etc/systemd/network/50-lan.network
-    systemctl --quiet enable --now systemd-networkd
+    start systemd-networkd
 }
 with_netplan() {
     { printf 'network:\n  version: 2\n  ethernets:\n    eth0:\n'; sed 's/^/      /'; } | write /etc/netplan/50-lan.yaml
@@ -34,7 +37,7 @@ with_netplan() {
 }
 with_networkmanager() {
     { printf '[connection]\nid=lan\ntype=ethernet\ninterface-name=eth0\n'; cat; } | write /etc/NetworkManager/system-connections/lan.nmconnection
-    systemctl --quiet enable --now NetworkManager
+    start NetworkManager
 }
 
 # The network of the rows that are about something else.

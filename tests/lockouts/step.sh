@@ -46,6 +46,6 @@ case $1 in
         ccm history 1
         systemctl --no-pager --failed
         ps -e -o pid,etimes,times,args | grep -v ' \['
-        journalctl --no-pager --output=short-monotonic --lines=200
+        journalctl --no-hostname --output=short-monotonic --lines=400 | grep -Ev 'sshd|logind|session-'
         ;;
 esac

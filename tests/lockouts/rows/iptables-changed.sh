@@ -2,7 +2,7 @@
 before() {
     with_address
     printf '*filter\n:INPUT DROP [0:0]\n-A INPUT -p tcp --dport 22 -j ACCEPT\nCOMMIT\n' >/etc/iptables/rules.v4
-    systemctl --quiet enable --now netfilter-persistent
+    start netfilter-persistent
     manifest <<'END'
 - line:
     - /etc/iptables/rules.v4: {line: -A INPUT -p tcp --dport 2222 -j ACCEPT, pattern: "^-A INPUT "}

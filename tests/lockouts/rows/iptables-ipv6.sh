@@ -2,7 +2,7 @@
 address=$slaac
 before() {
     echo IPv6AcceptRA=yes | with_networkd
-    systemctl --quiet enable --now netfilter-persistent
+    start netfilter-persistent
     manifest <<'END'
 - file:
     - /etc/iptables/rules.v6:

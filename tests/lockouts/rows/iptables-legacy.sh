@@ -3,7 +3,7 @@ before() {
     with_address
     update-alternatives --quiet --set iptables /usr/sbin/iptables-legacy
     update-alternatives --quiet --set ip6tables /usr/sbin/ip6tables-legacy
-    systemctl --quiet enable --now netfilter-persistent
+    start netfilter-persistent
     manifest <<'END'
 - file:
     - /etc/iptables/rules.v4:

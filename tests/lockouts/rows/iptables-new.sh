@@ -1,7 +1,7 @@
 # The first rules have a wrong port. Without its file, netfilter-persistent unloads nothing.
 before() {
     with_address
-    systemctl --quiet enable --now netfilter-persistent
+    start netfilter-persistent
     manifest <<'END'
 - file:
     - /etc/iptables/rules.v4:

@@ -1,7 +1,7 @@
 # Debian's empty rules give way to a filter with a wrong port.
 before() {
     with_address
-    systemctl --quiet enable --now nftables
+    start nftables
     manifest <<'END'
 - file:
     - /etc/nftables.conf:

@@ -1,7 +1,7 @@
 # A new file with a table of its own is loaded beside the rules that exist. After the undo, `nft -f` has no file.
 before() {
     with_address
-    systemctl --quiet enable --now nftables
+    start nftables
     nft add rule inet filter input ip saddr 198.51.100.0/24 counter drop
     manifest <<'END'
 - file:

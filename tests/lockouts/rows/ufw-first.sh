@@ -1,7 +1,7 @@
 # ufw is switched on without a rule for ssh. With the old file, its unit does not stop the firewall.
 before() {
     with_address
-    systemctl --quiet enable --now ufw
+    start ufw
     manifest <<'END'
 - line:
     - /etc/ufw/ufw.conf: {line: ENABLED=yes, pattern: ^ENABLED=}

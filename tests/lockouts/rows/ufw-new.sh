@@ -4,7 +4,7 @@ before() {
     ufw allow 22/tcp
     sed -i 's/^ENABLED=.*/ENABLED=yes/' /etc/ufw/ufw.conf
     rm /etc/ufw/after.init
-    systemctl --quiet enable --now ufw
+    start ufw
     manifest <<'END'
 - file:
     - /etc/ufw/after.init:

@@ -18,6 +18,9 @@ chroot . systemctl --quiet mask getty.target
 # Without this, each login would start a systemd of its own, which takes seconds here.
 mkdir -p var/lib/systemd/linger && : >var/lib/systemd/linger/root
 rm -f etc/update-motd.d/*
+# Each of these makes `systemctl daemon-reload` or `enable` slower.
+rm etc/init.d/*
+find lib/systemd/system-generators ! -type d ! -name netplan ! -name '*fstab*' -delete
 
 # The kernel has NVMe built in, but qemu cannot save a machine with such a disk.
 mkdir -p initramfs/dev initramfs/root

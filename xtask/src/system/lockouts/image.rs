@@ -151,8 +151,10 @@ const DEBIAN: &[&str] = &[
     r#"--customize-hook=chroot "$1" sh -ec "cd /tmp; apt-get download ufw; dpkg --force-breaks -i ufw*.deb""#,
 ];
 
-/// The kernel's command line. Mitigations are slow on an emulated processor.
-const WORDS: &str = "rw net.ifnames=0 mitigations=off systemd.show_status=no";
+/// The kernel's command line. Hardening is slow on an emulated processor. With random addresses,
+/// qemu would also translate a program again each time that it starts.
+const WORDS: &str = "rw net.ifnames=0 systemd.show_status=no \
+    mitigations=off init_on_alloc=0 audit=0 norandmaps";
 /// In MiB.
 const MEMORY: &str = "512";
 const FILES_SIZE: u64 = 256 << 20;
