@@ -48,6 +48,9 @@ pub(super) struct Publish {
     /// how long a batch may take; a machine that is not current by then has failed (default: 5m)
     #[argh(option, arg_name = "DURATION")]
     wait: Option<String>,
+    /// wait so long between two batches, and watch the machines that have their manifest
+    #[argh(option, arg_name = "DURATION")]
+    pause: Option<String>,
     /// go on while at most this many machines have failed (default: 0)
     #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     max_failed: Option<usize>,
@@ -80,7 +83,8 @@ const NO_FILES: &str = "/files-are-not-published";
 impl Publish {
     pub(super) fn run(self, console: &Console) -> Result<u8> {
         self.check_flags()?;
-        let stages = Stages::new(self.batch.as_deref(), self.wait.as_deref(), self.max_failed)?;
+        let (wait, pause) = (self.wait.as_deref(), self.pause.as_deref());
+        let stages = Stages::new(self.batch.as_deref(), wait, pause, self.max_failed)?;
         let host = &Linux::new().with_nats_context(self.context.clone());
         let key = self.key.as_deref().map(|path| secret_key(host, path));
         let key = key.transpose()?;

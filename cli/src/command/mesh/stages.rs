@@ -1,4 +1,5 @@
-//! A roll-out in batches: each batch must report success before the next one is published.
+//! A roll-out in batches: each batch must report success before the next one is published. The
+//! machines of earlier batches must stay current.
 //!
 //! A roll-out keeps no state of its own. Machines that have their manifest already are judged
 //! first, so a second call resumes, and stops again at a machine that still fails.
@@ -9,6 +10,7 @@ use std::time::{Duration, Instant};
 use ccm_core::agent::fleet;
 use ccm_core::agent::standing::{Standing, Verdict};
 use ccm_core::{Error, Result};
+use ccm_platform::fleet::Reports;
 
 use super::plan::{Item, Publisher};
 use super::status::{duration_of, no_reports};
@@ -19,6 +21,7 @@ use crate::console::problem;
 pub(super) struct Stages {
     size: Size,
     wait: Duration,
+    pause: Duration,
     max_failed: usize,
 }
 
@@ -29,13 +32,15 @@ enum Size {
     Percent(usize),
 }
 
-/// The number of machines whose outcome is known.
+/// The machines whose outcome is known.
 #[derive(Default)]
-struct Tally {
-    current: usize,
+struct Tally<'a> {
+    current: Vec<&'a Item<'a>>,
+    /// A machine that has failed is not judged again.
     failed: usize,
     /// The highest [`Item::version`] that a machine has undone.
     undone: Option<u64>,
+    reports: Reports,
 }
 
 /// Up to this many reports are read one by one. For more, the whole bucket is read.
@@ -48,8 +53,12 @@ impl Stages {
     pub(super) fn new(
         batch: Option<&str>,
         wait: Option<&str>,
+        pause: Option<&str>,
         max_failed: Option<usize>,
     ) -> Result<Option<Self>> {
+        if batch.is_none() && pause.is_some() {
+            return Err(Error::invalid("--pause needs --batch"));
+        }
         if batch.is_none() && wait.is_none() {
             return match max_failed {
                 Some(_) => Err(Error::invalid("--max-failed needs --batch or --wait")),
@@ -59,6 +68,7 @@ impl Stages {
         Ok(Some(Self {
             size: Size::parse(batch.unwrap_or("100%"))?,
             wait: duration_of("--wait", wait.unwrap_or("5m"))?,
+            pause: pause.map_or(Ok(Duration::ZERO), |pause| duration_of("--pause", pause))?,
             max_failed: max_failed.unwrap_or(0),
         }))
     }
@@ -88,9 +98,10 @@ impl Stages {
                 _ => format!("batch {number} of {count}"),
             };
             self.wait_for(publisher, batch, &stage, &mut tally, console)?;
-            let Tally {
-                current, failed, ..
-            } = tally;
+            let has_pause = number > 0 && number < count;
+            let pause = if has_pause { self.pause } else { Duration::ZERO };
+            self.watch(publisher, pause, &stage, &mut tally, console)?;
+            let (current, failed) = (tally.current.len(), tally.failed);
             let all = items.len();
             let text = format!("{stage}: {current} of {all} current, {failed} failed");
             console.user(Level::Info, &text, &[]);
@@ -104,13 +115,40 @@ impl Stages {
         Ok(())
     }
 
-    /// Waits until the outcome of each machine is known, the time is over, or too many have failed.
-    fn wait_for(
+    /// Judges the current machines again: once, and for the time of a pause.
+    fn watch(
         &self,
         publisher: &Publisher<'_>,
-        batch: &[&Item<'_>],
+        pause: Duration,
         stage: &str,
-        tally: &mut Tally,
+        tally: &mut Tally<'_>,
+        console: &Console,
+    ) -> Result<()> {
+        let began = Instant::now();
+        while tally.failed <= self.max_failed {
+            let left = pause.saturating_sub(began.elapsed());
+            let doubtful = tally.take_doubtful(publisher);
+            if !doubtful.is_empty() {
+                self.wait_for(publisher, &doubtful, stage, tally, console)?;
+            }
+            if left.is_zero() {
+                break;
+            }
+            console.out.flush();
+            let waiting = format!("{stage}: pausing for {}s", left.as_secs() + 1);
+            console.out.status(&waiting);
+            sleep(left.min(POLL * 4));
+        }
+        Ok(())
+    }
+
+    /// Waits until the outcome of each machine is known, the time is over, or too many have failed.
+    fn wait_for<'a>(
+        &self,
+        publisher: &Publisher<'_>,
+        batch: &[&'a Item<'a>],
+        stage: &str,
+        tally: &mut Tally<'a>,
         console: &Console,
     ) -> Result<()> {
         let began = Instant::now();
@@ -160,10 +198,22 @@ fn verdicts(publisher: &Publisher<'_>, items: &[&Item<'_>]) -> Result<Vec<Verdic
     Ok(items.iter().zip(&keys).map(judge).collect())
 }
 
-impl Tally {
-    fn add(&mut self, item: &Item<'_>, verdict: &Verdict, console: &Console) {
+impl<'a> Tally<'a> {
+    /// Takes the machines that may not be current any more: all, if the reports cannot be read.
+    fn take_doubtful(&mut self, publisher: &Publisher<'_>) -> Vec<&'a Item<'a>> {
+        let is_known = publisher.buckets.update(&mut self.reports).is_ok();
+        let is_current = |item: &&Item<'_>| {
+            let report = self.reports.get(&fleet::key(item.node));
+            is_known && Verdict::of(&item.revision, report, None).standing == Standing::Current
+        };
+        let doubtful;
+        (self.current, doubtful) = self.current.iter().copied().partition(is_current);
+        doubtful
+    }
+
+    fn add(&mut self, item: &'a Item<'a>, verdict: &Verdict, console: &Console) {
         if verdict.standing == Standing::Current {
-            self.current += 1;
+            self.current.push(item);
             return;
         }
         self.failed += 1;

@@ -78,6 +78,36 @@ impl Client {
         Ok(found.last_of_each_subject())
     }
 
+    /// The first message after a sequence number whose subject matches the filter; `None` if there
+    /// is no such message yet.
+    ///
+    /// # Errors
+    /// [`Error::NoResponders`] if direct reads are disabled, or the stream does not exist.
+    pub fn message_after(
+        &mut self,
+        stream: &str,
+        filter: &str,
+        sequence: u64,
+        deadline: Deadline,
+    ) -> Result<Option<StreamMessage>> {
+        #[derive(Serialize)]
+        struct Query<'a> {
+            seq: u64,
+            next_by_subj: &'a str,
+        }
+        subject::check_name(stream)?;
+        let query = json::write(&Query {
+            seq: sequence.saturating_add(1),
+            next_by_subj: filter,
+        });
+        let target = self.api_subject(&format!("DIRECT.GET.{stream}"));
+        let reply = self.insist_on(&target, &Headers::new(), &query, deadline)?;
+        match StreamMessage::from_direct(reply) {
+            Err(Error::Status(404, _)) => Ok(None),
+            result => result.map(Some),
+        }
+    }
+
     fn last_message_by_api(
         &mut self,
         stream: &str,

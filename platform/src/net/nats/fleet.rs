@@ -40,6 +40,36 @@ pub struct Report {
     pub age: u64,
 }
 
+/// A copy of all reports, which [`Buckets::update`] keeps up to date.
+#[derive(Default)]
+pub struct Reports {
+    /// The content of each report, and when the server has stored it.
+    stored: NameMap<(Option<Vec<u8>>, Timestamp)>,
+    /// The number of the latest message that was read.
+    sequence: u64,
+    /// The time of the server at the last update.
+    now: Timestamp,
+}
+
+/// Up to this many new reports are read one by one. For more, the whole bucket is read.
+const FEW_REPORTS: u64 = 32;
+
+impl Reports {
+    /// The report with this key, and its age in seconds.
+    #[must_use]
+    pub fn get(&self, key: &str) -> Option<(&[u8], u64)> {
+        let (content, time) = self.stored.get(key)?;
+        Some((content.as_deref()?, age(*time, self.now)))
+    }
+
+    fn add(&mut self, message: StreamMessage) {
+        self.sequence = self.sequence.max(message.sequence);
+        let time = stored(&message).unwrap_or_default();
+        let Entry { key, value, .. } = Entry::from_message(message);
+        self.stored.insert(key.into(), (value, time));
+    }
+}
+
 impl Linux {
     /// The buckets of the fleet whose manifests are in this bucket.
     #[must_use]
@@ -199,9 +229,7 @@ impl Buckets<'_> {
                 Err(error) if is_missing(&error) => return Ok(None),
                 described => described?,
             };
-            let now = described.get("ts").and_then(Value::as_text);
-            let now = now.and_then(Timestamp::parse_rfc3339);
-            let now = now.ok_or(NatsError::Reply("no time, which the age of a report needs"))?;
+            let now = time_of(&described)?;
             let mut messages = Vec::new();
             if keys.is_empty() {
                 messages = client.last_messages(&stream, &format!("$KV.{bucket}.>"), deadline)?;
@@ -213,14 +241,46 @@ impl Buckets<'_> {
             let mut reports = NameMap::default();
             for message in messages {
                 // A report without a time counts as old.
-                let nanos = now.since(stored(&message).unwrap_or_default());
-                let age = u64::try_from(nanos / 1_000_000_000).unwrap_or(0);
+                let age = age(stored(&message).unwrap_or_default(), now);
                 let Entry { key, value, .. } = Entry::from_message(message);
                 if let Some(content) = value {
                     reports.insert(key.into(), Report { content, age });
                 }
             }
             Ok(Some(reports))
+        })
+    }
+
+    /// Brings a copy of the reports up to date. The work depends on the number of new reports, and
+    /// not on the size of the fleet. A report that [`Buckets::remove_report`] has removed may stay.
+    ///
+    /// # Errors
+    /// If no server answers, it refuses, or the bucket does not exist.
+    pub fn update(&self, reports: &mut Reports) -> Result<()> {
+        let bucket = &self.reports;
+        let (stream, filter) = (format!("KV_{bucket}"), format!("$KV.{bucket}.>"));
+        self.ask(bucket, |client, deadline| {
+            let described = describe(client, &stream, "", deadline)?;
+            let last = count(&member(&described, "state"), "last_seq");
+            let new = last.checked_sub(reports.sequence);
+            while new.is_some_and(|new| new <= FEW_REPORTS) && reports.sequence < last {
+                match client.message_after(&stream, &filter, reports.sequence, deadline) {
+                    Ok(Some(message)) if message.sequence > reports.sequence => {
+                        reports.add(message);
+                    }
+                    _ => break,
+                }
+            }
+            // A report that has come since the description is no reason to read them all.
+            if new.is_none() || reports.sequence < last {
+                let messages = client.last_messages(&stream, &filter, deadline)?;
+                *reports = Reports::default();
+                for message in messages {
+                    reports.add(message);
+                }
+            }
+            reports.now = time_of(&described)?;
+            Ok(())
         })
     }
 
@@ -281,6 +341,18 @@ fn count_chunks(
     };
     let counts = member(&member(&described, "state"), "subjects");
     Ok((counts.len() as u64 >= count(&described, "total")).then_some(counts))
+}
+
+/// The time of the server in the description of a stream.
+fn time_of(described: &Map) -> ccm_nats::Result<Timestamp> {
+    let now = described.get("ts").and_then(Value::as_text);
+    let now = now.and_then(Timestamp::parse_rfc3339);
+    now.ok_or(NatsError::Reply("no time, which the age of a report needs"))
+}
+
+/// The seconds since a time.
+fn age(time: Timestamp, now: Timestamp) -> u64 {
+    u64::try_from(now.since(time) / 1_000_000_000).unwrap_or(0)
 }
 
 /// The time at which the server has stored a message.
