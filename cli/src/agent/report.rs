@@ -4,6 +4,7 @@ use ccm_core::agent::Fetched;
 use ccm_core::engine::Summary;
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
+use ccm_platform::supervisor::restart::Restart;
 
 use super::fetch::Seen;
 use super::order::{decode, encode};
@@ -28,6 +29,8 @@ pub(super) struct Report {
     pub(super) has_undone: bool,
     /// The newest revision gets a trial when its server answers.
     pub(super) awaits_server: bool,
+    /// Whether the run has asked for a restart of the agent.
+    pub(super) restart: Restart,
     pub(super) counts: Counts,
     /// The resources that failed, each with its reason.
     pub(super) failures: Vec<Value>,
@@ -65,10 +68,12 @@ impl Report {
 
     pub(super) fn encode(self) -> Result<String> {
         let fetched = FETCHED.iter().find(|(it, _)| Some(*it) == self.fetched);
+        let restart = RESTARTS.iter().find(|(it, _)| *it == self.restart);
         let mut map = self.counts.to_map();
         for (key, value) in [
             ("error", self.error.map(Value::from)),
             ("fetched", fetched.map(|(_, word)| Value::from(*word))),
+            ("restart", restart.map(|(_, word)| Value::from(*word))),
             ("seen", self.seen.map(|seen| Value::Map(seen.to_map()))),
             ("applied", self.applied.map(Value::from)),
             ("refused", self.refused.map(Value::from)),
@@ -96,6 +101,9 @@ impl Report {
         let fetched = FETCHED
             .iter()
             .find(|(_, word)| Some(*word) == text("fetched"));
+        let restart = RESTARTS
+            .iter()
+            .find(|(_, word)| Some(*word) == text("restart"));
         Ok(Self {
             error: text("error").map(str::to_owned),
             fetched: fetched.map(|(outcome, _)| *outcome),
@@ -105,6 +113,7 @@ impl Report {
             undone: text("undone").map(str::to_owned),
             has_undone: flag("has_undone").unwrap_or(false),
             awaits_server: flag("awaits_server").unwrap_or(false),
+            restart: restart.map(|(restart, _)| *restart).unwrap_or_default(),
             counts: Counts::read(&map),
             failures: list("failures").to_vec(),
             unready: list("unready").to_vec(),
@@ -170,6 +179,12 @@ const FETCHED: [(Fetched, &str); 3] = [
     (Fetched::Gone, "gone"),
 ];
 
+const RESTARTS: [(Restart, &str); 3] = [
+    (Restart::Possible, "possible"),
+    (Restart::Ordered, "ordered"),
+    (Restart::Begun, "begun"),
+];
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -198,6 +213,7 @@ mod tests {
             undone: Some("i".into()),
             has_undone: true,
             awaits_server: true,
+            restart: Restart::Ordered,
             error: Some("a".into()),
             fetched: Some(Fetched::Gone),
             refused: Some("b".into()),

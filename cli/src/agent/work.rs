@@ -4,11 +4,12 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
-use ccm_core::host::Processes;
+use ccm_core::host::{Command, Processes};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::cache::{Cache, Kept};
 use ccm_platform::facts::transfer;
+use ccm_platform::supervisor::restart;
 use ccm_platform::{Linux, source, supervisor};
 
 use super::metrics::Metrics;
@@ -16,7 +17,7 @@ use super::observer::Recorder;
 use super::order::{Job, Order};
 use super::report::{Counts, Report};
 use super::trial::{self, Revisions};
-use super::{CAN_FETCH, fetch, is_remote, private_line};
+use super::{CAN_FETCH, fetch, is_remote, private_line, run_file};
 use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::Setup;
@@ -34,6 +35,8 @@ const QUESTION_LIMIT: Duration = Duration::from_secs(120);
 /// How long a command may continue when the agent ends. It gets TERM then, and KILL two seconds
 /// later, which is still within the five seconds of the agent.
 const LAST_STEP: Duration = Duration::from_secs(2);
+/// How long a worker waits for the run that has restarted the agent.
+const HANDOVER: Duration = Duration::from_secs(600);
 
 /// Reads a task from standard input and writes the result to standard output.
 pub(crate) fn work(console: &Console) -> Result<u8> {
@@ -156,7 +159,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         metrics,
     };
     let mut report = if changes {
-        worker.run_in_turn()?
+        worker.run_across_restart()?
     } else {
         worker.run_newest()?
     };
@@ -165,6 +168,44 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
 }
 
 impl Worker<'_> {
+    /// Applies the manifest after the last run of the agent before. This run may restart the agent.
+    fn run_across_restart(&mut self) -> Result<Report> {
+        let path = run_file(&self.order.settings, "work");
+        let lock = path.map(|path| restart::take_over(self.setup.host(), &path, HANDOVER));
+        let _lock = lock.transpose()?;
+        restart::watch(run_file(&self.order.settings, "restart"));
+        let report = self.run_in_turn();
+        let state = restart::state();
+        if restart::finish() {
+            let text = "A command has failed after it has ended the agent: it counts as done";
+            self.console.diagnose(Level::Warn, text, &[]);
+        }
+        let mut report = report?;
+        if let Some(fault) = self.fault_of_program() {
+            self.console.diagnose(Level::Error, &fault, &[]);
+            report.failures.push(fault.into());
+        }
+        report.restart = state;
+        Ok(report)
+    }
+
+    /// Why the next agent would not start, if the program was replaced.
+    pub(super) fn fault_of_program(&self) -> Option<String> {
+        let (host, program) = (self.setup.host(), restart::replaced_program()?);
+        let asked = host.ask(&Command {
+            program: program.clone(),
+            arguments: vec!["--version".to_owned()],
+            ..Command::default()
+        });
+        let cause = match asked {
+            _ if host.stop_requested().is_some() => return None,
+            Ok(output) if output.code == 0 => return None,
+            Ok(output) => format!("`--version` exits {}", output.code),
+            Err(error) => error.to_string(),
+        };
+        Some(format!("the new {program} does not start: {cause}"))
+    }
+
     /// Applies the manifest when no trial is open any more.
     fn run_in_turn(&mut self) -> Result<Report> {
         self.setup.catch_up()?;

@@ -156,6 +156,14 @@ const FILES: &[(&str, &str)] = &[
         "keeps two agents with the same `cache_dir` apart",
     ),
     (
+        "/run/ccm-agent-*.work",
+        "lets a new agent wait for the run that has restarted it",
+    ),
+    (
+        "/run/ccm-agent-*.restart",
+        "the digest of the last command that a restart of the agent has ended",
+    ),
+    (
         "/run/ccm-agent-*.sock",
         "where the agent answers `ccm agent status`",
     ),

@@ -422,6 +422,10 @@ impl Processes for Traced<'_> {
         self.host.runs()
     }
 
+    fn expect_restart(&mut self) {
+        self.host.expect_restart();
+    }
+
     fn stop_requested(&self) -> Option<Stop> {
         self.host.stop_requested()
     }

@@ -10,12 +10,13 @@
 //! - Everything that can fail again and again has a [`Backoff`].
 //!
 //! [`config`] reads the configuration file. [`fleet`] is the status that a machine reports.
-//! [`trial`] decides about a new revision.
+//! [`trial`] decides about a new revision, and [`restart`] whether a command ends the agent.
 
 pub mod backoff;
 pub mod config;
 pub mod fleet;
 mod requests;
+pub mod restart;
 mod source;
 pub mod standing;
 #[cfg(test)]

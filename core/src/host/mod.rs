@@ -548,6 +548,10 @@ pub trait Processes {
         false
     }
 
+    /// Announces that the next command restarts the service that runs this process. The signal that
+    /// follows then does not interrupt the run of an agent.
+    fn expect_restart(&mut self) {}
+
     /// The signal that asked this process to stop, if one has arrived.
     fn stop_requested(&self) -> Option<Stop>;
 }

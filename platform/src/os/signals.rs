@@ -229,6 +229,9 @@ impl Signals {
         };
         loop {
             match descriptor.read_signal() {
+                Ok(Some(info))
+                    if info.ssi_signo == Signal::SIGTERM as u32
+                        && crate::supervisor::restart::is_expected(info.ssi_pid) => {}
                 Ok(Some(info)) => {
                     let stop = if info.ssi_signo == Signal::SIGINT as u32 {
                         Stop::Interrupt

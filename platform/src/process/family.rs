@@ -115,7 +115,7 @@ impl Family {
     /// commands that run in other threads, and services that an earlier command left running. The
     /// latter are older than this command.
     fn members(&mut self, running: &[Pid]) -> Option<Vec<Process>> {
-        let mut all = Process::all()?;
+        let all = Process::all()?;
         let born = *self.born.get_or_insert_with(|| {
             let leader = all.iter().find(|process| process.id == self.leader);
             leader.map_or((u64::MAX, self.leader), Process::age)
@@ -123,22 +123,33 @@ impl Family {
         let is_foreign = |process: &Process| {
             process.id != self.leader && (process.age() < born || running.contains(&process.id))
         };
-        all.sort_unstable_by_key(|process| process.parent);
-        let children = |parent: Pid| {
-            let first = all.partition_point(|process| process.parent < parent);
-            let from_first = all[first..].iter();
-            from_first.take_while(move |process| process.parent == parent)
-        };
-        let own = children(getpid()).filter(|child| !is_foreign(child));
-        let mut found: Vec<Process> = own.copied().collect();
-        let mut next = 0;
-        while let Some(&process) = found.get(next) {
-            found.extend(children(process.id));
-            next += 1;
-        }
-        found.retain(|process| !process.is_dead);
-        Some(found)
+        Some(living_below(all, &is_foreign))
     }
+}
+
+/// All processes below this one that have not ended.
+pub(crate) fn descendants() -> Vec<Pid> {
+    let found = living_below(Process::all().unwrap_or_default(), &|_| false);
+    found.iter().map(|process| process.id).collect()
+}
+
+/// The processes below this one that have not ended, without the trees of foreign children.
+fn living_below(mut all: Vec<Process>, is_foreign: &dyn Fn(&Process) -> bool) -> Vec<Process> {
+    all.sort_unstable_by_key(|process| process.parent);
+    let children = |parent: Pid| {
+        let first = all.partition_point(|process| process.parent < parent);
+        let from_first = all[first..].iter();
+        from_first.take_while(move |process| process.parent == parent)
+    };
+    let own = children(getpid()).filter(|child| !is_foreign(child));
+    let mut found: Vec<Process> = own.copied().collect();
+    let mut next = 0;
+    while let Some(&process) = found.get(next) {
+        found.extend(children(process.id));
+        next += 1;
+    }
+    found.retain(|process| !process.is_dead);
+    found
 }
 
 /// What /proc says about a process.

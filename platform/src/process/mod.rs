@@ -18,8 +18,9 @@ use nix::unistd::{AccessFlags, access};
 
 use crate::os::errno::refusal;
 use crate::root::resolver::Cover;
+use crate::supervisor::restart;
 use crate::{Linux, environment, root};
-pub(crate) use family::remember_children;
+pub(crate) use family::{descendants, remember_children};
 pub(crate) use tail::Sink;
 use watch::{End, Watch};
 
@@ -43,7 +44,7 @@ impl Processes for Linux {
 
     fn run(&mut self, command: &Command) -> Result<Output> {
         self.runs += 1;
-        self.execute(command, command.timeout.or(self.command_limit))
+        restart::run(self, command, command.timeout.or(self.command_limit))
     }
 
     fn set_hostname(&mut self, name: &str) -> bool {
@@ -68,13 +69,17 @@ impl Processes for Linux {
         self.runs
     }
 
+    fn expect_restart(&mut self) {
+        restart::note_order();
+    }
+
     fn stop_requested(&self) -> Option<Stop> {
         self.signals.stop()
     }
 }
 
 impl Linux {
-    fn execute(&self, command: &Command, limit: Option<Duration>) -> Result<Output> {
+    pub(crate) fn execute(&self, command: &Command, limit: Option<Duration>) -> Result<Output> {
         let shown = command.program.as_str();
         if self.signals.stop().is_some() {
             return Err(refusal(

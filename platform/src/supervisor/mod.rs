@@ -4,7 +4,8 @@
 //! Work is done by workers: other processes of this program. So whatever happens to one of them,
 //! this process stays as it is, and the memory that a worker needed is free afterwards.
 //!
-//! [`notify`] tells an init system how this process is doing.
+//! [`notify`] tells an init system how this process is doing. [`restart`] lets a worker restart this
+//! process.
 
 use std::collections::VecDeque;
 use std::os::fd::AsFd;
@@ -19,6 +20,7 @@ use crate::os::errno::fault;
 use crate::os::signals::{BLOCKED, Signals};
 
 pub mod notify;
+pub mod restart;
 mod server;
 mod watch;
 mod worker;
@@ -49,7 +51,7 @@ pub enum Occurrence {
     Reload,
     /// A watched file was written, replaced or removed.
     Changed(usize),
-    /// A worker has written a line.
+    /// A worker has written a line that is reported at once, or a [`restart::Notice`].
     Line(WorkerId, String),
     /// A worker has ended.
     Ended(WorkerId, Ended),

@@ -12,6 +12,7 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 
+use super::restart::Notice;
 use crate::os::errno::{fault, io_fault};
 use crate::process::this_program;
 
@@ -153,10 +154,13 @@ impl Worker {
         }
     }
 
-    /// The complete lines so far, if they are to be reported at once.
+    /// The complete lines so far that are to be reported at once.
     pub(super) fn lines(&mut self) -> impl Iterator<Item = String> + use<> {
-        let end = self.output.iter().rposition(|byte| *byte == b'\n');
-        let end = end.filter(|_| self.by_line).map_or(0, |end| end + 1);
+        let lines = self.output.split_inclusive(|byte| *byte == b'\n');
+        let is_due = |line: &&[u8]| {
+            line.ends_with(b"\n") && (self.by_line || line.starts_with(&[Notice::MARK]))
+        };
+        let end: usize = lines.take_while(is_due).map(<[u8]>::len).sum();
         let lines: Vec<u8> = self.output.drain(..end).collect();
         let lines = String::from_utf8_lossy(&lines).into_owned();
         let lines: Vec<String> = lines.lines().map(str::to_owned).collect();

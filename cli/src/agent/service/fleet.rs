@@ -22,6 +22,8 @@ pub(super) struct Reporting {
     pub(super) error: Option<String>,
 }
 
+const RESTART: &str = "waiting for the restart of the agent";
+
 /// The waits before a report is sent again.
 const FAILURES: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
 
@@ -94,11 +96,13 @@ impl Service<'_> {
         let main = self.manifests.iter().find(is_of_fleet);
         if let Some(Manifest { view, .. }) = main.or(self.manifests.first()) {
             status.seen = view.newest();
-            status.applied = view.applied.clone().filter(|_| !self.config.noop);
+            let has_applied = !self.config.noop && self.restart_by.is_none();
+            status.applied = view.applied.clone().filter(|_| has_applied);
         }
         let mut worst = match &self.data_error {
             Some(error) => (State::Failed, Some(&**error)),
             None if self.config.noop => (State::Waiting, Some("the agent makes dry runs only")),
+            None if self.restart_by.is_some() => (State::Waiting, Some(RESTART)),
             None => (State::Good, None),
         };
         for Manifest { view, .. } in &self.manifests {

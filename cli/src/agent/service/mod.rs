@@ -1,5 +1,6 @@
 //! The process that runs all the time: it starts workers when `ccm_core::agent` says so.
 //! [`reports`] takes their results, [`requests`] answers others, and [`fleet`] reports the status.
+//! [`restart`] waits for a restart that a run has asked for.
 
 use std::time::{Duration, Instant};
 
@@ -10,6 +11,7 @@ use ccm_core::text::address;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::duration;
 use ccm_platform::cache::Cache;
+use ccm_platform::supervisor::restart::Notice;
 use ccm_platform::supervisor::{
     Listener, Occurrence, Supervisor, TRANSFER, Task, WorkerId, notify,
 };
@@ -25,6 +27,7 @@ use crate::console::logger::{Console, Level, Pairs};
 mod fleet;
 mod reports;
 mod requests;
+mod restart;
 
 /// The agent with one configuration.
 pub(super) struct Service<'a> {
@@ -46,6 +49,8 @@ pub(super) struct Service<'a> {
     data_error: Option<String>,
     /// Why the agent is paused.
     paused: Option<String>,
+    /// Until then, the agent expects to be restarted.
+    restart_by: Option<Instant>,
     reporting: fleet::Reporting,
     metrics: Metrics,
     ending: Option<Ending>,
@@ -102,7 +107,8 @@ struct Ending {
     end: End,
     /// They are killed then, and later given up.
     deadline: Option<Instant>,
-    has_killed: bool,
+    /// Whether the workers are given up at the deadline, and not killed.
+    gives_up: bool,
 }
 
 /// How long workers may take to end. A service manager kills this process after some more seconds.
@@ -168,6 +174,7 @@ impl<'a> Service<'a> {
             facts: None,
             data_error: None,
             paused: None,
+            restart_by: None,
             reporting: fleet::Reporting::new(),
             metrics: Metrics::with_zeros(),
             ending: None,
@@ -286,8 +293,14 @@ impl<'a> Service<'a> {
         let ending = self.ending.as_ref();
         let deadline = ending.and_then(|ending| ending.deadline);
         let times = match ending {
-            Some(_) => [deadline, alive, None, None],
-            None => [agent, watcher, alive, self.reporting.next()],
+            Some(_) => [deadline, alive, None, None, None],
+            None => [
+                agent,
+                watcher,
+                alive,
+                self.reporting.next(),
+                self.restart_by,
+            ],
         };
         times.into_iter().flatten().min()
     }
@@ -296,12 +309,18 @@ impl<'a> Service<'a> {
         match occurrence {
             Occurrence::Time => match &self.ending {
                 Some(_) => self.kill_late_workers(),
-                None => self.handle(Event::Time),
+                None => {
+                    self.give_up_restart();
+                    self.handle(Event::Time);
+                }
             },
             Occurrence::Stop => self.stop(),
             Occurrence::Reload => self.reload(),
             Occurrence::Changed(number) => self.handle(Event::Announced(number)),
-            Occurrence::Line(id, line) => self.object_changed(id, &line),
+            Occurrence::Line(id, line) => match Notice::parse(&line) {
+                Some(notice) => self.follow_notice(notice),
+                None => self.object_changed(id, &line),
+            },
             Occurrence::Ended(id, ended) => self.ended(id, &ended),
             Occurrence::Asked(asked) => self.answer(asked),
         }
@@ -473,7 +492,7 @@ impl<'a> Service<'a> {
         self.ending = Some(Ending {
             end,
             deadline: patience.map(|patience| Instant::now() + patience),
-            has_killed: false,
+            gives_up: false,
         });
     }
 
@@ -485,13 +504,13 @@ impl<'a> Service<'a> {
         if ending.deadline.is_none_or(|deadline| deadline > now) {
             return;
         }
-        if ending.has_killed {
+        if ending.gives_up {
             self.workers.clear();
         }
         for worker in &self.workers {
             self.supervisor.kill(worker.id);
         }
-        ending.has_killed = true;
+        ending.gives_up = true;
         ending.deadline = Some(now + KILLED);
     }
 }

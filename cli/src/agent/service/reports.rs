@@ -235,6 +235,7 @@ impl Service<'_> {
             view.succeeded = Some(now());
         }
         let is_fetched = is_remote(source);
+        self.expect_restart(report.restart);
         self.report_soon();
         let checks = report.has_checks;
         self.handle(Event::Applied { manifest, checks });

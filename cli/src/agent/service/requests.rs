@@ -45,8 +45,8 @@ impl Service<'_> {
                 self.agent.run_all(self.began.elapsed());
             }
         }
-        self.agent.pause(paused.is_some());
         self.paused = paused;
+        self.hold_runs();
         self.report_soon();
     }
 

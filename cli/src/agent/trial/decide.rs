@@ -14,6 +14,7 @@ use ccm_core::value::Value;
 use ccm_platform::cache::Cache;
 use ccm_platform::journal::Run;
 use ccm_platform::source;
+use ccm_platform::supervisor::restart::{self, Restart};
 use ccm_platform::watcher::Watcher;
 
 use super::notes::{OPEN, Open, Undone};
@@ -89,8 +90,9 @@ fn delay(time: Duration) -> Duration {
     (time / 3).min(LONGEST_DELAY)
 }
 
+/// Whether the agent ends, for whatever reason.
 fn is_stopped(worker: &Worker<'_>) -> bool {
-    worker.setup.host().stop_requested().is_some()
+    worker.setup.host().stop_requested().is_some() || restart::state() == Restart::Begun
 }
 
 impl Trial<'_> {
@@ -102,7 +104,7 @@ impl Trial<'_> {
         let mut run = FirstRun::default();
         (run.waiting, run.undone) = (setup.trial, setup.undone);
         run.failure = failure.filter(|_| undoes_failures);
-        run.is_stopped = is_stopped(self.worker);
+        run.is_stopped = setup.host().stop_requested().is_some();
         let outcome = match run.verdict() {
             Verdict::Follow(number) => self.follow(number)?,
             Verdict::Refuse(reason) => Outcome::Undone(reason),
@@ -114,7 +116,11 @@ impl Trial<'_> {
     /// Asks the servers until the run is kept or undone. It stays open if the agent ends.
     fn follow(&self, number: u64) -> Result<Outcome> {
         let (worker, time) = (self.worker, self.open.time);
-        let mut probe = Instant::now() + delay(time);
+        let mut probe = Instant::now()
+            + match restart::state() {
+                Restart::Possible => (2 * delay(time)).min(restart::DELAY),
+                _ => delay(time),
+            };
         // Why the run is undone if its time ends now.
         let mut silence = None;
         loop {
@@ -128,18 +134,29 @@ impl Trial<'_> {
                 worker.setup.settle()?;
             } else if undo::open_trial().is_some() && Instant::now() >= probe {
                 // An answer leaves `silence` as it is: it may only have come because of the undo.
-                if let Some(server) = self.silent_server() {
-                    let (server, time) = (hide_credentials(server), shown(time));
-                    silence = Some(Reason::Other(format!(
-                        "the server of {server} did not answer within {time} after the run"
-                    )));
-                } else {
+                if let Some(objection) = self.objection() {
+                    silence = Some(Reason::Other(objection));
+                } else if !is_stopped(worker) {
                     undo::confirm(number, worker.console)?;
                 }
                 probe = Instant::now() + PROBE_INTERVAL.min(delay(time) / 2);
             }
             worker.setup.host().sleep(POLL_INTERVAL);
         }
+    }
+
+    /// Why the trial cannot be confirmed now. After a restart, only the next agent may confirm it.
+    fn objection(&self) -> Option<String> {
+        let time = shown(self.open.time);
+        if restart::state() == Restart::Ordered {
+            return Some(format!("the agent was not restarted within {time}"));
+        }
+        self.worker.fault_of_program().or_else(|| {
+            let server = hide_credentials(self.silent_server()?);
+            Some(format!(
+                "the server of {server} did not answer within {time} after the run"
+            ))
+        })
     }
 
     fn silent_server(&self) -> Option<&String> {

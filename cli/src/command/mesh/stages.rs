@@ -99,7 +99,11 @@ impl Stages {
             };
             self.wait_for(publisher, batch, &stage, &mut tally, console)?;
             let has_pause = number > 0 && number < count;
-            let pause = if has_pause { self.pause } else { Duration::ZERO };
+            let pause = if has_pause {
+                self.pause
+            } else {
+                Duration::ZERO
+            };
             self.watch(publisher, pause, &stage, &mut tally, console)?;
             let (current, failed) = (tally.current.len(), tally.failed);
             let all = items.len();

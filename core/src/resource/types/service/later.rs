@@ -164,7 +164,12 @@ impl FollowUp {
         }
         match self.step {
             Step::Queued => Ok(()),
-            Step::Act(verb) => unit.init.rules.act_detached(unit, verb, host),
+            Step::Act(verb) => {
+                if verb == Verb::Restart {
+                    host.expect_restart();
+                }
+                unit.init.rules.act_detached(unit, verb, host)
+            }
             Step::Check { since, process } => {
                 host.sleep(
                     since

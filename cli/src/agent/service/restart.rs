@@ -1,0 +1,55 @@
+//! A restart of the agent that one of its runs has asked for.
+//!
+//! Only the next agent can show that it starts. So until the restart, this one reports the revision
+//! as pending, and begins no run that the restart would interrupt.
+
+use std::time::{Duration, Instant};
+
+use ccm_platform::supervisor::restart::{self, Notice, Restart};
+
+use super::Service;
+use crate::console::logger::Level;
+
+/// How long the agent waits for a restart that was ordered.
+const ORDERED: Duration = Duration::from_secs(60);
+/// How long the agent waits for a run that it may leave behind. A command of that run may wait for
+/// the end of the agent, and `sv` does so for only seven seconds.
+const LEAVE: Duration = Duration::from_secs(2);
+
+impl Service<'_> {
+    /// Notes what a run says about a restart.
+    pub(super) fn expect_restart(&mut self, state: Restart) {
+        let wait = match state {
+            Restart::No => return,
+            Restart::Ordered => ORDERED,
+            _ => restart::DELAY,
+        };
+        self.restart_by = Instant::now().checked_add(wait);
+        self.hold_runs();
+    }
+
+    /// Goes on as usual if the restart has not come in time.
+    pub(super) fn give_up_restart(&mut self) {
+        let now = Instant::now();
+        if self.restart_by.take_if(|time| *time <= now).is_some() {
+            self.log(Level::Info, "The agent was not restarted, and goes on", &[]);
+            self.hold_runs();
+            self.report_soon();
+        }
+    }
+
+    /// Tells the state machine whether it may start runs.
+    pub(super) fn hold_runs(&mut self) {
+        self.agent
+            .pause(self.paused.is_some() || self.restart_by.is_some());
+    }
+
+    /// Follows the notice of a worker whose run goes on although the agent ends.
+    pub(super) fn follow_notice(&mut self, notice: Notice) {
+        let is_stopping = self.is_stopping();
+        if let Some(ending) = self.ending.as_mut().filter(|_| is_stopping) {
+            ending.deadline = (notice == Notice::Leave).then(|| Instant::now() + LEAVE);
+            ending.gives_up = true;
+        }
+    }
+}

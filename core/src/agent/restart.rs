@@ -1,0 +1,149 @@
+//! Whether a command of a run ends the agent.
+//!
+//! A signal does not say who has asked the init system for it. So the text of the command decides:
+//! the caller gathers its arguments, the scripts that they name, and the arguments of its processes.
+//! A command ends the agent if that text has a verb that ends a service, and a name of the agent.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::text::path;
+
+/// What commands can call an agent.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Identity {
+    /// The names of its service, and of the services that it is restarted with.
+    pub services: Vec<String>,
+    /// The name of its program.
+    pub program: String,
+    /// The id of its process.
+    pub process: u32,
+    /// Whether the init system is known to stop the service, and not to restart it.
+    pub is_stopping: bool,
+}
+
+/// What a word does to a service.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verb {
+    Restart,
+    Stop,
+    Kill,
+}
+
+impl Identity {
+    /// Whether the text of a command asks for the end of this agent.
+    #[must_use]
+    pub fn is_ended_by(&self, text: &str) -> bool {
+        let process = format!("{}", self.process);
+        let (mut has_verb, mut is_named) = (false, false);
+        let (mut has_program, mut has_agent) = (false, false);
+        for line in text.lines() {
+            let verbs = verbs(line);
+            has_verb |= verbs
+                .iter()
+                .any(|it| !self.is_stopping || *it == Verb::Stop);
+            for word in words(line).map(path::name) {
+                let is_program = word == self.program;
+                is_named |= word == process || self.is_service(word);
+                is_named |= is_program && verbs.contains(&Verb::Kill);
+                has_program |= is_program;
+                has_agent |= word == "agent";
+            }
+        }
+        // An init script names the program and its argument.
+        has_verb && (is_named || has_program && has_agent)
+    }
+
+    fn is_service(&self, word: &str) -> bool {
+        let word = word.trim_end_matches(".service");
+        let start = word.strip_suffix('*').filter(|start| !start.is_empty());
+        let mut names = self
+            .services
+            .iter()
+            .map(|it| it.trim_end_matches(".service"));
+        names.any(|name| name == word || start.is_some_and(|start| name.starts_with(start)))
+    }
+}
+
+/// Whether a text can end any service. It is cheaper to ask this than to find an [`Identity`].
+#[must_use]
+pub fn has_verb(text: &str) -> bool {
+    text.lines().any(|line| !verbs(line).is_empty())
+}
+
+/// The names and paths in a line of a script. A comment has none.
+pub fn words(line: &str) -> impl Iterator<Item = &str> {
+    let is_comment = line.trim_start().starts_with('#');
+    let is_separator = |letter: char| !letter.is_alphanumeric() && !"-_.@/*+".contains(letter);
+    let code = if is_comment { "" } else { line };
+    code.split(is_separator).filter(|word| !word.is_empty())
+}
+
+fn verbs(line: &str) -> Vec<Verb> {
+    let (mut verbs, mut before) = (Vec::new(), "");
+    for word in words(line).map(path::name) {
+        verbs.extend(match (before, word) {
+            (_, "stop" | "force-stop" | "disable") => Some(Verb::Stop),
+            (_, "kill" | "pkill" | "killall") => Some(Verb::Kill),
+            (_, "force-reload") => Some(Verb::Restart),
+            _ if word.ends_with("restart") => Some(Verb::Restart),
+            // `sv` only looks at the first letter.
+            ("sv", _) if word.starts_with(['d', 'e', 'x']) => Some(Verb::Stop),
+            ("sv", _) if word.starts_with(['t', 'i']) => Some(Verb::Restart),
+            _ => None,
+        });
+        before = word;
+    }
+    verbs
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn agent(is_stopping: bool) -> Identity {
+        Identity {
+            services: Vec::from(["keeper.service".into()]),
+            program: "ccm".into(),
+            process: 4711,
+            is_stopping,
+        }
+    }
+
+    #[test]
+    fn a_verb_and_a_name_end_the_agent() {
+        for text in [
+            "/usr/bin/systemctl try-restart keeper.service",
+            "sh -c UNIT=keeper\nsystemctl restart \"$UNIT\"",
+            "systemctl restart 'keep*'",
+            "sv t /etc/service/keeper",
+            "kill $(pidof ccm)",
+            "kill $(cat /run/x.pid)\n4711",
+            "/etc/init.d/x restart\ncommand=/usr/bin/ccm\ncommand_args=agent",
+        ] {
+            assert!(has_verb(text) && agent(false).is_ended_by(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn other_commands_do_not() {
+        for text in [
+            "systemctl restart keeper-web",
+            "systemctl is-active keeper",
+            "sv status keeper",
+            "# restart keeper\nsleep 9",
+            "ccm facts >/etc/choria/ccm/agent.yaml\nkill -HUP 47110",
+            "rm -f /tmp/*; systemctl restart web",
+        ] {
+            assert!(!agent(false).is_ended_by(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_restart_does_not_explain_a_stop() {
+        assert!(!agent(true).is_ended_by("sleep 9; systemctl restart keeper"));
+        assert!(agent(true).is_ended_by("systemctl stop keeper; systemctl start keeper"));
+    }
+}
