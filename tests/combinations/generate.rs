@@ -263,7 +263,9 @@ fn sysctl(dice: &mut Dice) -> Value {
 
 fn uci(dice: &mut Dice) -> Value {
     let (key, value) = (dice.pick(&KEYS), dice.pick(&["1", "2"]));
-    match dice.below(4) {
+    match dice.below(6) {
+        4 => json!({"name": "net.@zone", "purge": true}),
+        5 => json!({"name": "net.@zone[name=iot]", "options": {key: value}}),
         0 => json!({"name": "net.guest", "kind": "zone", "options": {key: value}}),
         1 => json!({"name": dice.pick(&["net.guest", "net.lan.k"]), "ensure": "absent"}),
         _ => json!({"name": format!("net.lan.{key}"), "value": value}),

@@ -107,7 +107,9 @@ pub(crate) fn owns(machine: &mut impl Machine, site: &Site) -> Verdict {
     let (site, _) = without_failures(machine, &site, Mode::Plain);
     let purged = machine.state();
     let gentle = site.rewritten(|_, resource| {
-        resource.properties.remove("purge");
+        if resource.has("purge") {
+            resource.set("purge", false.into());
+        }
         true
     });
     machine.reset(&site);

@@ -1,4 +1,5 @@
-//! Registers the resources of a manifest before they run, so that `purge` keeps their files.
+//! Registers the resources of a manifest before they run, so that `purge` keeps their files and
+//! sections.
 
 use alloc::rc::Rc;
 use alloc::vec::Vec;
@@ -9,8 +10,8 @@ use crate::error::Result;
 use crate::host::{FileKind, Host};
 use crate::manifest::{self, Document};
 use crate::render::Env;
-use crate::resource::system::managed::Manifest;
-use crate::resource::{Planned, Ready};
+use crate::resource::system::managed::{Manifest, with_place};
+use crate::resource::{Known, Planned, Ready};
 use crate::text::address::{NO_DIRECTORY, has_scheme};
 
 /// Adds the resources of a manifest whose paths are to exist.
@@ -18,12 +19,13 @@ pub(super) fn paths(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     let known = &stage.session.known;
     if run.within.is_none() {
         known.managed.clear();
+        known.sections.clear();
         known.conflicts.take();
     }
     if let Some(directory) = plan.world.unpacked() {
         known.managed.add_unpacked(directory);
     }
-    let parents = known.managed.begin(wanted(plan, &*stage.host));
+    let parents = known.managed.begin(wanted(plan, known, &*stage.host));
     // The children of an outer manifest are not inside of this one.
     let run = || Run {
         chain: Vec::new(),
@@ -34,12 +36,18 @@ pub(super) fn paths(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     }
 }
 
-fn wanted(plan: &Plan, host: &dyn Host) -> Manifest {
+/// The resources whose paths are to exist. Also adds the sections that the manifest names.
+fn wanted(plan: &Plan, known: &Known, host: &dyn Host) -> Manifest {
     let env = plan.env(host);
     // A `control` that cannot be evaluated yet may be true when its turn comes.
     let is_wanted = |resource: &&Planned| {
         let common = &resource.common;
-        &*common.ensure != "absent" && is_managed(common, &env).unwrap_or(true)
+        let is_absent = &*common.ensure == "absent";
+        let is_wanted = !is_absent && is_managed(common, &env).unwrap_or(true);
+        if is_wanted || is_absent {
+            known.sections.add(resource);
+        }
+        is_wanted
     };
     Manifest {
         world: plan.world.for_paths(),
@@ -49,7 +57,8 @@ fn wanted(plan: &Plan, host: &dyn Host) -> Manifest {
 
 /// Reads the child manifests before their turn, since an `apply` has the files of its children.
 fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
-    let (managed, host) = (&stage.session.known.managed, &*stage.host);
+    let (known, host) = (&stage.session.known, &*stage.host);
+    let managed = &known.managed;
     let env = Env::new(&parent.world, host);
     for resource in parent.resources.iter().filter(|it| it.kind.name == "apply") {
         // The turn of the `apply` reports an error.
@@ -66,8 +75,12 @@ fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
         if child.is_err() && !is_missing() {
             managed.set_readable(&resource.id(), &resource.common, false);
         }
+        let apply = with_place(&resource.id(), &resource.common);
+        known
+            .sections
+            .add_child(&apply, matches!(child, Ok(Some(_))));
         if let Ok(Some((plan, run))) = child {
-            let child = Rc::new(wanted(&plan, host));
+            let child = Rc::new(wanted(&plan, known, host));
             managed.foresee(child.clone());
             foresee_children(&child, &run, stage);
         }

@@ -23,7 +23,7 @@ use super::system::optional::cached;
 use super::system::parsed::ParsedFiles;
 use super::system::text_file;
 use super::types::service::later;
-use super::types::{cron, package, service};
+use super::types::{cron, package, service, uci};
 use super::{Planned, Ready, Resource};
 use crate::error::Result;
 use crate::host::Host;
@@ -45,6 +45,8 @@ pub struct Known {
     pub(super) with_match: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// The paths of all resources.
     pub(crate) managed: AssertUnwindSafe<Managed>,
+    /// The sections of OpenWrt's configuration that all resources name.
+    pub(crate) sections: AssertUnwindSafe<uci::Declared>,
     /// The provider of the latest resource.
     pub(super) choice: super::offer::Choice,
     /// The installed packages.
@@ -79,6 +81,7 @@ impl Known {
 
     /// Notes that a resource has run or was skipped.
     pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
+        self.sections.finish(resource);
         if is_package(resource) {
             self.packages.finish(&resource.common, is_skipped);
         }

@@ -62,7 +62,7 @@ impl Ensure {
             event: None,
         };
         setup.ensure(
-            manifest(kind.name, properties)?,
+            manifest(vec![(kind.name, properties)])?,
             store.as_deref(),
             &mut seen,
         )?;

@@ -183,7 +183,12 @@ fn more(kind: &str) -> Vec<Flag> {
             optionality: Optionality::Repeating,
             ..option(long, None, "NAME=VALUE", about)
         })
-        .into(),
+        .into_iter()
+        .chain([switch(
+            "--reload",
+            "after a change, reload the services that read the file",
+        )])
+        .collect(),
         "service" => vec![switch("--disable", "do not start it at boot")],
         _ => Vec::new(),
     }

@@ -6,6 +6,7 @@
 
 mod api;
 mod flags;
+mod reload;
 
 use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::resource::Type;
@@ -69,10 +70,19 @@ impl Ensure {
                 "--require and --subscribe need a session: --session or CCM_SESSION_STORE",
             ));
         }
+        if session.is_some() && kind.name == "uci" && flags.has("purge") {
+            return Err(Error::invalid(
+                "--purge does not know the sections of other calls in a session: use a manifest",
+            ));
+        }
         let mut setup = Setup::new(self.all_options(), console)?;
         setup.catch_up()?;
         let properties = self.properties(kind, &flags, setup.host())?;
-        let manifest = manifest(kind.name, Value::Map(properties))?;
+        let mut resources = vec![(kind.name, Value::Map(properties))];
+        if flags.has("reload") && !root::is_entered() {
+            resources.push(reload::resource(&self.name));
+        }
+        let manifest = manifest(resources)?;
         let result = setup.ensure(manifest, session.as_deref(), &mut Reporter::new(console));
         setup.end(result)
     }
@@ -330,12 +340,12 @@ fn owner(given: Option<&str>, (uid, gid): (u32, u32), host: &impl Accounts) -> (
     (or(owner, &user), or(group, &own_group))
 }
 
-/// The manifest of one resource, as JSON, which is YAML.
-fn manifest(kind: &str, properties: Value) -> Result<String> {
+/// The manifest of some resources, each with its type, as JSON, which is YAML.
+fn manifest(resources: Vec<(&str, Value)>) -> Result<String> {
     let map = |key: &str, value: Value| Value::Map([(key.into(), value)].into_iter().collect());
-    let resource = map(kind, properties);
+    let resources = resources.into_iter().map(|(kind, it)| map(kind, it));
     json::to_string(
-        &map("ccm", map("resources", Value::list(vec![resource]))),
+        &map("ccm", map("resources", Value::list(resources.collect()))),
         JsonStyle::COMPACT,
     )
 }

@@ -28,6 +28,8 @@ pub(crate) struct Managed {
     unlisted: RefCell<Vec<Rc<Manifest>>>,
     /// The number of those in `begun` whose children have been read.
     searched: Cell<usize>,
+    /// The same for manifests with a `uci`, which needs to know the sections of all others.
+    searched_for_sections: Cell<usize>,
     /// Whether a manifest that has begun has a `purge`.
     has_purge: Cell<bool>,
     /// The resources that were listed at their turn, by their address.
@@ -71,6 +73,7 @@ impl Managed {
         self.begun.take();
         self.unlisted.take();
         self.searched.take();
+        self.searched_for_sections.take();
         self.has_purge.take();
         self.listed.take();
         self.paths.take();
@@ -81,18 +84,21 @@ impl Managed {
         self.unpacked.take();
     }
 
-    /// Adds a manifest that is about to run. If it has a `purge`, returns the manifests whose
-    /// children must be read for [`Managed::foresee`].
+    /// Adds a manifest that is about to run. If it has a `purge` or a `uci`, returns the manifests
+    /// whose children must be read for [`Managed::foresee`].
     pub(crate) fn begin(&self, manifest: Manifest) -> Vec<Rc<Manifest>> {
         let has_purge = manifest.resources.iter().any(|it| purges(&it.common));
+        let has_uci = manifest.resources.iter().any(|it| it.kind.name == "uci");
         let (manifest, mut begun) = (Rc::new(manifest), self.begun.borrow_mut());
         self.unlisted.borrow_mut().push(manifest.clone());
         begun.push(manifest);
-        if !has_purge {
-            return Vec::new();
-        }
-        self.has_purge.set(true);
-        let searched = self.searched.replace(begun.len());
+        let searched = match (has_purge, has_uci) {
+            (true, _) => &self.searched,
+            (false, true) => &self.searched_for_sections,
+            (false, false) => return Vec::new(),
+        };
+        self.has_purge.set(self.has_purge.get() || has_purge);
+        let searched = searched.replace(begun.len());
         begun.iter().skip(searched).cloned().collect()
     }
 
@@ -322,7 +328,7 @@ pub(crate) fn with_parents(path: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Names a resource also if another has its name, and however often its manifest was read.
-fn with_place(id: &str, common: &Common) -> String {
+pub(crate) fn with_place(id: &str, common: &Common) -> String {
     format!("{id} at {}", common.site)
 }
 

@@ -22,7 +22,8 @@ use crate::value::Text;
 properties! {
     /// Sets the name of this machine.
     ///
-    /// The name is stored in `/etc/hostname`, on OpenWrt in `/etc/config/system`.
+    /// The name is stored in `/etc/hostname`, on OpenWrt in `/etc/config/system`; in an image of
+    /// OpenWrt that has never booted, a script in `/etc/uci-defaults` sets it.
     /// With `--root`, in a chroot, or without /proc, only the name for the next boot is stored. In
     /// the first two, `persist: false` does nothing.
     ///
@@ -90,7 +91,7 @@ impl Resource for Hostname {
         match cx.known.layout(host)?.settings {
             _ if !self.persist => Ok(()),
             Settings::Files => to.followed(STORED, host),
-            Settings::Uci => to.followed(&uci::path("system"), host),
+            Settings::Uci => uci::list_system(cx.known, host, to),
         }
     }
 

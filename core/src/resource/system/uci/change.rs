@@ -96,24 +96,28 @@ impl Change<'_> {
         }
     }
 
-    /// The changed text.
-    pub(super) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
+    /// The changed text. A new section goes before the one with the name `next`, or else last.
+    pub(super) fn apply(&self, old: &[u8], next: Option<&str>) -> Result<Vec<u8>> {
         let config = Config::parse(old)?;
         if !self.is_needed(&config)? {
             return Ok(old.into());
         }
         let mut texts: Vec<Vec<u8>> = config.statements.iter().map(|it| it.text.clone()).collect();
         match (&self.wanted, config.find(self.section)) {
-            (Wanted::Absent, _) => {
-                for section in config.find_all(self.section) {
-                    remove(&mut texts, &own_statements(&config, section));
-                }
-            }
+            (Wanted::Absent, _) => return Ok(without(&config, &mut config.find_all(self.section))),
             (Wanted::Present { options, .. }, Some(found)) => {
                 set(&config, found, options, &mut texts)
             }
             (Wanted::Present { kind, options }, None) => {
-                return Ok(self.append(old, kind.unwrap_or_default(), options));
+                let next = next.and_then(|name| config.find(Selector::Named(name)));
+                let rest = texts.split_off(next.map_or(texts.len(), |it| start(&config, it)));
+                if let Some(last) = texts.last_mut().filter(|_| next.is_some()) {
+                    end_line(last);
+                }
+                let mut new = self.append(&texts.concat(), kind.unwrap_or_default(), options);
+                new.extend(next.map(|_| b'\n'));
+                new.extend(rest.concat());
+                return Ok(new);
             }
         }
         Ok(texts.concat())
@@ -142,6 +146,22 @@ impl Change<'_> {
         }
         new
     }
+}
+
+/// The text of a file without some sections.
+pub(super) fn without(config: &Config, sections: &mut dyn Iterator<Item = &Section>) -> Vec<u8> {
+    let mut texts: Vec<Vec<u8>> = config.statements.iter().map(|it| it.text.clone()).collect();
+    for section in sections {
+        remove(&mut texts, &own_statements(config, section));
+    }
+    texts.concat()
+}
+
+/// The position of the first statement of a section, or of the comments directly above it.
+fn start(config: &Config, section: &Section) -> usize {
+    let first = section.statements.first().copied().unwrap_or_default();
+    let above = config.statements.iter().take(first).rev();
+    first - above.take_while(|it| it.text.starts_with(b"#")).count()
 }
 
 /// Replaces the statements of options. The new ones take the place of the first, or come last.
@@ -227,7 +247,7 @@ mod tests {
     /// Applies a change; after that there must be nothing to do.
     fn changed(section: Selector<'_>, wanted: Wanted<'_>) -> String {
         let change = Change { section, wanted };
-        let new = change.apply(NETWORK.as_bytes()).unwrap();
+        let new = change.apply(NETWORK.as_bytes(), None).unwrap();
         assert!(!change.is_needed(&Config::parse(&new).unwrap()).unwrap());
         String::from_utf8(new).unwrap()
     }
@@ -295,6 +315,31 @@ mod tests {
     }
 
     #[test]
+    fn a_new_section_goes_above_the_comment_of_the_next_one() {
+        let change = Change {
+            section: Selector::Named("new"),
+            wanted: Wanted::Present {
+                kind: Some("t"),
+                options: Vec::new(),
+            },
+        };
+        for (old, new) in [
+            ("config t b\n", "config t 'new'\n\nconfig t b\n"),
+            (
+                "config t a\n\n# b\nconfig t b\n",
+                "config t a\n\nconfig t 'new'\n\n# b\nconfig t b\n",
+            ),
+            (
+                "config t 'a';config t b\n",
+                "config t 'a'\n\nconfig t 'new'\n\nconfig t b\n",
+            ),
+        ] {
+            let changed = change.apply(old.as_bytes(), Some("b")).unwrap();
+            assert_eq!(String::from_utf8(changed).unwrap(), new);
+        }
+    }
+
+    #[test]
     fn a_statement_is_not_always_a_line() {
         let change = Change {
             section: Selector::Named("s"),
@@ -320,7 +365,7 @@ mod tests {
         ] {
             let file = |rest| format!("config t s\n{rest}").into_bytes();
             assert_eq!(
-                change.apply(&file(old)).unwrap(),
+                change.apply(&file(old), None).unwrap(),
                 file(new.unwrap_or(old)),
                 "{old}"
             );

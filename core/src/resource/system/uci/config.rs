@@ -33,6 +33,8 @@ pub(super) struct Statement {
 /// A section. One with a name can have several parts in the file.
 #[derive(Default)]
 pub(crate) struct Section {
+    /// Its position among the sections of the file.
+    pub(crate) index: usize,
     pub(crate) kind: String,
     pub(crate) name: Text,
     /// Whether its name is one that `uci` has made up.
@@ -97,6 +99,7 @@ impl Config {
         self.by_name.insert(name.clone(), at);
         self.by_kind.or_default(kind).push(at);
         self.sections.push(Section {
+            index: at,
             kind: kind.into(),
             name,
             is_unnamed,
@@ -111,7 +114,7 @@ impl Config {
     }
 
     /// The sections that a selector finds. Only an option can find several.
-    pub(super) fn find_all<'c>(
+    pub(crate) fn find_all<'c>(
         &'c self,
         selector: Selector<'_>,
     ) -> impl Iterator<Item = &'c Section> + use<'c> {

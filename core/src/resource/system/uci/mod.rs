@@ -7,6 +7,7 @@
 //! ```
 //!
 //! `config` parses a file, `change` edits it, and `redact` removes its secrets for a diff.
+//! `first_boot` has the files that an image does not have yet.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -17,11 +18,13 @@ use alloc::vec::Vec;
 use super::text_file::{Edits, TextFile};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::{Known, Writes};
+use crate::value::Text;
 
 mod change;
 mod conditions;
 mod config;
+mod first_boot;
 mod redact;
 
 pub(crate) use change::{Change, Setting, Wanted};
@@ -33,7 +36,12 @@ pub(crate) use redact::shown;
 pub(crate) struct UciFile {
     file: TextFile,
     pub(crate) config: Rc<Config>,
+    /// Whether the first boot is yet to generate it.
+    awaits_boot: bool,
 }
+
+/// Finds the indexes of some sections.
+pub(crate) type Choose<'a> = dyn Fn(&Config) -> Result<Vec<usize>> + 'a;
 
 /// The section of the file `system` that has host name and time zone.
 const SYSTEM: Selector<'_> = Selector::Numbered("system", 0);
@@ -47,7 +55,12 @@ impl UciFile {
             ..TextFile::at(&path(name), host)?
         };
         let config = file.parsed(known, host, &Config::parse)?;
-        Ok(Self { file, config })
+        let awaits_boot = config.statements.is_empty() && first_boot::generates(name, host)?;
+        Ok(Self {
+            file,
+            config,
+            awaits_boot,
+        })
     }
 
     /// Refuses a missing file: with a new one, OpenWrt would not install its defaults.
@@ -55,18 +68,66 @@ impl UciFile {
         if self.file.exists {
             return Ok(self);
         }
-        let text = format!(
-            "{} does not exist: is its package installed?",
-            self.file.path
-        );
-        Err(Error::invalid(text).with_missing(&self.file.path))
+        let path = &self.file.path;
+        let text = if self.awaits_boot {
+            format!(
+                "{path} does not exist before the first boot generates it: {}",
+                first_boot::ADVICE
+            )
+        } else {
+            format!("{path} does not exist: is its package installed?")
+        };
+        Err(Error::invalid(text).with_missing(path))
+    }
+
+    /// The warning about a change of an empty file that the first boot would generate.
+    pub(crate) fn first_boot_warning(&self) -> Option<String> {
+        let (path, advice) = (&self.file.path, first_boot::ADVICE);
+        self.awaits_boot
+            .then(|| format!("the first boot generates {path} only if it is empty: {advice}"))
     }
 
     /// Adds a change to the edits of a resource, if it is needed.
     pub(crate) fn plan<'a>(self, change: Change<'a>, edits: &mut Edits<'a>) -> Result<()> {
-        if change.is_needed(&self.config)? {
-            edits.add(self.file, Box::new(move |old| change.apply(old)));
+        self.plan_before(change, None, edits)
+    }
+
+    /// As [`UciFile::plan`]. A new section goes before the one with the name `next`.
+    pub(crate) fn plan_before<'a>(
+        self,
+        change: Change<'a>,
+        next: Option<Text>,
+        edits: &mut Edits<'a>,
+    ) -> Result<()> {
+        let explain = |error: Error| match self.first_boot_warning() {
+            Some(hint) => error.with_hint(&hint),
+            None => error,
+        };
+        if change.is_needed(&self.config).map_err(explain)? {
+            edits.add(
+                self.file,
+                Box::new(move |old| change.apply(old, next.as_deref())),
+            );
         }
+        Ok(())
+    }
+
+    /// Adds the removal of sections to the edits of a resource, if there are any.
+    pub(crate) fn plan_removal<'a>(
+        self,
+        choose: Box<Choose<'a>>,
+        edits: &mut Edits<'a>,
+    ) -> Result<()> {
+        if choose(&self.config)?.is_empty() {
+            return Ok(());
+        }
+        let edit = move |old: &[u8]| {
+            let config = Config::parse(old)?;
+            let chosen = choose(&config)?.into_iter();
+            let mut sections = chosen.filter_map(|at| config.sections.get(at));
+            Ok(change::without(&config, &mut sections))
+        };
+        edits.add(self.file, Box::new(edit));
         Ok(())
     }
 }
@@ -78,7 +139,14 @@ pub(crate) fn path(name: &str) -> String {
 
 /// An option of the system's own section.
 pub(crate) fn system_option(name: &str, known: &Known, host: &dyn Host) -> Result<Option<String>> {
-    let config = UciFile::read("system", known, host)?.config;
+    let UciFile {
+        config,
+        awaits_boot,
+        ..
+    } = UciFile::read("system", known, host)?;
+    if awaits_boot {
+        return first_boot::option(name, host);
+    }
     Ok(config
         .find(SYSTEM)
         .and_then(|section| config.value(section, name))
@@ -88,7 +156,7 @@ pub(crate) fn system_option(name: &str, known: &Known, host: &dyn Host) -> Resul
 /// The content of a file after a change; `None` if the change fails.
 pub(crate) fn edited(old: &[u8], change: &Change<'_>) -> Option<Vec<u8>> {
     if change.is_needed(&Config::parse(old).ok()?).ok()? {
-        return change.apply(old).ok();
+        return change.apply(old, None).ok();
     }
     Some(old.into())
 }
@@ -115,13 +183,16 @@ pub(crate) fn system_edits<'a>(
     known: &Known,
     host: &dyn Host,
 ) -> Result<Edits<'a>> {
+    let file = UciFile::read("system", known, host)?;
+    if file.awaits_boot {
+        return first_boot::edits(options, host);
+    }
     let wanted = Wanted::Present {
         kind: None,
         options,
     };
     let mut edits = Edits::default();
-    let file = UciFile::read("system", known, host)?.required()?;
-    file.plan(
+    file.required()?.plan(
         Change {
             section: SYSTEM,
             wanted,
@@ -129,4 +200,13 @@ pub(crate) fn system_edits<'a>(
         &mut edits,
     )?;
     Ok(edits)
+}
+
+/// Lists the files that [`system_edits`] may write.
+pub(crate) fn list_system(known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()> {
+    to.followed(&path("system"), host)?;
+    if UciFile::read("system", known, host)?.awaits_boot {
+        to.followed(first_boot::SCRIPT, host)?;
+    }
+    Ok(())
 }

@@ -35,7 +35,8 @@ properties! {
     ///
     /// `/etc/localtime` becomes a link to the zone. `/etc/timezone` and `/etc/TZ` are changed if
     /// they exist. On OpenWrt the zone is stored in `/etc/config/system`, and must be known to LuCI
-    /// or come from a `zoneinfo` package. `UTC` needs no package anywhere.
+    /// or come from a `zoneinfo` package. `UTC` needs no package anywhere. In an image of OpenWrt that
+    /// has never booted, a script in `/etc/uci-defaults` sets the zone.
     pub struct Timezone {
         /// the only possible state
         ensure: Ensure = Ensure::Present,
@@ -87,7 +88,7 @@ impl Resource for Timezone {
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
         if is_uci {
-            to.followed(&uci::path("system"), host)?;
+            uci::list_system(cx.known, host, to)?;
         }
         to.file(LOCALTIME);
         to.file(last_link(host)?);

@@ -5,7 +5,7 @@ use alloc::string::String;
 
 use crate::host::Host;
 use crate::resource::Known;
-use crate::resource::system::uci::{Change, UciFile};
+use crate::resource::system::uci::{Selector, UciFile};
 use crate::value::NameMap;
 
 /// A warning about changes that were not committed. Programs see them in place of the file.
@@ -13,7 +13,7 @@ use crate::value::NameMap;
 /// They name an unnamed section by its position, so any change of the file can concern them.
 pub(super) fn staged(
     file: &str,
-    change: &Change<'_>,
+    section: Option<Selector<'_>>,
     will_write: bool,
     known: &Known,
     host: &dyn Host,
@@ -22,7 +22,7 @@ pub(super) fn staged(
     let staged = known.parsed(&path, host, &|text| Ok(sections(text))).ok()?;
     let has_section = || {
         let config = UciFile::read(file, known, host).ok()?.config;
-        staged.get(&config.find(change.section)?.name).copied()
+        staged.get(&config.find(section?)?.name).copied()
     };
     (!staged.is_empty() && (will_write || has_section().is_some())).then(|| {
         format!(

@@ -25,13 +25,18 @@ use crate::value::{NameMap, Text};
 use crate::yaml::Node;
 
 mod cautions;
+mod declared;
 mod delta;
 mod options;
+mod order;
 mod path;
+mod purge;
 mod status;
 
+pub(crate) use declared::Declared;
 pub use options::Options;
 use path::{Path, is_line, is_name};
+use purge::Purge;
 pub use status::look;
 
 properties! {
@@ -48,6 +53,7 @@ properties! {
     ///         - "dhcp.@host[name=nas]": {options: {ip: 192.168.7.5, dns: true}}
     ///         - "firewall.@rule[name=Allow-Ping].enabled": {value: "0"}
     ///         - "firewall.@rule[name=Allow-IGMP]": {ensure: absent}
+    ///         - "firewall.@redirect": {purge: true}
     /// ```
     ///
     /// The name is `file.section` or `file.section.option`. A section is one of these:
@@ -64,6 +70,20 @@ properties! {
     ///
     /// All `options` are set in one write, and the other options of the section stay. With
     /// `ccm ensure uci`, they are `--option NAME=VALUE` and `--list NAME=VALUE`.
+    ///
+    /// A new section goes before the first one of its type that the manifest names later, so the rules
+    /// of the firewall get the order of the manifest. It goes last if there is no such section, or if
+    /// a name such as `@rule[3]` would then mean another one. Existing sections are not moved; rules,
+    /// redirects and `nat` sections in another order give a warning.
+    ///
+    /// `file.@type` with `purge` removes all sections of that type that no `uci` of the run names,
+    /// before it or after it, also in loops and child manifests. That includes the defaults of OpenWrt
+    /// and the sections of other runs, so read a dry run first. A resource that is `absent`, or that
+    /// its `control` skips, keeps nothing. Nothing is removed while a child manifest is unknown, as one
+    /// from a server is before its turn, or if a name with a number would then mean another section.
+    ///
+    /// A change takes effect when its service is reloaded: let a `service` subscribe to it, or use
+    /// `ccm ensure uci --reload`.
     ///
     /// ccm changes the files in `/etc/config`, and warns of a `uci set` that was not committed.
     /// An empty value removes the option, as with `uci`. `--diff` and `ccm status` show only values
@@ -85,6 +105,8 @@ properties! {
         /// options of a section: text, a number, true (1), false (0), a list, or null to remove one
         #[secret]
         options: Options,
+        /// with a name such as firewall.@redirect: remove the sections that no resource names
+        purge: bool = false,
     }
 }
 
@@ -104,6 +126,13 @@ impl Resource for Uci {
 
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
         let name = &*common.name;
+        if let Some(purge) = Purge::parse(name) {
+            return purge.check(read.ensure == Ensure::Absent, common, block);
+        }
+        if read.purge {
+            let text = "purge needs a name for all sections of a type, as firewall.@redirect";
+            return Err(block.fault("purge", text));
+        }
         let Some(path) = Path::parse(name) else {
             let mut text =
                 format!("{name:?} must have the form file.section or file.section.option");
@@ -173,7 +202,7 @@ impl Resource for Uci {
     }
 
     fn render(&mut self, common: &Common, _: &Env<'_>) -> Result<()> {
-        if self.ensure == Ensure::Absent {
+        if self.ensure == Ensure::Absent || Purge::parse(&common.name).is_some() {
             return Ok(());
         }
         let value = self.value.as_ref().map(|value| &value.0);
@@ -206,7 +235,7 @@ impl Resource for Uci {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        to.followed(&uci::path(path_of(cx.common)?.file), host)
+        to.followed(&uci::path(file_of(cx.common)), host)
     }
 
     fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
@@ -269,12 +298,21 @@ impl Resource for Uci {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        let Some(path) = Path::parse(&cx.common.name) else {
-            return Vec::new();
-        };
-        let change = self.change(&path, &Config::default());
-        let staged = cautions::staged(path.file, &change, seen.is_wrong, cx.known, host);
+        let (name, declared) = (&cx.common.name, &cx.known.sections);
+        let (file, path) = (file_of(cx.common), Path::parse(name));
+        let section = path.as_ref().map(|path| path.section);
+        let staged = cautions::staged(file, section, seen.is_wrong, cx.known, host);
         let mut warnings = Vec::from_iter(staged);
+        let Some(path) = path else {
+            warnings.extend(purge::warning(declared).filter(|_| self.purge));
+            return warnings;
+        };
+        if self.ensure == Ensure::Present
+            && let Ok(file) = UciFile::read(file, cx.known, host)
+        {
+            warnings.extend(order::warning(name, &file.config, declared));
+            warnings.extend(file.first_boot_warning());
+        }
         if seen.is_wrong && self.ensure == Ensure::Absent {
             let has_list = self.only_values && !self.values.is_empty();
             warnings.extend(excess(&path, cx.common, has_list).map(String::from));
@@ -290,7 +328,10 @@ impl Resource for Uci {
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        delta::list(self, cx, host, deltas);
+        match Purge::parse(&cx.common.name) {
+            Some(purge) => purge.list(cx.known, host, deltas),
+            None => delta::list(self, cx, host, deltas),
+        }
     }
 
     fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
@@ -321,12 +362,22 @@ fn excess(path: &Path<'_>, common: &Common, has_list: bool) -> Option<&'static s
     has_options.then_some("absent removes the whole section; null removes one option")
 }
 
+/// The name of the file, which comes before the first dot.
+fn file_of(common: &Common) -> &str {
+    common.name.split('.').next().unwrap_or_default()
+}
+
 fn path_of(common: &Common) -> Result<Path<'_>> {
     Path::parse(&common.name).ok_or_else(|| Error::invalid("the name is not valid"))
 }
 
 impl Uci {
     fn edits<'a>(&'a self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
+        match Purge::parse(&cx.common.name) {
+            Some(purge) if self.purge => return purge.edits(cx.known, host),
+            Some(_) => return Ok(Edits::default()),
+            None => {}
+        }
         let path = path_of(cx.common)?;
         let mut file = UciFile::read(path.file, cx.known, host)?;
         if self.ensure == Ensure::Present {
@@ -334,7 +385,8 @@ impl Uci {
         }
         let change = self.change(&path, &file.config);
         let mut edits = Edits::default();
-        file.plan(change, &mut edits)?;
+        let next = order::successor(path.file, &change, &file.config, &cx.known.sections);
+        file.plan_before(change, next, &mut edits)?;
         Ok(edits)
     }
 

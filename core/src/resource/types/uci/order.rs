@@ -1,0 +1,57 @@
+//! The place of a section in its file. Among the rules of the firewall, the first match decides.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::declared::{Declared, Named};
+use super::path::Path;
+use crate::resource::system::uci::{Change, Config, Wanted};
+use crate::value::Text;
+
+/// The types of section in the file `firewall` whose order matters.
+const RULES: [&str; 3] = ["rule", "redirect", "nat"];
+
+/// The name of the section that a new one goes before: the first of its type that the manifests name
+/// later. `None` for the end of the file, where it also goes if a resource counts sections.
+pub(super) fn successor(
+    file: &str,
+    change: &Change<'_>,
+    config: &Config,
+    declared: &Declared,
+) -> Option<Text> {
+    let Wanted::Present {
+        kind: Some(kind), ..
+    } = change.wanted
+    else {
+        return None;
+    };
+    if config.find(change.section).is_some() {
+        return None;
+    }
+    let mut sections = config.sections.iter().zip(declared.named(file, config));
+    let (next, _) = sections.find(|(it, named)| it.kind == kind && *named == Named::Later)?;
+    let shifted = declared.shifted((file, kind), next.index, config);
+    shifted.is_none().then(|| next.name.clone())
+}
+
+/// A warning if the rule of a resource is above one that the manifests name earlier. Call it once in
+/// the turn of each resource that is to be present.
+pub(super) fn warning(name: &Text, config: &Config, declared: &Declared) -> Option<String> {
+    let rule_of = |name: &str| {
+        let path = Path::parse(name).filter(|it| it.file == "firewall" && it.option.is_none())?;
+        config.find(path.section)
+    };
+    let own = rule_of(name).filter(|it| RULES.contains(&&*it.kind) && !declared.has_run(name))?;
+    let mut lowest = declared.lowest.borrow_mut();
+    match lowest.get(&own.kind) {
+        Some(earlier) if rule_of(earlier).is_some_and(|it| it.index > own.index) => Some(format!(
+            "this {} is above {earlier} in /etc/config/firewall, but not in the manifest, and the \
+             first match decides: to correct the order, apply one of them once as absent",
+            own.kind
+        )),
+        _ => {
+            lowest.insert(own.kind.as_str().into(), name.clone());
+            None
+        }
+    }
+}

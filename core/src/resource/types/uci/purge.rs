@@ -1,0 +1,105 @@
+//! `purge`: removes the sections of a type that no resource of the run names.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::declared::{Declared, Named};
+use super::path::is_name;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::property::read::Block;
+use crate::resource::system::text_file::Edits;
+use crate::resource::system::uci::{Config, Section, UciFile, shown};
+use crate::resource::{Common, Deltas, Known};
+
+/// The parts of a name such as `firewall.@redirect`.
+#[derive(Clone, Copy)]
+pub(super) struct Purge<'a> {
+    pub(super) file: &'a str,
+    pub(super) kind: &'a str,
+}
+
+impl<'a> Purge<'a> {
+    pub(super) fn parse(name: &'a str) -> Option<Self> {
+        let (file, kind) = name.split_once(".@")?;
+        (is_name(file) && is_name(kind)).then_some(Self { file, kind })
+    }
+
+    /// Refuses the properties that are for one section.
+    pub(super) fn check(self, is_absent: bool, common: &Common, block: &Block<'_>) -> Result<()> {
+        let keys = ["value", "values", "kind", "options"];
+        if is_absent || !common.gives("purge") || keys.iter().any(|key| common.gives(key)) {
+            return Err(common.name_fault(
+                "this name means all sections of a type, and takes only `purge`; \
+                 one section is @type[0] or @type[option=value]",
+            ));
+        }
+        if let ("fstab", "mount") | ("system", "system") = (self.file, self.kind) {
+            let text = "these sections cannot be purged, since other types write them";
+            return Err(block.fault("purge", text));
+        }
+        Ok(())
+    }
+
+    pub(super) fn edits(self, known: &'a Known, host: &dyn Host) -> Result<Edits<'a>> {
+        let mut edits = Edits::default();
+        let choose = move |config: &Config| self.choose(config, &known.sections);
+        UciFile::read(self.file, known, host)?.plan_removal(Box::new(choose), &mut edits)?;
+        Ok(edits)
+    }
+
+    /// The indexes of the sections that go.
+    fn choose(self, config: &Config, declared: &Declared) -> Result<Vec<usize>> {
+        let all = config
+            .sections
+            .iter()
+            .zip(declared.named(self.file, config));
+        let unnamed = all.filter(|(it, named)| it.kind == self.kind && *named == Named::Never);
+        let unnamed: Vec<usize> = unnamed.map(|(it, _)| it.index).collect();
+        let Some(&first) = unnamed.first().filter(|_| warning(declared).is_none()) else {
+            return Ok(Vec::new());
+        };
+        match declared.shifted((self.file, self.kind), first, config) {
+            None => Ok(unnamed),
+            Some(other) => Err(Error::invalid(format!(
+                "purge removes nothing, since {other} would then mean another section: \
+                 find that one by an option, as in @rule[name=Allow-Ping]"
+            ))),
+        }
+    }
+
+    /// Names the sections that go.
+    pub(super) fn list(self, known: &Known, host: &dyn Host, deltas: &mut Deltas) {
+        let Ok(UciFile { config, .. }) = UciFile::read(self.file, known, host) else {
+            return;
+        };
+        let chosen = self.choose(&config, &known.sections).unwrap_or_default();
+        let of_kind = config.sections.iter().filter(|it| it.kind == self.kind);
+        for (number, section) in of_kind.enumerate() {
+            if chosen.binary_search(&section.index).is_ok() {
+                deltas.act("remove", &label(section, number, &config));
+            }
+        }
+    }
+}
+
+/// Why nothing can be purged.
+pub(super) fn warning(declared: &Declared) -> Option<String> {
+    let apply = declared.unread_child()?;
+    Some(format!(
+        "purge removes nothing, since the manifest of {apply} has not been read: \
+         let purge come after it"
+    ))
+}
+
+/// The name that a resource would have for a section, which is the `number`th of its type.
+fn label(section: &Section, number: usize, config: &Config) -> String {
+    let name = config.value(section, "name");
+    match name.filter(|name| shown("name", name) == *name) {
+        _ if !section.is_unnamed => (*section.name).into(),
+        Some(name) => format!("@{}[name={name}]", section.kind),
+        None => format!("@{}[{number}]", section.kind),
+    }
+}
