@@ -88,7 +88,7 @@ variables! {
     HOST_DEV: "where facts are read instead of `/dev`",
     HOST_ROOT: "the directory that facts take for the root directory",
     HOST_PROC_MOUNTINFO: "the mount table that facts are read from",
-    SSH_CONNECTION: "the ssh connection of this login; `ccm confirm` needs another one than the trial had",
+    SSH_CONNECTION: "the ssh connection of this login; `ccm confirm` needs one that is newer than the trial",
     NOTIFY_SOCKET: "the socket where the agent reports its state; systemd sets it",
     WATCHDOG_PID: "the process that the watchdog of systemd expects",
     WATCHDOG_USEC: "how often the watchdog of systemd expects a sign of life, in microseconds",

@@ -17,7 +17,8 @@
 //!   between runs.
 //! - [`root`] makes a mounted disk the root of a run.
 //! - [`journal`] saves what a run replaces; [`watcher`] waits for the confirmation of a trial.
-//! - [`detached`] starts a process that outlives this one.
+//! - [`detached`] starts a process that outlives this one. [`login`] finds the ssh login of this
+//!   process. [`writable`] remounts read-only file systems.
 //! - `open` opens files that another user may have put there.
 //!
 //! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
@@ -39,6 +40,7 @@ pub mod environment;
 pub mod facts;
 mod files;
 pub mod lock;
+pub mod login;
 mod net;
 mod open;
 mod os;
@@ -50,6 +52,7 @@ pub mod supervisor;
 pub mod trusted;
 pub mod unpack;
 pub mod watcher;
+pub mod writable;
 
 #[cfg(test)]
 #[path = "../../tests/support/mod.rs"]

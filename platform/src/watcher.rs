@@ -156,6 +156,15 @@ impl Watcher {
         }
     }
 
+    /// When the open trial has made its last change, as the time since the boot. `None` for a trial
+    /// of ccm 0.2.0.
+    #[must_use]
+    pub fn last_change() -> Option<Duration> {
+        let (seconds, millis) = Report::read().changed;
+        let millis = u64::try_from(i64::from(seconds) * 1000 + i64::from(millis)).ok()?;
+        (millis > 0).then(|| Duration::from_millis(millis))
+    }
+
     /// Ends the command of a run that has just died, for a process that is faster than its watcher.
     /// Without a watcher the report may be old, and its numbers those of other processes.
     pub fn end_command_of(run: Run, machine: &Linux) {
@@ -273,6 +282,8 @@ struct Report {
     /// The process group of the command that runs; 0 if there is none.
     group: i32,
     is_package_manager: bool,
+    /// When the latest change has ended, in seconds and milliseconds since the boot.
+    changed: (i32, i32),
 }
 
 impl Report {
@@ -292,6 +303,7 @@ impl Report {
             turns: next(),
             group: next(),
             is_package_manager: next() == 1,
+            changed: (next(), next()),
         }
     }
 
@@ -330,7 +342,12 @@ pub struct Progress {
     /// The time of the trial, and when it has last started again.
     time: (Duration, Duration),
     pub(crate) was_overdue: bool,
+    /// The path of this program, and what to do before it is lost.
+    rescue: Option<(String, Box<Rescue>)>,
 }
+
+/// Gets the bytes of this program.
+type Rescue = dyn FnOnce(&[u8]);
 
 impl Progress {
     /// Begins the reports of a trial. Call it before the watcher starts.
@@ -350,12 +367,37 @@ impl Progress {
             },
             time: (time, uptime()),
             was_overdue: false,
+            rescue: None,
         };
         progress.command(None);
         Ok(progress)
     }
 
-    pub(crate) fn end_turn(&mut self) {
+    /// Calls a function before the run changes the file of this program, or as soon as a command has
+    /// replaced it.
+    pub fn before_program_changes(&mut self, rescue: Box<Rescue>) {
+        self.rescue = program().map(|path| (path, rescue));
+    }
+
+    pub(crate) fn before_change(&mut self, real_path: &str) {
+        self.rescue_if(&|own| own == real_path);
+    }
+
+    fn rescue_if(&mut self, is_lost: &dyn Fn(&str) -> bool) {
+        if let Some((_, rescue)) = self.rescue.take_if(|(own, _)| is_lost(own))
+            && let Ok(program) = std::fs::read("/proc/self/exe")
+        {
+            rescue(&program);
+        }
+    }
+
+    pub(crate) fn end_turn(&mut self, has_changed: bool) {
+        if has_changed {
+            let now = uptime();
+            let seconds = i32::try_from(now.as_secs()).unwrap_or(0);
+            self.report.changed = (seconds, now.subsec_millis().cast_signed());
+            self.rescue_if(&|own| std::env::current_exe().is_ok_and(|it| it.as_os_str() != own));
+        }
         let (time, since) = &mut self.time;
         let began = std::mem::replace(since, uptime());
         self.was_overdue = since.saturating_sub(began) >= *time;
@@ -367,9 +409,10 @@ impl Progress {
     pub(crate) fn command(&mut self, command: Option<(i32, bool)>) {
         let (group, is_package_manager) = command.unwrap_or_default();
         let Report { process, turns, .. } = self.report;
+        let (seconds, millis) = self.report.changed;
         let flag = u8::from(is_package_manager);
         // All lines have the same length, so one write replaces the old one.
-        let line = format!("{process:11} {turns:11} {group:11} {flag}\n");
+        let line = format!("{process:11} {turns:11} {group:11} {flag} {seconds:11} {millis:3}\n");
         let _the_time_then_goes_on = self.file.write_all_at(line.as_bytes(), 0);
     }
 }

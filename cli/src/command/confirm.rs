@@ -1,9 +1,13 @@
 //! `ccm confirm`: keeps the changes of a trial.
 
+use std::time::Duration;
+
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::{Error, Result};
+use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
-use ccm_platform::{Linux, environment};
+use ccm_platform::login::Login;
+use ccm_platform::watcher::Watcher;
 
 use crate::console::logger::{Console, Format};
 use crate::exit;
@@ -16,7 +20,7 @@ use crate::run::undo::{self, Memo};
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "confirm")]
 pub(crate) struct Confirm {
-    /// accept the ssh connection that has made the change
+    /// accept an ssh login that is older than the change
     #[argh(switch)]
     force: bool,
 }
@@ -30,6 +34,11 @@ impl Confirm {
                 self.require_new_login(run)?;
                 undo::confirm(run.number, console)?;
                 outcome(console)?
+            }
+            None if undo::root_has_trial() => {
+                return Err(Error::invalid(
+                    "the open trial is root's: confirm it as root, such as with sudo",
+                ));
             }
             None if Memo::read() == Some(Memo::Unchanged) => {
                 "The trial has changed nothing.\n".into()
@@ -47,17 +56,32 @@ impl Confirm {
 
     /// An open connection goes on working with a broken sshd or firewall.
     fn require_new_login(&self, run: Run) -> Result<()> {
-        let record = Record::read(run)?;
-        let own = environment::SSH_CONNECTION.value();
-        if self.force || own.as_deref() != Some(record.header("connection")) {
+        let Some(login) = (!self.force).then(Login::own).flatten() else {
+            return Ok(());
+        };
+        let times = login.began.zip(Watcher::last_change());
+        let is_older = times.is_some_and(|(began, changed)| began + TICK <= changed);
+        // Without the process of the server, the time may be that of a later part of the login.
+        let has_made_change = (login.is_detached || times.is_none())
+            && !login.connection.is_empty()
+            && login.connection == Record::read(run)?.header("connection");
+        if !is_older && !has_made_change {
             return Ok(());
         }
-        Err(Error::invalid(
-            "this ssh connection has made the change, and does not prove that a login works: \
-             confirm over a new one (`ssh -S none`), or use --force",
-        ))
+        let advice = if login.is_detached {
+            "outside of tmux or screen"
+        } else {
+            "`ssh -S none`"
+        };
+        Err(Error::invalid(format!(
+            "this ssh login began before the last change, and does not prove that a login works: \
+             confirm over a new one ({advice}), or use --force"
+        )))
     }
 }
+
+/// The kernel rounds the start of a process down to this unit.
+const TICK: Duration = Duration::from_millis(10);
 
 /// Says that the latest trial is kept.
 ///

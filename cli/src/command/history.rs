@@ -8,7 +8,7 @@ use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
 
-use crate::console::logger::{Console, Format};
+use crate::console::logger::{Console, Format, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::run::undo::record::Record;
@@ -32,6 +32,10 @@ pub(crate) struct History {
 impl History {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         catch_up(console);
+        if undo::root_has_trial() {
+            let text = "root has an open trial, which only root can list: use sudo";
+            console.diagnose(Level::Warn, text, &[]);
+        }
         let runs = Run::all()?;
         let (mut text, mut values) = (String::new(), Vec::new());
         let mut code = exit::SUCCESS;

@@ -97,6 +97,8 @@ impl Undo {
         if self.again {
             reject(run, &record.reason().unwrap_or(Reason::Requested))?;
         }
+        // An open journal would keep a read-only disk writable.
+        drop(record);
         Watcher::end_command_of(run, host);
         // The watcher may have decided the same, or the trial may have been confirmed.
         while let Some(run) = Run::find(number).filter(|run| run.state != State::Undone)

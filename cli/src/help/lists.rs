@@ -140,6 +140,15 @@ const FILES: &[(&str, &str)] = &[
         "the services that are started or stopped when the boot has ended",
     ),
     (
+        "/etc/ccm-undo/",
+        "while a trial is open: the old `/etc/fstab` for the next boot, and the old ccm if the trial \
+         replaces it",
+    ),
+    (
+        "/run/ccm-writable",
+        "the read-only file systems that an undo has made writable",
+    ),
+    (
         "/run/ccm-pending/",
         "refreshes that are due, while the state directory is read-only",
     ),

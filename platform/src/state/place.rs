@@ -18,6 +18,7 @@ use nix::unistd::{AccessFlags, access, geteuid, syncfs};
 use rustix::fs::{FlockOperation, flock};
 
 use crate::files::remove_directory;
+use crate::journal::Run;
 use crate::os::errno::io_fault;
 use crate::{Linux, environment, root};
 
@@ -81,7 +82,22 @@ fn belongs_in_etc() -> bool {
             // The administrator may have put this one directory on a disk.
             && is_lost_at_boot(USUAL) == Some(true)
             && is_lost_at_boot("/etc") == Some(false)
-            && is_writable("/etc")
+            && (is_writable("/etc") || has_open_run())
+    })
+}
+
+/// Whether [`IN_ETC`] has a run that must still be ended, also if `/etc` is read-only by now.
+fn has_open_run() -> bool {
+    let entries = fs::read_dir(format!("{IN_ETC}/journal"));
+    let mut names = entries
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|it| it.file_name());
+    names.any(|name| {
+        name.to_str()
+            .and_then(Run::named)
+            .is_some_and(|it| it.state.is_open())
     })
 }
 
@@ -101,7 +117,7 @@ pub(crate) fn is_lost_at_boot(path: &str) -> Option<bool> {
 
 /// The real path of a file, or of its nearest parent that exists. A symlink is followed even if its
 /// target does not exist yet.
-fn nearest_existing(path: &str) -> Option<PathBuf> {
+pub(crate) fn nearest_existing(path: &str) -> Option<PathBuf> {
     let mut path = PathBuf::from(path);
     for _ in 0..MAX_STEPS {
         if let Ok(real) = fs::canonicalize(&path) {

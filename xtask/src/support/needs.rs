@@ -105,6 +105,8 @@ const NEEDS: &[(&str, Source)] = &[
     ("setfacl", ForCases("acl")),
     ("ssh", ForCases("openssh-client")),
     ("sshd", ForCases("openssh-server")),
+    ("sudo", ForCases("sudo")),
+    ("tmux", ForCases("tmux")),
     ("systemctl", ForCases("systemd")),
     ("apk", ByHand("build it from the source of apk-tools")),
     (

@@ -13,6 +13,7 @@ use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, remove_leftovers};
 use ccm_platform::watcher::{Verdict, Watcher};
 
+use super::disks::{self, Disks};
 use super::displaced::Displaced;
 use super::record::{self, Record};
 use super::recover::lock_while_open;
@@ -46,7 +47,10 @@ pub(crate) enum Occasion {
 
 /// Undoes a run for which that was decided. Returns whether everything is as before.
 pub(crate) fn take_back(number: u64, occasion: Occasion, console: &Console) -> Result<bool> {
-    let _claim = find(number)?.claim();
+    let run = find(number)?;
+    // It ends after the claim: a disk stays writable while a replaced file is open.
+    let _disks = (run.state == State::Undoing).then(|| Disks::for_state(console));
+    let _claim = run.claim();
     let is_complete = take_back_claimed(number, occasion, console);
     hand_over(console);
     is_complete
@@ -64,7 +68,10 @@ pub(super) fn take_back_claimed(
 ) -> Result<bool> {
     let mut run = find(number)?;
     fault::set_outlook(Outlook::Undoing(number));
-    let failures = match Record::read(run) {
+    let record = Record::read(run);
+    let open = record.as_ref().ok().filter(|_| run.state == State::Undoing);
+    let disks = open.map(|it| Disks::for_undo(it, true, console));
+    let failures = match record {
         // Another process was faster.
         record if run.state != State::Undoing => record?.failures(),
         Ok(record) if record.is_taken_back() => record.failures(),
@@ -73,9 +80,11 @@ pub(super) fn take_back_claimed(
         Err(error) => vec![error.to_string()],
     };
     if run.state == State::Undoing {
+        let _writable = disks::for_journals();
         run.turn(State::Undone)?;
         remove_hook(console);
     }
+    drop(disks);
     fault::set_outlook(Outlook::NoJournal);
     for failure in &failures {
         console.diagnose(Level::Error, failure, &[]);
@@ -141,6 +150,8 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
     if has_failed {
         failures.push(AGAIN.into());
     }
+    // A command of the undo may have made the disk read-only.
+    let _writable = disks::for_journals();
     // This comes before the new state, or a power cut could leave old secrets in the journal.
     let (run, result) = (
         record.run,
@@ -202,6 +213,7 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
         return Ok(());
     };
     let (claim, number) = (record.run.claim(), record.run.number);
+    let disks = Disks::for_undo(&record, false, console);
     if Run::find(number) != Some(record.run) || !reject(record.run, &Reason::Lost)? {
         return Ok(());
     }
@@ -214,7 +226,9 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
         record.contents.restore(at, true, &mut files).map(drop)
     };
     record.changes.undo_files(&mut restore, &mut host);
-    drop(claim);
+    drop((disks, claim));
+    let paths = record.changes.all.iter().flat_map(|change| &change.paths);
+    Hook::load(paths.map(|(path, _)| &**path), &mut host);
     let arguments = ["undo", "--boot", "--watch", &number.to_string()];
     if let Err(error) = Watcher::start(&arguments, false, &mut host) {
         return Err(error.doing("the files are back, and the next run of ccm does the rest"));

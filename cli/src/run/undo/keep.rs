@@ -238,7 +238,9 @@ impl Setup<'_> {
         fault::set_outlook(Outlook::Unconfirmed(run.number));
         self.trial = Some(run.number);
         let (number, time) = (run.number, shown(time));
-        let text = format!("Run {number} is undone in {time}, unless `ccm confirm` keeps it.");
+        let text = format!(
+            "Run {number} is undone in {time}, unless `ccm confirm` keeps it. Over ssh, that needs a new login."
+        );
         self.console.user(Level::Warn, &text, &[]);
         Ok(())
     }
@@ -284,7 +286,7 @@ struct Trial {
 impl Trial {
     fn start(&self, number: u64) -> Result<Progress> {
         let host = &mut *self.host.borrow_mut();
-        let progress = Progress::begin(self.time)?;
+        let mut progress = Progress::begin(self.time)?;
         Watcher::start(&["undo", "--watch", &number.to_string()], true, host)?;
         let hook = self.hook.as_ref().map_err(Error::invalid);
         if let Err(error) = hook.and_then(|hook| hook.install(host)) {
@@ -293,6 +295,14 @@ impl Trial {
                 return Err(error);
             }
             problem::warn(&self.console, &error);
+        } else if let Ok(hook) = self.hook.clone() {
+            let console = self.console.clone();
+            progress.before_program_changes(Box::new(move |program| {
+                if let Err(error) = hook.use_copy(program, &mut Linux::new()) {
+                    let error = error.doing("after a reboot, only the new ccm can undo the trial");
+                    problem::warn(&console, &error);
+                }
+            }));
         }
         Memo::set(None);
         Ok(progress)

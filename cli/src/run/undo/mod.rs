@@ -10,13 +10,14 @@
 //!
 //! [`ccm_core::engine::undo`] makes the decisions. `keep` has the part of a run, `recover` ends runs
 //! that were left open, `back` takes a run back, `record` reads what a journal says about its run,
-//! `displaced` keeps the edits of others, and `config` reads `undo.yaml`.
+//! `displaced` keeps the edits of others, `disks` remounts read-only file systems, and `config` reads `undo.yaml`.
 //!
 //! [`Setup`]: super::Setup
 //! [`Setup::trial`]: super::Setup::trial
 
 pub(crate) mod back;
 mod config;
+mod disks;
 mod displaced;
 mod keep;
 pub(crate) mod record;
@@ -26,7 +27,7 @@ use std::time::Duration;
 
 use ccm_core::Result;
 use ccm_core::engine::undo::{Hook, Policy, Reason};
-use ccm_core::host::{Attributes, Content, Files};
+use ccm_core::host::{Accounts, Attributes, Content, Files};
 use ccm_core::text::time::duration;
 use ccm_platform::journal::{Run, State};
 use ccm_platform::watcher::Watcher;
@@ -111,6 +112,7 @@ pub(crate) fn confirm(number: u64, console: &Console) -> Result<bool> {
     let Some(mut run) = open_trial().filter(|run| run.number == number) else {
         return Ok(outcome(number) == Some(Outcome::Kept));
     };
+    let _disks = disks::Disks::for_hook(console);
     if !run.turn(State::Kept)? {
         return Ok(outcome(number) == Some(Outcome::Kept));
     }
@@ -130,11 +132,19 @@ pub(crate) fn reject(mut run: Run, reason: &Reason) -> Result<bool> {
     if run.state == State::Undoing {
         return Ok(true);
     }
+    let _writable = disks::for_journals();
     let _a_full_disk_must_not_stop_an_undo = run.note(&record::reason(reason));
     run.turn(State::Undoing)
 }
 
+/// Whether root has a trial, whose journal this user cannot see.
+pub(crate) fn root_has_trial() -> bool {
+    let host = Linux::new();
+    host.current().0 != 0 && Hook::exists(&host)
+}
+
 fn remove_hook(console: &Console) {
+    let _disks = Hook::exists(&Linux::new()).then(|| disks::Disks::for_hook(console));
     if let Err(error) = Hook::remove(&mut Linux::new()) {
         problem::warn(console, &error.doing("removing the service ccm-undo"));
     }

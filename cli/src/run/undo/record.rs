@@ -8,8 +8,9 @@ use ccm_core::host::Files;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::{Map, Value};
+use ccm_platform::Linux;
 use ccm_platform::journal::{Contents, Run, State};
-use ccm_platform::{Linux, environment};
+use ccm_platform::login::Login;
 
 /// A journal that was read.
 pub(crate) struct Record {
@@ -37,7 +38,7 @@ pub(super) fn header(manifest: &str, policy: Policy, trial: Option<Duration>) ->
     }
     if let Some(time) = trial {
         header.insert("trial", u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
-        let connection = environment::SSH_CONNECTION.value();
+        let connection = Login::own().map(|it| it.connection);
         header.insert("connection", connection.unwrap_or_default());
     }
     header.into()
@@ -136,6 +137,7 @@ impl Record {
 
     /// Ends [`Record::unreported`].
     pub(crate) fn set_reported(&self) -> Result<()> {
+        let _writable = super::disks::for_journals();
         self.run.note(&mark(REPORTED))
     }
 

@@ -131,7 +131,7 @@ impl Run {
         Ok(runs)
     }
 
-    fn named(name: &str) -> Option<Self> {
+    pub(crate) fn named(name: &str) -> Option<Self> {
         let (number, ending) = name.split_once('.')?;
         Some(Self {
             number: number.parse().ok()?,

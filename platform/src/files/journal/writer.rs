@@ -269,16 +269,19 @@ impl Journal for Writer {
     }
 
     fn end_turn(&self) {
-        self.turn.take();
+        let has_changed = self.turn.take().is_changing;
         if self.run().is_some() {
             let _only_for_services_that_are_not_reached = self.with_open(&|_| Ok(()));
         }
-        self.report(&Progress::end_turn);
+        self.report(&|progress| progress.end_turn(has_changed));
     }
 }
 
 impl Open {
     fn save(&mut self, path: &str, detail: Detail) -> Result<()> {
+        if let Some(progress) = &mut self.progress {
+            progress.before_change(path);
+        }
         let key = [&remove::mount_point_of(split(path).0), "\0", path].concat();
         match self.saved.get(&key) {
             Some(has_content) if *has_content || detail == Detail::Attributes => Ok(()),

@@ -7,19 +7,23 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::inits::{INITS, runit};
-use super::links;
 use super::unit::{Unit, text_of};
+use super::{fstab, links};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::offer;
 use crate::resource::system::command;
-use crate::resource::system::optional::exists;
+use crate::resource::system::optional::{exists, is_visible, leads_somewhere};
 use crate::resource::system::paths::make_parents;
 use crate::resource::system::text_file::TextFile;
 use crate::text::lines;
 
 const NAME: &str = "ccm-undo";
 const UNIT: &str = "/etc/systemd/system/ccm-undo.service";
+const FSTAB_UNIT: &str = "/etc/systemd/system/ccm-undo-fstab.service";
+/// The directory for the copies that a hook needs.
+const FOLDER: &str = "/etc/ccm-undo";
+const SPARE: &str = "/etc/ccm-undo/ccm";
 const WANTS: &str = "/etc/systemd/system/sysinit.target.wants";
 const UNIT_LINK: &str = "/etc/systemd/system/sysinit.target.wants/ccm-undo.service";
 /// In a unit that came with [`WANTS`].
@@ -46,7 +50,7 @@ enum Kind {
 }
 
 /// A hook that this machine can have.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Hook {
     kind: Kind,
     program: String,
@@ -104,15 +108,52 @@ impl Hook {
     /// # Errors
     /// When a file cannot be written.
     pub fn install(&self, host: &mut dyn Host) -> Result<()> {
-        let Self { program, state, .. } = self;
-        let run = format!("{program}{ARGUMENTS}");
+        if matches!(self.kind, Kind::Systemd | Kind::OpenRc | Kind::SysV)
+            && leads_somewhere(fstab::FSTAB, host)?
+        {
+            keep(fstab::COPY, Content::CopyOf(fstab::FSTAB), 0o600, host)?;
+            if matches!(self.kind, Kind::Systemd) {
+                write(FSTAB_UNIT, &fstab::unit(), 0o644, host)?;
+            }
+        }
+        self.add(&self.program, host)
+    }
+
+    /// Makes the installed hook run a copy of ccm. The trial may put a program in the place of ccm
+    /// that cannot run.
+    ///
+    /// # Errors
+    /// When a file cannot be written. The hook then stays as it is.
+    pub fn use_copy(&self, program: &[u8], host: &mut dyn Host) -> Result<()> {
+        keep(SPARE, Content::Bytes(program), 0o700, host)?;
+        self.add(SPARE, host)
+    }
+
+    /// Has the boot go on with the files that `ccm undo --boot` has restored at these paths.
+    pub fn load<'a>(mut paths: impl Iterator<Item = &'a str>, host: &mut dyn Host) {
+        fstab::load(paths.any(|it| it.ends_with("/fstab")), host);
+    }
+
+    /// Whether the machine has a hook. Every user can see that.
+    #[must_use]
+    pub fn exists(host: &dyn Host) -> bool {
+        let is_there = |path: &&str| matches!(is_visible(path, host), Ok(true));
+        [UNIT, SCRIPT, RUNIT_FOLDER].iter().any(is_there)
+            || text_of(INITTAB, host).is_ok_and(|it| it.contains(ARGUMENTS))
+    }
+
+    fn add(&self, program: &str, host: &mut dyn Host) -> Result<()> {
+        let state = &self.state;
+        let (run, mount) = (format!("{program}{ARGUMENTS}"), fstab::line(program, state));
         match self.kind {
             Kind::Systemd => {
-                let made = if exists(WANTS, host)? { "" } else { MADE_WANTS };
+                let is_made = !exists(WANTS, host)? || text_of(UNIT, host)?.starts_with(MADE_WANTS);
+                let made = if is_made { MADE_WANTS } else { "" };
                 let unit = format!(
                     "{made}[Unit]\nDescription={ABOUT}\nDefaultDependencies=no\n\
                      After=systemd-remount-fs.service\nRequiresMountsFor={state} {program}\n\
-                     Wants=network-pre.target\nBefore=sysinit.target network-pre.target\n\
+                     Wants=network-pre.target ccm-undo-fstab.service\n\
+                     Before=sysinit.target network-pre.target\n\
                      Before=systemd-sysctl.service nftables.service\n\n\
                      [Service]\nType=forking\nKillMode=process\nExecStart={run}\n"
                 );
@@ -124,7 +165,7 @@ impl Hook {
                     "#!/sbin/openrc-run\ndescription=\"{ABOUT}\"\n\
                      depend() {{\n\tafter localmount mountall mountall-bootclean\n\
                      \tbefore net networking firewall sysctl procps\n}}\n\
-                     start() {{\n\t{run}\n}}\n"
+                     start() {{\n\t{mount}\n\t{run}\n}}\n"
                 );
                 write(SCRIPT, &script, 0o755, host)?;
                 let is_debian = text_of("/etc/init.d/rcS", host)?.contains("openrc sysinit");
@@ -148,7 +189,7 @@ impl Hook {
                      # Required-Start: $local_fs\n# Required-Stop:\n\
                      # X-Start-Before: networking procps\n# Default-Start: S\n# Default-Stop:\n\
                      # Short-Description: {ABOUT}\n### END INIT INFO\n\
-                     [ \"$1\" != start ] || exec {run}\n"
+                     [ \"$1\" = start ] || exit 0\n{mount}\nexec {run}\n"
                 );
                 write(SCRIPT, &script, 0o755, host)?;
                 // A parallel boot only runs what `insserv` has listed.
@@ -197,8 +238,19 @@ impl Hook {
         if text_of(INITTAB, host)?.contains(ARGUMENTS) {
             set_inittab(None, host)?;
         }
+        if exists(FOLDER, host)? {
+            host.remove(FSTAB_UNIT)?;
+            host.remove_directory(FOLDER, true)?;
+        }
         Ok(())
     }
+}
+
+/// Writes a file into [`FOLDER`].
+fn keep(path: &str, content: Content<'_>, mode: u32, host: &mut dyn Host) -> Result<()> {
+    host.make_directories(FOLDER, &Attributes::of_mode(0o700))?;
+    host.write(path, content, &Attributes::of_mode(mode))
+        .map(drop)
 }
 
 fn write(path: &str, text: &str, mode: u32, host: &mut dyn Host) -> Result<()> {

@@ -7,7 +7,7 @@
 //! `inits` has the init systems, in the terms of `init`. `unit` asks and changes one service, `all`
 //! asks about all of them at once. `script`, `process`, `mark` and `own` read files that answer what
 //! no command does, or what a command would take long for. `links` enables services of a system
-//! that is not running. `undo` takes a change back, and `hook` has the boot do that. `boot` leaves
+//! that is not running. `undo` takes a change back, and `hook` and `fstab` have the boot do that. `boot` leaves
 //! services to a boot that is still going on.
 
 use alloc::borrow::Cow;
@@ -31,6 +31,7 @@ mod all;
 pub mod boot;
 mod check;
 mod delta;
+mod fstab;
 mod hook;
 mod init;
 mod inits;

@@ -1,0 +1,88 @@
+//! Makes the file systems writable that an undo or a confirmation writes to, and read-only again.
+
+use ccm_core::engine::undo::Change;
+use ccm_platform::writable::Writable;
+use ccm_platform::{Linux, trusted};
+
+use super::record::Record;
+use crate::console::logger::Console;
+use crate::console::problem;
+
+/// File systems that are writable until this value is dropped.
+pub(crate) struct Disks<'a> {
+    writable: Writable,
+    console: &'a Console,
+}
+
+/// Makes the journals writable. A failure shows when one is written.
+pub(crate) fn for_journals() -> Writable {
+    let mut writable = Writable::begin();
+    if let Some(state) = trusted::state() {
+        let _the_write_reports_it = writable.add(&(state + "/journal"), &|| true, &Linux::new());
+    }
+    writable
+}
+
+impl<'a> Disks<'a> {
+    /// As [`for_journals`], and warns if the file system stays writable.
+    pub(super) fn for_state(console: &'a Console) -> Self {
+        let writable = for_journals();
+        Self { writable, console }
+    }
+
+    /// Makes the journals and the hook of a trial writable.
+    pub(super) fn for_hook(console: &'a Console) -> Self {
+        let mut disks = Self::for_state(console);
+        disks.add([(ETC, None)].into_iter(), None);
+        disks
+    }
+
+    /// Makes everything writable that the undo of a run changes. With `skips_mounts`, a file system
+    /// is left to the step of the run's `mount` for it.
+    pub(super) fn for_undo(record: &Record, skips_mounts: bool, console: &'a Console) -> Self {
+        let mut disks = Self::for_state(console);
+        let changes = &record.changes.all;
+        for change in changes.iter().filter(|_| skips_mounts) {
+            if let (Some(point), Some(_)) =
+                (change.resource.strip_prefix("mount#"), change.action())
+            {
+                disks.writable.leave(point);
+            }
+        }
+        let is_service = |change: &Change| change.resource.starts_with("service#");
+        let has_links = record.trial().is_some() || changes.iter().any(is_service);
+        let paths = changes.iter().flat_map(|change| &change.paths);
+        let paths = paths.map(|(path, at)| (&**path, *at));
+        disks.add(paths.chain(has_links.then_some((ETC, None))), Some(record));
+        disks
+    }
+
+    /// Adds paths, each with its entry in the journal if it has one.
+    fn add<'p>(
+        &mut self,
+        paths: impl Iterator<Item = (&'p str, Option<usize>)>,
+        record: Option<&Record>,
+    ) {
+        let host = Linux::new();
+        for (path, at) in paths {
+            let is_needed = || {
+                !at.zip(record)
+                    .is_some_and(|(at, it)| it.contents.is_as_before(at))
+            };
+            if let Err(error) = self.writable.add(path, &is_needed, &host) {
+                problem::warn(self.console, &error.doing("making a file system writable"));
+            }
+        }
+    }
+}
+
+impl Drop for Disks<'_> {
+    fn drop(&mut self) {
+        if let Err(error) = self.writable.end() {
+            problem::warn(self.console, &error.doing("a file system stays writable"));
+        }
+    }
+}
+
+/// Stands for the hook and the links of services.
+const ETC: &str = "/etc/init.d";

@@ -1,0 +1,62 @@
+//! Makes the `/etc/fstab` from before a trial count in the boot that undoes the trial.
+//!
+//! The hook needs the journal, which may be on a file system that the new file no longer mounts,
+//! and systemd has read the file before any unit runs. So the hook comes with a copy of the old
+//! file. The copy never replaces `/etc/fstab`: only the journal knows whether the trial was kept.
+
+use alloc::format;
+use alloc::string::String;
+
+use crate::host::Host;
+use crate::resource::system::command;
+use crate::resource::system::optional::leads_somewhere;
+
+pub(super) const FSTAB: &str = "/etc/fstab";
+pub(super) const COPY: &str = "/etc/ccm-undo/fstab";
+
+/// The unit that has systemd read the copy, before it mounts anything.
+///
+/// Every start of a service pulls the hook in. `/run/ccm-trial` exists in the boot of the trial.
+pub(super) fn unit() -> String {
+    format!(
+        "[Unit]\nDescription=Mount the file systems from before a change of ccm\n\
+         DefaultDependencies=no\nConditionPathExists=!/run/ccm-trial\n\
+         Wants=local-fs-pre.target\nBefore=local-fs-pre.target ccm-undo.service\n\n\
+         [Service]\nType=oneshot\nRemainAfterExit=yes\n\
+         ExecStart=-/bin/sh -c 'cmp -s {COPY} {FSTAB} && exit; mount --bind {COPY} {FSTAB} || exit; \
+         systemctl daemon-reload; umount {FSTAB}; {}'\n",
+        START.join(" ")
+    )
+}
+
+/// The line of a script that mounts what the hook needs, if the boot has not.
+pub(super) fn line(program: &str, state: &str) -> String {
+    format!("[ -x {program} ] && [ -d {state}/journal ] || mount -a -O no_netdev -T {COPY}")
+}
+
+/// Has the boot go on with the files that the hook has restored. What fails here is no worse than
+/// what the boot would have done.
+pub(super) fn load(has_new_fstab: bool, host: &mut dyn Host) {
+    let has = |path| matches!(leads_somewhere(path, host), Ok(true));
+    let (has_systemd, has_procd) = (has("/run/systemd/system"), has("/sbin/procd"));
+    let mut run = |words: &[&str]| drop(command::run(words, host));
+    if has_systemd {
+        run(&["systemctl", "daemon-reload"]);
+    }
+    // OpenWrt does not read the file.
+    if has_new_fstab && !has_procd {
+        run(&["mount", "-o", "remount", "/"]);
+        run(if has_systemd { &START } else { &MOUNT_ALL });
+    }
+}
+
+/// A file system that only the old file has gets no job by a reload.
+const START: [&str; 6] = [
+    "systemctl",
+    "--no-block",
+    "start",
+    "local-fs.target",
+    "swap.target",
+    "remote-fs.target",
+];
+const MOUNT_ALL: [&str; 4] = ["mount", "-a", "-O", "no_netdev"];

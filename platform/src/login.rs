@@ -1,0 +1,129 @@
+//! The ssh login that this process belongs to.
+//!
+//! sudo, su and doas clear the environment, so the login is found through the parents of the
+//! process. The server has one process for each connection, also if sessions share it.
+
+use std::fs;
+use std::time::Duration;
+
+use procfs::process::{Process, all_processes};
+
+use crate::environment;
+
+/// A login over ssh.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Login {
+    /// Its `SSH_CONNECTION`; empty if that is not known.
+    pub connection: String,
+    /// When it began, as the time since the boot.
+    pub began: Option<Duration>,
+    /// Whether no server is among the parents, as below tmux, screen or `nohup`.
+    pub is_detached: bool,
+}
+
+impl Login {
+    /// The login of this process; `None` on a console, and for cron and other services.
+    #[must_use]
+    pub fn own() -> Option<Self> {
+        let own = Member::of(std::process::id().cast_signed());
+        let parents = std::iter::successors(own, |it| Member::of(it.parent));
+        let mut connection = environment::SSH_CONNECTION.value();
+        for member in parents.take(MAX_ANCESTORS) {
+            if member.is_server() {
+                return Some(Self {
+                    connection: connection.unwrap_or_default(),
+                    began: Some(member.accepted()),
+                    is_detached: false,
+                });
+            }
+            connection = connection.or_else(|| member.connection());
+        }
+        let began = oldest_of_login(connection.as_deref());
+        (connection.is_some() || began.is_some()).then(|| Self {
+            connection: connection.unwrap_or_default(),
+            began,
+            is_detached: true,
+        })
+    }
+}
+
+/// The start of the oldest process of a login that this process has left. Without the variable, the
+/// session of the kernel's audit system may still name the login.
+fn oldest_of_login(connection: Option<&str>) -> Option<Duration> {
+    let session = read("self", "sessionid");
+    let has_session = !matches!(&*session, "" | NO_SESSION);
+    if connection.is_none() && !has_session {
+        return None;
+    }
+    let all = all_processes().ok()?;
+    let all = all.filter_map(|process| Member::of(process.ok()?.pid));
+    let began = all.filter_map(|member| match connection {
+        Some(_) if member.connection().as_deref() == connection => {
+            let server = Member::of(member.parent).filter(Member::is_server);
+            Some(server.map_or(member.started, |it| it.accepted()))
+        }
+        None if member.is_monitor() && member.read("sessionid") == session => Some(member.started),
+        _ => None,
+    });
+    began.min()
+}
+
+/// A process.
+#[derive(Clone, Copy)]
+struct Member {
+    id: i32,
+    parent: i32,
+    started: Duration,
+}
+
+impl Member {
+    fn of(id: i32) -> Option<Self> {
+        let stat = Process::new(id).and_then(|it| it.stat()).ok()?;
+        let millis = stat.starttime.saturating_mul(1000) / procfs::ticks_per_second().max(1);
+        Some(Self {
+            id,
+            parent: stat.ppid,
+            started: Duration::from_millis(millis),
+        })
+    }
+
+    fn read(&self, file: &str) -> String {
+        read(&self.id.to_string(), file)
+    }
+
+    fn connection(&self) -> Option<String> {
+        let variables = self.read("environ");
+        let mut variables = variables.split('\0');
+        let value = variables.find_map(|it| it.strip_prefix("SSH_CONNECTION="));
+        value.filter(|it| !it.is_empty()).map(String::from)
+    }
+
+    /// Dropbear starts itself again from a descriptor, and may have its number as its name.
+    fn is_server(&self) -> bool {
+        let line = self.read("cmdline");
+        let first = line.split(['\0', ':']).next().unwrap_or_default();
+        SERVERS.contains(&ccm_core::text::path::name(first))
+            || SERVERS.contains(&self.read("comm").trim_end())
+    }
+
+    /// Whether this is the privileged one of the two processes that OpenSSH has for a connection.
+    fn is_monitor(&self) -> bool {
+        self.is_server() && self.read("cmdline").contains(" [priv]")
+    }
+
+    /// When the connection of a server's process was accepted.
+    fn accepted(&self) -> Duration {
+        let monitor = Self::of(self.parent).filter(Self::is_monitor);
+        monitor.unwrap_or(*self).started
+    }
+}
+
+fn read(process: &str, file: &str) -> String {
+    let bytes = fs::read(format!("/proc/{process}/{file}")).unwrap_or_default();
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+const SERVERS: [&str; 4] = ["sshd", "sshd-session", "dropbear", "tinysshd"];
+const NO_SESSION: &str = "4294967295";
+const MAX_ANCESTORS: usize = 64;

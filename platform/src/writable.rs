@@ -1,0 +1,204 @@
+//! Makes read-only file systems writable for a while.
+//!
+//! Several processes may need that at the same time, such as `ccm undo` and a watcher. They share a
+//! list of the mounts in the run directory, and a lock on it. The last one makes them read-only
+//! again, also those of a process that was killed.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File, OpenOptions};
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
+use std::time::Duration;
+
+use ccm_core::Result;
+use ccm_core::text::mount_table::Info;
+use nix::libc::O_NOFOLLOW;
+use nix::mount::{MsFlags, mount};
+use nix::unistd::{geteuid, sync};
+use rustix::fs::{FlockOperation, flock};
+
+use crate::os::errno::fault;
+use crate::state::place::nearest_existing;
+use crate::{Linux, lock, root};
+
+/// File systems that are writable until [`Writable::end`], or until this value is dropped.
+pub struct Writable {
+    /// The line of `mountinfo` for each mount point, if any mount is read-only.
+    mounts: BTreeMap<String, String>,
+    /// The shared list, with a shared lock.
+    list: Option<File>,
+    /// The lines of the mounts that this process has changed, as they were before.
+    changed: Vec<String>,
+}
+
+impl Writable {
+    /// Changes nothing yet. What another process has made writable stays so.
+    #[must_use]
+    pub fn begin() -> Self {
+        let mut writable = Self {
+            mounts: BTreeMap::new(),
+            list: None,
+            changed: Vec::new(),
+        };
+        // How the disk of `--root` is mounted is up to the user.
+        if geteuid().is_root() && !root::is_entered() {
+            writable.mounts = mounts();
+            writable.list = open_list(false);
+            if writable.list.is_some() {
+                writable.mounts = mounts();
+            }
+        }
+        writable
+    }
+
+    /// Makes the file system of a path writable, if it is read-only and `is_needed` says so.
+    ///
+    /// # Errors
+    /// When the kernel refuses.
+    pub fn add(&mut self, path: &str, is_needed: &dyn Fn() -> bool, machine: &Linux) -> Result<()> {
+        if self.mounts.is_empty() || machine.reach(path).is_err() {
+            return Ok(());
+        }
+        let Some(line) = self.line_of(path) else {
+            return Ok(());
+        };
+        let Some(info) = Info::parse(&line).filter(|it| is_read_only(it) && is_needed()) else {
+            return Ok(());
+        };
+        self.leave(&info.entry.point);
+        self.list = self.list.take().or_else(|| open_list(true));
+        let kind = if is_disk_read_only(&info) {
+            MsFlags::empty()
+        } else {
+            MsFlags::MS_BIND
+        };
+        remount(&info, kind).map_err(|errno| fault("remount", &*info.entry.point, errno))?;
+        if let Some(list) = &mut self.list {
+            let _this_process_still_knows = list.write_all(format!("{line}\n").as_bytes());
+        }
+        self.changed.push(line);
+        Ok(())
+    }
+
+    /// Keeps [`Writable::add`] from changing the mount at a point.
+    pub fn leave(&mut self, point: &str) {
+        if let Some(line) = self.mounts.get_mut(point) {
+            line.clear();
+        }
+    }
+
+    /// The mount of a path. A symlink at its end is not followed.
+    fn line_of(&self, path: &str) -> Option<String> {
+        let (directory, name) = crate::open::split(path);
+        let real = nearest_existing(directory)?.join(name);
+        let mut above = real.ancestors().filter_map(|it| it.to_str());
+        above.find_map(|it| self.mounts.get(it)).cloned()
+    }
+
+    /// Makes the file systems read-only again, unless another process still needs them.
+    ///
+    /// # Errors
+    /// When one of them stays writable.
+    pub fn end(&mut self) -> Result<()> {
+        let (list, mut lines) = (self.list.take(), std::mem::take(&mut self.changed));
+        if let Some(list) = &list {
+            let _the_next_lock_says = flock(list, FlockOperation::Unlock);
+            if flock(list, FlockOperation::NonBlockingLockExclusive).is_err() {
+                return Ok(());
+            }
+            let text = list_path().and_then(|it| fs::read_to_string(it).ok());
+            lines.extend(text.unwrap_or_default().lines().map(String::from));
+            let _a_second_remount_does_no_harm = list.set_len(0);
+        }
+        let mut result = Ok(());
+        for info in lines.iter().filter_map(|line| Info::parse(line)) {
+            let blame = |errno| fault("remount", &*info.entry.point, errno);
+            result = result.and(protect(&info).map_err(blame));
+        }
+        result
+    }
+}
+
+impl Drop for Writable {
+    fn drop(&mut self) {
+        let _only_end_reports_it = self.end();
+    }
+}
+
+/// Makes a mount read-only as it was.
+fn protect(info: &Info<'_>) -> nix::Result<()> {
+    let only_mount = MsFlags::MS_BIND | MsFlags::MS_RDONLY;
+    if !is_disk_read_only(info) {
+        return remount(info, only_mount);
+    }
+    // The disk refuses while a program has a file open that was replaced or removed.
+    let is_refused = |attempt: u32| {
+        std::thread::sleep(RETRY * attempt);
+        remount(info, MsFlags::MS_RDONLY).is_err()
+    };
+    if (0..ATTEMPTS).all(is_refused) {
+        sync();
+        return remount(info, only_mount);
+    }
+    if info.entry.options.starts_with("rw") {
+        remount(info, MsFlags::MS_BIND)?;
+    }
+    Ok(())
+}
+
+/// A remount clears the flags that it is not given, except those for access times.
+fn remount(info: &Info<'_>, mut flags: MsFlags) -> nix::Result<()> {
+    let options = info.entry.options.split(',');
+    for option in options.chain(info.super_options.split(',')) {
+        flags |= match option {
+            "nosuid" => MsFlags::MS_NOSUID,
+            "nodev" => MsFlags::MS_NODEV,
+            "noexec" => MsFlags::MS_NOEXEC,
+            "nosymfollow" => MsFlags::from_bits_retain(MS_NOSYMFOLLOW),
+            "sync" => MsFlags::MS_SYNCHRONOUS,
+            "dirsync" => MsFlags::MS_DIRSYNC,
+            "lazytime" => MsFlags::MS_LAZYTIME,
+            _ => continue,
+        };
+    }
+    let (none, point) = (None::<&str>, &*info.entry.point);
+    mount(none, point, none, flags | MsFlags::MS_REMOUNT, none)
+}
+
+fn is_disk_read_only(info: &Info<'_>) -> bool {
+    info.super_options.starts_with("ro")
+}
+
+/// The settings of the kernel are read-only on purpose, as in a container.
+fn is_read_only(info: &Info<'_>) -> bool {
+    let is_kernel = ["proc", "sysfs", "cgroup", "cgroup2"].contains(&&*info.entry.fstype);
+    !is_kernel && (info.entry.options.starts_with("ro") || is_disk_read_only(info))
+}
+
+fn mounts() -> BTreeMap<String, String> {
+    let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
+    let (mut mounts, mut has_any) = (BTreeMap::new(), false);
+    for line in String::from_utf8_lossy(&table).lines() {
+        if let Some(info) = Info::parse(line) {
+            has_any |= is_read_only(&info);
+            mounts.insert(info.entry.point, line.to_owned());
+        }
+    }
+    if has_any { mounts } else { BTreeMap::new() }
+}
+
+fn list_path() -> Option<String> {
+    Some(lock::run_directory()? + "/ccm-writable")
+}
+
+fn open_list(create: bool) -> Option<File> {
+    let mut options = OpenOptions::new();
+    options.append(true).create(create).mode(0o600);
+    let list = options.custom_flags(O_NOFOLLOW).open(list_path()?).ok()?;
+    flock(&list, FlockOperation::LockShared).ok()?;
+    Some(list)
+}
+
+const ATTEMPTS: u32 = 4;
+const RETRY: Duration = Duration::from_millis(100);
+const MS_NOSYMFOLLOW: nix::libc::c_ulong = 256;
