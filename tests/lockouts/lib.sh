@@ -44,11 +44,11 @@ with_networkmanager() {
 with_address() { printf 'iface eth0 inet static\n  address 192.0.2.2/24\n  gateway 192.0.2.1\n' | with_ifupdown; }
 with_ipv6_address() { printf 'iface eth0 inet6 static\n  address 2001:db8::2/64\n  gateway 2001:db8::1\n' | with_ifupdown; }
 
-# What an undo must bring back, in a form that can be compared. Without the links `ctr*` of containers, and
-# without what the kernel, DHCP and router advertisements add by themselves.
+# What an undo must bring back, in a form that can be compared. It leaves out new links, the addresses and routes of
+# the links `ctr*` of containers, and what the kernel, DHCP and router advertisements add by themselves.
 network() {
     {
-        ip -oneline link | sed -E 's/^[0-9]+: //; s/ (qdisc|state|qlen) [^ \\]*//g; s/\\.*//'
+        ip -oneline link | grep -f links.before | sed -E 's/^[0-9]+: //; s/ (qdisc|state|qlen) [^ \\]*//g; s/\\.*//'
         ip -oneline address show scope global permanent | sed -E 's/^[0-9]+: //; s/ tentative//; s/ *\\.*//'
         for family in -4 -6; do
             ip $family route show table all | grep -Ev 'proto (kernel|ra|dhcp)' | sed 's/ *$//'

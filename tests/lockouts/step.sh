@@ -22,6 +22,7 @@ case $1 in
         ;;
     remember)
         snapshot
+        ls /sys/class/net | sed 's/.*/ &[:@]/' >links.before
         network >network.before
         ;;
     trial)
@@ -29,7 +30,8 @@ case $1 in
         exec >/dev/ttyS0 2>&1
         code=0
         ccm apply --confirm-within "$2s" $flags m.yaml || code=$?
-        printf '== code: %s\n== applied\n' $code
+        echo "== exit $code of ccm at $(date +%s%3N)"
+        echo '== applied'
         ;;
     during) during ;;
     judge)

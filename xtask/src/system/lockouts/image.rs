@@ -63,7 +63,7 @@ impl Image {
         let mut hash = Sha256::new();
         hash.update(shell::output(Command::new(PC.qemu).arg("--version"))?);
         hash.update(fs::read(&self.kernel)?);
-        hash.update([WORDS, MEMORY].concat());
+        hash.update([WORDS, MEMORY, &CLOCK.concat()].concat());
         for name in ["prepare.sh", "init", "console.service"] {
             hash.update(fs::read(super::data().join("system").join(name))?);
         }
@@ -135,7 +135,7 @@ impl Image {
             format!("file={path},format=raw,if=virtio,cache=unsafe")
         });
         let drives = ["-drive", &disk, "-drive", &files];
-        lan.start(&guest, WORDS, &[&drives, options].concat())
+        lan.start(&guest, WORDS, &[&drives, CLOCK, options].concat())
     }
 }
 
@@ -155,6 +155,9 @@ const DEBIAN: &[&str] = &[
 /// qemu would also translate a program again each time that it starts.
 const WORDS: &str = "rw net.ifnames=0 systemd.show_status=no \
     mitigations=off init_on_alloc=0 audit=0 norandmaps";
+/// The machine's clock advances by a nanosecond for each instruction, and in real time while it is
+/// idle. So its times are those of a slow real processor, however busy this machine is.
+const CLOCK: &[&str] = &["-icount", "shift=0", "-rtc", "clock=vm"];
 /// In MiB.
 const MEMORY: &str = "512";
 const FILES_SIZE: u64 = 256 << 20;

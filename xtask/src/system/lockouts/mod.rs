@@ -50,13 +50,14 @@ pub fn run(flags: Flags) -> Outcome {
         "Trials of {} s. The seconds count from the end of `ccm apply`.",
         flags.seconds
     );
-    println!("{:<24}{:>6}{:>6}  HISTORY", "ROW", "LOST", "BACK");
+    println!("ROW                     FAILED LOGINS  BACK  WALL  HISTORY");
     let mut failed = 0;
     for row in &rows {
         let (mut report, log) = (Report::default(), rig.log(row));
         let outcome = rig.play(row, &mut report);
-        let [lost, back] = [report.lost, report.back].map(seconds);
-        println!("{:<24}{lost:>6}{back:>6}  {}", name(row), report.history);
+        let [back, wall] = [report.back, report.wall].map(seconds);
+        let Report { lost, history, .. } = report;
+        println!("{:<32}{lost:>5}{back:>6}{wall:>6}  {history}", name(row));
         if let Err(reason) = outcome {
             failed += 1;
             println!("FAILED: {reason:#}\nThe console is in {}", log.display());

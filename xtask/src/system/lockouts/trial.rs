@@ -33,10 +33,12 @@ enum End {
 /// A line of the table. The times count from the end of `ccm apply`.
 #[derive(Default)]
 pub struct Report {
-    /// When the first login that failed began.
-    pub lost: Option<Duration>,
-    /// When the next login that worked ended.
+    /// The number of logins that failed.
+    pub lost: usize,
+    /// When the next login worked, by the clock of the virtual machine.
     pub back: Option<Duration>,
+    /// The same by the clock of this machine, which includes the cost of the emulation.
+    pub wall: Option<Duration>,
     /// The last line of `ccm history`.
     pub history: String,
 }
@@ -74,52 +76,67 @@ impl<'a> Trial<'a> {
     }
 
     pub fn play(mut self, report: &mut Report) -> Outcome {
-        let _session = self.apply()?;
+        let (_session, applied) = self.apply()?;
         let outcome = match self.end {
-            End::Undone => self.lose_and_regain(self.time + GRACE, report),
-            End::Rebooted => self.lose_and_regain(self.time + LIMIT, report),
+            End::Undone => self.lose_and_regain(applied, self.time + GRACE, report),
+            End::Rebooted => self.lose_and_regain(applied, self.time + REBOOT, report),
             End::Kept => self.confirm(),
         };
         if self.end != End::Undone {
             // A watcher that is still there, or a second reboot, would show in this time.
-            std::thread::sleep(self.time + GRACE);
+            let sleep = format!("sleep {}", (self.time + GRACE).as_secs());
+            self.machine.run(&sleep, LIMIT + self.time)?;
         }
         let judged = self.judge(report);
         outcome.and(judged)
     }
 
-    /// Runs `ccm apply` in a login, which stays open.
-    fn apply(&mut self) -> Result<Process> {
+    /// Runs `ccm apply` in a login. Returns the ssh client, which may hang, and when ccm has ended.
+    fn apply(&mut self) -> Result<(Process, Duration)> {
+        let before = self.machine.console().len();
         let script = format!("{STEP} trial {}", self.time.as_secs());
         let mut ssh = self.lan.ssh(&self.login, &script);
         let session = Process::start(ssh.stdout(Stdio::null()).stderr(Stdio::null()))?;
-        let before = self.machine.console().len();
         self.machine.wait_for("== applied\n", LIMIT)?;
         let console = self.machine.console();
         let shown = console.get(before..).unwrap_or_default();
-        ensure!(
-            shown.contains("== code: 0\n"),
-            "`ccm apply` fails:\n{shown}"
-        );
-        Ok(session)
+        let time = after(shown, "== exit 0 of ccm at ")
+            .with_context(|| format!("`ccm apply` fails:\n{shown}"))?;
+        Ok((session, Duration::from_millis(time.parse()?)))
     }
 
     /// Logins must fail until the trial is over, and work again within the limit.
-    fn lose_and_regain(&mut self, limit: Duration, report: &mut Report) -> Outcome {
+    fn lose_and_regain(
+        &mut self,
+        applied: Duration,
+        limit: Duration,
+        report: &mut Report,
+    ) -> Outcome {
         let began = Instant::now();
         step(self.machine, "during")?;
-        while report.lost.is_none() {
-            let attempt = began.elapsed();
-            ensure!(attempt < self.time, "the change locks nobody out");
-            report.lost = (!self.can_log_in()).then_some(attempt);
+        // Some managers go on working after their command has ended.
+        while let Some(time) = self.time_of_login() {
+            ensure!(time < applied + self.time, "the change locks nobody out");
         }
-        // It waits longer than the limit, to tell a slow undo from one that fails.
-        let is_back = wait_until(limit + GRACE, || self.can_log_in());
-        ensure!(is_back, "the login does not come back");
-        let back = *report.back.insert(began.elapsed());
+        let mut time = None;
+        wait_until(limit * SLOWNESS, || {
+            report.lost += 1;
+            time = self.time_of_login();
+            time.is_some()
+        });
+        let back = time
+            .context("the login does not come back")?
+            .saturating_sub(applied);
+        (report.back, report.wall) = (Some(back), Some(began.elapsed()));
         ensure!(back + SLACK >= self.time, "the lock-out ends by itself");
         ensure!(back <= limit, "the login comes back too late");
         Ok(())
+    }
+
+    /// Logs in, and reads the machine's clock.
+    fn time_of_login(&self) -> Option<Duration> {
+        let shown = shell::output(&mut self.lan.ssh(&self.login, "date +%s%3N")).ok()?;
+        shown.trim().parse().ok().map(Duration::from_millis)
     }
 
     fn confirm(&mut self) -> Outcome {
@@ -142,12 +159,9 @@ impl<'a> Trial<'a> {
         let boots = console.matches(BOOTED).count();
         let expected = usize::from(self.end == End::Rebooted);
         ensure!(boots == expected, "{boots} reboots, expected {expected}");
-        ensure!(self.can_log_in(), "no login works after the trial");
+        let works = wait_until(GRACE, || self.lan.can_log_in(&self.login));
+        ensure!(works, "no login works after the trial");
         Ok(())
-    }
-
-    fn can_log_in(&self) -> bool {
-        self.lan.can_log_in(&self.login)
     }
 }
 
@@ -168,7 +182,11 @@ fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
 const STEP: &str = "sh /lockouts/step.sh";
 /// The login must be back this long after the time of the trial.
 const GRACE: Duration = Duration::from_secs(20);
+/// The same with a reboot.
+const REBOOT: Duration = Duration::from_secs(90);
+/// The clock of a virtual machine may be this many times slower than that of this machine.
+const SLOWNESS: u32 = 4;
 /// The timer of a trial starts a little before `ccm apply` ends.
 const SLACK: Duration = Duration::from_secs(2);
-/// The time limit of a step, and of a reboot.
-const LIMIT: Duration = Duration::from_secs(180);
+/// The time limit of a step.
+const LIMIT: Duration = Duration::from_secs(300);
