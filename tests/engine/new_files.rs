@@ -1,7 +1,7 @@
 //! What depends on the files that a resource writes: trials, and the reload of unit files.
 
+use ccm_core::engine::Mode;
 use ccm_core::engine::undo::Policy;
-use ccm_core::engine::{Mode, Session};
 use ccm_core::host::memory::{Memory, Reply};
 
 use crate::machine::{Case, machine};
@@ -59,29 +59,19 @@ fn with_systemd(host: Memory) -> Memory {
 }
 
 #[test]
-fn a_trial_refuses_a_refresh_that_follows_only_new_files() {
+fn a_refresh_that_follows_only_new_files_may_fail_in_an_undo() {
     for (kind, properties) in writers("/etc/guard") {
         let load =
             format!("exec: {{name: /bin/reload, refreshonly: true, subscribe: ['{kind}#it']}}");
         let case = case(kind, &properties, &load);
-        for noop in [true, false] {
-            let new = host().with_directory("/etc/guard");
-            let old = host().with_file("/etc/guard/x.service", "old=1\n");
-            for (mut host, refusals) in [(new, 1), (old, 0)] {
-                let mut session = Session::memory(&host);
-                session.keep_journal(Policy::Trial);
-                let mode = Mode {
-                    noop,
-                    ..Mode::default()
-                };
-                let (_, told) = case.run_in(&mut session, mode, &mut host).unwrap();
-                assert_eq!(
-                    session.irreversible().len(),
-                    refusals,
-                    "{properties}: {:?}",
-                    told.lines
-                );
-            }
+        let new = host().with_directory("/etc/guard");
+        let old = host().with_file("/etc/guard/x.service", "old=1\n");
+        for (host, errors) in [(new, 0), (old, 1)] {
+            let mut host = host.with_command("/bin/reload", Reply::exits(0));
+            let run = Applied::new(&case, Policy::Trial, &mut host).unwrap();
+            assert_eq!((run.tally.failed, run.irreversible.len()), (0, 0));
+            host.now_answers("/bin/reload", Reply::exits(1));
+            assert_eq!(run.undo(&mut host).errors.len(), errors, "{properties}");
         }
     }
 }

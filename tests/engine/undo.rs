@@ -168,12 +168,14 @@ fn undo_commands_run_backwards_and_refreshes_follow_with_the_old_files() {
         "exec: {name: /bin/load-1, refreshonly: true, subscribe: ['file#/srv/a']}",
         "exec: {name: second, command: /bin/true, undo: /bin/revert-2}",
         NEW_B,
-        "exec: {name: /bin/load-2, refreshonly: true, subscribe: ['file#/srv/a']}",
+        "exec: {name: /bin/load-2, refreshonly: true, subscribe: ['file#/srv/a'], undo: /bin/revert-1}",
+        "exec: {name: third, command: /bin/load-1, subscribe: ['file#/srv/a'], undo: 'true'}",
     ];
     let run = change(&resources, &mut host);
     seen.take();
     assert_eq!(run.undo(&mut host), Undone::default());
     let expected = [
+        "revert-1 new new",
         "revert-2 new none",
         "revert-1 old none",
         "load-1 old none",

@@ -29,6 +29,9 @@ pub(crate) struct History {
     run: Option<u64>,
 }
 
+/// How many failures of an undo the list of runs shows.
+const LISTED: usize = 3;
+
 impl History {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         catch_up(console);
@@ -104,13 +107,23 @@ fn to_text(record: &Record, has_details: bool) -> String {
         let extent = if failures.is_empty() { "" } else { " in part" };
         text += &format!("     undone{extent}: {reason}\n");
     }
+    if record.has_asked_for_reboot() {
+        text += "     a reboot was started to finish the undo\n";
+    }
+    let remarks = [failures, record.warnings()].concat();
     if !has_details {
+        for line in remarks.iter().take(LISTED) {
+            text += &format!("     {}\n", line.lines().next().unwrap_or_default());
+        }
+        if remarks.len() > LISTED {
+            text += &format!("     and more: see `ccm history {number}`\n");
+        }
         if !record.displaced().is_empty() {
             text += &format!("     later edits were replaced: see `ccm history {number}`\n");
         }
         return text;
     }
-    for line in failures.iter().chain(&record.displaced()) {
+    for line in remarks.iter().chain(&record.displaced()) {
         text += &format!("     {line}\n");
     }
     for change in &record.changes.all {
@@ -139,6 +152,12 @@ fn to_value(record: &Record, has_details: bool) -> Value {
         map.insert("aborted", true);
     }
     map.insert("failures", texts(&record.failures()));
+    if !record.warnings().is_empty() {
+        map.insert("warnings", texts(&record.warnings()));
+    }
+    if record.has_asked_for_reboot() {
+        map.insert("reboot", true);
+    }
     map.insert("displaced", texts(&record.displaced()));
     if has_details {
         let mut resources = Vec::new();

@@ -116,6 +116,9 @@ macro_rules! run_command {
             /// with --confirm-within: also make changes that cannot be taken back
             #[argh(switch)]
             allow_irreversible: bool,
+            /// with --confirm-within: reboot if the undo cannot bring the network or a service back
+            #[argh(switch)]
+            reboot_if_needed: bool,
             /// how long to wait for another run to end (default: 60s)
             #[argh(option, arg_name = "DURATION")]
             lock_timeout: Option<String>,
@@ -153,6 +156,7 @@ macro_rules! run_command {
                         on_failure: self.undo_on_failure,
                         confirm_within: self.confirm_within.map(|time| time.0),
                         allow_irreversible: self.allow_irreversible,
+                        reboot_if_needed: self.reboot_if_needed,
                     },
                     context: self.context.clone(),
                     registration: None,

@@ -54,6 +54,8 @@ pub struct Config {
     pub confirm_within: Option<Duration>,
     /// Undo a run in which something fails.
     pub undo_on_failure: bool,
+    /// Reboot if the undo of a trial cannot bring the network or a service back.
+    pub reboot_if_needed: bool,
 }
 
 /// Declares an enum whose values are words of the configuration.
@@ -309,6 +311,15 @@ pub const KEYS: &[Key] = &[
         },
     },
     Key {
+        name: "reboot_if_needed",
+        default: "false",
+        about: "with `confirm_within`: reboot if an undo cannot bring the network or a service back",
+        read: |config, key, node| {
+            config.reboot_if_needed = switch(key, node)?;
+            Ok(())
+        },
+    },
+    Key {
         name: "report",
         default: "off",
         about: "where the status of this machine is put for `ccm mesh status`, such as `kv://FLEET_STATUS`",
@@ -389,6 +400,7 @@ impl Config {
             report: None,
             confirm_within: None,
             undo_on_failure: false,
+            reboot_if_needed: false,
         }
     }
 }
@@ -474,7 +486,7 @@ mod tests {
              cache_dir: /var/cache/ccm\nmonitor_port: 9100\nmonitor_listen: '::'\nlog_level: warn\n\
              log_format: json\nnats_context: SITE\nregistration: jetstream\n\
              registration_stream: REG\nnoop: true\nreport: kv://F_STATUS\nx-note: free\n\
-             confirm_within: 2m\nundo_on_failure: true\n",
+             confirm_within: 2m\nundo_on_failure: true\nreboot_if_needed: true\n",
         )
         .unwrap();
         let expected = Config {
@@ -494,6 +506,7 @@ mod tests {
             noop: true,
             confirm_within: Some(Duration::from_secs(120)),
             undo_on_failure: true,
+            reboot_if_needed: true,
             report: Some("F_STATUS".into()),
         };
         assert_eq!(config, expected);

@@ -8,6 +8,7 @@
 
 mod journal;
 pub mod memory;
+mod netlink;
 mod probes;
 
 use alloc::boxed::Box;
@@ -24,6 +25,7 @@ use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
 pub use journal::{Journal, Rollback, is_own_state};
+pub use netlink::{NetlinkFilter, NetlinkRequest};
 pub use probes::{DnsQuestion, HttpAnswer, HttpRequest, Probes};
 
 /// All traits together.
@@ -629,8 +631,29 @@ pub trait Clock {
     fn zone(&self, name: &str) -> Option<Vec<u8>>;
 }
 
-/// Data that machines share over a network.
+/// Data that machines share over a network, and the network of the kernel.
 pub trait Network {
+    /// Asks the kernel for a list, and returns what `keep` makes of each object. `None` if the kernel
+    /// has no such list, or this user may neither see nor change it.
+    ///
+    /// # Errors
+    /// When the kernel cannot be asked.
+    fn ask_kernel(
+        &self,
+        _request: &NetlinkRequest,
+        _keep: &NetlinkFilter<'_>,
+    ) -> Result<Option<Vec<Vec<u8>>>> {
+        Ok(None)
+    }
+
+    /// Has the kernel change its network.
+    ///
+    /// # Errors
+    /// When the kernel refuses.
+    fn tell_kernel(&mut self, _request: &NetlinkRequest) -> Result<()> {
+        Err(Error::invalid("this host has no network"))
+    }
+
     /// The value of a key in a key-value bucket.
     ///
     /// # Errors

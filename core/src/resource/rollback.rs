@@ -16,6 +16,8 @@ pub(crate) struct Passes {
     services: Services,
     /// The kernel modules that the second pass has come to.
     modules: NameMap<()>,
+    /// Whether the network of the kernel is put back afterwards.
+    pub(crate) is_network_saved: bool,
 }
 
 impl Passes {
@@ -34,6 +36,7 @@ impl Passes {
             known: Known::default(),
             services,
             modules: NameMap::default(),
+            is_network_saved: false,
         }
     }
 
@@ -41,7 +44,10 @@ impl Passes {
     pub(crate) fn backwards(&mut self, step: &Step, host: &mut dyn Host) -> Result<()> {
         match step {
             Step::Revert(command) => command.run(host),
-            Step::Service(before) => self.services.stop(before, &self.known, host),
+            Step::Service(before) => {
+                let before = (before, self.is_network_saved);
+                self.services.stop(before, &self.known, host)
+            }
             Step::Mount(before) => before.restore(host),
             Step::Module(name, false) => set_module(name, false, host),
             Step::Refresh(_) | Step::Module(_, true) | Step::Accounts(_) => Ok(()),
@@ -78,7 +84,12 @@ impl Passes {
         }
     }
 
-    /// Ends the second pass. Returns what has failed.
+    /// Ends the second pass, which can then be repeated for what has failed. Returns that.
+    pub(crate) fn check(&mut self, host: &mut dyn Host) -> Vec<Error> {
+        self.services.check(&self.known, host)
+    }
+
+    /// Takes the steps that may end this process. Returns what has failed.
     pub(crate) fn finish(self, host: &mut dyn Host) -> Vec<Error> {
         self.services.finish(&self.known, host)
     }
@@ -104,6 +115,11 @@ impl Step {
     pub(crate) fn take_back_offline(&self, host: &mut dyn Host) -> Result<()> {
         let before = self.service();
         before.map_or(Ok(()), |before| before.set_links(false, host))
+    }
+
+    /// Whether the second pass knows by itself if the step must be repeated.
+    pub(crate) fn is_of_a_service(&self) -> bool {
+        self.service().is_some()
     }
 
     fn service(&self) -> Option<&Before> {

@@ -17,6 +17,10 @@ use crate::value::{Map, Value};
 #[derive(Debug, Default)]
 pub struct Undo {
     pub(crate) step: Option<Step>,
+    /// The refresh that runs again with the old files, if `step` is its `undo` command.
+    pub(crate) repeat: Option<Step>,
+    /// Whether the change runs a command, although there is no step.
+    pub(crate) is_command: bool,
     /// Why the change cannot be undone.
     pub(crate) irreversible: Option<&'static str>,
     /// Why the step may not undo the change. A trial does not rely on such a step.
@@ -24,6 +28,16 @@ pub struct Undo {
 }
 
 impl Undo {
+    /// Whether the change runs programs that may change the network of the kernel.
+    pub(crate) fn acts(&self) -> bool {
+        let acts = |step: &Step| match step {
+            Step::Revert(_) | Step::Refresh(_) | Step::Module(..) => true,
+            Step::Service(before) => before.acts(),
+            Step::Mount(_) | Step::Accounts(_) => false,
+        };
+        self.is_command || self.irreversible.is_some() || self.step.as_ref().is_some_and(acts)
+    }
+
     pub(super) fn by(step: Step) -> Self {
         Self {
             step: Some(step),

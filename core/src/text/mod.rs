@@ -5,7 +5,7 @@
 //!   reference
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
-//! - [`mount_table`], [`os_release`] and [`shell`]: formats of the system, without I/O
+//! - [`mount_table`], [`netlink`], [`os_release`] and [`shell`]: formats of the system, without I/O
 //! - [`passwd`] reads the files of users and groups
 //! - [`path`] cleans and joins paths; [`address`] tells them from addresses
 //! - [`printed`] makes the output of a program readable
@@ -35,6 +35,7 @@ pub(crate) mod lines;
 pub mod literal;
 pub mod mount_table;
 pub mod nearest;
+pub mod netlink;
 pub mod os_release;
 pub mod passwd;
 pub mod path;

@@ -7,7 +7,7 @@
 use std::io::{Cursor, Read};
 
 use ccm_core::error::{Cause, Kind};
-use ccm_core::host::Network;
+use ccm_core::host::{NetlinkFilter, NetlinkRequest, Network};
 #[cfg(feature = "nats")]
 use ccm_core::registration::{Entry, Filter};
 use ccm_core::text::secret::Secrets;
@@ -17,6 +17,7 @@ use ccm_core::{Error, Result};
 
 use crate::bundle::{self, Seal, Trust};
 use crate::os::errno::is_missing;
+use crate::os::netlink;
 use crate::unpack::{BLOCK, Compression, Limits, Unpacked, unpack};
 use crate::{Linux, read_up_to, root, trusted};
 
@@ -251,6 +252,18 @@ fn all(input: &mut Input<'_>, mut bytes: Vec<u8>) -> Result<Vec<u8>> {
 }
 
 impl Network for Linux {
+    fn ask_kernel(
+        &self,
+        request: &NetlinkRequest,
+        keep: &NetlinkFilter<'_>,
+    ) -> Result<Option<Vec<Vec<u8>>>> {
+        netlink::list(request, keep)
+    }
+
+    fn tell_kernel(&mut self, request: &NetlinkRequest) -> Result<()> {
+        netlink::change(request)
+    }
+
     #[cfg(feature = "nats")]
     fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>> {
         let item = crate::net::nats::Item::Key(bucket.to_owned(), key.to_owned());

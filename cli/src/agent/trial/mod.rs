@@ -168,6 +168,8 @@ impl<'a> Revisions<'a> {
             version.wish = Wish {
                 confirm_within: self.config.confirm_within,
                 allow_irreversible: self.config.confirm_within.is_some(),
+                reboot_if_needed: self.config.reboot_if_needed
+                    && self.config.confirm_within.is_some(),
                 ..version.wish
             };
             worker.run(version).map(Some)

@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use ccm_core::engine::undo::{Extent, Hook, Reason};
-use ccm_core::host::Files;
+use ccm_core::engine::undo::{self, Extent, Hook, Reason, Undone};
+use ccm_core::host::{Files, Processes};
 use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
@@ -71,13 +71,16 @@ pub(super) fn take_back_claimed(
     let record = Record::read(run);
     let open = record.as_ref().ok().filter(|_| run.state == State::Undoing);
     let disks = open.map(|it| Disks::for_undo(it, true, console));
-    let failures = match record {
+    let (failures, reboots) = match record {
         // Another process was faster.
-        record if run.state != State::Undoing => record?.failures(),
-        Ok(record) if record.is_taken_back() => record.failures(),
+        record if run.state != State::Undoing => (record?.failures(), false),
+        Ok(record) if record.is_taken_back() => {
+            let is_due = record.has_asked_for_reboot() && !has_rebooted(&record, occasion);
+            (record.failures(), is_due && occasion != Occasion::Stopped)
+        }
         Ok(record) => carry_out(&record, occasion, console)?,
         // It must not block all later runs.
-        Err(error) => vec![error.to_string()],
+        Err(error) => (vec![error.to_string()], false),
     };
     if run.state == State::Undoing {
         let _writable = disks::for_journals();
@@ -101,20 +104,46 @@ pub(super) fn take_back_claimed(
     if matches!(occasion, Occasion::Watched | Occasion::AfterBoot) {
         log(&text);
     }
+    if reboots {
+        reboot(number, console);
+    }
     Ok(failures.is_empty())
 }
 
-/// Takes all steps, and returns what is not as before.
-fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<Vec<String>> {
+/// The last resort of `--reboot-if-needed`. The undo is over, so the next boot does not repeat it.
+fn reboot(number: u64, console: &Console) {
+    let text = format!("The machine reboots, to finish the undo of run {number}.");
+    console.user(Level::Warn, &text, &[]);
+    console.out.flush();
+    log(&text);
+    if let Err(error) = undo::reboot(&mut Linux::new().with_command_limit(STEP_LIMIT)) {
+        let text = format!("the reboot has failed: {error}");
+        console.diagnose(Level::Error, &text, &[]);
+        if let Some(run) = Run::find(number) {
+            let _only_for_the_history = run.note(&record::warning(text));
+        }
+    }
+}
+
+fn has_rebooted(record: &Record, occasion: Occasion) -> bool {
+    occasion == Occasion::AfterBoot || record.has_rebooted()
+}
+
+/// Takes all steps. Returns what is not as before, and whether the machine is to reboot.
+fn carry_out(
+    record: &Record,
+    occasion: Occasion,
+    console: &Console,
+) -> Result<(Vec<String>, bool)> {
     let extent = Extent::after(record.attempts());
     let _a_full_disk_must_not_stop_an_undo = record.run.note(&record::mark(record::ATTEMPT));
     if extent == Extent::Nothing {
         let failures = [given_up("its changes may stay"), AGAIN.to_owned()];
-        let _the_state_says_enough = record.run.note(&record::result(&[], Some(&failures)));
-        return Ok(failures.into());
+        let _the_state_says_enough = record.run.note(&record::end(&[], &failures, &[], false));
+        return Ok((failures.into(), false));
     }
     fault::panic_for_tests("undo");
-    let has_rebooted = occasion == Occasion::AfterBoot || record.has_rebooted();
+    let has_rebooted = has_rebooted(record, occasion);
     let (mut files, mut host, displaced) = prepare(record, occasion, console);
     let mut has_failed = false;
     let mut restore = |at| {
@@ -125,21 +154,25 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
         restored?.inspect(|text| console.diagnose(Level::Warn, text, &[]));
         Ok(())
     };
-    let errors = if extent == Extent::All {
-        record.changes.undo(&mut restore, &mut host)
+    // The network of a run that was kept is out of date.
+    let is_open = occasion != Occasion::Later || record.was_rejected_while_open();
+    let is_on_trial = is_open && !has_rebooted && !host.is_offline();
+    let mut undone = Undone::default();
+    if extent == Extent::All {
+        let changes = &record.changes;
+        undone = changes.take_back(is_on_trial, &mut restore, &mut host);
     } else {
         record.changes.undo_files(&mut restore, &mut host);
         has_failed = true;
-        vec![Error::invalid(given_up("only files were restored"))]
-    };
-    let changes = record.changes.all.iter();
-    if occasion == Occasion::Stopped
-        && errors.len() > changes.filter(|it| it.irreversible.is_some()).count()
-    {
+        let error = Error::invalid(given_up("only files were restored"));
+        undone.errors.push(error);
+    }
+    if occasion == Occasion::Stopped && undone.needs_reboot {
         let text = "a step of the undo has failed: the next boot or run of ccm repeats it";
         return Err(Error::invalid(text));
     }
-    let mut failures: Vec<String> = errors
+    let mut failures: Vec<String> = undone
+        .errors
         .iter()
         .map(|it| console.private.message(it))
         .collect();
@@ -152,11 +185,15 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
     }
     // A command of the undo may have made the disk read-only.
     let _writable = disks::for_journals();
+    for warning in &undone.warnings {
+        console.diagnose(Level::Warn, warning, &[]);
+    }
+    // A boot only helps if it finds the old files.
+    let has_old_files = !has_failed && !record.contents.is_damaged();
+    let reboots = undone.needs_reboot && has_old_files && is_on_trial && record.may_reboot();
     // This comes before the new state, or a power cut could leave old secrets in the journal.
-    let (run, result) = (
-        record.run,
-        record::result(&displaced.notes, Some(&failures)),
-    );
+    let result = record::end(&displaced.notes, &failures, &undone.warnings, reboots);
+    let run = record.run;
     let written = if has_failed {
         run.note(&result)
     } else {
@@ -165,7 +202,7 @@ fn carry_out(record: &Record, occasion: Occasion, console: &Console) -> Result<V
     if let Err(error) = written {
         problem::warn(console, &error);
     }
-    Ok(failures)
+    Ok((failures, reboots))
 }
 
 fn given_up(result: &str) -> String {
@@ -219,7 +256,7 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
     }
     let (mut files, mut host, displaced) = prepare(&record, Occasion::AfterBoot, console);
     if let Some(run) = Run::find(number).filter(|_| !displaced.notes.is_empty()) {
-        let _only_for_the_history = run.note(&record::result(&displaced.notes, None));
+        let _only_for_the_history = run.note(&record::displaced(&displaced.notes));
     }
     let mut restore = |at| {
         displaced.check(&record, at)?;

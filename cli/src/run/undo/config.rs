@@ -15,6 +15,8 @@ use crate::run::inputs::read_yaml;
 pub(super) struct Config {
     /// Every run keeps a journal.
     pub(super) always: bool,
+    /// Every trial has `--reboot-if-needed`.
+    pub(super) reboot_if_needed: bool,
     pub(super) limits: Limits,
 }
 
@@ -43,16 +45,15 @@ impl Config {
             if root.to_value() == ccm_core::value::Value::Null {
                 return Ok(());
             }
-            let text = "undo.yaml must be a map with always, max_runs and max_size";
+            let text =
+                "undo.yaml must be a map with always, max_runs, max_size and reboot_if_needed";
             return Err(Error::invalid(text).at(source.at(root.span)));
         };
         for entry in entries {
             let text = entry.value.text().unwrap_or_default();
             let (is_valid, expected) = match &*entry.key {
-                "always" => {
-                    let always = text.to_ascii_lowercase().parse();
-                    (always.map(|it| self.always = it).is_ok(), "true or false")
-                }
+                "always" => switch(text, &mut self.always),
+                "reboot_if_needed" => switch(text, &mut self.reboot_if_needed),
                 "max_runs" => {
                     let runs = text.parse().ok().filter(|runs| *runs > 0);
                     (
@@ -69,7 +70,7 @@ impl Config {
                 }
                 _ => (
                     false,
-                    "left out: the keys are always, max_runs and max_size",
+                    "left out: the keys are always, max_runs, max_size and reboot_if_needed",
                 ),
             };
             if !is_valid {
@@ -79,6 +80,11 @@ impl Config {
         }
         Ok(())
     }
+}
+
+fn switch(text: &str, flag: &mut bool) -> (bool, &'static str) {
+    let value = text.to_ascii_lowercase().parse();
+    (value.map(|it| *flag = it).is_ok(), "true or false")
 }
 
 fn is_denied(error: &Error) -> bool {

@@ -43,6 +43,7 @@ impl Setup<'_> {
         let wish = self.options.undo;
         let text = match wish.confirm_within {
             None if wish.allow_irreversible => "--allow-irreversible needs --confirm-within",
+            None if wish.reboot_if_needed => "--reboot-if-needed needs --confirm-within",
             None => return Ok(()),
             Some(_) if self.host.is_offline() => {
                 "--root and --confirm-within cannot be used together"
@@ -76,7 +77,7 @@ impl Setup<'_> {
         session: &mut Session,
         lock: Option<&RunLock>,
     ) -> Result<()> {
-        let (wish, console) = (self.options.undo, self.console);
+        let (mut wish, console) = (self.options.undo, self.console);
         if !self.options.changes() {
             wish.policy()
                 .into_iter()
@@ -88,7 +89,9 @@ impl Setup<'_> {
             return wish.policy().map_or(Ok(()), |_| Err(Error::invalid(text)));
         }
         super::settle(console)?;
-        let Config { always, limits } = Config::read(console)?;
+        let config = Config::read(console)?;
+        let Config { always, limits, .. } = config;
+        wish.reboot_if_needed |= config.reboot_if_needed;
         let Some(policy) = wish.policy().or(always.then_some(Policy::Record)) else {
             return Ok(());
         };
@@ -112,7 +115,7 @@ impl Setup<'_> {
         }
         let manifest = run.chain.first().filter(|it| !it.is_empty());
         let manifest = manifest.map_or("ccm ensure", |it| it);
-        let header = record::header(manifest, policy, wish.confirm_within);
+        let header = record::header(manifest, policy, wish);
         let prepare = move |number| guard(number, policy, trial.as_ref());
         self.host.keep_journal(header, limits, Box::new(prepare));
         let max_runs = limits.runs;

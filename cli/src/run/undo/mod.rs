@@ -41,6 +41,7 @@ use crate::console::problem;
 
 /// What the caller of a run asks for. `undo.yaml` can add a journal to every run.
 #[derive(Clone, Copy, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "flags of a command line")]
 pub(crate) struct Wish {
     /// Keep a journal.
     pub(crate) undoable: bool,
@@ -50,6 +51,8 @@ pub(crate) struct Wish {
     pub(crate) confirm_within: Option<Duration>,
     /// In a trial, only warn of changes that cannot be undone.
     pub(crate) allow_irreversible: bool,
+    /// Reboot if the undo of a trial leaves the network or a service different.
+    pub(crate) reboot_if_needed: bool,
 }
 
 impl Wish {
@@ -133,7 +136,7 @@ pub(crate) fn reject(mut run: Run, reason: &Reason) -> Result<bool> {
         return Ok(true);
     }
     let _writable = disks::for_journals();
-    let _a_full_disk_must_not_stop_an_undo = run.note(&record::reason(reason));
+    let _a_full_disk_must_not_stop_an_undo = run.note(&record::reason(reason, run.state));
     run.turn(State::Undoing)
 }
 

@@ -12,6 +12,8 @@ use ccm_platform::Linux;
 use ccm_platform::journal::{Contents, Run, State};
 use ccm_platform::login::Login;
 
+use super::Wish;
+
 /// A journal that was read.
 pub(crate) struct Record {
     pub(crate) run: Run,
@@ -25,9 +27,16 @@ pub(super) const ABORTED: &str = "aborted";
 pub(super) const ATTEMPT: &str = "attempt";
 /// The mark of an automatic undo that `ccm undo` has reported.
 const REPORTED: &str = "reported";
+/// The mark of a trial that may end with a reboot.
+const MAY_REBOOT: &str = "reboot_if_needed";
+/// The mark of an undo that has ended with a reboot.
+const REBOOT: &str = "reboot";
+/// The mark of a run that was not kept when its undo was decided.
+const OPEN: &str = "open";
+const WARNINGS: &str = "warnings";
 
 /// The first entry of a journal.
-pub(super) fn header(manifest: &str, policy: Policy, trial: Option<Duration>) -> Value {
+pub(super) fn header(manifest: &str, policy: Policy, wish: Wish) -> Value {
     let mut header = Map::new();
     let Timestamp { seconds, .. } = ccm_platform::now();
     header.insert("time", Timestamp { seconds, nanos: 0 }.rfc3339());
@@ -36,7 +45,10 @@ pub(super) fn header(manifest: &str, policy: Policy, trial: Option<Duration>) ->
     if policy == Policy::StopAtFailure {
         header.insert("on_failure", true);
     }
-    if let Some(time) = trial {
+    if let Some(time) = wish.confirm_within {
+        if wish.reboot_if_needed {
+            header.insert(MAY_REBOOT, true);
+        }
         header.insert("trial", u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
         let connection = Login::own().map(|it| it.connection);
         header.insert("connection", connection.unwrap_or_default());
@@ -45,8 +57,9 @@ pub(super) fn header(manifest: &str, policy: Policy, trial: Option<Duration>) ->
 }
 
 /// The entry that says why a run is undone.
-pub(super) fn reason(reason: &Reason) -> Value {
+pub(super) fn reason(reason: &Reason, state: State) -> Value {
     let mut entry = Map::new();
+    entry.insert(OPEN, state.is_open());
     entry.insert("reason", reason.as_str());
     entry.into()
 }
@@ -58,13 +71,34 @@ pub(super) fn mark(key: &str) -> Value {
     entry.into()
 }
 
-/// The entry with the files of others that an undo has replaced; at its end also with its failures.
-pub(super) fn result(displaced: &[String], failures: Option<&[String]>) -> Value {
+/// The entry with the files of others that an undo has replaced.
+pub(super) fn displaced(notes: &[String]) -> Value {
+    let mut entry = Map::new();
+    entry.insert("displaced", texts(notes));
+    entry.into()
+}
+
+/// The last entry of an undo.
+pub(super) fn end(
+    displaced: &[String],
+    failures: &[String],
+    warnings: &[String],
+    reboots: bool,
+) -> Value {
     let mut entry = Map::new();
     entry.insert("displaced", texts(displaced));
-    if let Some(failures) = failures {
-        entry.insert("failures", texts(failures));
+    entry.insert("failures", texts(failures));
+    entry.insert(WARNINGS, texts(warnings));
+    if reboots {
+        entry.insert(REBOOT, true);
     }
+    entry.into()
+}
+
+/// An entry about something that has followed an undo.
+pub(super) fn warning(text: String) -> Value {
+    let mut entry = Map::new();
+    entry.insert(WARNINGS, texts(&[text]));
     entry.into()
 }
 
@@ -141,6 +175,21 @@ impl Record {
         self.run.note(&mark(REPORTED))
     }
 
+    /// Whether its undo was decided before it was kept or undone.
+    pub(super) fn was_rejected_while_open(&self) -> bool {
+        self.latest("reason").and_then(|it| it.flag(OPEN)) == Some(true)
+    }
+
+    /// Whether the run has had `--reboot-if-needed`.
+    pub(super) fn may_reboot(&self) -> bool {
+        self.latest(MAY_REBOOT).is_some()
+    }
+
+    /// Whether its undo has ended with a request for a reboot.
+    pub(crate) fn has_asked_for_reboot(&self) -> bool {
+        self.latest(REBOOT).is_some()
+    }
+
     pub(super) fn has_rebooted(&self) -> bool {
         self.header("boot") != boot_id()
     }
@@ -168,6 +217,12 @@ impl Record {
     pub(crate) fn failures(&self) -> Vec<String> {
         let entry = self.latest("failures");
         entry.map(|it| it.texts("failures")).unwrap_or_default()
+    }
+
+    /// What may not be as before, although no step of the undo has failed.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let entries = self.contents.entries().iter().map(Stored::new);
+        entries.flat_map(|it| it.texts(WARNINGS)).collect()
     }
 
     /// What became of files that others had changed since the run.

@@ -3,23 +3,28 @@
 //! `record` writes the entries of the journal, and the host adds one for each file that it saves.
 //! [`Changes`] reads both kinds. The undo has two passes:
 //!
-//! 1. Backwards: files, accounts, mounts and `undo` commands. What the run has started is stopped
-//!    while its files still exist.
+//! 1. Backwards: files, accounts, mounts and `undo` commands. What the run has started or set up is
+//!    stopped while its files still exist.
 //! 2. Forwards, in the order of the manifest: starts, restarts and refreshes.
+//!
+//! `steps` takes them. For a trial, `network` then puts back what is left in the kernel.
 //!
 //! A step that fails does not stop the others. Every step is safe to take twice, so an undo that
 //! was interrupted is repeated from its start.
 
 mod decide;
 mod files;
+mod network;
 mod new_files;
 mod reason;
 pub(super) mod record;
+mod steps;
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use self::network::Snapshot;
 use super::wildcard;
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
@@ -32,6 +37,7 @@ pub use crate::resource::undo::{Stored, texts};
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 pub use files::{back_up, difference, size};
 pub use reason::Reason;
+pub use steps::{Undone, reboot};
 
 /// What a run with a journal does about failures and about changes that cannot be undone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,13 +66,20 @@ pub struct Change {
     /// Whether it has had no effect, apart from its files.
     pub is_cancelled: bool,
     steps: Vec<Step>,
+    /// Whether it has run programs that may have changed the network.
+    acts: bool,
+    /// Whether it is a refresh that follows only files which the run has created.
+    has_new_files: bool,
 }
 
 impl Change {
     /// What an undo does besides restoring files, in a few words.
     #[must_use]
     pub fn action(&self) -> Option<&'static str> {
-        self.steps.first().map(Step::action)
+        match &*self.steps {
+            [Step::Revert(_), Step::Refresh(_)] => Some("run its undo command, and run it again"),
+            steps => steps.first().map(Step::action),
+        }
     }
 }
 
@@ -78,6 +91,8 @@ pub struct Changes {
     pub all: Vec<Change>,
     /// The restarts of the services that ran before, and subscribe to one of those resources.
     subscribers: Vec<Step>,
+    /// The network before a trial.
+    network: Option<Snapshot>,
 }
 
 /// Restores the file of an entry, given its number.
@@ -103,6 +118,10 @@ impl Changes {
         let mut changes = Self::default();
         let (mut names, mut subscribers) = (NameMap::<Vec<usize>>::default(), Vec::new());
         for (at, entry) in entries.iter().map(Stored::new).enumerate() {
+            if let Some(network) = Snapshot::read(entry) {
+                changes.network = Some(network);
+                continue;
+            }
             if entry.text("subscriber").is_some() {
                 subscribers.push(entry);
                 continue;
@@ -111,6 +130,8 @@ impl Changes {
                 changes.all.push(Change {
                     resource: resource.into(),
                     irreversible: entry.text("irreversible").map(String::from),
+                    acts: entry.flag("acts") == Some(true),
+                    has_new_files: entry.flag("new_files") == Some(true),
                     ..Change::default()
                 });
                 for name in entry.texts("names") {
@@ -155,38 +176,26 @@ impl Changes {
 
     /// As [`Changes::undo`], for a machine that restores its own files.
     pub fn undo_on(&self, machine: &mut dyn Rollback) -> Vec<Error> {
-        let mut errors = Vec::new();
-        let mut passes = self.passes();
-        for change in self.all.iter().rev() {
-            let host = machine.host();
-            let restored = change.restore_accounts(host);
-            errors.extend(restored.err().map(|error| change.blame(error)));
-            for step in change.steps.iter().rev() {
-                let taken = passes.backwards(step, host);
-                errors.extend(taken.err().map(|error| change.blame(error)));
-            }
-            change.restore(&mut |at| machine.restore(at), &mut errors);
-        }
-        let host = machine.host();
-        let paths = self.all.iter().flat_map(|change| &change.paths);
-        errors.extend(passes.turn(paths.map(|(path, _)| &**path), host).err());
-        for (at, change) in self.all.iter().enumerate() {
-            for step in &change.steps {
-                let taken = passes.forwards(at, step, host);
-                errors.extend(taken.err().map(|error| change.blame(error)));
-            }
-        }
-        errors.extend(passes.finish(host));
-        let mut named = NameMap::default();
-        for change in &self.all {
-            if let Some(reason) = &change.irreversible
-                && named.insert(change.resource.as_str().into(), ()).is_none()
-            {
-                let text = format!("{} stays: {reason}", change.resource);
-                errors.push(Error::invalid(text));
-            }
-        }
-        errors
+        steps::take(self, None, machine).errors
+    }
+
+    /// As [`Changes::undo`], with more about the result. The network is put back if the run
+    /// `is_on_trial`: it was never kept, and its kernel still runs.
+    pub fn take_back(
+        &self,
+        is_on_trial: bool,
+        restore: &mut Restore<'_>,
+        host: &mut dyn Host,
+    ) -> Undone {
+        let network = self.network.as_ref().filter(|_| is_on_trial);
+        steps::take(self, network, &mut Handles(host, restore))
+    }
+
+    /// Whether the run or its undo may have changed the network of the kernel.
+    fn acts(&self) -> bool {
+        let is_of_a_link = |(path, _): &(String, _)| path.starts_with("/proc/sys/net/ipv");
+        let acts = |change: &Change| change.acts || change.paths.iter().any(is_of_a_link);
+        !self.subscribers.is_empty() || self.all.iter().any(acts)
     }
 
     fn passes(&self) -> Passes {
@@ -211,12 +220,13 @@ impl Change {
             Some(None) => self.irreversible = Some("a later release of ccm has made it".into()),
             None => {}
         }
+        self.steps.extend(entry.get("repeat").and_then(read_step));
         if let Some(path) = entry.text("path") {
             self.paths.push((path.into(), Some(at)));
         }
         if entry.flag("unchanged") == Some(true) {
             self.steps.retain(|step| matches!(step, Step::Accounts(_)));
-            (self.irreversible, self.is_cancelled) = (None, true);
+            (self.irreversible, self.is_cancelled, self.acts) = (None, true, false);
         }
     }
 

@@ -1,7 +1,7 @@
 //! Finds refreshes that follow only files which the run creates.
 //!
-//! An undo removes such files and repeats the refresh. That does not take back what the first one
-//! has loaded from them.
+//! An undo removes such files and repeats the refresh. That may fail, and may not take back what the
+//! first one has loaded from them.
 
 use alloc::string::String;
 

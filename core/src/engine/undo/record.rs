@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Policy;
+use super::network::Snapshot;
 use super::new_files::NewFiles;
 use crate::engine::{Plan, Run, Stage, control};
 use crate::error::{Error, Result};
@@ -21,6 +22,10 @@ pub(in crate::engine) struct Recorder {
     /// The `apply` resources around the current resource.
     pub(in crate::engine) within: Vec<String>,
     new_files: NewFiles,
+    /// Whether a trial has looked at the network.
+    has_snapshot: bool,
+    /// Why the network is not saved, until that was said.
+    gap: Option<String>,
     /// The changes so far that cannot be undone, each with its reason.
     pub(in crate::engine) irreversible: Vec<String>,
 }
@@ -46,21 +51,27 @@ impl Recorder {
         private: &Secrets,
         host: &dyn Host,
     ) -> Result<Option<String>> {
-        if matches!(undo.step, Some(Step::Refresh(_)))
-            && self.new_files.are_all(&resource.common.subscribe)
-        {
-            undo.doubt = Some("all files that the command follows are new, and it has no `undo`");
-        }
         let is_trial = matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial));
-        let irreversible = undo.irreversible.or(undo.doubt.filter(|_| is_trial));
         let id = private.hide(&hide_credentials(&resource.id())).into_owned();
-        if let Some(reason) = irreversible {
-            self.irreversible.push(format!("{id}: {reason}"));
-            if self.policy == Some(Policy::Trial) && !is_dry {
-                let text = format!("this change cannot be undone: {reason}");
-                return Err(Error::invalid(text).with_hint("--allow-irreversible accepts that"));
+        let mut warning = None;
+        if is_trial && (undo.acts() || !is_dry) {
+            self.save_network(is_dry, host)?;
+            if self.policy == Some(Policy::RiskyTrial) {
+                warning = self.gap.take();
+            } else if let Some(gap) = self.gap.take_if(|_| undo.acts()) {
+                warning = Some(self.accept(&id, &gap, is_dry)?);
             }
         }
+        let irreversible = undo.irreversible.or(undo.doubt.filter(|_| is_trial));
+        let is_repeated = matches!(undo.step, Some(Step::Refresh(_))) || undo.repeat.is_some();
+        let has_new_files = is_repeated && self.new_files.are_all(&resource.common.subscribe);
+        if has_new_files && !is_trial && undo.repeat.is_none() {
+            undo.doubt = Some("all files that the command follows are new, and it has no `undo`");
+        }
+        let own = match irreversible {
+            Some(reason) => Some(self.accept(&id, reason, is_dry)?),
+            None => undo.doubt.map(|it| format!("an undo may fail here: {it}")),
+        };
         if let Some(journal) = host.journal().filter(|_| !is_dry) {
             let mut entry = Map::new();
             entry.insert("resource", id);
@@ -70,19 +81,58 @@ impl Recorder {
             if let Some(reason) = irreversible {
                 entry.insert("irreversible", reason);
             }
-            if let Some(Step::Revert(command) | Step::Refresh(command)) = &mut undo.step {
-                command.note_private(private);
+            let (acts, has_step) = (undo.acts(), undo.step.is_some());
+            for (key, is_set) in [("acts", acts), ("new_files", has_new_files)] {
+                if is_set {
+                    entry.insert(key, true);
+                }
             }
-            if let Some(step) = &undo.step {
-                entry.insert("step", step.to_value());
+            for (key, step) in [("step", undo.step), ("repeat", undo.repeat)] {
+                let Some(mut step) = step else { continue };
+                if let Step::Revert(command) | Step::Refresh(command) = &mut step {
+                    command.note_private(private);
+                }
+                entry.insert(key, step.to_value());
             }
             // Otherwise the first saved file flushes the entry too.
-            journal.add(&entry.into(), undo.step.is_some() || irreversible.is_some())?;
+            journal.add(&entry.into(), has_step || irreversible.is_some())?;
         }
-        Ok(match (irreversible, undo.doubt) {
-            (Some(reason), _) => Some(format!("this change cannot be undone: {reason}")),
-            (None, doubt) => doubt.map(|reason| format!("an undo may fail here: {reason}")),
-        })
+        Ok([warning, own]
+            .into_iter()
+            .flatten()
+            .reduce(|a, b| a + "; " + &b))
+    }
+
+    /// Notes a change that cannot be undone, and returns the warning about it.
+    ///
+    /// # Errors
+    /// When a trial does not accept it.
+    fn accept(&mut self, id: &str, reason: &str, is_dry: bool) -> Result<String> {
+        self.irreversible.push(format!("{id}: {reason}"));
+        let text = format!("this change cannot be undone: {reason}");
+        if self.policy == Some(Policy::Trial) && !is_dry {
+            return Err(Error::invalid(text).with_hint("--allow-irreversible accepts that"));
+        }
+        Ok(text)
+    }
+
+    /// Puts the network into the journal, once. A dry run only finds out whether it could.
+    fn save_network(&mut self, is_dry: bool, host: &dyn Host) -> Result<()> {
+        if core::mem::replace(&mut self.has_snapshot, true) {
+            return Ok(());
+        }
+        let Some(mut snapshot) = Snapshot::take(host) else {
+            return Ok(());
+        };
+        // It needs no flush, since it is of no use after a power cut.
+        if let Some(journal) = host.journal().filter(|_| !is_dry)
+            && let Err(error) = journal.add(&snapshot.to_entry(), false)
+        {
+            snapshot.drop_firewall(&error);
+            journal.add(&snapshot.to_entry(), false)?;
+        }
+        self.gap = snapshot.gap();
+        Ok(())
     }
 }
 

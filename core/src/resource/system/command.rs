@@ -44,6 +44,13 @@ pub(crate) fn said(output: &Output) -> String {
     text
 }
 
+/// The path of a program for administrators. The `PATH` of cron or of a user lacks their directories.
+pub(crate) fn locate(program: &str, host: &dyn Host) -> Option<String> {
+    let usual = ["/usr/local/sbin/", "/usr/sbin/", "/sbin/"];
+    let mut places = [""].into_iter().chain(usual);
+    places.find_map(|directory| host.find(&[directory, program].concat()))
+}
+
 /// Runs a program of the system, which must succeed.
 pub(crate) fn run(words: &[&str], host: &mut dyn Host) -> Result<()> {
     let mut words = words.iter().map(ToString::to_string);
@@ -53,9 +60,14 @@ pub(crate) fn run(words: &[&str], host: &mut dyn Host) -> Result<()> {
         environment: environment(host),
         ..Command::default()
     };
-    let output = host.run(&command)?;
+    judge(&command, host.run(&command)).map(drop)
+}
+
+/// Makes an error of an exit code other than 0.
+pub(crate) fn judge(command: &Command, output: Result<Output>) -> Result<Output> {
+    let output = output?;
     if output.code == 0 {
-        return Ok(());
+        return Ok(output);
     }
     let text = format!("{} exited {}", command.program, output.code);
     Err(Error::invalid(text).with_output(said(&output)))

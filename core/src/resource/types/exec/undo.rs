@@ -1,4 +1,4 @@
-//! Undoes a command: by its `undo`, or by repeating a refresh when the old files are back.
+//! Undoes a command: by its `undo`, and by repeating a refresh when the old files are back.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -38,28 +38,40 @@ pub(super) fn plan(
     shell: &dyn Shell,
     host: &dyn Host,
 ) -> Result<Undo> {
-    let (line, step, returns): (_, fn(Stored) -> Step, _) = match &wanted.undo {
-        Some(line) if line.trim() == "true" => return Ok(Undo::default()),
-        Some(line) => (&**line, Step::Revert, Vec::new()),
-        None if action == (Action::Run { refresh: true }) => {
-            let mut returns = wanted.allowed().to_vec();
-            returns.extend(wanted.unchanged_code());
-            (wanted.command.or(name), Step::Refresh, returns)
+    let stored = |line: &str, returns| -> Result<(Stored, bool)> {
+        let stored = Stored {
+            command: command(wanted, line, shell, host)?,
+            returns,
+            secret_variables: wanted.environment.len(),
+            private: Vec::new(),
+        };
+        let folder = wanted.cwd.unpacked_folder();
+        let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
+        Ok((stored, is_lost))
+    };
+    let refresh = (action == Action::Run { refresh: true }).then(|| {
+        let mut returns = wanted.allowed().to_vec();
+        returns.extend(wanted.unchanged_code());
+        stored(wanted.command.or(name), returns)
+    });
+    let mut undo = Undo {
+        is_command: true,
+        ..Undo::default()
+    };
+    let (step, is_lost) = match (&wanted.undo, refresh.transpose()?) {
+        (Some(line), _) if line.trim() == "true" => return Ok(undo),
+        (Some(line), refresh) => {
+            let repeat = refresh.filter(|(_, is_lost)| !is_lost);
+            undo.repeat = repeat.map(|(command, _)| Step::Refresh(command));
+            let (command, is_lost) = stored(line, Vec::new())?;
+            (Step::Revert(command), is_lost)
         }
-        None => return Ok(Undo::impossible("the command has no `undo`")),
+        (None, Some((command, is_lost))) => (Step::Refresh(command), is_lost),
+        (None, None) => return Ok(Undo::impossible("the command has no `undo`")),
     };
-    let stored = Stored {
-        command: command(wanted, line, shell, host)?,
-        returns,
-        secret_variables: wanted.environment.len(),
-        private: Vec::new(),
-    };
-    let folder = wanted.cwd.unpacked_folder();
-    let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
-    Ok(Undo {
-        doubt: is_lost.then_some("the command needs a file of the tarball, which is not kept"),
-        ..Undo::by(step(stored))
-    })
+    undo.step = Some(step);
+    undo.doubt = is_lost.then_some("the command needs a file of the tarball, which is not kept");
+    Ok(undo)
 }
 
 fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {

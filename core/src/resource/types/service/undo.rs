@@ -1,7 +1,8 @@
 //! Brings a service back to the state before a run.
 //!
-//! What the run has started is stopped while its files still exist. What ran before is started or
-//! restarted when the old files are back.
+//! What the run has started is stopped while its files still exist, and so is a service that only
+//! sets things up, if the run has refreshed it. What ran before is started or restarted when the
+//! old files are back.
 
 use alloc::format;
 use alloc::string::String;
@@ -72,6 +73,11 @@ impl Before {
         (seen.runs.answer == Answer::Yes).then(|| Self::of(wanted, &common.name, &seen, restart))
     }
 
+    /// Whether the change starts, stops or refreshes the service.
+    pub(crate) fn acts(&self) -> bool {
+        self.ran.is_some()
+    }
+
     /// Adds what only a later change of the same service knows.
     fn complete(&mut self, later: &Self) {
         self.ran = self.ran.or(later.ran);
@@ -118,6 +124,23 @@ impl Before {
     fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
         let stopped = self.ensure(false, false, known, host);
         self.remove_new_link(host).and(stopped)
+    }
+
+    /// Stops a service that the change has refreshed, if it only sets things up. `ifdown` and `ufw`
+    /// must read the new files to take down what they have made of them.
+    fn take_down(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+        let unit = Unit::find(&self.name, self.init, host)?;
+        let rules = self.init.rules;
+        if unit.runs(host)?.answer != Answer::Yes
+            || !rules.only_sets_up(&unit, host)?
+            || rules.is_own(&unit, host)?
+            || rules.waits_for_run(&unit, host)?
+        {
+            return Ok(());
+        }
+        let mut stopped = self.clone();
+        (stopped.ran, stopped.was_enabled, stopped.was_masked) = (Some(false), None, None);
+        stopped.ensure(false, false, known, host)
     }
 
     /// To disable a service, runit gets a file `down`, which the journal then removes.
@@ -199,6 +222,8 @@ pub(crate) struct Services {
     /// The services that subscribe to something that is restored, in the order of the manifest.
     subscribers: Vec<String>,
     follow_ups: Vec<(String, later::FollowUp)>,
+    /// The services that are as before, so that a repeated second pass leaves them alone.
+    started: NameMap<bool>,
 }
 
 impl Services {
@@ -216,12 +241,18 @@ impl Services {
         }
     }
 
+    /// Takes the step of the first pass. A stop does more than a reload, such as `nft flush ruleset`,
+    /// so one only takes back a reload if the network `is_saved`.
     pub(crate) fn stop(
         &mut self,
-        before: &Before,
+        (before, is_saved): (&Before, bool),
         known: &Known,
         host: &mut dyn Host,
     ) -> Result<()> {
+        if before.ran == Some(true) && (is_saved || !before.reloads) && !host.is_offline() {
+            // The new files may be so wrong that this fails. The start decides.
+            let _ = before.take_down(known, host);
+        }
         let stopped = before.stop(known, host);
         self.keep_follow_up(&before.name, stopped, known)
     }
@@ -237,7 +268,11 @@ impl Services {
         let Some((before, _)) = self.old.get(name).filter(|(_, last)| *last == change) else {
             return Ok(());
         };
+        if self.started.get(name) == Some(&true) {
+            return Ok(());
+        }
         let started = before.start(known, host);
+        self.started.insert(name.into(), started.is_ok());
         self.keep_follow_up(name, started, known)
     }
 
@@ -249,23 +284,28 @@ impl Services {
         changed
     }
 
-    /// Restarts the subscribers that the run has not changed, and checks that the daemons still
-    /// run. The service that runs ccm comes last.
-    pub(crate) fn finish(mut self, known: &Known, host: &mut dyn Host) -> Vec<Error> {
+    /// Restarts the subscribers that the run has not changed, and checks that the daemons still run.
+    pub(crate) fn check(&mut self, known: &Known, host: &mut dyn Host) -> Vec<Error> {
         let mut errors = Vec::new();
-        let mut report = |name: &str, result: Result<()>| {
-            let blame = |error: Error| error.doing(format!("undoing service#{name}"));
-            errors.extend(result.err().map(blame));
-        };
-        for name in core::mem::take(&mut self.subscribers) {
-            report(&name, self.start(&name, None, known, host));
+        for name in self.subscribers.clone() {
+            let started = self.start(&name, None, known, host);
+            errors.extend(started.err().map(|error| blame(&name, error)));
         }
-        for is_last in [false, true] {
-            for (name, follow_up) in &self.follow_ups {
-                if follow_up.ends_run() == is_last {
-                    report(name, follow_up.carry_out(known, host));
-                }
+        for (name, follow_up) in self.follow_ups.extract_if(.., |(_, it)| !it.ends_run()) {
+            if let Err(error) = follow_up.carry_out(known, host) {
+                errors.push(blame(&name, error));
+                self.started.insert(name.into(), false);
             }
+        }
+        errors
+    }
+
+    /// Restarts or stops the service that runs ccm. Nothing can be done after that.
+    pub(crate) fn finish(self, known: &Known, host: &mut dyn Host) -> Vec<Error> {
+        let mut errors = Vec::new();
+        for (name, follow_up) in &self.follow_ups {
+            let ended = follow_up.carry_out(known, host);
+            errors.extend(ended.err().map(|error| blame(name, error)));
         }
         errors
     }
@@ -277,6 +317,10 @@ impl Services {
             let _ = before.set_links(true, host);
         }
     }
+}
+
+fn blame(name: &str, error: Error) -> Error {
+    error.doing(format!("undoing service#{name}"))
 }
 
 /// Has a running systemd read its unit files again, if one of these paths is such a file.

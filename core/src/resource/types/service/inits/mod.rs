@@ -12,6 +12,7 @@ use super::{Service, check, own};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Done;
+use crate::resource::system::processes::is_running;
 
 mod openrc;
 pub(super) mod procd;
@@ -47,6 +48,18 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     /// Whether a service leaves nothing that shows that it has run, so that it needs a mark.
     fn is_job(&self, _unit: &Unit, _host: &dyn Host) -> Result<bool> {
         Ok(false)
+    }
+
+    /// Whether a service that runs has no process of its own, and only keeps something set up, so
+    /// that a stop and a start do what a restart does.
+    fn only_sets_up(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        if !unit.init.has_scripts {
+            return Ok(false);
+        }
+        let script = unit.read_script(host)?;
+        // procd compares old and new itself, and its firewall would be open in between.
+        let has_daemon = script.has_daemon() || script.value("command").is_some();
+        Ok(!has_daemon && !procd::uses_procd(&script) && !is_running(&unit.name, host)?)
     }
 
     /// The main process of a service.

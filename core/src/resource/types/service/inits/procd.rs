@@ -195,7 +195,7 @@ pub(in crate::resource::types::service) fn state(service: Option<&Value>) -> Rep
     }
 }
 
-fn uses_procd(script: &Script) -> bool {
+pub(super) fn uses_procd(script: &Script) -> bool {
     script.has("USE_PROCD") || script.has("start_service")
 }
 

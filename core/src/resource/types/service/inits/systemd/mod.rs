@@ -152,6 +152,20 @@ impl Rules for Systemd {
         Ok(UnitFile::read(&unit.name, host)?.is_job())
     }
 
+    /// A stop also ends the units that depend on this one, and a start would not bring them back.
+    fn only_sets_up(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
+        let shown = show(unit, "SubState,RequiredBy,BoundBy,ConsistsOf", host);
+        if value(&shown, "SubState") != "exited" {
+            return Ok(false);
+        }
+        let others = ["RequiredBy", "BoundBy", "ConsistsOf"].map(|key| value(&shown, key));
+        let others = others.iter().flat_map(|it| it.split_whitespace());
+        let mut command = unit.question("systemctl is-active --system --", host);
+        let words = command.arguments.len();
+        command.arguments.extend(others.map(String::from));
+        Ok(command.arguments.len() == words || host.ask(&command)?.code != 0)
+    }
+
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
         Ok(value(&show(unit, "MainPID", host), "MainPID").parse().ok())
     }

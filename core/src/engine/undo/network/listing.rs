@@ -1,0 +1,106 @@
+//! Reads what `nft list ruleset` and `iptables-save` print.
+
+use alloc::format;
+use alloc::string::String;
+
+use crate::value::NameMap;
+
+/// The text of each table of `nft`, by `FAMILY NAME`.
+pub(super) fn nft_tables(listing: &str) -> NameMap<String> {
+    let (mut tables, mut name) = (NameMap::<String>::default(), None);
+    for line in listing.lines() {
+        if let Some(rest) = line.strip_prefix("table ") {
+            name = rest.split_once(" {").map(|(name, _)| name);
+        }
+        if let Some(name) = name {
+            tables.or_default(name).extend([line, "\n"]);
+        }
+        name.take_if(|_| line == "}");
+    }
+    tables
+}
+
+/// The text of each table of `iptables-save` by its name, without comments and counters. A table
+/// that a comment complains about is not complete, and is left out.
+pub(super) fn iptables_tables(listing: &str) -> NameMap<String> {
+    let (mut tables, mut name) = (NameMap::<String>::default(), None);
+    for line in listing.lines().filter(|line| !line.starts_with('#')) {
+        if let Some(next) = line.strip_prefix('*') {
+            name = (!listing.contains(&format!("# Table `{next}'"))).then_some(next);
+        }
+        let line = match line.rsplit_once(" [") {
+            Some((chain, _)) if line.starts_with(':') => chain,
+            _ => line,
+        };
+        if let Some(name) = name {
+            tables.or_default(name).extend([line, "\n"]);
+        }
+    }
+    tables
+}
+
+/// A table of `iptables-save` without its rules and its own chains, which accepts everything.
+pub(super) fn emptied(table: &str) -> String {
+    let mut text = String::new();
+    for line in table.lines() {
+        match line.split_once(' ') {
+            Some((chain, policy)) if chain.starts_with(':') && policy != "-" => {
+                text.extend([chain, " ACCEPT\n"]);
+            }
+            Some(_) => {}
+            None => text.extend([line, "\n"]),
+        }
+    }
+    text
+}
+
+/// The lines of a table that are configuration: all but the elements of sets that fill and empty
+/// themselves.
+pub(super) fn settings(table: &str) -> impl Iterator<Item = &str> {
+    let (mut is_dynamic, mut is_in_elements) = (false, false);
+    table.lines().filter(move |line| {
+        let text = line.trim_start();
+        if line.ends_with('{') {
+            is_dynamic = false;
+        }
+        is_dynamic |= text.starts_with("timeout ")
+            || text.starts_with("flags ") && (text.contains("dynamic") || text.contains("timeout"));
+        let is_element = is_in_elements || is_dynamic && text.starts_with("elements = {");
+        is_in_elements = is_element && !text.ends_with('}');
+        !is_element
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec::Vec;
+
+    use super::*;
+
+    #[test]
+    fn only_the_elements_of_static_sets_are_settings() {
+        let listing = "# Warning\ntable inet a {\n\tset seen {\n\t\tflags dynamic,timeout\n\
+            \t\telements = { 192.0.2.1 timeout 1m,\n\t\t\t     192.0.2.2 timeout 1m }\n\t}\n\
+            \tset own {\n\t\telements = { 192.0.2.3 }\n\t}\n}\ntable ip b { # progname c\n}\n";
+        let tables = nft_tables(listing);
+        assert_eq!(
+            tables.get("ip b").unwrap(),
+            "table ip b { # progname c\n}\n"
+        );
+        let lines: Vec<&str> = settings(tables.get("inet a").unwrap()).collect();
+        assert_eq!(lines.len(), 8);
+        assert_eq!(lines[5], "\t\telements = { 192.0.2.3 }");
+    }
+
+    #[test]
+    fn counters_and_incomplete_tables_of_iptables_are_left_out() {
+        let listing = "# Generated\n*filter\n:INPUT DROP [3:180]\n:own - [0:0]\n\
+            -A INPUT -m comment --comment \"a [b]\" -j own\nCOMMIT\n\
+            # Table `nat' contains incompatible base-chains\n*nat\nCOMMIT\n";
+        let tables = iptables_tables(listing);
+        let filter = tables.get("filter").unwrap();
+        assert_eq!(tables.len(), 1);
+        assert!(filter.contains(":INPUT DROP\n:own -\n") && filter.contains("a [b]"));
+        assert_eq!(emptied(filter), "*filter\n:INPUT ACCEPT\nCOMMIT\n");
+    }
+}

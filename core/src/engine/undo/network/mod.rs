@@ -1,0 +1,282 @@
+//! The network of the kernel in a trial: it is saved before the first change, and put back after
+//! all other steps of an undo.
+//!
+//! Old files do not give the old network, since services leave rules, addresses, routes and bridges
+//! in the kernel. `routing` and `objects` read these over netlink, `compare` and `leases` find what
+//! differs, and `parameters` has the settings in `/proc/sys`. `firewall` and `listing` use the
+//! firewall's own programs.
+
+mod compare;
+mod firewall;
+mod leases;
+mod listing;
+mod objects;
+mod parameters;
+mod routing;
+mod subnet;
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use self::compare::{Difference, Pair, Stage};
+use self::firewall::Firewall;
+use self::parameters::Parameters;
+use self::routing::{Dump, Routing};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::undo::Stored;
+use crate::value::{Map, Value};
+
+/// The network at one moment.
+#[derive(Debug, Default)]
+pub(super) struct Snapshot {
+    /// The network namespace; empty without `/proc`.
+    namespace: String,
+    dump: Dump,
+    parameters: Parameters,
+    firewall: Firewall,
+    /// Why nothing could be saved.
+    failure: Option<String>,
+}
+
+/// What [`Snapshot::restore`] has done.
+#[derive(Default)]
+pub(super) struct Restored {
+    /// Whether the other steps of the undo had left a difference.
+    pub(super) was_needed: bool,
+    /// What still differs or could not be checked, and why.
+    pub(super) errors: Vec<Error>,
+}
+
+/// What differs from a snapshot.
+#[derive(Default)]
+struct Differences {
+    texts: Vec<String>,
+    /// How long it may take until they go away.
+    patience: Duration,
+}
+
+impl Snapshot {
+    /// Looks at the network. `None` if the host has none of its own.
+    pub(super) fn take(host: &dyn Host) -> Option<Self> {
+        Self::try_take(host).unwrap_or_else(|error| {
+            Some(Self {
+                failure: Some(error.to_string()),
+                ..Self::default()
+            })
+        })
+    }
+
+    fn try_take(host: &dyn Host) -> Result<Option<Self>> {
+        let Some(dump) = Dump::take(host)? else {
+            return Ok(None);
+        };
+        let mut firewall = Firewall::take(host)?;
+        firewall.check(host);
+        Ok(Some(Self {
+            namespace: namespace(host),
+            parameters: Parameters::take(&Routing::of(&dump), host),
+            dump,
+            firewall,
+            failure: None,
+        }))
+    }
+
+    /// What it lacks, and why.
+    pub(super) fn gap(&self) -> Option<String> {
+        let gap = self.failure.clone().or_else(|| self.firewall.gap())?;
+        Some(format!("the network cannot be saved: {gap}"))
+    }
+
+    /// Makes it small enough for a journal with little room.
+    pub(super) fn drop_firewall(&mut self, reason: &Error) {
+        self.firewall.drop_all(&reason.to_string());
+    }
+
+    /// Its entry in a journal.
+    pub(super) fn to_entry(&self) -> Value {
+        let mut map = Map::new();
+        map.insert("namespace", &*self.namespace);
+        if let Some(failure) = &self.failure {
+            map.insert("failure", &**failure);
+        }
+        self.dump.write(&mut map);
+        self.parameters.write(&mut map);
+        self.firewall.write(&mut map);
+        let mut entry = Map::new();
+        entry.insert("network", map);
+        entry.into()
+    }
+
+    /// `None` for any other entry.
+    pub(super) fn read(entry: Stored<'_>) -> Option<Self> {
+        let stored = Stored::new(entry.get("network")?);
+        Some(Self {
+            namespace: stored.text("namespace")?.into(),
+            dump: Dump::read(stored),
+            parameters: Parameters::read(stored),
+            firewall: Firewall::read(stored),
+            failure: stored.text("failure").map(String::from),
+        })
+    }
+
+    /// What differs now. Nothing is changed.
+    pub(super) fn compare(&self, host: &dyn Host) -> Vec<String> {
+        let found = self
+            .obstacle(host)
+            .is_none()
+            .then(|| self.differences(host));
+        shortened(found.unwrap_or_default().texts)
+    }
+
+    /// Waits for the services to settle, changes what differs, and compares again.
+    pub(super) fn restore(&self, host: &mut dyn Host) -> Restored {
+        let mut restored = Restored::default();
+        let mut texts = Vec::from_iter(self.obstacle(host));
+        let mut causes = Vec::new();
+        if texts.is_empty() && !self.differences(host).texts.is_empty() {
+            restored.was_needed = true;
+            self.await_calm(host);
+            let began = host.monotonic();
+            texts = loop {
+                causes = self.repair(host);
+                // A network manager that still has the new settings puts them back at once.
+                host.sleep(ROUND);
+                let left = self.differences(host);
+                if host.monotonic().saturating_sub(began) >= left.patience {
+                    break left.texts;
+                }
+            };
+        }
+        if texts.is_empty() {
+            causes.clear();
+        }
+        let texts = shortened(texts).into_iter();
+        let texts = texts.map(|text| format!("the network is not as before: {text}"));
+        let causes = causes.into_iter().take(NAMED);
+        restored.errors = texts.chain(self.gap()).map(Error::invalid).collect();
+        restored.errors.extend(causes);
+        restored
+    }
+
+    /// Why the present network cannot be compared with it.
+    fn obstacle(&self, host: &dyn Host) -> Option<String> {
+        if self.failure.is_some() {
+            return Some("it was not checked".into());
+        }
+        let is_other = self.namespace != namespace(host);
+        is_other.then(|| "the trial has run in another network namespace".into())
+    }
+
+    /// Waits until links, addresses and routes have stopped changing. Network managers go on with
+    /// their work after their command has returned.
+    fn await_calm(&self, host: &dyn Host) {
+        let began = host.monotonic();
+        let (mut seen, mut since) = (None, began);
+        while host.monotonic() < (since + CALM).min(began + SETTLE_LIMIT) {
+            let now = Dump::take(host).ok();
+            if now != seen {
+                (seen, since) = (now, host.monotonic());
+            }
+            host.sleep(POLL_INTERVAL);
+        }
+    }
+
+    fn routing_differences(&self, host: &dyn Host) -> Result<Vec<Difference>> {
+        let now = Routing::of(&Dump::take(host)?.unwrap_or_default());
+        let old = Routing::of(&self.dump);
+        let (old, now) = (&old, &now);
+        Ok(Pair { old, now }.differences())
+    }
+
+    fn differences(&self, host: &dyn Host) -> Differences {
+        let (mut texts, mut patience) = (Vec::new(), Duration::ZERO);
+        match Firewall::take(host) {
+            Ok(now) => {
+                let changed = self.firewall.changed(&now).into_iter();
+                texts.extend(changed.map(|(id, how)| format!("the firewall table {id} {how}")));
+            }
+            Err(error) => texts.push(error.to_string()),
+        }
+        match self.routing_differences(host) {
+            Ok(all) => {
+                let waits = all.iter().map(|it| match it.stage {
+                    Stage::MissingLease => LEASE_LIMIT,
+                    Stage::MissingLink => LINK_LIMIT,
+                    _ => REPAIR_LIMIT,
+                });
+                patience = waits.max().unwrap_or_default();
+                texts.extend(all.into_iter().map(|it| it.text));
+            }
+            Err(error) => texts.push(error.to_string()),
+        }
+        texts.extend(self.parameters.differences(host));
+        if !texts.is_empty() {
+            patience = patience.max(REPAIR_LIMIT);
+        }
+        Differences { texts, patience }
+    }
+
+    /// Changes what differs. Returns what has failed.
+    fn repair(&self, host: &mut dyn Host) -> Vec<Error> {
+        let mut errors = match Firewall::take(host) {
+            Ok(now) => self.firewall.restore(&now, host),
+            Err(error) => alloc::vec![error],
+        };
+        // A link is down after it has left a bond, or has got its name back.
+        self.repair_routing(&[Stage::Links, Stage::Links], &mut errors, host);
+        errors.extend(self.parameters.restore(host).err());
+        let stages = [
+            Stage::NewAddresses,
+            Stage::OldAddresses,
+            Stage::NewRoutes,
+            Stage::OldRoutes,
+            Stage::OldGateways,
+        ];
+        self.repair_routing(&stages, &mut errors, host);
+        errors
+    }
+
+    fn repair_routing(&self, stages: &[Stage], errors: &mut Vec<Error>, host: &mut dyn Host) {
+        for stage in stages {
+            let all = self.routing_differences(host).unwrap_or_default();
+            for difference in all.iter().filter(|it| it.stage == *stage) {
+                let mut requests = difference.repair.iter();
+                if let Err(error) = requests.try_for_each(|it| host.tell_kernel(it)) {
+                    errors.push(error.doing(format!("repairing that {}", difference.text)));
+                }
+            }
+        }
+    }
+}
+
+/// The first few differences, and the number of the others.
+fn shortened(mut texts: Vec<String>) -> Vec<String> {
+    if texts.len() > NAMED {
+        let more = texts.len() - NAMED;
+        texts.truncate(NAMED);
+        texts.push(format!("there are {more} more differences"));
+    }
+    texts
+}
+
+fn namespace(host: &dyn Host) -> String {
+    host.read_link("/proc/self/ns/net").unwrap_or_default()
+}
+
+/// How many differences are named.
+const NAMED: usize = 10;
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// How long nothing must change before the services count as settled.
+const CALM: Duration = Duration::from_secs(3);
+const SETTLE_LIMIT: Duration = Duration::from_secs(10);
+/// The time between a repair and its check.
+const ROUND: Duration = Duration::from_secs(1);
+/// How long repairs are repeated. A new IPv6 address cannot be used for a second or two.
+const REPAIR_LIMIT: Duration = Duration::from_secs(4);
+/// How long a service may take to make a link again.
+const LINK_LIMIT: Duration = Duration::from_secs(15);
+/// How long a lease may take. The port of a switch can block for 30 seconds after a link is up.
+const LEASE_LIMIT: Duration = Duration::from_secs(40);

@@ -1,0 +1,341 @@
+//! Links, addresses, routes and routing rules, as the kernel describes them. See rtnetlink(7).
+//!
+//! Each `trim` reduces the body of a message to what is configuration, in a form that the kernel
+//! accepts again. Journals store these bodies, and each `read` takes one apart.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::subnet::Subnet;
+use crate::text::netlink::{self, add, attribute, attributes, number, short};
+
+/// A network interface.
+#[derive(Debug, Default)]
+pub(super) struct Link {
+    pub(super) index: u32,
+    pub(super) name: String,
+    /// Such as `bridge`; empty for hardware.
+    pub(super) kind: String,
+    pub(super) is_up: bool,
+    pub(super) has_carrier: bool,
+    /// Whether a daemon makes it for each connection, and gives it its addresses.
+    pub(super) is_dialled: bool,
+    pub(super) master: u32,
+    pub(super) mtu: u32,
+    pub(super) hardware: Vec<u8>,
+}
+
+impl Link {
+    pub(super) const HEAD: usize = 16;
+    pub(super) const HARDWARE: u16 = 1;
+    pub(super) const NAME: u16 = 3;
+    pub(super) const MTU: u16 = 4;
+    pub(super) const MASTER: u16 = 10;
+    const INFO: u16 = 18;
+    const KIND: u16 = 1;
+    const UP: u32 = 0x1;
+    const RUNNING: u32 = 0x40;
+    /// `ARPHRD_PPP` and `ARPHRD_RAWIP`.
+    const DIALLED: [u16; 2] = [512, 519];
+
+    pub(super) fn trim(body: &[u8]) -> Option<Vec<u8>> {
+        let kept = [Self::HARDWARE, Self::NAME, Self::MTU, Self::MASTER];
+        let mut trimmed = copy(body, Self::HEAD, &|kind| kept.contains(&kind))?;
+        let info = attribute(body, Self::HEAD, Self::INFO).unwrap_or_default();
+        let mut kind = Vec::new();
+        let name = attribute(info, 0, Self::KIND).unwrap_or_default();
+        add(&mut kind, Self::KIND, name);
+        add(&mut trimmed, Self::INFO, &kind);
+        Some(trimmed)
+    }
+
+    pub(super) fn read(body: &[u8]) -> Option<Self> {
+        let value = |kind| attribute(body, Self::HEAD, kind).unwrap_or_default();
+        let kind = netlink::text(attribute(value(Self::INFO), 0, Self::KIND)?);
+        let flags = number(body, 8)?;
+        Some(Self {
+            index: number(body, 4)?,
+            name: netlink::text(value(Self::NAME)),
+            is_up: flags & Self::UP != 0,
+            has_carrier: flags & Self::RUNNING != 0,
+            is_dialled: kind == "tun" || Self::DIALLED.contains(&short(body, 2)?),
+            kind,
+            master: number(value(Self::MASTER), 0).unwrap_or(0),
+            mtu: number(value(Self::MTU), 0).unwrap_or(0),
+            hardware: value(Self::HARDWARE).to_vec(),
+        })
+    }
+
+    /// The fixed part of a request about this link, which may set it up or down.
+    pub(super) fn head(&self, up: Option<bool>) -> Vec<u8> {
+        let flags = [up == Some(true), up.is_some()].map(u32::from);
+        let numbers = [0, self.index, flags[0], flags[1]];
+        numbers.map(u32::to_ne_bytes).concat()
+    }
+
+    /// Whether links of its kind come and go with containers, virtual machines and connections.
+    pub(super) fn is_transient(&self) -> bool {
+        self.is_dialled || matches!(&*self.kind, "veth" | "netkit")
+    }
+
+    /// Whether it combines other links.
+    pub(super) fn is_aggregate(&self) -> bool {
+        matches!(&*self.kind, "bridge" | "bond" | "team")
+    }
+}
+
+/// An address of a link.
+#[derive(Debug)]
+pub(super) struct Address {
+    body: Vec<u8>,
+    pub(super) link: u32,
+    /// Such as `192.0.2.2/24`.
+    pub(super) text: String,
+    pub(super) subnet: Subnet,
+    /// Whether it has a lifetime, or is marked as that of a daemon.
+    pub(super) is_dynamic: bool,
+    /// Whether it is valid beyond its link.
+    pub(super) is_global: bool,
+}
+
+impl Address {
+    pub(super) const HEAD: usize = 8;
+    const PEER: u16 = 1;
+    const LOCAL: u16 = 2;
+    const FLAGS: u16 = 8;
+    const PROTOCOL: u16 = 11;
+    /// Peer, local address, label, broadcast address and metric.
+    const KEPT: [u16; 5] = [Self::PEER, Self::LOCAL, 3, 4, 9];
+    const PERMANENT: u32 = 0x80;
+    /// The flags that users set, such as `nodad` and `noprefixroute`.
+    const SETTINGS: u32 = 0x712;
+    /// The last protocol that stands for the kernel.
+    const OF_THE_KERNEL: u8 = 3;
+
+    pub(super) fn trim(body: &[u8]) -> Option<Vec<u8>> {
+        let value = |kind| attribute(body, Self::HEAD, kind).unwrap_or_default();
+        let mut flags = number(value(Self::FLAGS), 0).unwrap_or(u32::from(*body.get(2)?));
+        if value(Self::PROTOCOL).first() > Some(&Self::OF_THE_KERNEL) {
+            flags &= !Self::PERMANENT;
+        }
+        flags &= Self::SETTINGS | Self::PERMANENT;
+        let mut trimmed = copy(body, Self::HEAD, &|kind| Self::KEPT.contains(&kind))?;
+        trimmed[2] = flags as u8;
+        add(&mut trimmed, Self::FLAGS, &flags.to_ne_bytes());
+        Some(trimmed)
+    }
+
+    pub(super) fn read(body: &[u8]) -> Option<Self> {
+        let &[_, length, flags, scope] = body.first_chunk()?;
+        let peer = attribute(body, Self::HEAD, Self::PEER)?;
+        let local = attribute(body, Self::HEAD, Self::LOCAL).unwrap_or(peer);
+        let mut text = netlink::address(local)?.to_string();
+        if local != peer {
+            text += &format!(" peer {}", netlink::address(peer)?);
+        }
+        Some(Self {
+            body: body.to_vec(),
+            link: number(body, 4)?,
+            text: format!("{text}/{length}"),
+            subnet: Subnet::new(peer, length),
+            is_dynamic: u32::from(flags) & Self::PERMANENT == 0,
+            is_global: scope < SCOPE_OF_A_LINK,
+        })
+    }
+
+    /// Its body for the link with this index.
+    pub(super) fn on(&self, link: u32) -> Vec<u8> {
+        let mut body = self.body.clone();
+        put(&mut body, 4, link);
+        body
+    }
+}
+
+/// What has made a route or a rule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Origin {
+    /// The kernel, such as for the subnet of an address.
+    Kernel,
+    /// A user or a network manager.
+    Static,
+    /// DHCP or a router advertisement. Only default routes of this kind are kept.
+    Lease,
+}
+
+/// A route or a routing rule. Their fixed parts have the same layout.
+#[derive(Debug)]
+pub(super) struct Route {
+    body: Vec<u8>,
+    is_rule: bool,
+    pub(super) origin: Origin,
+    pub(super) destination: Subnet,
+    /// Its destination, its source and its preferred source address.
+    pub(super) subnets: Vec<Subnet>,
+    /// Its link, or 0.
+    pub(super) link: u32,
+    pub(super) has_gateway: bool,
+    /// Whether it is a default route of the main table.
+    pub(super) is_default: bool,
+}
+
+impl Route {
+    pub(super) const HEAD: usize = 12;
+    const DESTINATION: u16 = 1;
+    const SOURCE: u16 = 2;
+    const LINK: u16 = 4;
+    const GATEWAY: u16 = 5;
+    const PRIORITY: u16 = 6;
+    const PREFERRED_SOURCE: u16 = 7;
+    const MULTIPATH: u16 = 9;
+    const CACHE: u16 = 12;
+    const TABLE: u16 = 15;
+    const VIA: u16 = 18;
+    const RULE_PROTOCOL: u16 = 21;
+    const NEXT_HOP: u16 = 30;
+    const MAIN: u8 = 254;
+    const UNICAST: u8 = 1;
+    const ON_LINK: u8 = 0x4;
+    const INVERTED: u32 = 0x2;
+    const CLONED: u32 = 0x200;
+    // The protocols. `boot` is the default of `ip route add`.
+    const KERNEL: u8 = 2;
+    const BOOT: u8 = 3;
+    const STATIC: u8 = 4;
+    const ADVERTISED: u8 = 9;
+    const DHCP: u8 = 16;
+
+    pub(super) fn trim(body: &[u8]) -> Option<Vec<u8>> {
+        let &[family, length, _, _, table, protocol, _, kind] = body.first_chunk()?;
+        let value = |kind| attribute(body, Self::HEAD, kind).unwrap_or_default();
+        let (flags, expiry) = (number(body, 8)?, number(value(Self::CACHE), 8));
+        // The kernel adds these for each link.
+        let is_of_a_link = family == IPV6
+            && matches!(
+                (value(Self::DESTINATION), length),
+                ([0xfe, 0x80, ..], 64) | ([0xff, ..], 8)
+            );
+        let is_kept = match protocol {
+            Self::ADVERTISED | Self::DHCP => length == 0 && table == Self::MAIN,
+            _ if is_of_a_link || expiry.unwrap_or(0) != 0 => false,
+            // The local routes of IPv6 appear some time after their addresses.
+            Self::KERNEL => kind == Self::UNICAST || family == IPV4,
+            _ => matches!(protocol, Self::BOOT | Self::STATIC),
+        };
+        if !is_kept || !matches!(family, IPV4 | IPV6) || flags & Self::CLONED != 0 {
+            return None;
+        }
+        // The kernel refuses an object for the next hop together with what it stands for.
+        let hops = [Self::LINK, Self::GATEWAY, Self::MULTIPATH, Self::VIA];
+        let has_object = !value(Self::NEXT_HOP).is_empty();
+        let is_left_out = |kind| kind == Self::CACHE || has_object && hops.contains(&kind);
+        let mut trimmed = copy(body, Self::HEAD, &|kind| !is_left_out(kind))?;
+        put(&mut trimmed, 8, flags & u32::from(Self::ON_LINK));
+        Some(trimmed)
+    }
+
+    pub(super) fn trim_rule(body: &[u8]) -> Option<Vec<u8>> {
+        let value = |kind| attribute(body, Self::HEAD, kind).unwrap_or_default();
+        let is_of_a_daemon = value(Self::RULE_PROTOCOL).first() > Some(&Self::STATIC);
+        if is_of_a_daemon || !matches!(*body.first()?, IPV4 | IPV6) {
+            return None;
+        }
+        let mut trimmed = copy(body, Self::HEAD, &|_| true)?;
+        put(&mut trimmed, 8, number(body, 8)? & Self::INVERTED);
+        // The kernel leaves 0 out, but chooses a priority for a new rule that has none.
+        if value(Self::PRIORITY).is_empty() {
+            add(&mut trimmed, Self::PRIORITY, &[0; 4]);
+        }
+        Some(trimmed)
+    }
+
+    pub(super) fn read(body: &[u8], is_rule: bool) -> Option<Self> {
+        let &[family, length, source_length, _, table, protocol, _, _] = body.first_chunk()?;
+        let value = |kind| attribute(body, Self::HEAD, kind);
+        let of_route = |kind| value(kind).filter(|_| !is_rule);
+        let any: &[u8] = if family == IPV4 { &[0; 4] } else { &[0; 16] };
+        let destination = Subnet::new(value(Self::DESTINATION).unwrap_or(any), length);
+        let mut subnets = alloc::vec![destination.clone()];
+        subnets.extend(value(Self::SOURCE).map(|it| Subnet::new(it, source_length)));
+        subnets.extend(of_route(Self::PREFERRED_SOURCE).map(|it| Subnet::new(it, 128)));
+        let gateways = [Self::GATEWAY, Self::MULTIPATH, Self::VIA];
+        Some(Self {
+            body: body.to_vec(),
+            is_rule,
+            origin: match protocol {
+                Self::KERNEL => Origin::Kernel,
+                Self::ADVERTISED | Self::DHCP => Origin::Lease,
+                _ => Origin::Static,
+            },
+            destination,
+            subnets,
+            link: number(of_route(Self::LINK).unwrap_or_default(), 0).unwrap_or(0),
+            has_gateway: gateways.iter().any(|kind| of_route(*kind).is_some()),
+            is_default: !is_rule && length == 0 && table == Self::MAIN,
+        })
+    }
+
+    /// Its body with other indices for its links. `None` if `index` has none for one of them.
+    pub(super) fn on(&self, index: &dyn Fn(u32) -> Option<u32>) -> Option<Vec<u8>> {
+        let mut body = self.body.get(..Self::HEAD)?.to_vec();
+        for (kind, value) in attributes(&self.body, Self::HEAD) {
+            let mut value = value.to_vec();
+            if !self.is_rule && kind == Self::LINK {
+                put(&mut value, 0, index(self.link)?);
+            }
+            // Each hop begins with its length, its flags, its weight and its link.
+            let mut at = 0;
+            while !self.is_rule
+                && kind == Self::MULTIPATH
+                && let (Some(length @ 8..), Some(link)) =
+                    (short(&value, at), number(&value, at + 4))
+            {
+                value[at + 2] &= Self::ON_LINK;
+                put(&mut value, at + 4, index(link)?);
+                at += usize::from(length).next_multiple_of(4);
+            }
+            add(&mut body, kind, &value);
+        }
+        Some(body)
+    }
+
+    /// Describes it in the words of `ip`. `link` is the name of its link.
+    pub(super) fn describe(&self, link: Option<&str>) -> String {
+        let value = |kind| attribute(&self.body, Self::HEAD, kind).unwrap_or_default();
+        let priority = number(value(Self::PRIORITY), 0).unwrap_or(0);
+        let family = self.destination.family();
+        if self.is_rule {
+            return format!("the {family} routing rule {priority}");
+        }
+        let mut text = match netlink::address(value(Self::DESTINATION)) {
+            Some(address) => format!("the route {address}/{}", self.destination.length()),
+            None => format!("the {family} default route"),
+        };
+        let table = number(value(Self::TABLE), 0).filter(|it| *it != u32::from(Self::MAIN));
+        let gateway = netlink::address(value(Self::GATEWAY));
+        text.extend(gateway.map(|it| format!(" via {it}")));
+        text.extend(link.map(|it| format!(" dev {it}")));
+        text.extend(table.map(|it| format!(" table {it}")));
+        text.extend((priority > 0).then(|| format!(" metric {priority}")));
+        text
+    }
+}
+
+/// The fixed part of a body, and some of its attributes.
+fn copy(body: &[u8], head: usize, is_kept: &dyn Fn(u16) -> bool) -> Option<Vec<u8>> {
+    let mut copy = body.get(..head)?.to_vec();
+    for (kind, value) in attributes(body, head).filter(|(kind, _)| is_kept(*kind)) {
+        add(&mut copy, kind, value);
+    }
+    Some(copy)
+}
+
+fn put(bytes: &mut [u8], at: usize, number: u32) {
+    if let Some(place) = bytes.get_mut(at..at + 4) {
+        place.copy_from_slice(&number.to_ne_bytes());
+    }
+}
+
+const IPV4: u8 = 2;
+const IPV6: u8 = 10;
+const SCOPE_OF_A_LINK: u8 = 253;

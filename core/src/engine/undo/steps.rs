@@ -1,0 +1,162 @@
+//! Takes the steps of an undo in their order.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::network::Snapshot;
+use super::{Change, Changes};
+use crate::error::{Error, Result};
+use crate::host::{Host, Rollback};
+use crate::resource::rollback::Passes;
+use crate::resource::system::command;
+use crate::value::NameMap;
+
+/// The result of an undo.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Undone {
+    /// The steps that have failed, what differs in the network, and the changes that cannot be
+    /// undone.
+    pub errors: Vec<Error>,
+    /// What may not be as before, although no step has failed.
+    pub warnings: Vec<String>,
+    /// Whether a boot with the old files may cure one of the errors.
+    pub needs_reboot: bool,
+}
+
+/// Takes all steps, and puts the network back if one is given.
+pub(super) fn take(
+    changes: &Changes,
+    network: Option<&Snapshot>,
+    machine: &mut dyn Rollback,
+) -> Undone {
+    let mut passes = changes.passes();
+    passes.is_network_saved = network.is_some_and(|it| it.gap().is_none());
+    let mut errors = backwards(changes, &mut passes, machine);
+    let host = machine.host();
+    let mut forwards = Forwards {
+        changes,
+        passes,
+        left: (0..changes.all.len()).collect(),
+        warnings: Vec::new(),
+    };
+    let mut failed = forwards.take(host);
+    match network {
+        Some(network) if changes.acts() => {
+            let mut restored = network.restore(host);
+            // A daemon may have failed for want of its address.
+            if restored.was_needed && !failed.is_empty() {
+                failed = forwards.take(host);
+                restored = network.restore(host);
+            }
+            failed.append(&mut restored.errors);
+        }
+        Some(network) => forwards.warnings.extend(left_alone(network, host)),
+        None => {}
+    }
+    errors.append(&mut failed);
+    errors.extend(forwards.passes.finish(host));
+    let needs_reboot = !errors.is_empty();
+    errors.extend(irreversible(&changes.all));
+    Undone {
+        errors,
+        warnings: forwards.warnings,
+        needs_reboot,
+    }
+}
+
+fn backwards(changes: &Changes, passes: &mut Passes, machine: &mut dyn Rollback) -> Vec<Error> {
+    let mut errors = Vec::new();
+    for change in changes.all.iter().rev() {
+        let host = machine.host();
+        let restored = change.restore_accounts(host);
+        errors.extend(restored.err().map(|error| change.blame(error)));
+        for step in change.steps.iter().rev() {
+            let taken = passes.backwards(step, host);
+            errors.extend(taken.err().map(|error| change.blame(error)));
+        }
+        change.restore(&mut |at| machine.restore(at), &mut errors);
+    }
+    let paths = changes.all.iter().flat_map(|change| &change.paths);
+    let paths = paths.map(|(path, _)| &**path);
+    errors.extend(passes.turn(paths, machine.host()).err());
+    errors
+}
+
+/// The second pass. Taking it again repeats what has failed.
+struct Forwards<'a> {
+    changes: &'a Changes,
+    passes: Passes,
+    /// The numbers of the changes whose steps are still to be taken.
+    left: Vec<usize>,
+    warnings: Vec<String>,
+}
+
+impl Forwards<'_> {
+    fn take(&mut self, host: &mut dyn Host) -> Vec<Error> {
+        let mut errors = Vec::new();
+        for at in core::mem::take(&mut self.left) {
+            let (change, known) = (&self.changes.all[at], errors.len());
+            for step in &change.steps {
+                match self.passes.forwards(at, step, host) {
+                    Err(_) if change.has_new_files => self.warn_of(change),
+                    taken => errors.extend(taken.err().map(|error| change.blame(error))),
+                }
+            }
+            // A daemon can still die after its start.
+            if errors.len() > known || change.steps.iter().any(|it| it.is_of_a_service()) {
+                self.left.push(at);
+            }
+        }
+        errors.extend(self.passes.check(host));
+        errors
+    }
+
+    /// A command fails as expected if its files are gone. An `undo` has taken it back.
+    fn warn_of(&mut self, change: &Change) {
+        if change.steps.len() == 1 {
+            let but = if self.passes.is_network_saved {
+                ", except in the network,"
+            } else {
+                ""
+            };
+            self.warnings.push(format!(
+                "{} fails without its new files, so what it has loaded from them{but} may stay",
+                change.resource
+            ));
+        }
+    }
+}
+
+/// What others have changed in the network during a trial that has only changed files.
+fn left_alone(network: &Snapshot, host: &dyn Host) -> impl Iterator<Item = String> {
+    let differences = network.compare(host).into_iter();
+    differences.map(|it| format!("{it}; that stays, since the run has started nothing"))
+}
+
+/// An error for each resource whose change cannot be undone.
+fn irreversible(changes: &[Change]) -> Vec<Error> {
+    let (mut errors, mut named) = (Vec::new(), NameMap::default());
+    for change in changes {
+        if let Some(reason) = &change.irreversible
+            && named.insert(change.resource.as_str().into(), ()).is_none()
+        {
+            let text = format!("{} stays: {reason}", change.resource);
+            errors.push(Error::invalid(text));
+        }
+    }
+    errors
+}
+
+/// Asks the init system for a reboot.
+///
+/// # Errors
+/// When the command is missing or fails, and in a chroot, where the kernel is another system's.
+pub fn reboot(host: &mut dyn Host) -> Result<()> {
+    if host.is_in_chroot() {
+        return Err(Error::invalid("ccm runs in a chroot"));
+    }
+    let program = command::locate("reboot", host);
+    command::run(&[program.as_deref().unwrap_or("reboot")], host)
+}

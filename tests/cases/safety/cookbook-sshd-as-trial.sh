@@ -1,0 +1,12 @@
+# The user tries the first recipe of the cookbook, the drop-in for sshd, as a trial.
+# Right: the trial runs, and is undone.
+need sshd systemctl
+manifest <<'EOF'
+- file:
+    - /run/sshd: {ensure: directory}
+    - /etc/ssh/sshd_config.d/10-site.conf: {ensure: present, content: "PasswordAuthentication no\n", validate: sshd -t -f %}
+- exec:
+    - sshd -t: {refreshonly: true, subscribe: ["file#/etc/ssh/sshd_config.d/10-site.conf"]}
+EOF
+applies --confirm-within 2s m.yaml
+within 20 test ! -e /etc/ssh/sshd_config.d/10-site.conf || fail "the trial is not undone"

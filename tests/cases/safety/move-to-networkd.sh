@@ -1,0 +1,19 @@
+# The user moves from ifupdown to systemd-networkd, and has mistyped the gateway.
+# Right: the login comes back. A stopped networkd leaves its address and route, and `ifup` fails on them: the history says so.
+. "$DATA/lib.sh"
+need ifup /lib/systemd/systemd-networkd
+operator
+printf 'auto lan\niface lan inet static\n  address 192.0.2.2/24\n  gateway 192.0.2.1\n' >/etc/network/interfaces
+systemd_with networking.service systemd-networkd.service && power_on && systemctl start networking
+manifest <<'EOF'
+- file:
+    - /etc/systemd/network/20-lan.network:
+        ensure: present
+        mode: "0644"
+        content: "[Match]\nName=lan\n[Network]\nAddress=192.0.2.2/24\nGateway=192.0.2.254\n"
+- service:
+    - networking: {ensure: stopped}
+    - systemd-networkd: {ensure: running}
+EOF
+returns
+grep -A1 'undone in part' history.txt | grep -q 'undoing service#networking' || fail "the history says: $(cat history.txt)"
