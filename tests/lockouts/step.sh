@@ -33,6 +33,7 @@ case $1 in
         echo "== exit $code of ccm at $(date +%s%3N)"
         echo '== applied'
         ;;
+    probe) is_open && echo "$(date +%s%3N) open" || echo "$(date +%s%3N) over" ;;
     during) during ;;
     judge)
         while is_open; do sleep 1; done
@@ -48,6 +49,6 @@ case $1 in
         ccm history 1
         systemctl --no-pager --failed
         ps -e -o pid,etimes,times,args | grep -v ' \['
-        journalctl --no-hostname --output=short-monotonic --lines=400 | grep -Ev 'sshd|logind|session-'
+        journalctl --no-hostname --output=short-monotonic --lines=400 | grep -Ev 'UFW BLOCK|sshd|logind|session-'
         ;;
 esac

@@ -59,7 +59,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
-  lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N]
+  lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]
                            trials that cut a virtual machine off, with Debian's network managers and firewalls
   rescue [--only TRIAL]… [--ccm BIN]
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM

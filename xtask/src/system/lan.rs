@@ -63,7 +63,14 @@ impl Lan {
 
     /// A new login as root, which runs a shell script.
     pub fn ssh(&self, login: &Login, script: &str) -> Command {
+        self.ssh_within(60, login, script)
+    }
+
+    fn ssh_within(&self, seconds: u32, login: &Login, script: &str) -> Command {
         let mut ssh = self.enter("ssh");
+        ssh.args(["-o", &format!("ConnectTimeout={seconds}")]);
+        // A login that loses its network halfway must end too.
+        ssh.args(["-o", &format!("ServerAliveInterval={seconds}")]);
         ssh.args(["-n", "-F", "none", "-l", "root", "-i"]);
         ssh.arg(&login.key);
         for option in SSH_OPTIONS {
@@ -73,9 +80,13 @@ impl Lan {
         ssh
     }
 
-    /// Makes one attempt to log in.
+    /// Makes one short attempt to log in. Returns the output of the script.
+    pub fn attempt(&self, login: &Login, script: &str) -> Option<String> {
+        shell::output(&mut self.ssh_within(4, login, script)).ok()
+    }
+
     pub fn can_log_in(&self, login: &Login) -> bool {
-        shell::output(&mut self.ssh(login, "true")).is_ok()
+        self.attempt(login, "true").is_some()
     }
 
     /// Switches a PC on. `words` are added to the kernel's command line. Its cards are virtio
@@ -215,9 +226,6 @@ const SSH_OPTIONS: &[&str] = &[
     "StrictHostKeyChecking=no",
     "UserKnownHostsFile=/dev/null",
     "LogLevel=ERROR",
-    "ConnectTimeout=4",
-    // A login that loses its network halfway must end too.
-    "ServerAliveInterval=5",
     // The default takes seconds on an emulated processor.
     "KexAlgorithms=curve25519-sha256",
 ];

@@ -161,5 +161,5 @@ const CLOCK: &[&str] = &["-icount", "shift=0", "-rtc", "clock=vm"];
 /// In MiB.
 const MEMORY: &str = "512";
 const FILES_SIZE: u64 = 256 << 20;
-const RESUME: Duration = Duration::from_secs(60);
+const RESUME: Duration = Duration::from_secs(120);
 const LIMIT: Duration = Duration::from_secs(600);

@@ -7,8 +7,11 @@ mod image;
 mod trial;
 
 use std::fs;
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::thread;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
@@ -36,6 +39,8 @@ pub struct Flags {
     ccm: Option<PathBuf>,
     #[argh(option, default = "20")]
     seconds: u64,
+    #[argh(option)]
+    jobs: Option<NonZeroUsize>,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -51,18 +56,18 @@ pub fn run(flags: Flags) -> Outcome {
         flags.seconds
     );
     println!("ROW                     FAILED LOGINS  BACK  WALL  HISTORY");
-    let mut failed = 0;
-    for row in &rows {
-        let (mut report, log) = (Report::default(), rig.log(row));
-        let outcome = rig.play(row, &mut report);
-        let [back, wall] = [report.back, report.wall].map(seconds);
-        let Report { lost, history, .. } = report;
-        println!("{:<32}{lost:>5}{back:>6}{wall:>6}  {history}", name(row));
-        if let Err(reason) = outcome {
-            failed += 1;
-            println!("FAILED: {reason:#}\nThe console is in {}", log.display());
+    let jobs = flags.jobs.map_or_else(thread::available_parallelism, Ok)?;
+    let (next, failed) = (AtomicUsize::new(0), AtomicUsize::new(0));
+    thread::scope(|scope| {
+        for _ in 0..jobs.get() {
+            scope.spawn(|| {
+                while let Some(row) = rows.get(next.fetch_add(1, Relaxed)) {
+                    failed.fetch_add(usize::from(!rig.passes(row)), Relaxed);
+                }
+            });
         }
-    }
+    });
+    let failed = failed.into_inner();
     println!("{} passed, {failed} failed", rows.len() - failed);
     ensure!(failed == 0, "{failed} rows failed");
     Ok(())
@@ -88,19 +93,37 @@ impl Rig {
             scratch: folder.join(format!("call-{}", std::process::id())),
             time,
         };
-        let files = rig.files();
-        fs::create_dir_all(&files)?;
+        fs::create_dir_all(&rig.scratch)?;
         let mut strip = Command::new("strip");
-        shell::output(strip.arg(ccm).arg("-o").arg(files.join("ccm")))?;
-        for name in ["lib.sh", "step.sh"] {
-            fs::copy(data().join(name), files.join(name))?;
-        }
+        shell::output(strip.arg(ccm).arg("-o").arg(rig.scratch.join("ccm")))?;
         Ok(rig)
     }
 
-    /// The directory that becomes `/lockouts`.
-    fn files(&self) -> PathBuf {
-        self.scratch.join("files")
+    /// Plays a row, and prints its line of the table.
+    fn passes(&self, row: &Path) -> bool {
+        let mut report = Report::default();
+        let outcome = self.play(row, &mut report);
+        let [back, wall] = [report.back, report.wall].map(seconds);
+        let Report { lost, history, .. } = report;
+        let mut line = format!("{:<32}{lost:>5}{back:>6}{wall:>6}  {history}", name(row));
+        if let Err(reason) = &outcome {
+            let log = self.log(row);
+            line += &format!("\nFAILED: {reason:#}\nThe console is in {}", log.display());
+        }
+        println!("{line}");
+        outcome.is_ok()
+    }
+
+    /// Makes the directory that becomes `/lockouts`.
+    fn files(&self, row: &Path) -> Result<PathBuf> {
+        let files = self.scratch.join(name(row)).join("files");
+        fs::create_dir_all(&files)?;
+        fs::copy(self.scratch.join("ccm"), files.join("ccm"))?;
+        fs::copy(row, files.join("row.sh"))?;
+        for name in ["lib.sh", "step.sh"] {
+            fs::copy(data().join(name), files.join(name))?;
+        }
+        Ok(files)
     }
 
     fn log(&self, row: &Path) -> PathBuf {
@@ -108,13 +131,12 @@ impl Rig {
     }
 
     fn play(&self, row: &Path, report: &mut Report) -> Outcome {
-        fs::copy(row, self.files().join("row.sh"))?;
         let lan = Lan::new(1)?;
         let mut router = lan.enter("sh");
         router.arg("-eu").arg(data().join("router.sh"));
         router.stderr(fs::File::create(self.log(row).with_extension("router"))?);
         let _router = Process::start(&mut router)?;
-        let mut machine = self.image.resume(&lan, &self.files())?;
+        let mut machine = self.image.resume(&lan, &self.files(row)?)?;
         let outcome = Trial::prepare(&lan, &mut machine, self.image.key(), self.time)
             .and_then(|trial| trial.play(report));
         trial::explain(&mut machine);

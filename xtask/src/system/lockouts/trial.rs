@@ -35,7 +35,7 @@ enum End {
 pub struct Report {
     /// The number of logins that failed.
     pub lost: usize,
-    /// When the next login worked, by the clock of the virtual machine.
+    /// From when on logins worked, by the clock of the virtual machine.
     pub back: Option<Duration>,
     /// The same by the clock of this machine, which includes the cost of the emulation.
     pub wall: Option<Duration>,
@@ -105,7 +105,8 @@ impl<'a> Trial<'a> {
         Ok((session, Duration::from_millis(time.parse()?)))
     }
 
-    /// Logins must fail until the trial is over, and work again within the limit.
+    /// Logs in again and again until the undo is over. Logins must fail until the time of the trial
+    /// has passed, and work for good within the limit.
     fn lose_and_regain(
         &mut self,
         applied: Duration,
@@ -115,28 +116,33 @@ impl<'a> Trial<'a> {
         let began = Instant::now();
         step(self.machine, "during")?;
         // Some managers go on working after their command has ended.
-        while let Some(time) = self.time_of_login() {
-            ensure!(time < applied + self.time, "the change locks nobody out");
+        let locked = self.time / 2..self.time.saturating_sub(SLACK);
+        while began.elapsed() < limit * SLOWNESS {
+            let Some((time, is_over)) = self.probe() else {
+                (report.lost, report.back, report.wall) = (report.lost + 1, None, None);
+                std::thread::sleep(PAUSE);
+                continue;
+            };
+            let time = time.saturating_sub(applied);
+            ensure!(!locked.contains(&time), "a login works during the trial");
+            report.back.get_or_insert(time);
+            report.wall.get_or_insert(began.elapsed());
+            if is_over {
+                break;
+            }
+            std::thread::sleep(PAUSE);
         }
-        let mut time = None;
-        wait_until(limit * SLOWNESS, || {
-            report.lost += 1;
-            time = self.time_of_login();
-            time.is_some()
-        });
-        let back = time
-            .context("the login does not come back")?
-            .saturating_sub(applied);
-        (report.back, report.wall) = (Some(back), Some(began.elapsed()));
-        ensure!(back + SLACK >= self.time, "the lock-out ends by itself");
+        let back = report.back.context("the login does not come back")?;
+        ensure!(back >= locked.end, "a login works during the trial");
         ensure!(back <= limit, "the login comes back too late");
         Ok(())
     }
 
-    /// Logs in, and reads the machine's clock.
-    fn time_of_login(&self) -> Option<Duration> {
-        let shown = shell::output(&mut self.lan.ssh(&self.login, "date +%s%3N")).ok()?;
-        shown.trim().parse().ok().map(Duration::from_millis)
+    /// Logs in. Returns the machine's clock, and whether the trial and its undo are over.
+    fn probe(&self) -> Option<(Duration, bool)> {
+        let shown = self.lan.attempt(&self.login, &format!("{STEP} probe"))?;
+        let (time, state) = shown.trim().split_once(' ')?;
+        Some((Duration::from_millis(time.parse().ok()?), state == "over"))
     }
 
     fn confirm(&mut self) -> Outcome {
@@ -159,7 +165,7 @@ impl<'a> Trial<'a> {
         let boots = console.matches(BOOTED).count();
         let expected = usize::from(self.end == End::Rebooted);
         ensure!(boots == expected, "{boots} reboots, expected {expected}");
-        let works = wait_until(GRACE, || self.lan.can_log_in(&self.login));
+        let works = wait_until(GRACE * SLOWNESS, || self.lan.can_log_in(&self.login));
         ensure!(works, "no login works after the trial");
         Ok(())
     }
@@ -188,5 +194,7 @@ const REBOOT: Duration = Duration::from_secs(90);
 const SLOWNESS: u32 = 4;
 /// The timer of a trial starts a little before `ccm apply` ends.
 const SLACK: Duration = Duration::from_secs(2);
+/// The time between two logins.
+const PAUSE: Duration = Duration::from_millis(500);
 /// The time limit of a step.
 const LIMIT: Duration = Duration::from_secs(300);
