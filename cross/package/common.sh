@@ -14,6 +14,14 @@ outside_a_run() {
     "$@"
 }
 
+# An agent that runs can still fetch a repair, so it is not given up for a program that does not start.
+# A check that the running program fails too says nothing about the new one.
+starts() {
+    { /usr/bin/ccm --version && { /usr/bin/ccm agent --check || ! "/proc/$(pidof -s ccm)/exe" agent --check; }; } >/dev/null 2>&1 && return
+    echo "ccm: the new /usr/bin/ccm does not start, so a running agent is not restarted" >&2
+    return 1
+}
+
 background() {
     (trap '' HUP; exec "$@") </dev/null >/dev/null 2>&1 &
 }

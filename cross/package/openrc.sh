@@ -1,7 +1,7 @@
 is_booted() { [ -e /run/openrc/softlevel ]; }
 
 after_install() {
-    ! is_booted || outside_a_run rc-service --ifstarted ccm-agent restart
+    ! is_booted || ! starts || outside_a_run rc-service --ifstarted ccm-agent restart
 }
 
 before_removal() {

@@ -2,7 +2,7 @@
 is_booted() { [ -z "${IPKG_INSTROOT:-}" ] && [ "${PKG_ROOT:-/}" = / ] && [ -e /etc/rc.common ]; }
 
 after_install() {
-    is_booted && /etc/init.d/ccm-agent running >/dev/null 2>&1 || return 0
+    is_booted && /etc/init.d/ccm-agent running >/dev/null 2>&1 && starts || return 0
     outside_a_run /etc/init.d/ccm-agent restart
 }
 

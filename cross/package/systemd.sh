@@ -8,7 +8,7 @@ agent() {
 after_install() {
     [ "$1" = configure ] && is_booted || return 0
     systemctl daemon-reload
-    agent try-restart
+    ! starts || agent try-restart
 }
 
 before_removal() {

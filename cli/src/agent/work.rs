@@ -191,18 +191,27 @@ impl Worker<'_> {
 
     /// Why the next agent would not start, if the program was replaced.
     pub(super) fn fault_of_program(&self) -> Option<String> {
-        let (host, program) = (self.setup.host(), restart::replaced_program()?);
-        let asked = host.ask(&Command {
-            program: program.clone(),
-            arguments: vec!["--version".to_owned()],
-            ..Command::default()
-        });
-        let cause = match asked {
-            _ if host.stop_requested().is_some() => return None,
-            Ok(output) if output.code == 0 => return None,
-            Ok(output) => format!("`--version` exits {}", output.code),
-            Err(error) => error.to_string(),
+        let program = restart::replaced_program()?;
+        let failure = |program: &str, arguments: &[&str]| {
+            let asked = self.setup.host().ask(&Command {
+                program: program.to_owned(),
+                arguments: arguments.iter().map(|it| (*it).to_owned()).collect(),
+                ..Command::default()
+            });
+            match asked {
+                Ok(output) if output.code == 0 => None,
+                Ok(output) => Some(format!("`{}` exits {}", arguments.join(" "), output.code)),
+                Err(error) => Some(error.to_string()),
+            }
         };
+        let check = ["agent", "--check", "--config", &self.order.settings.name];
+        // What the old program fails too says nothing about the new one.
+        let cause = [&["--version"][..], &check]
+            .into_iter()
+            .find_map(|arguments| {
+                failure(&program, arguments)
+                    .filter(|_| failure("/proc/self/exe", arguments).is_none())
+            })?;
         Some(format!("the new {program} does not start: {cause}"))
     }
 
