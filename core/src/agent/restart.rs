@@ -46,8 +46,10 @@ impl Identity {
                 .any(|it| !self.is_stopping || *it == Verb::Stop);
             for word in words(line).map(path::name) {
                 let is_program = word == self.program;
-                is_named |= word == process || self.is_service(word);
-                is_named |= is_program && verbs.contains(&Verb::Kill);
+                // A small number is more likely a descriptor or an exit code.
+                let is_process = word == process && self.process > 9;
+                is_named |= self.is_service(word) || is_process && line.trim() == word;
+                is_named |= (is_program || is_process) && verbs.contains(&Verb::Kill);
                 has_program |= is_program;
                 has_agent |= word == "agent";
             }
@@ -133,6 +135,7 @@ mod tests {
             "systemctl restart keeper-web",
             "systemctl is-active keeper",
             "sv status keeper",
+            "sleep 4711; systemctl restart web",
             "# restart keeper\nsleep 9",
             "ccm facts >/etc/choria/ccm/agent.yaml\nkill -HUP 47110",
             "rm -f /tmp/*; systemctl restart web",
