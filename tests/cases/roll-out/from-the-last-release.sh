@@ -1,0 +1,12 @@
+# Upgrades one of two machines from the last release, under systemd and on trial.
+# Right: the advice of the page takes a bad ccm back and installs a good one, and `mesh status` of each version reads the reports of both.
+. "$DATA/lib.sh"
+need ccm-released
+cp "$(command -v ccm-released)" old
+fleet systemd a b
+first_offer() { offers "$1"; sed -i '/validate:/,$d' modules/ccm/module.yaml; block 'yaml first.yaml' >>modules/ccm/module.yaml; }
+first_offer broken; rolls_out 1; shows 'a undone: '; has old a b
+first_offer new; ends 0 ccm mesh publish FLEET --key fleet.key --only a --wait 60s
+has new a; has old b
+ends 0 ccm mesh status FLEET; shows '^a +current .*[0-9]s$'; shows '^b +current .*\(ccm 0.2.0'
+ends 0 ccm-released mesh status FLEET; shows '^2 current'
