@@ -12,10 +12,10 @@ use super::script::Script;
 use super::unit::{Unit, succeed, text_of};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::processes::SHELLS;
 use crate::text::path;
 
 pub(super) const CONTROL_GROUPS: &str = "/proc/self/cgroup";
-const SHELLS: [&str; 4] = ["sh", "ash", "dash", "bash"];
 const MAX_ANCESTORS: usize = 16;
 /// Runs its arguments in the background, after ccm has had the time to report.
 const DETACH: &str = r#"(sleep 1; exec "$@") </dev/null >/dev/null 2>&1 &"#;
