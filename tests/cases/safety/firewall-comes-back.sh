@@ -1,7 +1,7 @@
 # A machine has tables of nft, of iptables with extensions, and of legacy iptables. Commands of a trial replace them and add others.
 # Right: each program lists the same as before. A table that has only counted packets or filled a dynamic set is not loaded again.
 . "$DATA/lib.sh"
-need nft iptables-nft iptables-legacy
+need nft iptables
 operator && address
 nft -f - <<'EOF' || fail setup
 table inet own {

@@ -2,7 +2,7 @@
 # So does Debian's netfilter-persistent, which cannot be installed beside ufw; this unit stands in for it.
 # Right: the login comes back.
 . "$DATA/lib.sh"
-need iptables-restore
+need iptables
 operator && address
 mkdir -p units /etc/iptables && rm -f /etc/iptables/rules.v4
 printf '%s\n' '[Service]' Type=oneshot RemainAfterExit=yes \

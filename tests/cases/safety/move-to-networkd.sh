@@ -1,7 +1,7 @@
 # The user moves from ifupdown to systemd-networkd, and has mistyped the gateway.
 # Right: the login comes back. A stopped networkd leaves its address and route, and `ifup` fails on them: the history says so.
 . "$DATA/lib.sh"
-need ifup /lib/systemd/systemd-networkd
+need ifup
 operator
 printf 'auto lan\niface lan inet static\n  address 192.0.2.2/24\n  gateway 192.0.2.1\n' >/etc/network/interfaces
 systemd_with networking.service systemd-networkd.service && power_on && systemctl start networking
