@@ -16,8 +16,9 @@
 //! difference before it is committed.
 
 use std::fs;
+use std::io::Read;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 
 use super::support::Folder;
 
@@ -47,6 +48,26 @@ fn the_guide_does_what_it_says() {
 #[ignore = "needs mounts, age"]
 fn the_recipes_do_what_they_say() {
     follow("docs/cookbook.md");
+}
+
+#[test]
+#[ignore = "needs mounts, age"]
+fn every_recipe_can_be_a_trial() {
+    let page = "docs/cookbook.md";
+    let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(page));
+    // Before each run, a dry one says what a trial would refuse.
+    let dry = "$ ccm apply --noop --noop-guards --confirm-within 1m ";
+    let lines =
+        text.as_ref()
+            .unwrap()
+            .lines()
+            .map(|line| match line.strip_prefix("$ ccm apply ") {
+                Some(rest) if !rest.contains("--") => format!("{dry}{rest}\n{line}\n"),
+                _ => format!("{line}\n"),
+            });
+    let seen = run(page, &lines.collect::<String>(), &Machine::new(true));
+    assert!(seen.matches("\nDry run: ").count() > 20, "{seen}");
+    assert!(!seen.contains("cannot be undone"), "{seen}");
 }
 
 #[test]
@@ -88,10 +109,11 @@ fn follow(page: &str) {
     let mut seen = text.clone();
     for _ in 0..3 {
         // The end of a terminal would end the agent that its page starts.
-        let machine = Machine::new(page != "docs/agent.md");
+        let mut machine = Machine::new(page != "docs/agent.md");
         if page == "docs/undo.md" {
             // A trial needs an init system for its hook, but never calls it.
             fs::copy("/bin/false", machine.0.path("bin/systemctl")).unwrap();
+            machine.leave_network();
         }
         seen = run(page, &text, &machine);
         if is_true(&seen) {
@@ -182,8 +204,9 @@ const PRIVATE: [(&str, &str); 6] = [
     ("home", "/root"),
 ];
 
-/// The folder of a machine, and whether its commands run on a terminal.
-struct Machine(Folder, bool);
+/// The folder of a machine, whether its commands run on a terminal, and the process that holds its
+/// network namespace, if it has one. That process ends with its standard input.
+struct Machine(Folder, bool, Option<Child>);
 
 impl Machine {
     /// A machine called `web1`.
@@ -192,6 +215,7 @@ impl Machine {
         let machine = Self(
             Folder::below(env!("CARGO_TARGET_TMPDIR").into()),
             has_terminal,
+            None,
         );
         for (name, at) in PRIVATE {
             fs::create_dir_all(at).unwrap();
@@ -208,6 +232,15 @@ impl Machine {
             let _is_missing = fs::remove_file(machine.0.path(&format!("etc/{name}")));
         }
         machine
+    }
+
+    /// Gives it a network of its own, since an undo may change that.
+    fn leave_network(&mut self) {
+        let mut holder = Command::new("unshare");
+        holder.args(["--net", "sh", "-c", "echo; exec cat"]);
+        let holder = holder.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+        let ready = self.2.insert(holder.unwrap()).stdout.as_mut().unwrap();
+        ready.read_exact(&mut [0]).unwrap();
     }
 
     /// Writes a file of the page into the reader's folder, or into `/etc` or `/srv`.
@@ -240,7 +273,9 @@ impl Machine {
             "set -e; {}hostname web1; cd /root; exec {shell} \"$0\" 2>&1",
             mounts.concat()
         );
-        let output = Command::new("unshare")
+        let network = self.2.as_ref().map_or(std::process::id(), Child::id);
+        let output = Command::new("nsenter")
+            .args([&format!("--net=/proc/{network}/ns/net"), "unshare"])
             .args(["--mount", "--uts", "--propagation", "private", "sh", "-c"])
             .args([&script, command])
             .env_clear()
