@@ -16,3 +16,14 @@ ends 0 ccm confirm; holds first
 trial second
 ends 0 ccm undo; holds first
 ends 0 ccm undo; holds old
+
+# The journal has neither the network nor the command of a refresh that has an `undo`.
+manifest <<'EOF'
+- file: {name: /srv/conf, ensure: present, content: third}
+- exec:
+    - cp /srv/conf /srv/loaded: {refreshonly: true, subscribe: ["file#/srv/conf"]}
+    - touch /srv/made: {refreshonly: true, subscribe: ["file#/srv/conf"], undo: rm /srv/made}
+EOF
+ends 0 ccm-released apply --confirm-within 10m m.yaml
+ends 0 ccm undo; holds old
+grep -q old /srv/loaded && [ ! -e /srv/made ] || fail "the commands were not undone"

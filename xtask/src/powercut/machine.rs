@@ -35,7 +35,7 @@ pub struct Machine {
 impl Machine {
     /// Sets the machine up for the calling thread, below an empty directory. Only root may.
     pub fn new(root: PathBuf, ccm: &Path) -> Result<Self> {
-        unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS)
+        unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWNET)
             .context("no mount namespace of its own")?;
         let mounted = Cell::new(None);
         let machine = Self { root, mounted };

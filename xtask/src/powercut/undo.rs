@@ -284,6 +284,17 @@ const USER: Case = Case {
     ..CASE
 };
 
+/// An undo of a trial with a command also compares the network.
+const COMMAND: Case = Case {
+    before: &[SYSTEMD, "echo old >/srv/a"],
+    manifest: "file: {name: /srv/a, ensure: present, content: new}
+               file: {name: /srv/b, ensure: present, content: new}
+               exec: {name: cat /srv/a, refreshonly: true, subscribe: ['file#/srv/a'], undo: ls /srv}
+               exec: {name: cat /srv/b, refreshonly: true, subscribe: ['file#/srv/b']}",
+    is_slow: true,
+    ..CASE
+};
+
 const fn tell(name: &'static str, story: Story, case: Case) -> Case {
     Case {
         name,
@@ -304,6 +315,8 @@ pub const CASES: &[Case] = &[
             ..SMALL
         },
     ),
+    tell("reject-command", Story::Reject, COMMAND),
+    tell("boot-command", Story::Boot, COMMAND),
     tell("confirm-files", Story::Confirm, FILES),
     tell("boot-files", Story::Boot, FILES),
     tell("undo-files", Story::Undo, FILES),

@@ -255,8 +255,8 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
         return Ok(());
     }
     let (mut files, mut host, displaced) = prepare(&record, Occasion::AfterBoot, console);
-    if let Some(run) = Run::find(number).filter(|_| !displaced.notes.is_empty()) {
-        let _only_for_the_history = run.note(&record::displaced(&displaced.notes));
+    if let Some(run) = Run::find(number) {
+        let _the_watcher_knows_of_the_boot = run.note(&record::booted(&displaced.notes));
     }
     let mut restore = |at| {
         displaced.check(&record, at)?;

@@ -33,6 +33,8 @@ const MAY_REBOOT: &str = "reboot_if_needed";
 const REBOOT: &str = "reboot";
 /// The mark of a run that was not kept when its undo was decided.
 const OPEN: &str = "open";
+/// The mark of the hook of the boot. A container may keep the boot id of its host.
+const BOOTED: &str = "booted";
 const WARNINGS: &str = "warnings";
 
 /// The first entry of a journal.
@@ -71,10 +73,11 @@ pub(super) fn mark(key: &str) -> Value {
     entry.into()
 }
 
-/// The entry with the files of others that an undo has replaced.
-pub(super) fn displaced(notes: &[String]) -> Value {
+/// The entry of the hook of the boot, with the files of others that it has replaced.
+pub(super) fn booted(displaced: &[String]) -> Value {
     let mut entry = Map::new();
-    entry.insert("displaced", texts(notes));
+    entry.insert(BOOTED, true);
+    entry.insert("displaced", texts(displaced));
     entry.into()
 }
 
@@ -191,7 +194,7 @@ impl Record {
     }
 
     pub(super) fn has_rebooted(&self) -> bool {
-        self.header("boot") != boot_id()
+        self.header("boot") != boot_id() || self.latest(BOOTED).is_some()
     }
 
     /// The latest entry with a key.
