@@ -1,4 +1,4 @@
-# /var is a file system of its own. A trial breaks its line in /etc/fstab and removes another one. Then the power is cut.
+# The machine has a separate /var. A trial breaks its line in /etc/fstab and removes another one. Then the power is cut.
 # Right: that boot mounts both as before, and undoes the trial. Before it, the start of a service does not disturb the trial.
 # Evidence: systemd.generator(7)
 . "$DATA/lib.sh"
