@@ -2,7 +2,8 @@
 # fixed addresses for some devices.
 #
 #     ccm apply --noop --diff examples/guest-network/manifest.yaml
-#     ccm apply examples/guest-network/manifest.yaml
+#     ccm apply --confirm-within 2m --reboot-if-needed examples/guest-network/manifest.yaml
+#     ccm confirm    # from a new login
 #
 # Choose your own key first. Each section is one write to the flash. The services are reloaded: a
 # restart of `network` would take all interfaces down.

@@ -10,6 +10,7 @@ use super::new_files::NewFiles;
 use crate::engine::{Plan, Run, Stage, control};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::boot;
 use crate::resource::undo::{Step, Undo, texts};
 use crate::resource::{Common, Known, Ready, rollback};
 use crate::text::secret::{Secrets, hide_credentials};
@@ -118,7 +119,8 @@ impl Recorder {
 
     /// Puts the network into the journal, once. A dry run only finds out whether it could.
     fn save_network(&mut self, is_dry: bool, host: &dyn Host) -> Result<()> {
-        if core::mem::replace(&mut self.has_snapshot, true) {
+        // An undo after the boot would take down all that the boot has brought up.
+        if core::mem::replace(&mut self.has_snapshot, true) || boot::is_before_network(host) {
             return Ok(());
         }
         let Some(mut snapshot) = Snapshot::take(host) else {

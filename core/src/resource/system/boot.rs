@@ -104,6 +104,20 @@ pub fn await_end(is_moot: &dyn Fn() -> bool, host: &dyn Host) {
     }
 }
 
+/// Whether the boot is known to have the network and the firewall still ahead.
+pub(crate) fn is_before_network(host: &dyn Host) -> bool {
+    match find_step(host) {
+        Ok(Some(step)) if step.script.is_some() => !step.is_late(),
+        Ok(Some(_)) => {
+            let level = host.read("/run/openrc/softlevel", 256).unwrap_or_default();
+            matches!(level.trim_ascii(), b"sysinit" | b"boot")
+        }
+        _ => ask_systemd("show --property=Job network.target", host)
+            .strip_prefix("Job=")
+            .is_some_and(|job| !matches!(job.trim(), "" | "0")),
+    }
+}
+
 impl Step {
     fn is_late(&self) -> bool {
         self.script.as_deref().is_some_and(|it| it >= RC_LOCAL)
@@ -187,16 +201,23 @@ fn is_ancestor(process: u32, host: &dyn Host) -> Result<bool> {
 }
 
 fn is_systemd_starting(host: &dyn Host) -> bool {
+    let state = ask_systemd("is-system-running", host);
+    matches!(state.trim(), "initializing" | "starting")
+}
+
+/// The output of `systemctl`; empty if systemd does not run.
+fn ask_systemd(arguments: &str, host: &dyn Host) -> String {
+    if !matches!(leads_somewhere("/run/systemd/system", host), Ok(true)) {
+        return String::new();
+    }
     let command = Command {
         program: "systemctl".into(),
-        arguments: ["is-system-running".into()].into(),
+        arguments: arguments.split(' ').map(String::from).collect(),
         environment: command::environment(host),
         timeout: Some(PATIENCE),
         ..Command::default()
     };
-    let is_starting = |word: &[u8]| matches!(word.trim_ascii(), b"initializing" | b"starting");
-    matches!(leads_somewhere("/run/systemd/system", host), Ok(true))
-        && host.ask(&command).is_ok_and(|it| is_starting(&it.stdout))
+    String::from_utf8_lossy(&host.ask(&command).unwrap_or_default().stdout).into_owned()
 }
 
 /// The fields of `/proc/PID/stat` that are needed here.
