@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 
 use super::User;
+use super::login::default_shell;
 use super::password::{NO_PASSWORD, SHADOWED};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -26,6 +27,7 @@ impl User {
             .transpose()?;
         if old.is_none() {
             self.add(name, uid, &Rules::read(host)?, tables)?;
+            tables.set(File::Passwd, name, SHELL, default_shell(host)?);
         }
         let uid = uid.map(|uid| uid.to_string());
         let wanted = [
@@ -69,7 +71,7 @@ impl User {
         } else {
             NO_PASSWORD
         };
-        let fields = format!("{password}:{uid}:{gid}::/home/{name}:/bin/sh");
+        let fields = format!("{password}:{uid}:{gid}::/home/{name}:");
         tables.add(File::Passwd, name, &fields);
         Ok(())
     }

@@ -14,7 +14,7 @@ use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::Known;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::layout::BootFiles;
-use crate::resource::system::optional::{leads_somewhere, read_optional, unless_refused};
+use crate::resource::system::optional::{find, leads_somewhere, read_optional, unless_refused};
 use crate::resource::system::text_file;
 use crate::text::passwd::{ID, NAME};
 use crate::text::{lines, path};
@@ -169,9 +169,9 @@ impl<'a> Login<'a> {
 
 impl User {
     /// Reasons why a login may fail. They are not errors, since a later resource may remove them.
-    pub(super) fn login_warnings(&self, host: &dyn Host) -> Vec<String> {
+    pub(super) fn login_warnings(&self, shell: &str, host: &dyn Host) -> Vec<String> {
         // Without the files that are read here, only a warning is missing.
-        let mut warnings = Vec::from_iter(self.shell_warning(host).unwrap_or_default());
+        let mut warnings = Vec::from_iter(self.shell_warning(shell, host).unwrap_or_default());
         warnings.extend(self.damaged_key());
         if !self.authorized_keys.is_empty() {
             let places = sshd_setting("authorizedkeysfile", host).unwrap_or_default();
@@ -184,14 +184,15 @@ impl User {
         warnings
     }
 
-    fn shell_warning(&self, host: &dyn Host) -> Result<Option<String>> {
+    fn shell_warning(&self, shell: &str, host: &dyn Host) -> Result<Option<String>> {
         // These shells are meant to prevent a login.
-        let is_real = |shell: &&str| !shell.ends_with("/nologin") && !shell.ends_with("/false");
-        let shell = self.shell.as_deref().filter(|shell| !shell.is_empty());
-        let Some(shell) = shell.filter(is_real) else {
+        let is_real =
+            !shell.is_empty() && !shell.ends_with("/nologin") && !shell.ends_with("/false");
+        let is_used = !self.authorized_keys.is_empty() || self.password.is_some();
+        if !is_real || self.shell.is_none() && !is_used {
             return Ok(None);
-        };
-        if !leads_somewhere(shell, host)? {
+        }
+        if self.shell.is_some() && !leads_somewhere(shell, host)? {
             return Ok(Some(format!(
                 "the shell {shell} does not exist, so the user cannot log in"
             )));
@@ -199,14 +200,24 @@ impl User {
         if !leads_somewhere(DROPBEAR, host)? || leads_somewhere(OPENSSH, host)? {
             return Ok(None);
         }
-        // Without the file, the C library has a list of its own.
-        let shells = read_optional("/etc/shells", 1 << 16, host)?;
-        let shells = shells.unwrap_or_else(|| "/bin/sh\n/bin/csh".into());
-        let is_listed = lines::split(&shells).any(|line| lines::text(line).trim() == shell);
-        Ok((!is_listed).then(|| {
+        Ok((!is_listed(shell, host)?).then(|| {
             format!("the shell {shell} is not in /etc/shells, so Dropbear refuses the user")
         }))
     }
+}
+
+/// The shell of a new user. Dropbear refuses one that is not in `/etc/shells`, and OpenWrt lists
+/// only `/bin/ash`.
+pub(super) fn default_shell(host: &dyn Host) -> Result<&'static str> {
+    let works = |shell: &&str| Ok(is_listed(shell, host)? && leads_somewhere(shell, host)?);
+    Ok(find(["/bin/sh", "/bin/ash"], works)?.unwrap_or("/bin/sh"))
+}
+
+fn is_listed(shell: &str, host: &dyn Host) -> Result<bool> {
+    // Without the file, the C library has a list of its own.
+    let shells = read_optional("/etc/shells", 1 << 16, host)?;
+    let shells = shells.unwrap_or_else(|| "/bin/sh\n/bin/csh".into());
+    Ok(lines::split(&shells).any(|line| lines::text(line).trim() == shell))
 }
 
 /// The first value of a keyword of OpenSSH outside of `Match` blocks, in lower case.

@@ -74,7 +74,7 @@ properties! {
         home: Option<Path>,
         /// create the home directory, with the files of /etc/skel; never /nonexistent
         create_home: bool = true,
-        /// the login shell; by default /bin/sh
+        /// the login shell; by default /bin/sh, or /bin/ash if /etc/shells lists only that
         shell: Option<Path>,
         /// take the number of a new user from those for services, usually below 1000
         system: bool = false,
@@ -283,9 +283,10 @@ impl Resource for User {
         Err(Error::invalid(text).with_missing(home_of(name, &state.wanted)))
     }
 
-    fn cautions(&self, _: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        let entry = seen.wanted.entry(File::Passwd, &cx.common.name);
         match self.ensure {
-            Ensure::Present => self.login_warnings(host),
+            Ensure::Present => self.login_warnings(entry.unwrap_or_default().text(SHELL), host),
             Ensure::Absent => Vec::new(),
         }
     }
