@@ -37,6 +37,14 @@ pub(crate) struct Layout {
     pub(crate) parameters: &'static [BootFiles],
     /// A file for kernel parameters that is read after those of all packages.
     pub(crate) last_parameters: &'static str,
+    /// ccm's list of the files that an upgrade of the firmware keeps.
+    pub(crate) upgrade_list: Option<&'static str>,
+    /// The start of the names of the packages with modules, if a kernel comes without them.
+    pub(crate) module_packages: Option<&'static str>,
+    /// Whether the way to the package sources depends on packages that are often replaced.
+    pub(crate) downloads_first: bool,
+    /// The services that belong in another runlevel of OpenRC than `default`, for each runlevel.
+    pub(crate) runlevels: &'static [(&'static str, &'static str)],
 }
 
 /// Where host name, time zone and mounts are stored.
@@ -135,6 +143,18 @@ static LAYOUTS: [Layout; 5] = [
             SYSCTL_D,
             SYSCTL_CONF,
         ],
+        runlevels: &[
+            (
+                "sysinit",
+                "devfs dmesg hwdrivers mdev modloop udev udev-settle udev-trigger",
+            ),
+            (
+                "boot",
+                "bootmisc hostname hwclock klogd loadkmap modules networking seedrng swap swclock \
+                      sysctl syslog urandom",
+            ),
+            ("shutdown", "killprocs mount-ro savecache"),
+        ],
         ..OTHER
     },
     Layout {
@@ -147,6 +167,9 @@ static LAYOUTS: [Layout; 5] = [
         packaged_modules: &[],
         unload: &["rmmod"],
         parameters: &[SYSCTL_D, SYSCTL_CONF],
+        upgrade_list: Some("/lib/upgrade/keep.d/ccm-files"),
+        module_packages: Some("kmod-"),
+        downloads_first: true,
         ..OTHER
     },
     Layout {
@@ -210,4 +233,8 @@ const OTHER: Layout = Layout {
         SYSCTL_CONF,
     ],
     last_parameters: "/etc/sysctl.d/zz-ccm.conf",
+    upgrade_list: None,
+    module_packages: None,
+    downloads_first: false,
+    runlevels: &[],
 };

@@ -19,6 +19,7 @@ pub(crate) mod purge;
 pub(crate) mod real_path;
 pub(crate) mod settings;
 pub(crate) mod sources;
+pub(crate) mod sysupgrade;
 pub(crate) mod text_file;
 pub(crate) mod uci;
 pub(crate) mod validate;

@@ -12,7 +12,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::text_file::{Edits, TextFile};
-use crate::resource::system::{command, entries, next_boot};
+use crate::resource::system::{command, entries, next_boot, sysupgrade};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
@@ -78,7 +78,10 @@ impl Resource for Module {
         let places = cx.known.layout(host)?.modules;
         let paths = match self.ensure {
             _ if !self.persist => Vec::new(),
-            Ensure::Present => [own_list(&cx.common.name, places, host)?].into(),
+            Ensure::Present => {
+                sysupgrade::list(cx.known, host, to)?;
+                [own_list(&cx.common.name, places, host)?].into()
+            }
             Ensure::Absent => lists_with_module(places, cx, host)?,
         };
         paths.iter().try_for_each(|path| to.followed(path, host))
@@ -231,10 +234,12 @@ impl Module {
     /// The edits for the next boot.
     fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
         let (name, places) = (&*cx.common.name, cx.known.layout(host)?.modules);
+        let mut edits = Edits::default();
         let paths = match self.ensure {
             _ if !self.persist => Vec::new(),
             Ensure::Present => {
                 let own = own_list(name, places, host)?;
+                sysupgrade::keep(&[&own], cx.known, host, &mut edits)?;
                 let is_listed = line_in(&own, first_name, name, cx.known, host)?.is_some();
                 Vec::from_iter((!is_listed).then_some(own))
             }
@@ -243,7 +248,6 @@ impl Module {
         let line = (self.ensure == Ensure::Present).then_some(name);
         let edit =
             move |old: &[u8]| Ok(entries::set(old, first_name, &name.replace('-', "_"), line));
-        let mut edits = Edits::default();
         for path in paths {
             edits.add(TextFile::at(&path, host)?, Box::new(edit));
         }

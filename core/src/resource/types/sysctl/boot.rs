@@ -10,9 +10,9 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::property::Ensure;
 use crate::resource::system::entries::{self, Entries};
-use crate::resource::system::next_boot;
 use crate::resource::system::optional::{find, unless_refused};
 use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::{next_boot, sysupgrade};
 use crate::resource::{Context, Extent, Writes};
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 
@@ -49,6 +49,7 @@ pub(super) fn plan(wanted: &Sysctl, cx: &Context<'_, Sysctl>, host: &dyn Host) -
     } else if wanted.persist {
         parameter.set(&wanted.file)?;
         parameter.override_later(&wanted.file)?;
+        sysupgrade::keep(&[&wanted.file], cx.known, host, &mut parameter.boot.edits)?;
     }
     Ok(parameter.boot)
 }
@@ -64,6 +65,7 @@ pub(super) fn list(
         return Ok(());
     }
     to.followed(&wanted.file, host)?;
+    sysupgrade::list(cx.known, host, to)?;
     let last = cx.known.layout(host)?.last_parameters;
     let key = kernel_parameter::path(&cx.common.name);
     let (edits, last_file) = (plan(wanted, cx, host)?.edits, TextFile::at(last, host)?);

@@ -30,6 +30,12 @@ pub(super) fn list(name: &str, seen: &State, deltas: &mut Deltas) {
     if seen.is_homeless {
         deltas.act("create", "home");
     }
+    if seen.has_lost_home {
+        deltas.name("owner of the home");
+    }
+    if seen.loses_keys {
+        deltas.act("add", "keys to sysupgrade");
+    }
     if !seen.key_files.is_empty() {
         deltas.name("authorized_keys");
     }

@@ -12,7 +12,7 @@ use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
-use crate::resource::system::{crontabs, settings};
+use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
     member,
@@ -28,6 +28,7 @@ mod key;
 mod key_file;
 mod login;
 mod password;
+mod upgrade;
 mod wants;
 
 use home::{home_of, make_home, own_home, owner_of};
@@ -57,6 +58,9 @@ properties! {
     /// home directory is the reason, the resource fails. A key that is cut off gives a warning, and
     /// no working key is removed in its favour. An `AuthorizedKeysFile` of sshd that names other files
     /// gives a warning.
+    ///
+    /// OpenWrt's `sysupgrade` keeps the keys, and nothing else of the home directory. That belongs to
+    /// root afterwards, until the next run.
     pub struct User {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -101,6 +105,10 @@ pub struct State {
     exists: bool,
     /// The home directory must be created.
     is_homeless: bool,
+    /// An upgrade of the firmware has given the home directory to root.
+    has_lost_home: bool,
+    /// An upgrade of the firmware would drop the keys.
+    loses_keys: bool,
     /// The files of public keys that must change.
     key_files: Vec<KeyFile>,
     /// Why SSH refuses the keys, if the reason is one that this type does not correct.
@@ -170,6 +178,7 @@ impl Resource for User {
             to.add(path::clean(login.home), Extent::Directory);
         }
         if !self.authorized_keys.is_empty() || self.only_keys {
+            sysupgrade::list(cx.known, host, to)?;
             for path in login.key_paths(cx.known, host)? {
                 to.followed(&path, host)?;
                 if self.only_keys {
@@ -208,6 +217,8 @@ impl Resource for User {
         let mut state = State {
             exists: found.entry(File::Passwd, name).is_some(),
             is_homeless: false,
+            has_lost_home: false,
+            loses_keys: false,
             key_files: Vec::new(),
             obstacle: None,
             leftover: None,
@@ -230,6 +241,8 @@ impl Resource for User {
             state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
             let login = Login::of(name, &wanted);
             state.key_files = self.key_files(&login, cx.known, host)?;
+            state.has_lost_home = self.has_lost_home(&login, cx.known, host)?;
+            state.loses_keys = !self.keep_keys(&login, cx.known, host)?.is_empty();
             if !self.authorized_keys.is_empty() && !state.is_homeless {
                 state.obstacle = login.obstacle(cx.known, host)?;
             }
@@ -241,6 +254,8 @@ impl Resource for User {
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
         let differs = seen.found != seen.wanted
             || seen.is_homeless
+            || seen.has_lost_home
+            || seen.loses_keys
             || !seen.key_files.is_empty()
             || seen.obstacle.is_some();
         differs.then_some(match (self.ensure, seen.exists) {
@@ -374,9 +389,12 @@ impl User {
         let name = &*cx.common.name;
         let login = Login::of(name, &state.wanted);
         let has_keys = !self.authorized_keys.is_empty();
-        let mut done = Done::default();
+        let mut done = self.keep_keys(&login, cx.known, host)?.write(host)?;
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
+        }
+        if state.has_lost_home {
+            upgrade::return_home(&login, host)?;
         }
         if let Some(old) = state.old_uid(name) {
             if has_keys {

@@ -1,0 +1,69 @@
+//! The files that OpenWrt's `sysupgrade` keeps.
+//!
+//! A new firmware gets only the files that some list names. A type that chooses the place of a
+//! setting itself adds that file to a list of ccm. Paths that a manifest names are left to it, since
+//! an old program or feed can break the new firmware.
+
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::entries::{self, Entries};
+use super::optional::leads_somewhere;
+use super::text_file::{Edits, TextFile};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::{Known, Writes};
+use crate::text::path;
+
+/// The starts of paths that OpenWrt keeps by itself.
+const KEPT: [&str; 2] = ["/etc/dropbear/", "/etc/sysctl.conf"];
+
+/// Adds the edit that has an upgrade keep some files, if it is needed.
+pub(crate) fn keep(
+    files: &[&str],
+    known: &Known,
+    host: &dyn Host,
+    edits: &mut Edits<'_>,
+) -> Result<()> {
+    let Some(list) = own_list(known, host)? else {
+        return Ok(());
+    };
+    let mut paths = Writes::default();
+    for file in files
+        .iter()
+        .filter(|it| !KEPT.iter().any(|kept| it.starts_with(kept)))
+    {
+        // Otherwise the second upgrade would find no list.
+        paths.file(list);
+        paths.followed(file, host)?;
+    }
+    let file = TextFile::at(list, host)?;
+    let listed = file.parsed(known, host, &|text| Ok(Entries::parse(text, key_of)))?;
+    // The shell splits the lines at blanks, and then expands patterns.
+    let lines = paths.files().map(|it| it.replace(char::is_whitespace, "?"));
+    let missing: Vec<String> = lines.filter(|it| listed.get(it).is_empty()).collect();
+    if !missing.is_empty() {
+        let add = |text: Vec<u8>, line: &String| entries::set(&text, key_of, line, Some(line));
+        let edit = move |old: &[u8]| Ok(missing.iter().fold(old.into(), add));
+        edits.add(file, Box::new(edit));
+    }
+    Ok(())
+}
+
+/// Adds the file that [`keep`] writes.
+pub(crate) fn list(known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()> {
+    own_list(known, host)?.map_or(Ok(()), |list| to.followed(list, host))
+}
+
+/// The path of ccm's list; `None` if this system has no such upgrades.
+pub(crate) fn own_list(known: &Known, host: &dyn Host) -> Result<Option<&'static str>> {
+    let Some(list) = known.layout(host)?.upgrade_list else {
+        return Ok(None);
+    };
+    Ok(leads_somewhere(&path::parent(list), host)?.then_some(list))
+}
+
+fn key_of(line: &str) -> Option<String> {
+    Some(line.trim().into())
+}
