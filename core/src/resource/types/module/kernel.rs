@@ -54,7 +54,7 @@ pub(super) fn is_built_in(name: &str, known: &Known, host: &dyn Host) -> Result<
 }
 
 /// The path of an index of the running kernel's modules.
-fn index(name: &str, host: &dyn Host) -> Result<String> {
+pub(super) fn index(name: &str, host: &dyn Host) -> Result<String> {
     let release = read_optional("/proc/sys/kernel/osrelease", 256, host)?.unwrap_or_default();
     Ok(format!("/lib/modules/{}/{name}", lines::text(&release)))
 }

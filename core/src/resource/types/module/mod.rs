@@ -20,6 +20,7 @@ use crate::resource::{
 use crate::value::Text;
 
 mod kernel;
+mod reason;
 
 use kernel::{first_name, line_in};
 
@@ -150,7 +151,13 @@ impl Resource for Module {
                 Ensure::Present => &["modprobe"],
                 Ensure::Absent => cx.known.layout(host)?.unload,
             };
-            command::run(&[program, &[&cx.common.name]].concat(), host)?;
+            let name = &*cx.common.name;
+            if let Err(error) = command::run(&[program, &[name]].concat(), host) {
+                return Err(match reason::find(name, cx.known, host) {
+                    Ok(Some(reason)) => error.with_hint(&reason),
+                    _ => error,
+                });
+            }
         }
         self.edits(cx, host)?.write(host)
     }
