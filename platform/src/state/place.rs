@@ -193,8 +193,8 @@ const USUAL: &str = "/var/lib/ccm";
 pub(crate) const IN_ETC: &str = "/etc/ccm-state";
 /// The name of [`IN_ETC`] while it is filled.
 const UNFINISHED: &str = "/etc/.ccm-state.new";
-/// These stay in RAM: backups would fill the flash, and a reboot loses the package lists too.
-const VOLATILE: [&str; 2] = ["backups", "stale-package-lists"];
+/// These stay in RAM: backups and packages would fill the flash, and a reboot loses the package lists too.
+const VOLATILE: [&str; 3] = ["backups", "downloaded-packages", "stale-package-lists"];
 /// The directory with lists of the files that `sysupgrade` keeps.
 const KEEP_LISTS: &str = "/lib/upgrade/keep.d";
 /// Maximum number of symlinks and missing directories in a path.

@@ -1,5 +1,6 @@
 //! What the packages of a run share: the database, and what the manifests say of each package.
 
+use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
@@ -26,6 +27,8 @@ pub struct Known {
     entries: AssertUnwindSafe<RefCell<NameMap<Entry>>>,
     /// The latest attempt of this run to fetch the lists of available packages.
     pub(super) fetch: RefCell<Option<Fetch>>,
+    /// The packages that were downloaded before a removal, and are yet to be installed.
+    pub(super) downloaded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// Warnings for the next package that reports a change.
     pub(super) warnings: RefCell<Vec<String>>,
 }

@@ -12,6 +12,7 @@ use super::database::{self, Database};
 use super::hold::{Holds, Record};
 use super::lists::Lists;
 use super::marks::Marks;
+use super::replacement::Cache;
 use super::source::Files;
 use super::version;
 use crate::resource::offer::Offer;
@@ -63,6 +64,8 @@ pub struct Manager {
     pub(super) marks: Option<Marks>,
     pub(super) holds: Holds,
     pub(super) files: Files,
+    /// How it downloads packages for a later installation, if ccm needs that.
+    pub(super) cache: Option<Cache>,
     /// Compares two versions. It is used to decide and to verify.
     pub(super) compare: fn(&str, &str) -> Ordering,
     /// Whether events have epoch and release beside the version, and not in it.
@@ -166,6 +169,7 @@ pub static MANAGERS: [Manager; 4] = [
             install: "install --allow-downgrades <name>",
             offline: "",
         },
+        cache: None,
         compare: version::dpkg,
         splits_version: false,
     },
@@ -218,6 +222,7 @@ pub static MANAGERS: [Manager; 4] = [
             install: "install <name>",
             offline: "--disablerepo=*",
         },
+        cache: None,
         compare: version::rpm,
         splits_version: true,
     },
@@ -276,6 +281,12 @@ pub static MANAGERS: [Manager; 4] = [
             // The first option would also apply to all that is downloaded.
             offline: "--allow-untrusted --no-network",
         },
+        // The directory has lists of its own.
+        cache: Some(Cache {
+            option: "--cache-dir",
+            download: &["apk update", "apk cache download <name>"],
+            without: "!<name>",
+        }),
         compare: version::apk,
         splits_version: false,
     },
@@ -338,6 +349,11 @@ pub static MANAGERS: [Manager; 4] = [
             install: "install --force-downgrade <name>",
             offline: "",
         },
+        cache: Some(Cache {
+            option: "--cache",
+            download: &["opkg install --download-only <name>"],
+            without: "--force-depends",
+        }),
         compare: version::dpkg,
         splits_version: false,
     },

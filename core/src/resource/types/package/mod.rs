@@ -7,6 +7,7 @@
 //! - `state` observes a package with `database`, `names` and `source`; `action` decides.
 //! - `transaction` makes a `change`, `together` joins those of several resources.
 //! - `guard` protects the other packages of the manifest, which are listed in `known`.
+//! - `replacement` downloads a package before the one that it replaces is removed.
 //! - `lists` fetches the lists of available packages. `marks` and `hold` tell the manager what to
 //!   keep.
 
@@ -38,6 +39,7 @@ mod manager;
 mod marks;
 mod metadata;
 mod names;
+mod replacement;
 mod source;
 mod state;
 mod together;
@@ -73,6 +75,10 @@ properties! {
     /// A wanted package that came as a dependency is marked, so that `autoremove` keeps it; opkg
     /// has no command for that. `purged` also removes configuration files with apt and apk, and
     /// means `absent` for dnf and opkg.
+    ///
+    /// On OpenWrt, to replace `dnsmasq` by `dnsmasq-full`, list the removal first. ccm downloads the
+    /// wanted packages whose names begin with the same word before it removes one, and removes nothing
+    /// if that fails. Before dnsmasq goes, it also tries to download all other wanted packages.
     ///
     /// A dry run does not foresee conflicts, unknown names, or removals that apk and opkg refuse.
     ///

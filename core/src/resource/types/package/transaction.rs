@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::action::Verb;
 use super::change::Change;
 use super::known::{Declared, Scope};
-use super::{Package, State, call, guard, hold, lists, marks};
+use super::{Package, State, call, guard, hold, lists, marks, replacement};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::resource::Resource;
@@ -41,10 +41,14 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
         others: scope.declared(),
     };
     transaction.add(changes);
+    if !first.verb.installs() {
+        replacement::download(changes, &transaction.others, scope, host)?;
+    }
     let mut reached = transaction.others.clone();
     let is_cheap = scope.database(host).is_cheap();
     reached.retain(|it| is_cheap && it.is_finished && guard::is_reached(it, scope, host));
     let output = transaction.persist(host);
+    replacement::finish(&transaction.changes, scope, host);
     let held = transaction.hold_again(host);
     let output = output?;
     if output.code != 0 {
@@ -257,6 +261,7 @@ impl Transaction<'_> {
             let recommends = manager.recommends.zip(self.first.wanted.recommends);
             words.extend(recommends.map(|(option, value)| format!("{option}{value}")));
             words.extend(guard::pins(&self.others, self.scope, host));
+            words.extend(replacement::options(&self.changes, self.scope, host));
         }
         words.extend(self.arguments());
         words
