@@ -94,6 +94,9 @@ properties! {
     /// a run with services that has changed one. `enable: true` adds missing links and removes none.
     /// With it, an unmet `Condition…=` of the unit is a warning, and without it an error.
     ///
+    /// OpenRC enables a service in the runlevels from which ccm has disabled it, or else in `default`.
+    /// Alpine's own services, such as `syslog`, get the runlevel that its installer gives them.
+    ///
     /// `on_change: reload` uses the `reload` of the unit or script, and fails without one; runit
     /// sends HUP. A change of the unit or script itself needs a restart.
     ///

@@ -17,6 +17,7 @@ use crate::resource::system::processes::is_running;
 mod openrc;
 pub(super) mod procd;
 pub(super) mod runit;
+mod runlevels;
 pub(super) mod systemd;
 mod sysv;
 

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Rules;
+use super::{Rules, runlevels};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Offer;
@@ -57,7 +57,7 @@ pub(super) const INIT: Init = Init {
         parse: Some(runlevels),
         answers: &[(Code(0), "disabled", No)],
     }),
-    enable: &["rc-update add <name> default"],
+    enable: &["rc-update add <name>"],
     disable: &["rc-update -a del <name>"],
     mask: None,
     rules: &OpenRc,
@@ -114,7 +114,7 @@ impl Rules for OpenRc {
 
     fn link_paths(&self, _: &Service, unit: &Unit, host: &dyn Host) -> Result<Vec<String>> {
         let mut levels = linked_levels(&unit.name, host)?;
-        levels.push("default".into());
+        levels.extend(runlevels::wanted(&unit.name, host)?);
         let link = |level: &String| format!("{RUNLEVELS}/{level}/{}", unit.name);
         Ok(levels.iter().map(link).collect())
     }
@@ -122,12 +122,27 @@ impl Rules for OpenRc {
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         let name = &unit.name;
         if enable {
-            let link = format!("{RUNLEVELS}/default/{name}");
-            return links::make(&link, &format!("{SCRIPTS}/{name}"), host);
+            return runlevels::wanted(name, host)?.iter().try_for_each(|level| {
+                links::make(
+                    &format!("{RUNLEVELS}/{level}/{name}"),
+                    &format!("{SCRIPTS}/{name}"),
+                    host,
+                )
+            });
         }
+        remember_levels(name, host)?;
         linked_levels(name, host)?
             .iter()
             .try_for_each(|level| host.remove(&format!("{RUNLEVELS}/{level}/{name}")))
+    }
+
+    fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+        if !enable {
+            remember_levels(&unit.name, host)?;
+            return unit.enable(false, host);
+        }
+        let levels = runlevels::wanted(&unit.name, host)?.join(" ");
+        unit.run(&format!("{} {levels}", INIT.enable.concat()), host)
     }
 
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
@@ -180,6 +195,16 @@ fn in_levels(levels: &str) -> Report {
     } else {
         Report::new("in another runlevel", Partly)
     }
+}
+
+/// Remembers the runlevels of a service, if they enable it.
+fn remember_levels(name: &str, host: &mut dyn Host) -> Result<()> {
+    let levels = linked_levels(name, host)?;
+    if in_levels(&levels.join(" ")) == ENABLED {
+        // Without the record, the service later comes back in its usual runlevel.
+        let _stored = runlevels::remember(name, &levels, host);
+    }
+    Ok(())
 }
 
 /// The runlevels that have a link to a service.
