@@ -149,6 +149,11 @@ impl Known {
             .get(path, host, &|| text_file::read(path, host), parse)
     }
 
+    /// Whether the manifests so far have a resource of a type in [`ASKED_TOGETHER`].
+    pub(super) fn has_resources(&self, kind: &str) -> bool {
+        self.names.borrow().get(kind).is_some()
+    }
+
     /// The names of all resources of a type, sorted.
     pub(super) fn names(&self, kind: &str) -> Vec<Text> {
         let names = self.names.borrow();

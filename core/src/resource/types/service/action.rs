@@ -30,6 +30,8 @@ pub(super) enum Boot {
     /// The service is enabled, but its unit file has changed since.
     Reenable,
     Disable,
+    /// The links are right, but the first boot would change them.
+    Preset,
 }
 
 impl Boot {
@@ -76,6 +78,7 @@ impl Action {
             Boot::Enable => "enabled",
             Boot::Reenable => "re-enabled",
             Boot::Disable => "disabled",
+            Boot::Preset => "added a preset for the first boot",
         });
         let mask = self
             .mask
@@ -94,6 +97,7 @@ pub(super) fn decide(wanted: &Service, seen: &State, occasion: Occasion) -> Opti
         Answer::Partly => Some(Boot::from_enable(enable)),
         _ => (enable != seen.is_enabled()).then_some(Boot::from_enable(enable)),
     });
+    let enable = enable.or(seen.lacks_preset.then_some(Boot::Preset));
     // A mask that ends with the next boot is neither what `true` nor what `false` asks for.
     let is_temporary = seen.boots.word == "masked-runtime";
     let mask = wanted
@@ -166,7 +170,7 @@ fn change_mask(unit: &Unit, mask: bool, host: &mut dyn Host) -> Result<()> {
 }
 
 fn change_boot(unit: &Unit, boot: Option<Boot>, host: &mut dyn Host) -> Result<()> {
-    let Some(boot) = boot else {
+    let Some(boot) = boot.filter(|boot| *boot != Boot::Preset) else {
         return Ok(());
     };
     if host.is_offline() {

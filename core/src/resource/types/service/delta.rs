@@ -13,10 +13,11 @@ impl Action {
         let boot = self.enable.map(|boot| match boot {
             Boot::Enable | Boot::Reenable => "enable",
             Boot::Disable => "disable",
+            Boot::Preset => "set",
         });
         let mask = self.mask.map(|mask| if mask { "mask" } else { "unmask" });
         for action in [run, boot, mask].into_iter().flatten() {
-            deltas.act(action, "");
+            deltas.act(action, if action == "set" { "preset" } else { "" });
         }
     }
 }

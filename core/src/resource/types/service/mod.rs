@@ -55,6 +55,7 @@ pub(crate) use undo::{Before, Services, load_units};
 
 use action::{Boot, Verb};
 use init::Answer;
+use inits::systemd::preset;
 
 properties! {
     /// Starts or stops a service, now and at boot.
@@ -108,7 +109,9 @@ properties! {
     /// of that system decides the provider. ccm makes the links for `enable` and `mask` itself, so
     /// the system may be for another processor. Its programs are only needed for a script of SysV
     /// init that has no unit, for a `START` that the shell computes, and for a placeholder in
-    /// `[Install]` other than `%i`, `%j`, `%n`, `%N` and `%p`.
+    /// `[Install]` other than `%i`, `%j`, `%n`, `%N` and `%p`. The first boot of systemd applies
+    /// presets, so an image without a machine id also gets the lines that keep `enable` as it is, in
+    /// `/etc/systemd/system-preset/00-ccm.preset`.
     pub struct Service {
         /// whether it runs now; left alone with `unmanaged`, or with only `enable: false`
         ensure: Option<Ensure>,
@@ -201,6 +204,9 @@ impl Resource for Service {
             for link in cx.provider.rules.link_paths(self, &unit, host)? {
                 to.file(link);
             }
+            preset::path(cx, host)?
+                .into_iter()
+                .for_each(|it| to.file(it));
         }
         Ok(())
     }
@@ -226,7 +232,8 @@ impl Resource for Service {
         let reported = all::reported(name, cx.provider, cx.known, host);
         cx.known.services.is_ahead.set(false);
         let seen = state::observe(self, name, cx.provider, reported, host)?;
-        let seen = boot::foresee(self, cx, seen, host)?;
+        let mut seen = boot::foresee(self, cx, seen, host)?;
+        seen.lacks_preset = !preset::edits(self, cx, host)?.is_empty();
         if seen.runs.answer != Answer::Unknown {
             later::of(cx.known).note_online(name, cx.provider);
         }
@@ -245,7 +252,10 @@ impl Resource for Service {
         action: &Action,
         host: &mut dyn Host,
     ) -> Result<Done> {
-        action::carry_out(self, cx, *action, host)
+        let mut done = action::carry_out(self, cx, *action, host)?;
+        let written = preset::edits(self, cx, host)?.write(host)?;
+        done.warnings.extend(written.warnings);
+        Ok(done)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
@@ -262,7 +272,9 @@ impl Resource for Service {
         action: &Action,
         _: &dyn Host,
     ) -> Result<Undo> {
-        let before = Before::of(self, &cx.common.name, seen, *action);
+        // The journal has the file of presets.
+        let enable = action.enable.filter(|boot| *boot != Boot::Preset);
+        let before = Before::of(self, &cx.common.name, seen, Action { enable, ..*action });
         Ok(Undo::by(Step::Service(before)))
     }
 

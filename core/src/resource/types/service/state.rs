@@ -19,6 +19,8 @@ pub struct State {
     pub(super) init: &'static Init,
     pub(super) runs: Report,
     pub(super) boots: Report,
+    /// Whether the first boot of an image would enable or disable the service.
+    pub(super) lacks_preset: bool,
 }
 
 impl State {
@@ -28,6 +30,7 @@ impl State {
             init,
             runs: Report::MISSING,
             boots: Report::MISSING,
+            lacks_preset: false,
         }
     }
 
@@ -131,7 +134,12 @@ pub(super) fn observe(
             runs.word
         )));
     }
-    Ok(State { init, runs, boots })
+    Ok(State {
+        init,
+        runs,
+        boots,
+        lacks_preset: false,
+    })
 }
 
 /// Reads the state until the service is in the wanted one, up to a time limit.

@@ -186,7 +186,7 @@ fn script<'a>(name: &'a str, host: &dyn Host) -> Result<Option<&'a str>> {
 
 /// A unit and all that its `Also` leads to, with the paths of their files. Missing and masked units
 /// are left out. `None` if a section has a name that only systemctl can judge.
-fn with_others(name: &str, host: &dyn Host) -> Result<Option<Vec<(UnitFile, String)>>> {
+pub(super) fn with_others(name: &str, host: &dyn Host) -> Result<Option<Vec<(UnitFile, String)>>> {
     let mut files: Vec<(UnitFile, String)> = Vec::new();
     let mut left = Vec::from([String::from(name)]);
     while let Some(name) = left.pop() {

@@ -2,7 +2,8 @@
 //!
 //! `file` reads unit files, `install` compares them with the links that enable units, and `order`
 //! finds out whether a start would wait for this run. `links` does the work of `systemctl` for a
-//! system that is not running.
+//! system that is not running, and `preset` keeps its first boot from undoing that. `socket` starts a
+//! socket whose service runs.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -26,6 +27,8 @@ mod file;
 mod install;
 mod links;
 mod order;
+pub(in crate::resource::types::service) mod preset;
+mod socket;
 
 use file::UnitFile;
 pub(in crate::resource::types::service) use file::{has_units, is_template, is_unit_path};
@@ -202,7 +205,10 @@ impl Rules for Systemd {
 
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
         forget_failures(unit, verb, host);
-        let output = unit.act(verb, host)?;
+        let output = match unit.act(verb, host) {
+            Err(error) => return socket::retry(unit, verb, error, host),
+            Ok(output) => output,
+        };
         let said = String::from_utf8_lossy(&output.stderr);
         let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
         let mut done = Done::default();

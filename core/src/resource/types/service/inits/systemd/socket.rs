@@ -1,0 +1,43 @@
+//! Starts a socket whose service runs.
+//!
+//! systemd refuses that, and after a restart the socket then stays down. Debian's `ssh.socket` has
+//! no dependency that would stop `ssh.service` with it.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::{Rules, Systemd, forget_failures, show, value};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::Done;
+use crate::resource::types::service::action::Verb;
+use crate::resource::types::service::init::Answer;
+use crate::resource::types::service::unit::Unit;
+
+/// Repeats a start or restart that has failed, if it was that of such a socket.
+pub(super) fn retry(socket: &Unit, verb: Verb, error: Error, host: &mut dyn Host) -> Result<Done> {
+    if !socket.name.ends_with(".socket") || !matches!(verb, Verb::Start | Verb::Restart) {
+        return Err(error);
+    }
+    let shown = show(socket, "Triggers", host);
+    let name = value(&shown, "Triggers");
+    if !name.ends_with(".service") {
+        return Err(error);
+    }
+    let service = Unit::find(name, socket.init, host)?;
+    if service.runs(host)?.answer != Answer::Yes || Systemd.is_own(&service, host)? {
+        return Err(error);
+    }
+    service.act(Verb::Stop, host)?;
+    forget_failures(socket, Verb::Start, host);
+    let started = socket.act(Verb::Start, host);
+    // The service has run, so it comes back also without its socket.
+    let is_back = service.act(Verb::Start, host);
+    started.and(is_back)?;
+    Ok(Done {
+        warnings: Vec::from([format!(
+            "{name} was restarted, since its socket cannot start while it runs"
+        )]),
+        ..Done::default()
+    })
+}
