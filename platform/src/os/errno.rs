@@ -13,7 +13,14 @@ pub(crate) fn fault(operation: &'static str, object: impl Into<String>, errno: E
 /// Not generic, so that the program has one copy.
 #[inline(never)]
 fn fault_of(operation: &'static str, object: String, errno: Errno) -> Error {
-    refusal(operation, object, cause(errno), sentence(errno))
+    let text = match (operation, errno) {
+        ("chown", Errno::EINVAL) => {
+            "this user namespace does not have that user or group; `unshare -r --map-auto` has all"
+                .into()
+        }
+        _ => sentence(errno),
+    };
+    refusal(operation, object, cause(errno), text)
 }
 
 /// The same from an error of the standard library.

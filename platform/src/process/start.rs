@@ -140,7 +140,7 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
                 facts::processor().unwrap_or("another processor")
             ),
         ),
-        (Ok(_), Errno::ENOENT) => refuse(Cause::NotFound, interpreter(&path)),
+        (Ok(_), Errno::ENOENT) => refuse(Cause::NotFound, emulator() + &interpreter(&path)),
         (Ok(_), Errno::ENOEXEC) if head(&path).starts_with(b"\x7fELF") => refuse(
             Cause::Other,
             format!(
@@ -154,6 +154,19 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
         ),
         (_, errno) => fault("run", program, errno),
     }
+}
+
+/// The other reason why a program for another processor "cannot be found" with `--root`: without the
+/// flag `F`, the kernel looks for the emulator in that system.
+fn emulator() -> String {
+    let processor = root::is_entered().then(facts::processor).flatten();
+    let foreign = processor.filter(|it| !it.starts_with(std::env::consts::ARCH));
+    foreign.map_or_else(String::new, |processor| {
+        format!(
+            "the emulator for {processor} is registered without the flag F (install \
+             qemu-user-static on the running machine), or "
+        )
+    })
 }
 
 /// The first bytes of a file; none if it cannot be read.

@@ -150,23 +150,30 @@ impl Position {
     }
 }
 
-/// Network, kernel and clock are those of the running machine, so commands must not change them.
+/// Network, kernel, clock and console are those of the running machine, so commands must not change
+/// them.
 fn drop_capabilities() -> rustix::io::Result<()> {
     let dropped = [
+        CapabilitySet::AUDIT_CONTROL,
         CapabilitySet::NET_ADMIN,
-        CapabilitySet::SYS_MODULE,
-        CapabilitySet::SYS_TIME,
+        CapabilitySet::SYSLOG,
+        // Swap, the device mapper, and new mounts of /proc and /sys, which would be writable.
+        CapabilitySet::SYS_ADMIN,
         CapabilitySet::SYS_BOOT,
+        CapabilitySet::SYS_MODULE,
+        CapabilitySet::SYS_PACCT,
+        CapabilitySet::SYS_TIME,
+        CapabilitySet::SYS_TTY_CONFIG,
     ];
     let mut sets = capabilities(None)?;
     for capability in dropped {
+        // A program that root starts gets only what is in one of these two sets.
         remove_capability_from_bounding_set(capability)?;
-        for set in [
-            &mut sets.effective,
-            &mut sets.permitted,
-            &mut sets.inheritable,
-        ] {
-            set.remove(capability);
+        sets.inheritable.remove(capability);
+        // This process still mounts the folder of the manifest and the name servers.
+        if capability != CapabilitySet::SYS_ADMIN {
+            sets.effective.remove(capability);
+            sets.permitted.remove(capability);
         }
     }
     set_capabilities(None, sets)

@@ -95,8 +95,8 @@ fn require_system(directory: &str) -> Result<PathBuf> {
 pub(super) fn refused(errno: Errno) -> Error {
     Error::invalid(format!(
         "--root needs private namespaces and mounts, and the kernel refuses them ({}): run ccm \
-         with sudo, or in a privileged container. `unshare -r` is enough if root owns all files of \
-         the manifest. Otherwise copy ccm into the directory, and run it with chroot",
+         with sudo, or in a privileged container. `unshare -r --map-auto` is enough for a folder \
+         of your own. Otherwise copy ccm into the directory, and run it with chroot",
         errno.desc()
     ))
 }
