@@ -237,6 +237,9 @@ impl Setup<'_> {
             fault::set_outlook(Outlook::Stays(run.number));
             return Ok(());
         };
+        if let Some(text) = record.changes.untried() {
+            self.console.diagnose(Level::Warn, text, &[]);
+        }
         run.turn(State::Trial)?;
         fault::set_outlook(Outlook::Unconfirmed(run.number));
         self.trial = Some(run.number);

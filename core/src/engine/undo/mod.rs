@@ -19,6 +19,7 @@ mod new_files;
 mod reason;
 pub(super) mod record;
 mod steps;
+mod untried;
 
 use alloc::format;
 use alloc::string::String;
