@@ -111,6 +111,12 @@ impl Step {
         }
     }
 
+    /// Whether it repeats a refresh that has run on a live system, such as `nft -f`. With `--root`
+    /// that may fail although the disk is right.
+    pub(crate) fn is_live_refresh(&self) -> bool {
+        matches!(self, Self::Refresh(command) if !command.was_offline)
+    }
+
     /// As [`Passes::backwards`], on a system that does not run yet.
     pub(crate) fn take_back_offline(&self, host: &mut dyn Host) -> Result<()> {
         let before = self.service();

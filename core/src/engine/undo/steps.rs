@@ -100,6 +100,12 @@ impl Forwards<'_> {
             let (change, known) = (&self.changes.all[at], errors.len());
             for step in &change.steps {
                 match self.passes.forwards(at, step, host) {
+                    Err(error) if host.is_offline() && step.is_live_refresh() => {
+                        let resource = &change.resource;
+                        self.warnings.push(format!(
+                            "{resource} fails with --root, so repeat it after the boot if it writes files: {error}"
+                        ));
+                    }
                     Err(_) if change.has_new_files => self.warn_of(change),
                     taken => errors.extend(taken.err().map(|error| change.blame(error))),
                 }

@@ -25,6 +25,8 @@ pub(crate) struct Stored {
     secret_variables: usize,
     /// The private values in the command. An undo does not read the data that they came from.
     private: Vec<String>,
+    /// Whether it has run with `--root`.
+    pub(crate) was_offline: bool,
 }
 
 /// How to undo the command of a resource.
@@ -44,6 +46,7 @@ pub(super) fn plan(
             returns,
             secret_variables: wanted.environment.len(),
             private: Vec::new(),
+            was_offline: host.is_offline(),
         };
         let folder = wanted.cwd.unpacked_folder();
         let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
@@ -104,6 +107,9 @@ impl Stored {
         for (key, text) in [("path", &command.search), ("cwd", &command.directory)] {
             map.insert(key, text.as_deref().map_or(Value::Null, Value::from));
         }
+        if self.was_offline {
+            map.insert("offline", true);
+        }
         if let Some(user) = command.user {
             map.insert("user", u64::from(user));
         }
@@ -130,6 +136,7 @@ impl Stored {
             returns: returns.filter_map(|code| code.try_into().ok()).collect(),
             secret_variables: step.number("secret_variables")?.try_into().ok()?,
             private: step.texts("private"),
+            was_offline: step.flag("offline") == Some(true),
         })
     }
 
