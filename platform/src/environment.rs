@@ -82,6 +82,7 @@ variables! {
     LANG: "the locale, if neither of the two is set",
     NO_COLOR: "any value: no colours",
     CCM_NOTICE_AFTER: "the time after which a log says that a resource is still running, such as `1m`, instead of `10s`",
+    CCM_SYSLOG: "any value: the agent logs to `/dev/log`, and to standard error only if that fails",
     HOST_PROC: "where facts are read instead of `/proc`, for example in a container",
     HOST_SYS: "where facts are read instead of `/sys`",
     HOST_ETC: "where facts are read instead of `/etc`",

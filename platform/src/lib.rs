@@ -67,6 +67,7 @@ pub use net::tls;
 pub use os::clock::{now, random_number};
 pub use os::signals::{Progress, Signals};
 pub use os::stream;
+pub use os::syslog::syslog;
 pub use std::process::id as process_id;
 
 /// Reads to the end, but at most up to a limit. It is not generic, so that the program has it only

@@ -332,6 +332,9 @@ impl Console {
                     LogFormat::Json => json_line(level, resource, text, pairs),
                     LogFormat::Logfmt => logfmt(level, resource, text, pairs),
                 };
+                if environment::CCM_SYSLOG.value().is_some() && to_syslog(level, &entry) {
+                    return;
+                }
                 // If no process reads the log, the agent continues without it. It does not wait for
                 // each line again.
                 let patience = if self.out.has_given_up() {
@@ -442,6 +445,21 @@ fn logfmt(level: Level, resource: Option<String>, text: &str, pairs: Pairs<'_>) 
         let _ok = write!(line, " {name}={}", quoted(value));
     }
     line + "\n"
+}
+
+/// Sends an entry to the system log, which has a time of its own. Returns whether that has worked.
+fn to_syslog(level: Level, entry: &str) -> bool {
+    let severity = match level {
+        Level::Debug => 7,
+        Level::Info => 6,
+        Level::Warn => 4,
+        Level::Error => 3,
+    };
+    let timed = entry
+        .strip_prefix("time=")
+        .and_then(|it| it.split_once(' '));
+    let line = timed.map_or(entry, |(_, rest)| rest);
+    ccm_platform::syslog(severity, line.trim_end())
 }
 
 /// The same as an object of JSON.

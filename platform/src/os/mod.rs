@@ -1,5 +1,5 @@
-//! Thin layers over the kernel: error numbers, newer system calls, netlink, signals, streams and
-//! clocks.
+//! Thin layers over the kernel: error numbers, newer system calls, netlink, signals, streams, clocks
+//! and the system log.
 
 pub(crate) mod clock;
 pub(crate) mod errno;
@@ -7,3 +7,4 @@ pub(crate) mod netlink;
 pub(crate) mod newer;
 pub(crate) mod signals;
 pub mod stream;
+pub(crate) mod syslog;
