@@ -111,6 +111,14 @@ const FILES: &[(&str, &str)] = &[
         "the packages that dnf was told to keep; without it, dnf is told again",
     ),
     (
+        "/var/lib/ccm/downloaded-packages/",
+        "on OpenWrt, the packages that replace others, until they are installed",
+    ),
+    (
+        "/var/lib/ccm/runlevels/",
+        "the runlevels of OpenRC from which a service was disabled",
+    ),
+    (
         "/var/lib/ccm/stale-package-lists",
         "the last refresh of the package lists has failed; the next run tries again",
     ),
@@ -125,7 +133,11 @@ const FILES: &[(&str, &str)] = &[
     (
         "/etc/ccm-state/",
         "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is writable and not RAM, as on OpenWrt; \
-         `backups/` and `stale-package-lists` stay in RAM",
+         `backups/`, `downloaded-packages/` and `stale-package-lists` stay in RAM",
+    ),
+    (
+        "/lib/upgrade/keep.d/ccm-files",
+        "makes OpenWrt's `sysupgrade` keep the files of `sysctl` and `module`, and the keys of a `user`",
     ),
     (
         "/lib/upgrade/keep.d/ccm-state",

@@ -112,6 +112,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("tmux", ForCases("tmux")),
     ("ufw", ForCases("ufw")),
     ("systemctl", ForCases("systemd")),
+    ("wget", ForCases("wget")),
     ("apk", ByHand("build it from the source of apk-tools")),
     (
         "cargo-zigbuild",
