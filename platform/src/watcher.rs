@@ -391,6 +391,11 @@ impl Progress {
         }
     }
 
+    /// The time of the trial; `None` for a run that has no limit.
+    pub(crate) fn time(&self) -> Option<Duration> {
+        Some(self.time.0).filter(|time| *time != Duration::MAX)
+    }
+
     pub(crate) fn end_turn(&mut self, has_changed: bool) {
         if has_changed {
             let now = uptime();

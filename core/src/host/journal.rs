@@ -2,6 +2,8 @@
 //!
 //! The host saves each file before it changes it. The engine adds entries for everything else.
 
+use core::time::Duration;
+
 use super::Host;
 use crate::error::Result;
 use crate::value::Value;
@@ -23,6 +25,11 @@ pub trait Journal {
 
     /// Ends the turn of a resource.
     fn end_turn(&self);
+
+    /// The time of a trial that has begun to change the machine.
+    fn trial_time(&self) -> Option<Duration> {
+        None
+    }
 }
 
 /// A machine together with the files that a journal has saved from it.

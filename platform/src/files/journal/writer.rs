@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::os::unix::fs::DirBuilderExt;
 use std::rc::Rc;
+use std::time::Duration;
 
 use ccm_core::host::{Files, Journal, is_own_state};
 use ccm_core::value::{NameMap, Value};
@@ -266,6 +267,11 @@ impl Journal for Writer {
 
     fn pass_over(&self, path: &str) {
         self.turn.borrow_mut().passed_over.push(path.to_owned());
+    }
+
+    fn trial_time(&self) -> Option<Duration> {
+        let open = self.open.borrow();
+        open.as_ref()?.as_ref().ok()?.progress.as_ref()?.time()
     }
 
     fn end_turn(&self) {

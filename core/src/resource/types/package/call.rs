@@ -55,7 +55,27 @@ pub(super) fn ask(line: &str, names: &[&str], host: &dyn Host) -> Result<Output>
 pub(super) fn run(words: &[String], host: &mut dyn Host) -> Result<Output> {
     let mut command = command(words, host);
     command.uninterruptible = true;
+    if let Some(time) = host.journal().and_then(|it| it.trial_time()) {
+        let options = patience(&command.program, time.as_secs());
+        command.arguments.splice(..0, options);
+    }
     call(&command, Machine::Act(host))
+}
+
+/// The options with which a program gives up on a silent mirror within some seconds. The time of
+/// a trial does not run while it waits, although the trial may have cut the machine off.
+fn patience(program: &str, seconds: u64) -> Vec<String> {
+    // By default, apt makes four attempts of 30 seconds. For dnf, 0 means without end.
+    let (timeout, attempts) = (seconds.clamp(1, 30), (seconds / 30).max(1));
+    let line = match program {
+        "apt-get" if attempts < 4 => {
+            let retries = attempts - 1;
+            format!("-o Acquire::http::Timeout={timeout} -o Acquire::Retries={retries}")
+        }
+        "dnf" if attempts < 10 => format!("--setopt=timeout={timeout} --setopt=retries={attempts}"),
+        _ => String::new(),
+    };
+    words(&line, &[], "")
 }
 
 pub(super) fn command(words: &[String], host: &dyn Host) -> Command {

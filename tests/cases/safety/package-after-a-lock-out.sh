@@ -1,0 +1,14 @@
+# A trial of 5 seconds blocks the mirror with a firewall rule, and then installs a package. The time does not run while apt works.
+# Right: apt gives up within seconds, and not after minutes. The rule is gone.
+. "$DATA/lib.sh"
+need nft apt-get strace systemctl
+operator && address
+rm -rf /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/* /var/lib/apt/lists/*
+echo 'deb [trusted=yes] http://192.0.2.1/ ./' >/etc/apt/sources.list
+manifest <<'EOF'
+- exec: [block: {command: "nft 'table inet a { chain b { type filter hook input priority 0; policy drop; }; }'", undo: "true"}]
+- package: [ccm-test-missing: {ensure: present}]
+EOF
+ends 4 strace -fo calls -s 99 -e trace=execve ccm apply --confirm-within 5s --allow-irreversible m.yaml
+grep -q 'apt-get.*Timeout=5.*update' calls && grep -qi 'timed out' out.txt || fail "apt has not given up: $(cat out.txt)"
+reachable || fail "the rule stays"
