@@ -28,7 +28,10 @@ rules Block NAS | manifest
 stable
 grep -q 'this rule is above firewall.@rule\[name=Block\]' out.txt || fail "no warning about the order"
 
+{ rules Ping; echo '    - "firewall.@rule[name=Log].enabled": {value: "1"}'; } | manifest
+applies; order Phone NAS TV A B Block Ping Log
+
 # A number must go on meaning its section.
 { rules New Phone; echo '    - "firewall.@rule[1].enabled": {value: "0"}'; } | manifest
-applies; order Phone NAS TV A B Block Log New
+applies; order Phone NAS TV A B Block Ping Log New
 grep -A4 NAS /etc/config/firewall | grep -q enabled || fail "@rule[1] has changed its meaning"

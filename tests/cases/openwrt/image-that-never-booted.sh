@@ -13,7 +13,7 @@ for name in gate6 gate7; do
     touch image/etc/config/system
 done
 # The boot sources the script.
-calls=$(uci() { echo "$*"; }; . image/etc/uci-defaults/*)
+calls=$(uci() { echo "$*"; }; . image/etc/uci-defaults/98-ccm-system)
 [ "$(grep -v commit <<<"$calls" | xargs)" = 'set system.@system[0].hostname=gate7 set system.@system[0].zonename=UTC set system.@system[0].timezone=UTC0' ] || fail "$calls"
 [ "${calls##*$'\n'}" = 'commit system' ] || fail "the script does not commit"
 [ "$(ccm facts --root image host.info.hostname)" = '"gate7"' ] || fail "the fact has another name"

@@ -4,7 +4,7 @@
 . "$DATA/lib.sh"
 router
 firmware() {
-    rm -rf /etc/sysctl.d/* /etc/modules.d /home/* /lib/upgrade; mkdir -p /etc/modules.d /lib/upgrade/keep.d
+    rm -rf /etc/sysctl.d/* /etc/modules.d /home/ann* /lib/upgrade; mkdir -p /etc/modules.d /lib/upgrade/keep.d
     printf '%s\n' /etc/config/ /etc/sysctl.conf /etc/rc.local >/lib/upgrade/keep.d/base-files
 }
 sysupgrade() {

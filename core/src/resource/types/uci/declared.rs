@@ -31,6 +31,8 @@ struct Entry {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Named {
     Never,
+    /// Only by resources for single options whose turn has not come.
+    OptionLater,
     /// Only by resources whose turn has not come.
     Later,
     Earlier,
@@ -81,13 +83,14 @@ impl Declared {
     /// How each section of a file is named.
     pub(super) fn named(&self, file: &str, config: &Config) -> Vec<Named> {
         let mut all = alloc::vec![Named::Never; config.sections.len()];
-        self.each(file, &mut |_, selector, entry| {
+        self.each(file, &mut |_, path, entry| {
             let how = match entry {
                 _ if !entry.is_present => return,
                 Entry { has_run: true, .. } => Named::Earlier,
+                _ if path.option.is_some() => Named::OptionLater,
                 _ => Named::Later,
             };
-            for section in config.find_all(selector) {
+            for section in config.find_all(path.section) {
                 all.get_mut(section.index)
                     .into_iter()
                     .for_each(|it| *it = how.max(*it));
@@ -104,9 +107,9 @@ impl Declared {
         config: &Config,
     ) -> Option<String> {
         let mut shifted = None;
-        self.each(file, &mut |name, selector, _| {
-            let found = config.find(selector);
-            let is_shifted = match selector {
+        self.each(file, &mut |name, path, _| {
+            let found = config.find(path.section);
+            let is_shifted = match path.section {
                 Selector::Numbered(own, number) => {
                     own == kind && (number < 0 || found.is_none_or(|it| it.index >= index))
                 }
@@ -121,11 +124,11 @@ impl Declared {
         shifted
     }
 
-    fn each(&self, file: &str, visit: &mut dyn FnMut(&str, Selector<'_>, Entry)) {
+    fn each(&self, file: &str, visit: &mut dyn FnMut(&str, Path<'_>, Entry)) {
         let (all, start) = (self.by_name.borrow(), format!("{file}."));
         for name in all.starting_with(&start) {
             if let Some((path, entry)) = Path::parse(name).zip(all.get(name)) {
-                visit(name, path.section, *entry);
+                visit(name, path, *entry);
             }
         }
     }

@@ -73,8 +73,9 @@ properties! {
     ///
     /// A new section goes before the first one of its type that the manifest names later, so the rules
     /// of the firewall get the order of the manifest. It goes last if there is no such section, or if
-    /// a name such as `@rule[3]` would then mean another one. Existing sections are not moved; rules,
-    /// redirects and `nat` sections in another order give a warning.
+    /// a name such as `@rule[3]` would then mean another one. For the types `rule`, `redirect` and `nat`,
+    /// a resource for one option counts too. Existing sections are not moved; if the firewall has
+    /// those three in another order, that gives a warning.
     ///
     /// `file.@type` with `purge` removes all sections of that type that no `uci` of the run names,
     /// before it or after it, also in loops and child manifests. That includes the defaults of OpenWrt

@@ -8,7 +8,7 @@ use super::path::Path;
 use crate::resource::system::uci::{Change, Config, Wanted};
 use crate::value::Text;
 
-/// The types of section in the file `firewall` whose order matters.
+/// The types of section whose order matters.
 const RULES: [&str; 3] = ["rule", "redirect", "nat"];
 
 /// The name of the section that a new one goes before: the first of its type that the manifests name
@@ -29,7 +29,9 @@ pub(super) fn successor(
         return None;
     }
     let mut sections = config.sections.iter().zip(declared.named(file, config));
-    let (next, _) = sections.find(|(it, named)| it.kind == kind && *named == Named::Later)?;
+    let is_later =
+        |named| named == Named::Later || named == Named::OptionLater && RULES.contains(&kind);
+    let (next, _) = sections.find(|(it, named)| it.kind == kind && is_later(*named))?;
     let shifted = declared.shifted((file, kind), next.index, config);
     shifted.is_none().then(|| next.name.clone())
 }
