@@ -15,15 +15,15 @@ is_open() { ls /var/lib/ccm/journal | grep -Eq '\.(running|trial|undoing)$'; }
 
 case $1 in
     prepare)
-        install /lockouts/ccm /usr/local/bin
+        mv /lockouts/ccm /usr/local/bin
         before
-        sync
         echo "== row: $address $ends"
         ;;
     remember)
         snapshot
         ls /sys/class/net | sed 's/.*/ &[:@]/' >links.before
         network >network.before
+        journalctl --quiet --lines=1 --cursor-file=cursor
         ;;
     trial)
         # This runs in a login, which loses its connection.
@@ -37,8 +37,8 @@ case $1 in
     during) during ;;
     judge)
         while is_open; do sleep 1; done
-        ccm history
-        echo "== history: $(ccm history | tail -n 1 | sed -E 's/^ +//; s/^[0-9]+ +[^ ]+ +([^ ]+) .*/\1/')"
+        ccm history 1 | tee history
+        echo "== history: $(head -n 2 history | grep -E '^[0-9 ]' | tail -n 1 | sed -E 's/^ +//; s/^[0-9]+ +[^ ]+ +([^ ]+) .*/\1/')"
         network | diff network.before - || fail "the network differs"
         after
         ;;
@@ -46,9 +46,8 @@ case $1 in
         set +e
         snapshot
         network | diff network.before -
-        ccm history 1
         systemctl --no-pager --failed
         ps -e -o pid,etimes,times,args | grep -v ' \['
-        journalctl --no-hostname --output=short-monotonic --lines=400 | grep -Ev 'UFW BLOCK|sshd|logind|session-'
+        journalctl --no-hostname --output=short-monotonic --cursor-file=cursor | grep -Ev 'UFW BLOCK|sshd|logind|session-'
         ;;
 esac

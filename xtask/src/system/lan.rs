@@ -63,14 +63,7 @@ impl Lan {
 
     /// A new login as root, which runs a shell script.
     pub fn ssh(&self, login: &Login, script: &str) -> Command {
-        self.ssh_within(60, login, script)
-    }
-
-    fn ssh_within(&self, seconds: u32, login: &Login, script: &str) -> Command {
         let mut ssh = self.enter("ssh");
-        ssh.args(["-o", &format!("ConnectTimeout={seconds}")]);
-        // A login that loses its network halfway must end too.
-        ssh.args(["-o", &format!("ServerAliveInterval={seconds}")]);
         ssh.args(["-n", "-F", "none", "-l", "root", "-i"]);
         ssh.arg(&login.key);
         for option in SSH_OPTIONS {
@@ -80,9 +73,9 @@ impl Lan {
         ssh
     }
 
-    /// Makes one short attempt to log in. Returns the output of the script.
+    /// Makes one attempt to log in. Returns the output of the script.
     pub fn attempt(&self, login: &Login, script: &str) -> Option<String> {
-        shell::output(&mut self.ssh_within(4, login, script)).ok()
+        shell::output(&mut self.ssh(login, script)).ok()
     }
 
     pub fn can_log_in(&self, login: &Login) -> bool {
@@ -226,6 +219,11 @@ const SSH_OPTIONS: &[&str] = &[
     "StrictHostKeyChecking=no",
     "UserKnownHostsFile=/dev/null",
     "LogLevel=ERROR",
+    // An attempt fails soon if the port does not answer, but a slow sshd gets its time.
+    "ProxyCommand=setpriv --pdeathsig KILL busybox nc -w 4 %h %p",
+    "ConnectTimeout=60",
+    // A login that loses its network halfway must end too.
+    "ServerAliveInterval=20",
     // The default takes seconds on an emulated processor.
     "KexAlgorithms=curve25519-sha256",
 ];

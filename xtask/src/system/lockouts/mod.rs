@@ -139,7 +139,9 @@ impl Rig {
         let mut machine = self.image.resume(&lan, &self.files(row)?)?;
         let outcome = Trial::prepare(&lan, &mut machine, self.image.key(), self.time)
             .and_then(|trial| trial.play(report));
-        trial::explain(&mut machine);
+        if outcome.is_err() {
+            trial::explain(&mut machine);
+        }
         fs::write(self.log(row), machine.console())?;
         outcome
     }

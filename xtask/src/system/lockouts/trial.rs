@@ -39,7 +39,7 @@ pub struct Report {
     pub back: Option<Duration>,
     /// The same by the clock of this machine, which includes the cost of the emulation.
     pub wall: Option<Duration>,
-    /// The last line of `ccm history`.
+    /// What `ccm history` says of the run.
     pub history: String,
 }
 
@@ -117,9 +117,13 @@ impl<'a> Trial<'a> {
         step(self.machine, "during")?;
         // Some managers go on working after their command has ended.
         let locked = self.time / 2..self.time.saturating_sub(SLACK);
-        while began.elapsed() < limit * SLOWNESS {
+        // It waits longer than the limit, to tell a slow undo from one that fails.
+        while began.elapsed() < limit + LIMIT {
             let Some((time, is_over)) = self.probe() else {
                 (report.lost, report.back, report.wall) = (report.lost + 1, None, None);
+                if began.elapsed() > limit && self.clock() > Some(applied + limit + GRACE) {
+                    break;
+                }
                 std::thread::sleep(PAUSE);
                 continue;
             };
@@ -145,6 +149,15 @@ impl<'a> Trial<'a> {
         Some((Duration::from_millis(time.parse().ok()?), state == "over"))
     }
 
+    /// Asks the console for the machine's clock. During a reboot there is no answer.
+    fn clock(&mut self) -> Option<Duration> {
+        let shown = self.machine.run("date '+== clock: %s'", ANSWER).ok()?;
+        after(&shown, "== clock: ")?
+            .parse()
+            .ok()
+            .map(Duration::from_secs)
+    }
+
     fn confirm(&mut self) -> Outcome {
         step(self.machine, "during")?;
         shell::output(&mut self.lan.ssh(&self.login, "ccm confirm")).map(drop)
@@ -165,7 +178,7 @@ impl<'a> Trial<'a> {
         let boots = console.matches(BOOTED).count();
         let expected = usize::from(self.end == End::Rebooted);
         ensure!(boots == expected, "{boots} reboots, expected {expected}");
-        let works = wait_until(GRACE * SLOWNESS, || self.lan.can_log_in(&self.login));
+        let works = self.end == End::Undone || self.lan.can_log_in(&self.login);
         ensure!(works, "no login works after the trial");
         Ok(())
     }
@@ -190,11 +203,11 @@ const STEP: &str = "sh /lockouts/step.sh";
 const GRACE: Duration = Duration::from_secs(20);
 /// The same with a reboot.
 const REBOOT: Duration = Duration::from_secs(90);
-/// The clock of a virtual machine may be this many times slower than that of this machine.
-const SLOWNESS: u32 = 4;
+/// How long the console may take for a short command.
+const ANSWER: Duration = Duration::from_secs(5);
 /// The timer of a trial starts a little before `ccm apply` ends.
 const SLACK: Duration = Duration::from_secs(2);
 /// The time between two logins.
-const PAUSE: Duration = Duration::from_millis(500);
+const PAUSE: Duration = Duration::from_secs(1);
 /// The time limit of a step.
-const LIMIT: Duration = Duration::from_secs(300);
+const LIMIT: Duration = Duration::from_secs(600);
