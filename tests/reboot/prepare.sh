@@ -11,4 +11,3 @@ tar -czf reboot/app.tar.gz -C reboot templates
 echo 'vm.swappiness = 44' >>etc/sysctl.conf
 . "reboot/systems/$1.sh"
 prepare
-[ ! -L sbin/depmod ] || chroot . /sbin/depmod "$version"

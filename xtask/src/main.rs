@@ -55,7 +55,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   vm [--only CASE]…        boots virtual machines that contain nothing but ccm
   initramfs [--only TOOL]… [--ccm BIN]
                            builds an initramfs with initramfs-tools and dracut, and boots it
-  inits [--only INIT]… [--ccm BIN] [--openwrt TAR]
+  inits [--only INIT]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting

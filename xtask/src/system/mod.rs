@@ -1,5 +1,6 @@
 //! Tests on real systems: init systems, package managers, virtual machines and other processors.
 
+pub mod disk;
 pub mod emulate;
 pub mod initramfs;
 pub mod inits;
@@ -8,4 +9,5 @@ pub mod lockouts;
 pub mod packages;
 pub mod reboot;
 pub mod rescue;
+pub mod tree;
 pub mod vm;

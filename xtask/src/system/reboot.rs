@@ -11,6 +11,7 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 
+use super::disk::{self, Disk};
 use super::inits::copy;
 use super::packages;
 use super::vm::{self, Guest, PC};
@@ -106,7 +107,6 @@ pub fn run(flags: Flags) -> Outcome {
 struct Rig {
     folder: PathBuf,
     kernel: PathBuf,
-    /// An empty one: the kernel has NVMe and ext4 built in.
     initramfs: PathBuf,
     /// The directory that becomes `/reboot`.
     files: PathBuf,
@@ -115,12 +115,16 @@ struct Rig {
 impl Rig {
     fn new(ccm: &Path) -> Result<Self> {
         let folder = shell::target().join("reboot");
-        let (files, initramfs) = (folder.join("files"), folder.join("initramfs"));
+        let files = folder.join("files");
         let _nothing_there = fs::remove_dir_all(&files);
         packages::write(&dist::release(ccm)?, ccm, &files.join("packages"))?;
         copy(&shell::root().join("tests/reboot/."), &files)?;
         fs::copy(ccm, files.join("ccm"))?;
-        fs::write(&initramfs, [0; 512])?;
+        copy(
+            &shell::root().join("tests/trees/alpine-services.sh"),
+            &files,
+        )?;
+        let initramfs = disk::empty_initramfs(&folder)?;
         let kernel = vm::kernel(&vm::folder(PC)?, PC)?;
         Ok(Self {
             folder,
@@ -143,12 +147,10 @@ impl Rig {
     fn test(&self, system: &System, tarball: &Path) -> Result<String> {
         let disk = self.make_disk(system, tarball)?;
         self.boot(system, "apply", &disk)?;
-        let console = self.boot(system, "confirm", &disk)?;
-        fs::remove_file(disk)?;
-        summary(&console)
+        summary(&self.boot(system, "confirm", &disk)?)
     }
 
-    fn make_disk(&self, system: &System, tarball: &Path) -> Result<PathBuf> {
+    fn make_disk(&self, system: &System, tarball: &Path) -> Result<Disk> {
         let root = self.folder.join(system.name);
         machine::unpack(tarball, &root)?;
         copy(&self.files, &root.join("reboot"))?;
@@ -158,16 +160,12 @@ impl Rig {
         let mut prepare = Command::new("sh");
         prepare.args(["-eu", "reboot/prepare.sh", system.name]);
         shell::output(prepare.arg(&self.kernel).current_dir(&root))?;
-        let disk = root.with_extension("img");
-        let mut make = Command::new("mke2fs");
-        make.args(["-q", "-F", "-t", "ext4", "-d"]);
-        shell::output(make.arg(&root).arg(&disk).arg("1G"))?;
-        fs::remove_dir_all(root)?;
-        Ok(disk)
+        disk::add_libraries(&self.files.join("ccm"), &root)?;
+        Disk::make(&root)
     }
 
     /// Boots for one step of `tests/reboot/test.sh`, and returns the console output.
-    fn boot(&self, system: &System, step: &str, disk: &Path) -> Result<String> {
+    fn boot(&self, system: &System, step: &str, disk: &Disk) -> Result<String> {
         let guest = Guest {
             machine: PC,
             memory: "512",
@@ -176,14 +174,10 @@ impl Rig {
         };
         let name = system.name;
         let words = format!(
-            "root=/dev/nvme0n1 rootwait rw devtmpfs.mount=1 init=/reboot/init SYSTEM={name} STEP={step}"
+            "{} init=/reboot/init SYSTEM={name} STEP={step}",
+            Disk::WORDS
         );
-        let path = disk.display().to_string().replace(',', ",,");
-        let drive = format!("file={path},format=raw,if=none,id=disk,cache=unsafe");
-        let console = guest.boot(
-            &words,
-            &["-drive", &drive, "-device", "nvme,serial=1,drive=disk"],
-        )?;
+        let console = guest.boot(&words, &disk.options().each_ref().map(String::as_str))?;
         fs::write(self.folder.join(format!("{name}-{step}.log")), &console)?;
         let has_passed = console.contains("== done") && !console.contains("== FAILED");
         ensure!(has_passed, "the step {step} failed:\n{console}");

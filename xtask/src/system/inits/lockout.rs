@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 
-use super::{BUSYBOX, Init, START_LIMIT, Trial, copy};
+use super::services::START_LIMIT;
+use super::{BUSYBOX, Init, Trial, copy};
 use crate::Outcome;
 use crate::support::machine::wait_until;
 use crate::support::shell;
@@ -58,7 +59,7 @@ pub(super) fn prepare(init: &Init, root: &Path) -> Outcome {
 
 pub(super) fn test(mut trial: Trial<'_>) -> Result<Trial<'_>> {
     // BusyBox has started it.
-    trial.apply("none", "stopped", false, 2)?;
+    trial.services().apply("none", "stopped", false, 2)?;
     ensure!(wait_until(START_LIMIT, || trial.logs_in()), "no login");
     trial.is_confirmed()?;
     let mut cases = vec![
@@ -79,7 +80,7 @@ pub(super) fn test(mut trial: Trial<'_>) -> Result<Trial<'_>> {
         wait_until(START_LIMIT, || trial.logs_in()),
         "no login after the last boot"
     );
-    trial.expect("beacon", false)?;
+    trial.services().expect("beacon", false)?;
     Ok(trial)
 }
 
@@ -105,7 +106,7 @@ impl Trial<'_> {
             // A process that only has a session of its own does not survive.
             self.remote("setsid beacon </dev/null >/dev/null 2>&1 & sleep 1; pidof -x beacon")?;
             self.machine.run(restart)?;
-            self.expect("beacon", false)?;
+            self.services().expect("beacon", false)?;
         }
         ensure!(wait_until(START_LIMIT, || self.logs_in()), "no new login");
         self.remote("ccm confirm")?;
@@ -117,14 +118,14 @@ impl Trial<'_> {
     fn expect_undo(mut self, manifest: &str, end: End) -> Result<Self> {
         let before = self.machine.run(FILES)?;
         let seconds = if end == End::Timer { 8 } else { 60 };
-        self.ccm(
+        self.services().ccm(
             &format!("apply --confirm-within {seconds}s /root/{manifest}.yaml"),
             2,
         )?;
         let began = Instant::now();
         if manifest == "lockout" {
             ensure!(!self.logs_in(), "the login still works");
-            self.expect("beacon", true)?;
+            self.services().expect("beacon", true)?;
         }
         if end == End::CleanReboot {
             self.machine.run("systemctl --no-block reboot")?;
@@ -147,7 +148,7 @@ impl Trial<'_> {
             "not wholly undone:\n{}",
             history()
         );
-        self.expect("beacon", false)?;
+        self.services().expect("beacon", false)?;
         self.has_files(&before, "\n")?;
         ensure!(self.logs_in(), "the undo has ended the login");
         // The hooks of the other two run after the network has started.

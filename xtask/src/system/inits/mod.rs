@@ -3,24 +3,27 @@
 //! Each machine is a directory with a small system whose init is the first process of its
 //! namespaces. In it, ccm starts, restarts and stops a daemon, and the agent runs as our packages
 //! and `docs/agent.md` install it. The files of a machine are in `tests/inits`. Only procd has
-//! stand-ins: it needs the rest of OpenWrt, which `--openwrt` can supply.
+//! stand-ins, since it needs the rest of OpenWrt. Before that, `lockout` tests trials in the same
+//! machine.
 //!
-//! Before that, `lockout` tests trials in the same machine.
+//! With `--openwrt` or `--alpine`, `trees` tests procd or OpenRC on that system instead.
 
 mod lockout;
+mod services;
+mod trees;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use anyhow::{Context, Result, bail, ensure};
-use serde_json::Value;
+use anyhow::{Result, ensure};
 
-use super::packages;
+use self::services::{Services, Shell};
+use super::{disk, packages, tree};
 use crate::support::flags::choose;
-use crate::support::machine::{self, Machine, wait_until};
-use crate::support::shell;
+use crate::support::machine::{self, Machine};
+use crate::support::{left_out, shell};
 use crate::{Outcome, dist};
 
 /// An init system. All command lines are for a shell in the machine.
@@ -139,11 +142,24 @@ pub struct Flags {
     ccm: Option<PathBuf>,
     #[argh(option)]
     openwrt: Option<PathBuf>,
+    #[argh(option)]
+    alpine: Option<PathBuf>,
 }
 
-pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
-    let inits = choose(INITS, |init| init.name, &only)?;
-    let ccm = ccm.map_or_else(packages::build, Ok)?;
+impl Flags {
+    /// The real system that is given for an init system, and its tarball.
+    fn tree(&self, init: &Init) -> Option<(&'static trees::System, &Path)> {
+        match init.name {
+            "procd" => Some((&trees::OPENWRT, self.openwrt.as_deref()?)),
+            "openrc" => Some((&trees::ALPINE, self.alpine.as_deref()?)),
+            _ => None,
+        }
+    }
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let inits = choose(INITS, |init| init.name, &flags.only)?;
+    let ccm = flags.ccm.clone().map_or_else(packages::build, Ok)?;
     let folder = shell::target().join("inits");
     let ours = folder.join("ccm");
     let _nothing_there = fs::remove_dir_all(&ours);
@@ -152,9 +168,15 @@ pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
     let mut failed = 0;
     for init in inits {
         let began = Instant::now();
-        let real = openwrt.as_deref().filter(|_| init.name == "procd");
-        let note = if real.is_some() { "" } else { init.note };
-        match test(init, real, &folder) {
+        let (note, outcome) = match flags.tree(init) {
+            Some((system, _)) if !left_out::can_run(system.name, tree::NEEDS) => continue,
+            Some((system, tarball)) => (
+                format!(" ({})", system.name),
+                trees::test(system, init, tarball, &ccm, &folder),
+            ),
+            None => (init.note.to_owned(), test(init, &ccm, &folder)),
+        };
+        match outcome {
             Ok(()) => println!(
                 "{}{}: a service, the agent and trials passed, {} s",
                 init.name,
@@ -171,8 +193,8 @@ pub fn run(Flags { only, ccm, openwrt }: Flags) -> Outcome {
     Ok(())
 }
 
-/// Tests an init system. `real` is a tarball with files that replace the stand-ins.
-fn test(init: &Init, real: Option<&Path>, folder: &Path) -> Outcome {
+/// Tests an init system in namespaces.
+fn test(init: &Init, ccm: &Path, folder: &Path) -> Outcome {
     let root = folder.join(init.name);
     let tarball = root.with_extension("tar");
     machine::system(&tarball, &[init.system, &[LOGIN]].concat())?;
@@ -189,26 +211,16 @@ fn test(init: &Init, real: Option<&Path>, folder: &Path) -> Outcome {
     copy(&tests.join(init.name).join("."), &root)?;
     copy(&tests.join("beacon"), &root.join("usr/sbin"))?;
     copy(&folder.join("ccm"), &root)?;
-    if let Some(real) = real {
-        shell::output(
-            Command::new("tar")
-                .arg("-xf")
-                .arg(real)
-                .arg("-C")
-                .arg(&root),
-        )?;
-    }
+    disk::add_libraries(ccm, &root)?;
     lockout::prepare(init, &root)?;
     let trial = Trial::boot(init, root)?;
     trial.machine.run(init.install)?;
     let trial = lockout::test(trial)?;
-    trial.service_starts()?;
-    trial.agent_starts()?;
+    trial.services().start()?;
     let trial = trial.reboot()?;
-    trial.service_stops()?;
-    trial.agent_stops()?;
+    trial.services().stop()?;
     let trial = trial.reboot()?;
-    trial.expect("beacon", false)
+    trial.services().expect("beacon", false)
 }
 
 /// A machine under test.
@@ -217,29 +229,6 @@ struct Trial<'a> {
     init: &'a Init,
     root: PathBuf,
 }
-
-/// How long the init may take to start the agent. Most of them wait 5 seconds before they start it
-/// again.
-const START_LIMIT: Duration = Duration::from_secs(20);
-/// The agent promises to end within this time.
-const STOP_LIMIT: Duration = Duration::from_secs(5);
-/// Words of commands that change a service. A converged run must not use them.
-const CHANGES: [&str; 13] = [
-    "start",
-    "reload",
-    "daemon-reload",
-    "reset-failed",
-    "stop",
-    "restart",
-    "enable",
-    "disable",
-    "add",
-    "del",
-    "defaults",
-    "mv",
-    "ln",
-];
-const AGENT: &str = "/etc/choria/ccm/agent.yaml";
 
 impl<'a> Trial<'a> {
     fn boot(init: &'a Init, root: PathBuf) -> Result<Self> {
@@ -257,149 +246,25 @@ impl<'a> Trial<'a> {
         Self::boot(self.init, self.root)
     }
 
-    /// Starts and enables the daemon, finds nothing to do, and restarts it after a change of its
-    /// file.
-    fn service_starts(&self) -> Outcome {
-        self.apply("one", "running", true, 2)?;
-        // An init reports a service as running before its script has started the daemon.
-        self.expect("beacon", true)?;
-        let first = self.process("beacon")?;
-        let started = self.machine.processes(&["ccm", "apply", "/site.yaml"])?;
-        if let Some(word) = CHANGES
-            .iter()
-            .find(|word| started.contains(&format!("\"{word}\"")))
-        {
-            bail!("a converged run calls {word}:\n{started}");
-        }
-        self.apply("one", "running", true, 0)?;
-        if self.process("beacon")? != first {
-            bail!("a converged run restarts the service");
-        }
-        self.apply("two", "running", true, 2)?;
-        if !wait_until(START_LIMIT, || {
-            self.process("beacon").is_ok_and(|now| now != first)
-        }) {
-            bail!("a change of its file does not restart the service");
-        }
-        let missing = self.ccm("ensure service missing running", 4)?;
-        ensure!(
-            missing.contains("not found"),
-            "a service that does not exist: {missing}"
-        );
-        self.ccm("ensure service missing stopped", 0).map(drop)
-    }
-
-    fn service_stops(&self) -> Outcome {
-        self.expect("beacon", true)?;
-        self.apply("two", "stopped", false, 2)?;
-        self.expect("beacon", false)?;
-        self.apply("two", "stopped", false, 0)
-    }
-
-    /// Starts the agent, kills it, and gives it another manifest.
-    fn agent_starts(&self) -> Outcome {
-        self.write(AGENT, "interval: 1h\nmanifests: [/etc/first.yaml]\n")?;
-        for name in ["first", "second"] {
-            let file = format!(
-                "/etc/{name}: {{ensure: present, content: x, owner: root, group: root, mode: \"0644\"}}"
-            );
-            let manifest = format!("ccm:\n  resources:\n    - file:\n        - {file}\n");
-            self.write(&format!("/etc/{name}.yaml"), &manifest)?;
-        }
-        self.machine.run(self.init.start)?;
-        let first = self.agent("/etc/first", 0)?;
-        self.machine
-            .run(&format!("kill -KILL {first}; rm /etc/first"))?;
-        self.agent("/etc/first", first)?;
-        self.write(
-            AGENT,
-            "interval: 1h\nmanifests: [/etc/first.yaml, /etc/second.yaml]\n",
-        )?;
-        self.machine.run(self.init.reload)?;
-        self.agent("/etc/second", 0).map(drop)
-    }
-
-    fn agent_stops(&self) -> Outcome {
-        let process = self.agent("/etc/second", 0)?;
-        let began = Instant::now();
-        self.machine.run(self.init.stop)?;
-        let has_ended = || self.machine.run(&format!("kill -0 {process}")).is_err();
-        ensure!(
-            wait_until(STOP_LIMIT.saturating_sub(began.elapsed()), has_ended),
-            "the agent does not end within 5 seconds"
-        );
-        Ok(())
-    }
-
-    /// Waits for an agent that is not the process `old` and has written a file. Returns its
-    /// process.
-    fn agent(&self, file: &str, old: u64) -> Result<u64> {
-        let mut process = 0;
-        let is_there = || {
-            let status = self
-                .machine
-                .run("ccm agent status --json")
-                .unwrap_or_default();
-            let status: Value = serde_json::from_str(&status).unwrap_or_default();
-            process = status["process"].as_u64().unwrap_or(old);
-            process != old && self.machine.run(&format!("test -e {file}")).is_ok()
-        };
-        if wait_until(START_LIMIT, is_there) {
-            Ok(process)
-        } else {
-            let log = self
-                .machine
-                .run("ccm agent status 2>&1; cat /var/log/ccm-agent.log");
-            bail!("no agent has written {file}: {log:?}")
+    fn services(&self) -> Services<'_> {
+        Services {
+            shell: &self.machine,
+            init: self.init,
         }
     }
+}
 
-    /// Applies a manifest with the daemon and its file.
-    fn apply(&self, content: &str, ensure: &str, enable: bool, code: i32) -> Outcome {
-        let manifest = format!(
-            "ccm:
-  resources:
-    - file:
-        - /etc/beacon.conf: {{ensure: present, content: {content}, owner: root, group: root, mode: \"0644\"}}
-    - service:
-        - beacon: {{ensure: {ensure}, enable: {enable}, subscribe: [\"file#/etc/beacon.conf\"]}}
-"
-        );
-        self.write("/site.yaml", &manifest)?;
-        self.ccm("apply /site.yaml", code).map(drop)
+impl Shell for Machine {
+    fn run(&self, script: &str) -> Result<String> {
+        self.run(script)
     }
 
-    /// Runs ccm, which must exit with this code, and returns what it printed.
-    fn ccm(&self, words: &str, code: i32) -> Result<String> {
-        let script = format!("ccm {words} --detailed-exitcodes 2>&1; echo \"exit $?\"");
-        let printed = self.machine.run(&script)?;
-        if printed.ends_with(&format!("exit {code}\n")) {
-            Ok(printed)
-        } else {
-            bail!("ccm {words}: wanted exit {code}\n{printed}")
-        }
+    fn trace(&self, words: &[&str]) -> Option<Result<String>> {
+        Some(self.processes(words))
     }
 
-    /// The process of a daemon. The first grep also fails if any other process ends meanwhile.
-    fn process(&self, name: &str) -> Result<String> {
-        self.machine
-            .run(&format!("grep -lx {name} /proc/[0-9]*/comm | grep ."))
-    }
-
-    fn expect(&self, name: &str, runs: bool) -> Outcome {
-        ensure!(
-            wait_until(START_LIMIT, || self.process(name).is_ok() == runs),
-            "{name} runs: {}, wanted {runs}",
-            !runs
-        );
-        Ok(())
-    }
-
-    fn write(&self, path: &str, content: &str) -> Outcome {
-        let path = self.root.join(path.trim_start_matches('/'));
-        let name = || path.display().to_string();
-        fs::create_dir_all(path.parent().unwrap_or(&path)).with_context(name)?;
-        fs::write(&path, content).with_context(name)
+    fn slowness(&self) -> u32 {
+        1
     }
 }
 

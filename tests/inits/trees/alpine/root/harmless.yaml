@@ -1,0 +1,6 @@
+ccm:
+  resources:
+    - line:
+        - /etc/ssh/sshd_config: {line: "# Kept"}
+    - service:
+        - sshd: {subscribe: ["line#/etc/ssh/sshd_config"]}

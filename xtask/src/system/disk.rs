@@ -1,0 +1,69 @@
+//! Makes the disk of a virtual PC from a directory with a system.
+//!
+//! It is an NVMe disk with ext4. Debian's kernel has both built in, so it needs no initramfs.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use crate::Outcome;
+use crate::support::shell;
+
+/// The image of a disk. It is removed when it is dropped.
+pub struct Disk(PathBuf);
+
+impl Disk {
+    /// The words of the kernel's command line that boot from it. With fixed addresses, the emulator
+    /// translates each program only once.
+    pub const WORDS: &str =
+        "root=/dev/nvme0n1 rootwait rw devtmpfs.mount=1 norandmaps mitigations=off";
+
+    /// Replaces a directory by an image beside it.
+    pub fn make(root: &Path) -> Result<Self> {
+        let disk = Self(root.with_extension("img"));
+        let mut make = Command::new("mke2fs");
+        make.args(["-q", "-F", "-t", "ext4", "-d"]);
+        shell::output(make.arg(root).arg(&disk.0).arg("1G"))?;
+        fs::remove_dir_all(root)?;
+        Ok(disk)
+    }
+
+    /// The options of qemu. If qemu is killed, the disk has what the guest's kernel had sent to it.
+    pub fn options(&self) -> [String; 4] {
+        let path = self.0.display().to_string().replace(',', ",,");
+        let drive = format!("file={path},format=raw,if=none,id=disk,cache=unsafe");
+        ["-drive", &drive, "-device", "nvme,serial=1,drive=disk"].map(String::from)
+    }
+}
+
+impl Drop for Disk {
+    fn drop(&mut self) {
+        let _nothing_there = fs::remove_file(&self.0);
+    }
+}
+
+/// Writes an empty initramfs into a directory.
+pub fn empty_initramfs(folder: &Path) -> Result<PathBuf> {
+    let path = folder.join("initramfs");
+    fs::write(&path, [0; 512])?;
+    Ok(path)
+}
+
+/// Gives a system the loader and the libraries of a program, unless it has them. A static program
+/// has none.
+pub fn add_libraries(program: &Path, root: &Path) -> Outcome {
+    let listed = Command::new("ldd").arg(program).output().context("ldd")?;
+    let listed = String::from_utf8_lossy(&listed.stdout);
+    for path in listed.split_whitespace() {
+        let Some(inside) = path.strip_prefix('/').map(|it| root.join(it)) else {
+            continue;
+        };
+        if inside.symlink_metadata().is_err() {
+            fs::create_dir_all(inside.parent().unwrap_or(root))?;
+            fs::copy(path, inside).with_context(|| path.to_owned())?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,196 @@
+//! A virtual PC with a real OpenWrt or Alpine, made from a tarball of its root file system.
+//!
+//! Unpack a [`Tree`], add the files of a test, and boot it. The [`Pc`] runs Debian's kernel and the
+//! system's own init, on a [`Lan`] with no route to anywhere else. `tests/trees` has the scripts that
+//! complete a tree.
+//!
+//! | card | the machine | the other end |
+//! |---|---|---|
+//! | 0 | 192.168.1.1, with root's login | 192.168.1.2 |
+//! | 1 | OpenWrt's WAN | 192.0.2.1, see [`Pc::serve_wan`] |
+//! | 2 | unused | no address |
+
+use std::cell::RefCell;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+
+use super::disk::{self, Disk};
+use super::inits::copy;
+use super::lan::{self, Lan, Login, Process, Running};
+use super::vm::{self, Guest, PC};
+use crate::Outcome;
+use crate::support::{machine, shell};
+
+pub const NEEDS: &[&str] = &["ip", "tap", PC.qemu, "busybox", "dnsmasq", "mke2fs", "ssh"];
+
+/// An unpacked system that does not run yet.
+pub struct Tree {
+    root: PathBuf,
+    kernel: PathBuf,
+    initramfs: PathBuf,
+    key: PathBuf,
+}
+
+impl Tree {
+    /// Unpacks `openwrt` or `alpine` below a directory, and gives it `/usr/bin/ccm`.
+    pub fn unpack(system: &str, tarball: &Path, ccm: &Path, folder: &Path) -> Result<Self> {
+        fs::create_dir_all(folder)?;
+        let tree = Self {
+            root: folder.join(system),
+            kernel: vm::kernel(&vm::folder(PC)?, PC)?,
+            initramfs: disk::empty_initramfs(folder)?,
+            key: folder.join("key"),
+        };
+        machine::unpack(tarball, &tree.root)?;
+        tree.add(&shell::root().join("tests/trees/."), "tree")?;
+        fs::write(tree.root.join("tree/key.pub"), lan::make_key(&tree.key)?)?;
+        let mut prepare = Command::new("sh");
+        prepare.args(["-eu", "tree/prepare.sh", system]);
+        shell::output(prepare.arg(&tree.kernel).current_dir(&tree.root))?;
+        tree.add(ccm, "usr/bin/ccm")?;
+        disk::add_libraries(ccm, &tree.root)?;
+        Ok(tree)
+    }
+
+    /// Copies a file or a directory to a relative path, as `cp -r` does.
+    pub fn add(&self, from: &Path, to: &str) -> Outcome {
+        let to = self.root.join(to);
+        fs::create_dir_all(to.parent().unwrap_or(&to))?;
+        copy(from, &to)
+    }
+
+    /// Switches the machine on for the first time, and waits for the end of its boot.
+    pub fn boot(self) -> Result<Pc> {
+        let lan = Lan::new(3)?;
+        lan.run("ip address add 192.168.1.2/24 dev tap0; ip address add 192.0.2.1/24 dev tap1")?;
+        let disk = Disk::make(&self.root)?;
+        fs::write(self.log(), "")?;
+        let pc = Pc {
+            running: RefCell::new(None),
+            login: Login {
+                address: "192.168.1.1".to_owned(),
+                key: self.key.clone(),
+            },
+            lan,
+            disk,
+            tree: self,
+        };
+        pc.power_on().map(|()| pc)
+    }
+
+    /// The file that gets the console output of all boots.
+    fn log(&self) -> PathBuf {
+        self.root.with_extension("log")
+    }
+}
+
+/// A machine that runs a [`Tree`]. It ends when it is dropped.
+pub struct Pc {
+    running: RefCell<Option<Running>>,
+    pub lan: Lan,
+    pub login: Login,
+    disk: Disk,
+    tree: Tree,
+}
+
+impl Pc {
+    /// Runs a shell script on the console, which needs no network. Returns both of its streams.
+    pub fn run(&self, script: &str) -> Result<String> {
+        let mut running = self.running.borrow_mut();
+        let running = running.as_mut().context("the machine is off")?;
+        // Programs must not see the terminal. It also shows the script as it is typed, before the mark.
+        let script = format!(
+            "({script}\n) >/tmp/output 2>&1; code=$?; echo '==' output; cat /tmp/output; exit $code"
+        );
+        let shown = running.run(&script, SCRIPT_LIMIT)?;
+        let (_, output) = shown.split_once("== output\n").context("no output")?;
+        Ok(output.to_owned())
+    }
+
+    /// A new login as root, which runs a shell script.
+    pub fn ssh(&self, script: &str) -> Command {
+        self.lan.ssh(&self.login, script)
+    }
+
+    /// Makes one attempt to log in.
+    pub fn can_log_in(&self) -> bool {
+        self.lan.can_log_in(&self.login)
+    }
+
+    /// The address that BusyBox's DHCP client gets at the other end of a card.
+    pub fn lease(&self, card: usize) -> Result<String> {
+        let client = format!("busybox udhcpc -fnq -t 20 -T 2 -s /bin/true -i tap{card} 2>&1");
+        let said = self.lan.run(&client).context("no DHCP server answers")?;
+        let address = said
+            .split_once("lease of ")
+            .and_then(|(_, rest)| rest.split(' ').next());
+        Ok(address.context(said.clone())?.to_owned())
+    }
+
+    /// Starts a DHCP server for the WAN.
+    pub fn serve_wan(&self) -> Result<Process> {
+        let mut server = self.lan.enter("dnsmasq");
+        Process::start(server.args(PROVIDER).stderr(Stdio::null()))
+    }
+
+    /// Cuts the power, switches the machine on again, and waits for the end of its boot.
+    pub fn cut_power(&self) -> Outcome {
+        self.power_off()?;
+        self.power_on()
+    }
+
+    /// The file that gets the console output.
+    pub fn log(&self) -> PathBuf {
+        self.tree.log()
+    }
+
+    fn power_on(&self) -> Outcome {
+        let guest = Guest {
+            machine: PC,
+            memory: "256",
+            kernel: &self.tree.kernel,
+            initramfs: &self.tree.initramfs,
+        };
+        let words = format!("{} init=/tree/init loglevel=1", Disk::WORDS);
+        let options = self.disk.options();
+        let options = options.each_ref().map(String::as_str);
+        let mut running = self.running.borrow_mut();
+        let running = running.insert(self.lan.start(&guest, &words, &options)?);
+        let booted = running.wait_for("== booted", BOOT_LIMIT);
+        booted.with_context(|| format!("the boot does not end:\n{}", running.console()))
+    }
+
+    fn power_off(&self) -> Outcome {
+        let console = self.running.take().map(|it| it.console());
+        let earlier = fs::read_to_string(self.log())?;
+        Ok(fs::write(
+            self.log(),
+            earlier + &console.unwrap_or_default(),
+        )?)
+    }
+}
+
+impl Drop for Pc {
+    fn drop(&mut self) {
+        let _only_the_log_can_fail = self.power_off();
+    }
+}
+
+const BOOT_LIMIT: Duration = Duration::from_secs(600);
+const SCRIPT_LIMIT: Duration = Duration::from_secs(300);
+
+/// The options of the DHCP server on the WAN. It has one address, and answers no DNS query.
+const PROVIDER: &[&str] = &[
+    "--no-daemon",
+    "--conf-file=/dev/null",
+    "--port=0",
+    "--leasefile-ro",
+    "--no-ping",
+    "--interface=tap1",
+    "--dhcp-authoritative",
+    "--dhcp-range=192.0.2.100,192.0.2.100,1h",
+];
