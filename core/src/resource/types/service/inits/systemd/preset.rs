@@ -62,9 +62,10 @@ pub(in crate::resource::types::service) fn edits(
     };
     let file = TextFile::at(own, host)?;
     let listed = file.parsed(cx.known, host, &parse)?;
-    let verb = match enable {
-        true => disables_all(cx, host)?.then_some("enable"),
-        false => Some("disable"),
+    let verb = if enable {
+        disables_all(cx, host)?.then_some("enable")
+    } else {
+        Some("disable")
     };
     let mut lines: Vec<(String, Option<String>)> = Vec::new();
     for name in names(&Unit::find(&cx.common.name, cx.provider, host)?.name, host)? {
