@@ -173,10 +173,16 @@ pub(crate) fn undoes(machine: &mut impl Machine, site: &Site) -> Verdict {
     if run.first("changed").is_none() {
         return Ok([].into());
     }
+    let during = machine.state();
     let mut errors = machine.undo();
     let mut after = machine.state();
     machine.reset(&site);
     let mut before = machine.state();
+    // A refresh runs once more after its `undo`.
+    for refresh in site.all().iter().filter(|it| it.has("refreshonly")) {
+        let path = format!("/var/ticks/{}", refresh.name());
+        before.extend(during.get(&path).map(|ticks| (path, ticks.clone())));
+    }
     for package in site.all().iter().filter(|it| it.kind == "package") {
         let is_named = |line: &str| line.contains(&package.title()) && line.contains("be undone");
         if run.warnings.lines().any(is_named) {

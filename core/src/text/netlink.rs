@@ -100,6 +100,8 @@ const DUMP: u16 = 0x300;
 pub(crate) const ACKNOWLEDGE: u16 = 0x4;
 /// The flag that allows a request to add an object.
 pub(crate) const CREATE: u16 = 0x400;
+/// The flag that puts a new object after those of the same rank.
+pub(crate) const APPEND: u16 = 0x800;
 
 #[cfg(test)]
 mod tests {

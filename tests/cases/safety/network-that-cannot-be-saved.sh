@@ -17,9 +17,10 @@ printf '#!/bin/sh\n[ "$1" != --check ] && exec %s/real-nft "$@"; echo syntax err
 refuses 1 'syntax error' --confirm-within 1m m.yaml
 [ ! -e /srv/a ] || fail "something was changed"
 
-applies --confirm-within 1m --allow-irreversible m.yaml
+printf '#!/bin/sh\ntouch %s/rebooted\n' "$PWD" >/usr/local/sbin/reboot && chmod +x /usr/local/sbin/reboot
+applies --confirm-within 1m --allow-irreversible --reboot-if-needed m.yaml
 grep -q 'the network cannot be saved' out.txt || fail "no warning: $(cat out.txt)"
 ends 4 ccm undo
-./real-nft list table inet own >/dev/null || fail "the table is gone"
+./real-nft list table inet own >/dev/null && [ ! -e rebooted ] || fail "the table is gone, or the machine has rebooted"
 ends 0 ccm ensure --confirm-within 1m file /srv/b present --content b
 ends 0 ccm undo

@@ -1,14 +1,15 @@
-# During trials a container starts, a lease changes, and a routing daemon and the operator add things.
+# During trials containers start and end, a lease changes, and a routing daemon and the operator add things.
 # Right: an undo leaves them alone, and so do a confirmed trial and the later undo of a kept run.
 . "$DATA/lib.sh"
 need nft
 operator && address
 ip link add wan up type veth peer name modem && ip link set modem up
 ip address add 198.51.100.7/24 dev wan valid_lft 600 preferred_lft 600 && ip route add default via 198.51.100.1 metric 9
-ip link add gone type veth peer name gone1
+ip link add br-gone type bridge && ip link add gone master br-gone type veth peer name gone1 && ip address add 172.18.0.1/16 dev br-gone
 on_trial 'ip route replace default via 192.0.2.254'
 ip -batch - <<'EOF' || fail setup
 link del gone
+link del br-gone
 link add cbr0 up type bridge
 link add veth0 up master cbr0 type veth peer name eth0 netns operator
 address add 10.88.0.1/16 dev cbr0

@@ -131,7 +131,10 @@ impl Recorder {
             && let Err(error) = journal.add(&snapshot.to_entry(), false)
         {
             snapshot.drop_firewall(&error);
-            journal.add(&snapshot.to_entry(), false)?;
+            if journal.add(&snapshot.to_entry(), false).is_err() {
+                snapshot = Snapshot::failed(&error);
+                journal.add(&snapshot.to_entry(), false)?;
+            }
         }
         self.gap = snapshot.gap();
         Ok(())

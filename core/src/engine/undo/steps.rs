@@ -58,6 +58,8 @@ pub(super) fn take(
     errors.append(&mut failed);
     errors.extend(forwards.passes.finish(host));
     let needs_reboot = !errors.is_empty();
+    let gap = network.filter(|_| changes.acts()).and_then(Snapshot::gap);
+    errors.extend(gap.map(Error::invalid));
     errors.extend(irreversible(&changes.all));
     Undone {
         errors,

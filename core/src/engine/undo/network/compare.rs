@@ -7,8 +7,10 @@ use alloc::vec::Vec;
 
 use super::leases::Leases;
 use super::objects::{Address, Link, Origin, Route};
-use super::routing::{List, Routing};
-use super::subnet::Subnets;
+use super::pair::{Pair, name};
+use super::routing::List;
+use super::sequence;
+use super::subnet::{Subnet, Subnets};
 use crate::host::NetlinkRequest;
 use crate::text::{hex, netlink};
 use crate::value::NameMap;
@@ -38,76 +40,34 @@ pub(super) enum Stage {
     MissingLease,
 }
 
-/// The state before a trial, and the present one.
-#[derive(Clone, Copy)]
-pub(super) struct Pair<'a> {
-    pub(super) old: &'a Routing,
-    pub(super) now: &'a Routing,
-}
-
-impl<'a> Pair<'a> {
-    /// What has become of an old link. One that was renamed has its index, and one that was made
-    /// again has its name.
-    fn present(self, old: &Link) -> Option<&'a Link> {
-        let same = self.now.link(old.index);
-        same.or_else(|| self.now.link_named(&old.name))
-    }
-
-    /// What a present link was; `None` if it is new.
-    fn former(self, now: &Link) -> Option<&'a Link> {
-        let old = self.old.link(now.index);
-        let old = old.or_else(|| self.old.link_named(&now.name))?;
-        (self.present(old)?.index == now.index).then_some(old)
-    }
-
-    fn present_index(self, old: u32) -> Option<u32> {
-        Some(self.present(self.old.link(old)?)?.index)
-    }
-
-    /// The addresses of one of the two states that are on old links, each with the old link.
-    pub(super) fn addresses<'b>(
-        self,
-        of: &'b Routing,
-    ) -> impl Iterator<Item = (&'b Address, &'a Link)> {
-        let is_old = core::ptr::eq(of, self.old);
-        of.addresses.iter().filter_map(move |address| {
-            let link = if is_old {
-                self.old.link(address.link)
-            } else {
-                self.former(self.now.link(address.link)?)
-            };
-            Some((address, link?))
-        })
-    }
-
-    pub(super) fn differences(self) -> Vec<Difference> {
-        let mut comparison = Comparison {
-            pair: self,
-            leases: Leases::of(self),
-            found: Vec::new(),
-        };
-        comparison.links();
-        comparison.addresses();
-        comparison.addresses_of_new_links();
-        comparison.routes(List::Routes, &self.old.routes, &self.now.routes);
-        comparison.routes(List::Rules, &self.old.rules, &self.now.rules);
-        comparison.default_routes();
-        comparison.found
-    }
-}
-
-/// Names an address. No other address has the same name.
-pub(super) fn name(address: &Address, link: &Link) -> String {
-    format!("the address {} on {}", address.text, link.name)
+/// `peers` are the hosts that the machine had connections with.
+pub(super) fn differences(pair: Pair<'_>, peers: &[Subnet]) -> Vec<Difference> {
+    let mut comparison = Comparison {
+        pair,
+        leases: Leases::of(pair),
+        used: pair.used(peers),
+        found: Vec::new(),
+    };
+    comparison.links();
+    comparison.addresses();
+    comparison.automatic_addresses();
+    comparison.addresses_of_new_links();
+    comparison.routes(List::Routes, &pair.old.routes, &pair.now.routes);
+    comparison.routes(List::Rules, &pair.old.rules, &pair.now.rules);
+    comparison.intruding_routes();
+    comparison.default_routes();
+    comparison.found
 }
 
 struct Comparison<'a> {
     pair: Pair<'a>,
     leases: Leases,
+    /// What a new link must not take over.
+    used: Subnets,
     found: Vec<Difference>,
 }
 
-impl Comparison<'_> {
+impl<'a> Comparison<'a> {
     fn add(&mut self, stage: Stage, text: String, repair: &[NetlinkRequest]) {
         self.found.push(Difference {
             stage,
@@ -117,10 +77,21 @@ impl Comparison<'_> {
     }
 
     fn links(&mut self) {
-        for old in &self.pair.old.links {
-            match self.pair.present(old) {
+        let pair = self.pair;
+        // Whether all ports of a bridge were those of containers, and have gone.
+        let mut deserted = NameMap::<bool>::default();
+        for port in &pair.old.links {
+            if let Some(master) = pair.old.link(port.master) {
+                let has_gone = port.is_transient() && pair.present(port).is_none();
+                let all = has_gone && deserted.get(&master.name) != Some(&false);
+                deserted.insert(master.name.as_str().into(), all);
+            }
+        }
+        for old in &pair.old.links {
+            match pair.present(old) {
                 Some(now) => self.link(old, now),
                 None if old.is_transient() && !self.leases.had_address(old) => {}
+                None if deserted.get(&old.name) == Some(&true) => {}
                 None => {
                     let text = format!("the link {} is missing", old.name);
                     self.add(Stage::MissingLink, text, &[]);
@@ -178,40 +149,68 @@ impl Comparison<'_> {
         }
     }
 
+    /// Compares static addresses. The first one of an IPv4 subnet is the source of connections.
     fn addresses(&mut self) {
         let pair = self.pair;
-        let [mut before, mut present, mut with_own] = <[NameMap<()>; 3]>::default();
-        for (address, link) in pair.addresses(pair.old) {
-            before.insert(name(address, link).into(), ());
+        let [old, now] = [pair.old, pair.now].map(|routing| {
+            let all = pair.addresses(routing).filter(|(address, link)| {
+                let is_automatic = address.is_generated || self.leases.is_lease(address, link);
+                !is_automatic && pair.present(link).is_some()
+            });
+            let entry = |(address, link): (&'a Address, &'a Link)| {
+                let (name, subnet) = (name(address, link), &address.subnet);
+                let group = if subnet.is_ipv4() {
+                    format!("{} {}", link.name, subnet.as_str())
+                } else {
+                    name.clone()
+                };
+                sequence::Entry::new(group, name, (address, link))
+            };
+            all.map(entry).collect()
+        });
+        let [missing, new] = sequence::unmatched(old, now);
+        for (address, link) in new {
+            let repair = [List::Addresses.remove(&address.on(address.link))];
+            self.add(
+                Stage::NewAddresses,
+                name(address, link) + " is new",
+                &repair,
+            );
         }
-        for (address, link) in pair.addresses(pair.now) {
-            let name = name(address, link);
-            if is_link_local(address) {
-                with_own.insert(link.name.as_str().into(), ());
-            } else if before.get(&name).is_none() && !self.leases.is_lease(address, link) {
-                let repair = [List::Addresses.remove(&address.on(address.link))];
-                self.add(Stage::NewAddresses, format!("{name} is new"), &repair);
-            }
-            present.insert(name.into(), ());
+        for (address, link) in missing {
+            self.missing_address(address, link);
+        }
+    }
+
+    fn missing_address(&mut self, address: &Address, link: &Link) {
+        let index = self.pair.present_index(link.index).unwrap_or(0);
+        let repair = [List::Addresses.add(&address.on(index))];
+        self.add(
+            Stage::OldAddresses,
+            name(address, link) + " is missing",
+            &repair,
+        );
+    }
+
+    /// Finds links that have lost an automatic address, and have no other in its place.
+    fn automatic_addresses(&mut self) {
+        let pair = self.pair;
+        let mut with_generated = NameMap::default();
+        for (_, link) in pair.addresses(pair.now).filter(|(it, _)| it.is_generated) {
+            with_generated.insert(link.name.as_str().into(), ());
         }
         for (address, link) in pair.addresses(pair.old) {
-            let name = name(address, link);
-            let Some(now) = pair.present(link).filter(|_| present.get(&name).is_none()) else {
+            let Some(now) = pair.present(link) else {
                 continue;
             };
-            if self.leases.is_lease(address, link) {
-                // A router may take minutes to advertise its prefix again.
-                let has_other = self.leases.usage(link, &address.subnet).has_any
-                    || !address.subnet.is_ipv4() && self.leases.has_address(link);
-                if address.is_global && !has_other {
-                    let text = format!("{name} is missing, and no new one was given");
-                    self.add(Stage::MissingLease, text, &[]);
-                }
-            } else if !is_link_local(address)
-                || now.has_carrier && with_own.get(&link.name).is_none()
-            {
-                let repair = [List::Addresses.add(&address.on(now.index))];
-                self.add(Stage::OldAddresses, format!("{name} is missing"), &repair);
+            // A router may take minutes to advertise its prefix again.
+            let has_other = self.leases.usage(link, &address.subnet).has_any
+                || !address.subnet.is_ipv4() && self.leases.has_address(link);
+            if address.is_generated && now.has_carrier && with_generated.get(&link.name).is_none() {
+                self.missing_address(address, link);
+            } else if address.is_global && self.leases.is_lease(address, link) && !has_other {
+                let text = name(address, link) + " is missing, and no new one was given";
+                self.add(Stage::MissingLease, text, &[]);
             }
         }
     }
@@ -219,74 +218,88 @@ impl Comparison<'_> {
     /// A new link stays, but must not take the traffic of an old one, as a wrong VLAN does.
     fn addresses_of_new_links(&mut self) {
         let pair = self.pair;
-        let mut used = Subnets::default();
-        for (address, link) in pair.addresses(pair.old) {
-            if address.is_global && pair.present(link).is_some() {
-                used.add(&address.subnet);
-            }
-        }
         for address in &pair.now.addresses {
             if let Some(link) = pair.now.link(address.link)
                 && pair.former(link).is_none()
                 && !address.subnet.is_single()
-                && used.overlap(&address.subnet)
+                && self.used.overlap(&address.subnet)
             {
-                let text = format!("{} is new, and in an old subnet", name(address, link));
+                let text = name(address, link) + " is new, and in a subnet that was in use";
                 let repair = [List::Addresses.remove(&address.on(link.index))];
                 self.add(Stage::NewAddresses, text, &repair);
             }
         }
     }
 
-    /// Compares routes or rules. The kernel can have the same rule several times.
+    /// Compares routes or rules.
     fn routes(&mut self, list: List, old: &[Route], now: &[Route]) {
         let pair = self.pair;
-        let is_compared = |route: &&Route| route.origin != Origin::Lease;
-        let moved = |route: &Route| route.on(&|index| pair.present_index(index));
-        let mut unmatched = NameMap::<usize>::default();
-        for body in old.iter().filter(is_compared).filter_map(moved) {
-            *unmatched.or_default(&hex(&body)) += 1;
-        }
-        let mut take = |body: &[u8]| {
-            let count = unmatched.get_mut(&hex(body)).filter(|count| **count > 0);
-            count.map(|count| *count -= 1).is_some()
+        let entry = |route: &Route, link: Option<&Link>, body: Vec<u8>, repair| {
+            let text = route.describe(link.map(|it| &*it.name));
+            sequence::Entry::new(route.group(), hex(&body), (text, route.has_gateway, repair))
         };
-        for route in now.iter().filter(is_compared) {
-            let link = pair.now.link(route.link);
-            if let Some(body) = route.on(&Some)
-                && !take(&body)
-                && !self.may_stay(route, link)
-            {
-                let text = route.describe(link.map(|it| &*it.name)) + " is new";
-                self.add(Stage::NewRoutes, text, &[list.remove(&body)]);
-            }
-        }
-        for route in old.iter().filter(is_compared) {
+        let old = old.iter().filter_map(|route| {
             let link = pair.old.link(route.link);
-            if let Some(body) = moved(route)
-                && take(&body)
-                && !self.leases.explain(route, link, true)
-            {
-                let stage = if route.has_gateway {
-                    Stage::OldGateways
-                } else {
-                    Stage::OldRoutes
-                };
-                let text = route.describe(link.map(|it| &*it.name)) + " is missing";
-                self.add(stage, text, &[list.add(&body)]);
-            }
+            let body = route.on(&|index| pair.present_index(index))?;
+            let is_left = route.origin == Origin::Lease || self.leases.explain(route, link, true);
+            (!is_left).then(|| entry(route, link, body.clone(), body))
+        });
+        let now = now.iter().filter_map(|route| {
+            let link = pair.now.link(route.link);
+            let body = route.on(&Some).filter(|_| !self.may_stay(route, link))?;
+            Some(entry(route, link, body, route.for_removal()))
+        });
+        let [missing, new] = sequence::unmatched(old.collect(), now.collect());
+        for (text, _, body) in new {
+            self.add(Stage::NewRoutes, text + " is new", &[list.remove(&body)]);
+        }
+        for (text, has_gateway, body) in missing {
+            let stage = if has_gateway {
+                Stage::OldGateways
+            } else {
+                Stage::OldRoutes
+            };
+            self.add(stage, text + " is missing", &[list.add(&body)]);
         }
     }
 
-    /// Whether a new route or rule is that of a lease, or of a container.
+    /// Whether a present route or rule is that of a lease, or of a container.
     fn may_stay(&self, route: &Route, link: Option<&Link>) -> bool {
         let former = link.and_then(|it| self.pair.former(it));
         match link {
+            _ if route.origin == Origin::Lease => true,
             Some(new) if former.is_none() => {
+                let subnet = &route.destination;
+                // Some containers get a single address of the local network.
+                let takes_over =
+                    subnet.is_wide() || !subnet.is_single() && self.used.overlap(subnet);
                 let is_of_a_container = new.is_transient() || new.kind == "bridge";
-                route.origin == Origin::Kernel || is_of_a_container && !route.destination.is_wide()
+                route.origin == Origin::Kernel || is_of_a_container && !takes_over
             }
             _ => self.leases.explain(route, former, false),
+        }
+    }
+
+    /// Finds a default route that DHCP has given to a static link, and that hides the old one.
+    fn intruding_routes(&mut self) {
+        let pair = self.pair;
+        let is_default = |route: &&Route| route.is_default && route.destination.is_ipv4();
+        let old = || pair.old.routes.iter().filter(is_default);
+        let best = old().map(|it| it.priority).min();
+        let had_lease = old().any(|it| it.origin == Origin::Lease);
+        for route in pair.now.routes.iter().filter(is_default) {
+            if let Some(link) = pair.now.link(route.link).and_then(|it| pair.former(it))
+                && let usage = self.leases.usage(link, &route.destination)
+                && usage.had_static
+                && !usage.had_lease
+                && route.origin == Origin::Lease
+                && !had_lease
+                && Some(route.priority) <= best
+            {
+                let text = route.describe(Some(&link.name)) + " is new";
+                let repair = [List::Routes.remove(&route.for_removal())];
+                self.add(Stage::NewRoutes, text, &repair);
+            }
         }
     }
 
@@ -317,9 +330,4 @@ impl Comparison<'_> {
             }
         }
     }
-}
-
-/// Whether the kernel gives each link such an address. It may choose another one each time.
-fn is_link_local(address: &Address) -> bool {
-    address.text.starts_with("fe80:")
 }

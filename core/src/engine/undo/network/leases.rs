@@ -6,8 +6,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::compare::{Pair, name};
 use super::objects::{Address, Link, Route};
+use super::pair::{Pair, name};
 use super::routing::Routing;
 use super::subnet::{Subnet, Subnets};
 use crate::value::NameMap;
@@ -15,8 +15,8 @@ use crate::value::NameMap;
 /// The leases of a machine before a trial and now. Links are named as they were before.
 #[derive(Default)]
 pub(super) struct Leases {
-    /// The links whose DHCP client was restarted, and has not brought their addresses back.
-    restarted: NameMap<()>,
+    /// The links whose addresses are up to a DHCP client that gives them no lifetime.
+    of_clients: NameMap<()>,
     /// The subnets of the leases that only one of the two states has.
     changed: Subnets,
     /// By `LINK FAMILY`.
@@ -30,26 +30,17 @@ pub(super) struct Usage {
     pub(super) had_static: bool,
     pub(super) had_lease: bool,
     pub(super) has_lost_lease: bool,
+    pub(super) has_new_lease: bool,
     pub(super) has_any: bool,
 }
 
 impl Leases {
     pub(super) fn of(pair: Pair<'_>) -> Self {
-        let mut leases = Self::default();
+        let mut leases = Self {
+            of_clients: links_of_clients(pair),
+            ..Self::default()
+        };
         let (old, now) = (pair.old, pair.now);
-        let mut present = NameMap::default();
-        for (address, link) in pair.addresses(now) {
-            present.insert(name(address, link).into(), ());
-        }
-        for (address, link) in pair.addresses(old) {
-            let client = old.clients.get(&link.name);
-            if address.subnet.is_ipv4()
-                && client.is_some_and(|it| now.clients.get(&link.name) != Some(it))
-                && present.get(&name(address, link)).is_none()
-            {
-                leases.restarted.insert(link.name.as_str().into(), ());
-            }
-        }
         let [before, after] = [old, now].map(|it| leases.keys(pair, it));
         for (routing, other, is_old) in [(old, &after, true), (now, &before, false)] {
             for (address, link) in pair.addresses(routing) {
@@ -65,6 +56,7 @@ impl Leases {
                 usage.had_static |= is_old && !is_lease;
                 usage.had_lease |= is_old && is_lease;
                 usage.has_lost_lease |= is_old && has_changed;
+                usage.has_new_lease |= !is_old && has_changed;
                 usage.has_any |= !is_old;
             }
         }
@@ -82,8 +74,9 @@ impl Leases {
     }
 
     pub(super) fn is_lease(&self, address: &Address, link: &Link) -> bool {
-        let is_restarted = address.subnet.is_ipv4() && self.restarted.get(&link.name).is_some();
-        address.is_dynamic || link.is_dialled || is_restarted
+        // An address for one host is usually a second one, added by hand.
+        let may_be = address.subnet.is_ipv4() && !address.subnet.is_single();
+        address.is_dynamic || link.is_dialled || may_be && self.of_clients.get(&link.name).is_some()
     }
 
     /// The addresses of a link that are in the family of a subnet.
@@ -107,14 +100,56 @@ impl Leases {
         [&[0; 4][..], &[0; 16]].map(|any| self.usage(link, &Subnet::new(any, 0)))
     }
 
-    /// Whether a route or a rule depends on a lease that has changed. A new route on a link that
-    /// has no address yet cannot be from a lease.
+    /// Whether a route or a rule depends on a lease that has changed.
     pub(super) fn explain(&self, route: &Route, link: Option<&Link>, is_old: bool) -> bool {
         let usage = link.map(|it| self.usage(it, &route.destination));
+        let usage = usage.filter(|it| !it.had_static).unwrap_or_default();
+        let has_changed = if is_old {
+            usage.has_lost_lease
+        } else {
+            usage.has_new_lease
+        };
         let mut subnets = route.subnets.iter().filter(|it| !it.is_wide());
-        usage.is_some_and(|it| it.has_lost_lease && !it.had_static && (is_old || it.has_any))
-            || subnets.any(|it| self.changed.overlap(it))
+        has_changed || subnets.any(|it| self.changed.overlap(it))
     }
+}
+
+/// Finds the links on which a DHCP client may have changed addresses that look static.
+fn links_of_clients(pair: Pair<'_>) -> NameMap<()> {
+    let [
+        mut present,
+        mut with_any,
+        mut with_lifetime,
+        mut with_loss,
+        mut found,
+    ] = <[NameMap<()>; 5]>::default();
+    for (address, link) in pair.addresses(pair.now) {
+        present.insert(name(address, link).into(), ());
+    }
+    for (address, link) in pair.addresses(pair.old) {
+        let is_lost = present.get(&name(address, link)).is_none();
+        for (links, is_member) in [
+            (&mut with_any, true),
+            (&mut with_lifetime, address.is_dynamic),
+            (&mut with_loss, is_lost),
+        ] {
+            if is_member && address.subnet.is_ipv4() {
+                links.insert(link.name.as_str().into(), ());
+            }
+        }
+    }
+    for link in &pair.old.links {
+        let [before, now] = [pair.old, pair.now].map(|it| it.clients.get(&link.name));
+        let is_in = |links: &NameMap<()>| links.get(&link.name).is_some();
+        // A network manager only starts the client when the link has a carrier.
+        let is_awaited = now.is_some() || pair.present(link).is_some_and(|it| !it.has_carrier);
+        let is_restarted = before.is_some() && now != before && is_awaited;
+        let has_first_lease = now.is_some() && !is_in(&with_any);
+        if has_first_lease || is_restarted && is_in(&with_loss) && !is_in(&with_lifetime) {
+            found.insert(link.name.as_str().into(), ());
+        }
+    }
+    found
 }
 
 /// What identifies a lease. The addresses of an IPv6 prefix change by themselves, for privacy.

@@ -2,17 +2,19 @@
 //! all other steps of an undo.
 //!
 //! Old files do not give the old network, since services leave rules, addresses, routes and bridges
-//! in the kernel. `routing` and `objects` read these over netlink, `compare` and `leases` find what
-//! differs, and `parameters` has the settings in `/proc/sys`. `firewall` and `listing` use the
-//! firewall's own programs.
+//! in the kernel. `routing` and `objects` read these over netlink, `compare` finds what differs
+//! with the help of `pair`, `leases` and `sequence`, and `parameters` has the settings in
+//! `/proc/sys`. `firewall` uses the firewall's own programs.
 
 mod compare;
 mod firewall;
 mod leases;
-mod listing;
 mod objects;
+mod pair;
 mod parameters;
+mod peers;
 mod routing;
+mod sequence;
 mod subnet;
 
 use alloc::format;
@@ -20,13 +22,15 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use self::compare::{Difference, Pair, Stage};
+use self::compare::{Difference, Stage};
 use self::firewall::Firewall;
+use self::pair::Pair;
 use self::parameters::Parameters;
 use self::routing::{Dump, Routing};
+use self::subnet::Subnet;
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::undo::Stored;
+use crate::resource::undo::{Stored, texts};
 use crate::value::{Map, Value};
 
 /// The network at one moment.
@@ -36,6 +40,7 @@ pub(super) struct Snapshot {
     namespace: String,
     dump: Dump,
     parameters: Parameters,
+    peers: Vec<Subnet>,
     firewall: Firewall,
     /// Why nothing could be saved.
     failure: Option<String>,
@@ -46,7 +51,7 @@ pub(super) struct Snapshot {
 pub(super) struct Restored {
     /// Whether the other steps of the undo had left a difference.
     pub(super) was_needed: bool,
-    /// What still differs or could not be checked, and why.
+    /// What still differs, and why.
     pub(super) errors: Vec<Error>,
 }
 
@@ -61,12 +66,15 @@ struct Differences {
 impl Snapshot {
     /// Looks at the network. `None` if the host has none of its own.
     pub(super) fn take(host: &dyn Host) -> Option<Self> {
-        Self::try_take(host).unwrap_or_else(|error| {
-            Some(Self {
-                failure: Some(error.to_string()),
-                ..Self::default()
-            })
-        })
+        Self::try_take(host).unwrap_or_else(|error| Some(Self::failed(&error)))
+    }
+
+    /// One that only says why nothing is saved.
+    pub(super) fn failed(reason: &Error) -> Self {
+        Self {
+            failure: Some(reason.to_string()),
+            ..Self::default()
+        }
     }
 
     fn try_take(host: &dyn Host) -> Result<Option<Self>> {
@@ -79,6 +87,7 @@ impl Snapshot {
             namespace: namespace(host),
             parameters: Parameters::take(&Routing::of(&dump), host),
             dump,
+            peers: peers::peers(host),
             firewall,
             failure: None,
         }))
@@ -104,6 +113,8 @@ impl Snapshot {
         }
         self.dump.write(&mut map);
         self.parameters.write(&mut map);
+        let peers = Vec::from_iter(self.peers.iter().map(|it| it.as_str().into()));
+        map.insert("peers", texts(&peers));
         self.firewall.write(&mut map);
         let mut entry = Map::new();
         entry.insert("network", map);
@@ -117,6 +128,12 @@ impl Snapshot {
             namespace: stored.text("namespace")?.into(),
             dump: Dump::read(stored),
             parameters: Parameters::read(stored),
+            peers: Vec::from_iter(
+                stored
+                    .texts("peers")
+                    .iter()
+                    .filter_map(|it| Subnet::parse(it)),
+            ),
             firewall: Firewall::read(stored),
             failure: stored.text("failure").map(String::from),
         })
@@ -124,9 +141,7 @@ impl Snapshot {
 
     /// What differs now. Nothing is changed.
     pub(super) fn compare(&self, host: &dyn Host) -> Vec<String> {
-        let found = self
-            .obstacle(host)
-            .is_none()
+        let found = (self.failure.is_none() && self.obstacle(host).is_none())
             .then(|| self.differences(host));
         shortened(found.unwrap_or_default().texts)
     }
@@ -134,6 +149,9 @@ impl Snapshot {
     /// Waits for the services to settle, changes what differs, and compares again.
     pub(super) fn restore(&self, host: &mut dyn Host) -> Restored {
         let mut restored = Restored::default();
+        if self.failure.is_some() {
+            return restored;
+        }
         let mut texts = Vec::from_iter(self.obstacle(host));
         let mut causes = Vec::new();
         if texts.is_empty() && !self.differences(host).texts.is_empty() {
@@ -153,19 +171,24 @@ impl Snapshot {
         if texts.is_empty() {
             causes.clear();
         }
+        if restored.was_needed
+            && let Ok(now) = Firewall::take(host)
+        {
+            let lost = self.firewall.lost_extensions(&now);
+            texts.extend(lost.map(|id| {
+                format!("the firewall table {id} is back, but iptables may not read it any more")
+            }));
+        }
         let texts = shortened(texts).into_iter();
         let texts = texts.map(|text| format!("the network is not as before: {text}"));
         let causes = causes.into_iter().take(NAMED);
-        restored.errors = texts.chain(self.gap()).map(Error::invalid).collect();
+        restored.errors = texts.map(Error::invalid).collect();
         restored.errors.extend(causes);
         restored
     }
 
     /// Why the present network cannot be compared with it.
     fn obstacle(&self, host: &dyn Host) -> Option<String> {
-        if self.failure.is_some() {
-            return Some("it was not checked".into());
-        }
         let is_other = self.namespace != namespace(host);
         is_other.then(|| "the trial has run in another network namespace".into())
     }
@@ -188,7 +211,7 @@ impl Snapshot {
         let now = Routing::of(&Dump::take(host)?.unwrap_or_default());
         let old = Routing::of(&self.dump);
         let (old, now) = (&old, &now);
-        Ok(Pair { old, now }.differences())
+        Ok(compare::differences(Pair { old, now }, &self.peers))
     }
 
     fn differences(&self, host: &dyn Host) -> Differences {

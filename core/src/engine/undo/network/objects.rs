@@ -36,6 +36,7 @@ impl Link {
     const KIND: u16 = 1;
     const UP: u32 = 0x1;
     const RUNNING: u32 = 0x40;
+    const ETHERNET: u16 = 1;
     /// `ARPHRD_PPP` and `ARPHRD_RAWIP`.
     const DIALLED: [u16; 2] = [512, 519];
 
@@ -53,13 +54,14 @@ impl Link {
     pub(super) fn read(body: &[u8]) -> Option<Self> {
         let value = |kind| attribute(body, Self::HEAD, kind).unwrap_or_default();
         let kind = netlink::text(attribute(value(Self::INFO), 0, Self::KIND)?);
-        let flags = number(body, 8)?;
+        let (medium, flags) = (short(body, 2)?, number(body, 8)?);
         Some(Self {
             index: number(body, 4)?,
             name: netlink::text(value(Self::NAME)),
             is_up: flags & Self::UP != 0,
             has_carrier: flags & Self::RUNNING != 0,
-            is_dialled: kind == "tun" || Self::DIALLED.contains(&short(body, 2)?),
+            is_dialled: kind == "tun" && medium != Self::ETHERNET
+                || Self::DIALLED.contains(&medium),
             kind,
             master: number(value(Self::MASTER), 0).unwrap_or(0),
             mtu: number(value(Self::MTU), 0).unwrap_or(0),
@@ -76,7 +78,7 @@ impl Link {
 
     /// Whether links of its kind come and go with containers, virtual machines and connections.
     pub(super) fn is_transient(&self) -> bool {
-        self.is_dialled || matches!(&*self.kind, "veth" | "netkit")
+        self.is_dialled || matches!(&*self.kind, "veth" | "netkit" | "tun")
     }
 
     /// Whether it combines other links.
@@ -97,16 +99,20 @@ pub(super) struct Address {
     pub(super) is_dynamic: bool,
     /// Whether it is valid beyond its link.
     pub(super) is_global: bool,
+    /// Whether it is the link-local address that the kernel makes, perhaps another one each time.
+    pub(super) is_generated: bool,
 }
 
 impl Address {
     pub(super) const HEAD: usize = 8;
     const PEER: u16 = 1;
     const LOCAL: u16 = 2;
+    const LIFETIMES: u16 = 6;
     const FLAGS: u16 = 8;
     const PROTOCOL: u16 = 11;
     /// Peer, local address, label, broadcast address and metric.
     const KEPT: [u16; 5] = [Self::PEER, Self::LOCAL, 3, 4, 9];
+    const DEPRECATED: u32 = 0x20;
     const PERMANENT: u32 = 0x80;
     /// The flags that users set, such as `nodad` and `noprefixroute`.
     const SETTINGS: u32 = 0x712;
@@ -119,8 +125,13 @@ impl Address {
         if value(Self::PROTOCOL).first() > Some(&Self::OF_THE_KERNEL) {
             flags &= !Self::PERMANENT;
         }
-        flags &= Self::SETTINGS | Self::PERMANENT;
         let mut trimmed = copy(body, Self::HEAD, &|kind| Self::KEPT.contains(&kind))?;
+        if flags & Self::PERMANENT != 0 && flags & Self::DEPRECATED != 0 {
+            // It is never preferred, and valid for ever.
+            let lifetimes = [0, u32::MAX, 0, 0].map(u32::to_ne_bytes);
+            add(&mut trimmed, Self::LIFETIMES, &lifetimes.concat());
+        }
+        flags &= Self::SETTINGS | Self::PERMANENT;
         trimmed[2] = flags as u8;
         add(&mut trimmed, Self::FLAGS, &flags.to_ne_bytes());
         Some(trimmed)
@@ -141,6 +152,10 @@ impl Address {
             subnet: Subnet::new(peer, length),
             is_dynamic: u32::from(flags) & Self::PERMANENT == 0,
             is_global: scope < SCOPE_OF_A_LINK,
+            // People choose short ones, such as `fe80::1`.
+            is_generated: matches!(local, [0xfe, 0x80, ..])
+                && local.get(8..12) != Some(&[0; 4])
+                && local.len() == 16,
         })
     }
 
@@ -177,6 +192,8 @@ pub(super) struct Route {
     pub(super) has_gateway: bool,
     /// Whether it is a default route of the main table.
     pub(super) is_default: bool,
+    /// Its metric, or the priority of a rule.
+    pub(super) priority: u32,
 }
 
 impl Route {
@@ -193,6 +210,7 @@ impl Route {
     const VIA: u16 = 18;
     const RULE_PROTOCOL: u16 = 21;
     const NEXT_HOP: u16 = 30;
+    const HOPS: [u16; 4] = [Self::LINK, Self::GATEWAY, Self::MULTIPATH, Self::VIA];
     const MAIN: u8 = 254;
     const UNICAST: u8 = 1;
     const ON_LINK: u8 = 0x4;
@@ -225,11 +243,7 @@ impl Route {
         if !is_kept || !matches!(family, IPV4 | IPV6) || flags & Self::CLONED != 0 {
             return None;
         }
-        // The kernel refuses an object for the next hop together with what it stands for.
-        let hops = [Self::LINK, Self::GATEWAY, Self::MULTIPATH, Self::VIA];
-        let has_object = !value(Self::NEXT_HOP).is_empty();
-        let is_left_out = |kind| kind == Self::CACHE || has_object && hops.contains(&kind);
-        let mut trimmed = copy(body, Self::HEAD, &|kind| !is_left_out(kind))?;
+        let mut trimmed = copy(body, Self::HEAD, &|kind| kind != Self::CACHE)?;
         put(&mut trimmed, 8, flags & u32::from(Self::ON_LINK));
         Some(trimmed)
     }
@@ -271,14 +285,19 @@ impl Route {
             subnets,
             link: number(of_route(Self::LINK).unwrap_or_default(), 0).unwrap_or(0),
             has_gateway: gateways.iter().any(|kind| of_route(*kind).is_some()),
+            priority: number(value(Self::PRIORITY).unwrap_or_default(), 0).unwrap_or(0),
             is_default: !is_rule && length == 0 && table == Self::MAIN,
         })
     }
 
     /// Its body with other indices for its links. `None` if `index` has none for one of them.
+    /// Objects for the next hop are not saved, so what one stands for takes its place.
     pub(super) fn on(&self, index: &dyn Fn(u32) -> Option<u32>) -> Option<Vec<u8>> {
         let mut body = self.body.get(..Self::HEAD)?.to_vec();
         for (kind, value) in attributes(&self.body, Self::HEAD) {
+            if !self.is_rule && kind == Self::NEXT_HOP && (self.link != 0 || self.has_gateway) {
+                continue;
+            }
             let mut value = value.to_vec();
             if !self.is_rule && kind == Self::LINK {
                 put(&mut value, 0, index(self.link)?);
@@ -299,11 +318,29 @@ impl Route {
         Some(body)
     }
 
+    /// Names the routes or rules among which only the order decides.
+    pub(super) fn group(&self) -> String {
+        if self.is_rule {
+            return format!("{} {}", self.destination.family(), self.priority);
+        }
+        let table = attribute(&self.body, Self::HEAD, Self::TABLE).and_then(|it| number(it, 0));
+        let (table, destination) = (table.unwrap_or(0), self.destination.as_str());
+        let (priority, has_gateway) = (self.priority, self.has_gateway);
+        format!("{table} {destination} {priority} {has_gateway}")
+    }
+
+    /// The body that removes it. The kernel refuses an object for the next hop together with what
+    /// that stands for.
+    pub(super) fn for_removal(&self) -> Vec<u8> {
+        let has_object = attribute(&self.body, Self::HEAD, Self::NEXT_HOP).is_some();
+        let is_kept = |kind| self.is_rule || !has_object || !Self::HOPS.contains(&kind);
+        copy(&self.body, Self::HEAD, &is_kept).unwrap_or_default()
+    }
+
     /// Describes it in the words of `ip`. `link` is the name of its link.
     pub(super) fn describe(&self, link: Option<&str>) -> String {
         let value = |kind| attribute(&self.body, Self::HEAD, kind).unwrap_or_default();
-        let priority = number(value(Self::PRIORITY), 0).unwrap_or(0);
-        let family = self.destination.family();
+        let (family, priority) = (self.destination.family(), self.priority);
         if self.is_rule {
             return format!("the {family} routing rule {priority}");
         }

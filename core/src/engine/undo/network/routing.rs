@@ -48,7 +48,7 @@ impl List {
 
     /// The request that adds an object, or changes a link.
     pub(super) fn add(self, body: &[u8]) -> NetlinkRequest {
-        let flags = netlink::ACKNOWLEDGE | netlink::CREATE;
+        let flags = netlink::ACKNOWLEDGE | netlink::CREATE | netlink::APPEND;
         request(netlink::request(self.names().1, flags, body))
     }
 

@@ -19,6 +19,11 @@ impl Subnet {
         Self(text)
     }
 
+    /// Reads what [`Subnet::as_str`] gives.
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        (text.starts_with(['4', '6']) && text.is_ascii()).then(|| Self(text.into()))
+    }
+
     pub(super) fn is_ipv4(&self) -> bool {
         self.0.starts_with('4')
     }

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::value::NameMap;
 
@@ -39,6 +40,21 @@ pub(super) fn iptables_tables(listing: &str) -> NameMap<String> {
     tables
 }
 
+/// The chain that a line of `iptables-save` declares, or adds a rule to.
+pub(super) fn chain(line: &str) -> &str {
+    let rest = line.strip_prefix("-A ").or(line.strip_prefix(':'));
+    rest.and_then(|it| it.split(' ').next()).unwrap_or_default()
+}
+
+/// The lines of each chain of such a table. The order of the chains does not matter.
+pub(super) fn chains(table: &str) -> NameMap<String> {
+    let mut chains = NameMap::<String>::default();
+    for line in table.lines() {
+        chains.or_default(chain(line)).extend([line, "\n"]);
+    }
+    chains
+}
+
 /// A table of `iptables-save` without its rules and its own chains, which accepts everything.
 pub(super) fn emptied(table: &str) -> String {
     let mut text = String::new();
@@ -54,42 +70,45 @@ pub(super) fn emptied(table: &str) -> String {
     text
 }
 
-/// The lines of a table that are configuration: all but the elements of sets that fill and empty
-/// themselves.
-pub(super) fn settings(table: &str) -> impl Iterator<Item = &str> {
-    let (mut is_dynamic, mut is_in_elements) = (false, false);
-    table.lines().filter(move |line| {
-        let text = line.trim_start();
-        if line.ends_with('{') {
-            is_dynamic = false;
-        }
-        is_dynamic |= text.starts_with("timeout ")
-            || text.starts_with("flags ") && (text.contains("dynamic") || text.contains("timeout"));
-        let is_element = is_in_elements || is_dynamic && text.starts_with("elements = {");
-        is_in_elements = is_element && !text.ends_with('}');
-        !is_element
-    })
+/// The parts of a table that are configuration: its lines, without the elements of sets that come
+/// from packets or that expire.
+pub(super) fn settings(table: &str) -> Vec<&str> {
+    let (mut parts, mut is_dynamic, mut is_in_elements) = (Vec::new(), false, false);
+    for line in table.lines().map(str::trim) {
+        is_dynamic &= !line.ends_with('{');
+        is_dynamic |=
+            line.starts_with("timeout ") || line.starts_with("flags ") && line.contains("dynamic");
+        let first = line.strip_prefix("elements = {");
+        let Some(elements) = first.or(is_in_elements.then_some(line)) else {
+            parts.push(line);
+            continue;
+        };
+        is_in_elements = !line.ends_with('}');
+        let elements = elements.trim_end_matches('}').split(',').map(str::trim);
+        parts.extend(
+            elements.filter(|it| !is_dynamic && !it.is_empty() && !it.contains(" timeout ")),
+        );
+    }
+    parts
 }
 
 #[cfg(test)]
 mod tests {
-    use alloc::vec::Vec;
-
     use super::*;
 
     #[test]
     fn only_the_elements_of_static_sets_are_settings() {
         let listing = "# Warning\ntable inet a {\n\tset seen {\n\t\tflags dynamic,timeout\n\
             \t\telements = { 192.0.2.1 timeout 1m,\n\t\t\t     192.0.2.2 timeout 1m }\n\t}\n\
-            \tset own {\n\t\telements = { 192.0.2.3 }\n\t}\n}\ntable ip b { # progname c\n}\n";
+            \tset own {\n\t\telements = { 192.0.2.3, 192.0.2.4 timeout 1m }\n\t}\n}\ntable ip b { # progname c\n}\n";
         let tables = nft_tables(listing);
         assert_eq!(
             tables.get("ip b").unwrap(),
             "table ip b { # progname c\n}\n"
         );
-        let lines: Vec<&str> = settings(tables.get("inet a").unwrap()).collect();
+        let lines = settings(tables.get("inet a").unwrap());
         assert_eq!(lines.len(), 8);
-        assert_eq!(lines[5], "\t\telements = { 192.0.2.3 }");
+        assert_eq!(lines[5], "192.0.2.3");
     }
 
     #[test]

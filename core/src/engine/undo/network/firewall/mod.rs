@@ -1,0 +1,265 @@
+//! Saves the firewall table by table, and loads the tables that differ.
+//!
+//! The kernel says which tables it has, so a program is only needed for a table that exists.
+//! `nft` lists the extensions of iptables in a form that it cannot load, so a table that has one is
+//! left to `iptables-save`. So are the tables of legacy iptables. A table that both programs have
+//! written to is only complete in the translation of `nft`.
+
+mod containers;
+mod kernel;
+mod listing;
+mod programs;
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use self::kernel::{FAMILIES, remove};
+use self::programs::{Listing, list_iptables, list_nft};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::system::command;
+use crate::resource::undo::{Stored, texts};
+use crate::value::{Map, NameMap, Value};
+
+/// All tables by `FAMILY NAME`; those of legacy iptables have [`LEGACY`] before that.
+#[derive(Debug, Default)]
+pub(super) struct Firewall {
+    tables: NameMap<Table>,
+    /// The tables whose text is a translation.
+    translated: Vec<String>,
+}
+
+#[derive(Debug, Clone)]
+enum Table {
+    Saved {
+        /// The path of `nft`, or of a program such as `iptables-restore`.
+        loader: String,
+        text: String,
+    },
+    /// It cannot be saved, for this reason.
+    Unsaved(String),
+}
+
+impl Table {
+    /// What an undo makes of it, given the present table.
+    fn wanted(&self, present: Option<&Self>) -> Self {
+        match (self, present) {
+            (Self::Saved { loader, text }, Some(now @ Self::Saved { text: other, .. }))
+                if !self.is_of_nft() && !now.is_of_nft() =>
+            {
+                let (loader, text) = (loader.clone(), containers::merged(text, other));
+                Self::Saved { loader, text }
+            }
+            _ => self.clone(),
+        }
+    }
+
+    fn is_same(&self, other: &Self) -> bool {
+        let (Self::Saved { text, .. }, Self::Saved { text: other, .. }) = (self, other) else {
+            return false;
+        };
+        if self.is_of_nft() {
+            return listing::settings(text) == listing::settings(other);
+        }
+        let (chains, other) = (listing::chains(text), listing::chains(other));
+        chains.iter().eq(other.iter())
+    }
+
+    fn is_of_nft(&self) -> bool {
+        matches!(self, Self::Saved { text, .. } if text.starts_with("table "))
+    }
+
+    /// Whether iptables has made it, and it lets everything pass. Such a table appears when it is
+    /// listed, and a legacy one never goes away.
+    fn is_blank(&self) -> bool {
+        matches!(self, Self::Saved { text, .. } if *text == listing::emptied(text))
+    }
+}
+
+impl Firewall {
+    /// Lists all tables.
+    ///
+    /// # Errors
+    /// When the kernel does not say which tables it has.
+    pub(super) fn take(host: &dyn Host) -> Result<Self> {
+        let mut firewall = Self::default();
+        let all = kernel::tables(host)?;
+        let extended = if all.is_empty() {
+            NameMap::default()
+        } else {
+            kernel::with_extensions(host)?
+        };
+        let nft = command::locate("nft", host);
+        let is_for_nft = |id: &str| nft.is_some() && extended.get(id).is_none();
+        let ids = || all.iter().map(|(id, ())| &**id);
+        let by_nft = || list_nft(nft.as_deref().unwrap_or_default(), host);
+        firewall.add(ids().filter(|id| is_for_nft(id)).collect(), &by_nft);
+        for family in &FAMILIES {
+            let prefix = format!("{} ", family.name);
+            let own = ids().filter(|id| id.starts_with(&prefix) && !is_for_nft(id));
+            firewall.add(own.collect(), &|| list_iptables(family, false, host));
+            // Only root can read the list, and only root can change these tables.
+            let names = family.legacy.and_then(|it| host.read(it, 1 << 10).ok());
+            let names = String::from_utf8_lossy(&names.unwrap_or_default()).into_owned();
+            let ids = names.lines().map(|name| format!("{LEGACY}{prefix}{name}"));
+            let ids: Vec<String> = ids.collect();
+            let ids = ids.iter().map(String::as_str).collect();
+            firewall.add(ids, &|| list_iptables(family, true, host));
+        }
+        let is_unsaved = |id: &&str| matches!(firewall.tables.get(id), Some(Table::Unsaved(_)));
+        let mixed = ids().filter(|id| nft.is_some() && !is_for_nft(id));
+        let mixed: Vec<&str> = mixed.filter(is_unsaved).collect();
+        firewall.translated = mixed.iter().map(ToString::to_string).collect();
+        firewall.add(mixed, &by_nft);
+        Ok(firewall)
+    }
+
+    /// Adds tables from one listing, which is only made if there are any.
+    fn add(&mut self, ids: Vec<&str>, list: &dyn Fn() -> Result<Listing>) {
+        if ids.is_empty() {
+            return;
+        }
+        let listed = list();
+        for id in ids {
+            let table = match &listed {
+                Err(error) => Table::Unsaved(error.to_string()),
+                Ok((loader, tables, prefix)) => match tables.get(&id[prefix.len()..]) {
+                    // Old versions of nft make a comment of what they cannot translate.
+                    Some(text) if !text.contains("# xt_") => Table::Saved {
+                        loader: loader.clone(),
+                        text: text.clone(),
+                    },
+                    _ => Table::Unsaved("neither nft nor iptables-save lists all of it".into()),
+                },
+            };
+            self.tables.insert(id.into(), table);
+        }
+    }
+
+    /// Has `nft` check that it could load its own listing. Some versions cannot read all they print.
+    pub(super) fn check(&mut self, host: &dyn Host) {
+        let check = |(id, table): (&str, &Table)| match table {
+            Table::Saved { loader, text } if table.is_of_nft() => {
+                let error = programs::check(loader, &replacement(id, text), host).err()?;
+                Some((id.into(), Table::Unsaved(error.to_string())))
+            }
+            _ => None,
+        };
+        let all = self.tables.iter().map(|(id, table)| (&**id, table));
+        for (id, table) in all.filter_map(check).collect::<Vec<_>>() {
+            self.tables.insert(id, table);
+        }
+    }
+
+    /// Forgets the text of all tables.
+    pub(super) fn drop_all(&mut self, reason: &str) {
+        self.tables.values_mut().fill(Table::Unsaved(reason.into()));
+    }
+
+    /// The first table that is not saved, with the reason.
+    pub(super) fn gap(&self) -> Option<String> {
+        self.tables.iter().find_map(|(id, table)| match table {
+            Table::Unsaved(reason) => Some(format!("the firewall table {id}: {reason}")),
+            Table::Saved { .. } => None,
+        })
+    }
+
+    pub(super) fn write(&self, to: &mut Map) {
+        let tables = self.tables.iter().map(|(id, table)| match table {
+            Table::Saved { loader, text } => texts(&[id.to_string(), loader.clone(), text.clone()]),
+            Table::Unsaved(reason) => texts(&[id.to_string(), reason.clone()]),
+        });
+        to.insert("firewall", Value::list(tables.collect()));
+        to.insert("translated", texts(&self.translated));
+    }
+
+    pub(super) fn read(stored: Stored<'_>) -> Self {
+        let mut firewall = Self {
+            translated: stored.texts("translated"),
+            ..Self::default()
+        };
+        for parts in stored.list("firewall").iter().filter_map(Value::as_list) {
+            let part = |at: usize| parts.get(at).and_then(Value::as_text).map(String::from);
+            let table = match (part(1).unwrap_or_default(), part(2)) {
+                (loader, Some(text)) => Table::Saved { loader, text },
+                (reason, None) => Table::Unsaved(reason),
+            };
+            firewall
+                .tables
+                .insert(part(0).unwrap_or_default().into(), table);
+        }
+        firewall
+    }
+
+    /// The tables that are not as they were, each with a few words about it.
+    pub(super) fn changed<'a>(&'a self, now: &'a Self) -> Vec<(&'a str, &'static str)> {
+        let mut found = Vec::new();
+        for (id, old) in self.tables.iter() {
+            match (old, now.tables.get(id)) {
+                (Table::Unsaved(_), _) => {}
+                (_, None) if old.is_blank() => {}
+                (_, None) => found.push((&**id, "is missing")),
+                (_, Some(_)) if containers::is_own_table(id) => {}
+                (_, Some(present)) if old.wanted(Some(present)).is_same(present) => {}
+                (_, Some(_)) => found.push((&**id, "has changed")),
+            }
+        }
+        for (id, table) in now.tables.iter() {
+            if self.tables.get(id).is_none() && !table.is_blank() {
+                found.push((&**id, "is new"));
+            }
+        }
+        found
+    }
+
+    /// The tables that were loaded from a translation, or that have lost their extensions otherwise.
+    pub(super) fn lost_extensions<'a>(&'a self, now: &'a Self) -> impl Iterator<Item = &'a String> {
+        let is_saved = |id: &&String| self.tables.get(id).is_some_and(Table::is_of_nft);
+        let saved = self.translated.iter().filter(is_saved);
+        saved.filter(|id| !now.translated.contains(id))
+    }
+
+    /// Loads the old tables that differ, with one call of each program, and then removes new ones.
+    /// A step that fails does not stop the others.
+    pub(super) fn restore(&self, now: &Self, host: &mut dyn Host) -> Vec<Error> {
+        let (mut scripts, mut new) = (NameMap::<Vec<String>>::default(), Vec::new());
+        let mut errors = Vec::new();
+        for (id, _) in self.changed(now) {
+            let present = now.tables.get(id);
+            match (&self.tables.get(id).map(|it| it.wanted(present)), present) {
+                (Some(old @ Table::Saved { loader, text }), _) if old.is_of_nft() => {
+                    scripts.or_default(loader).push(replacement(id, text));
+                }
+                (Some(Table::Saved { loader, text }), _) => {
+                    // iptables refuses a table that nft has written.
+                    let is_foreign = |it: &Table| it.is_of_nft() || matches!(it, Table::Unsaved(_));
+                    if present.is_some_and(is_foreign) && !id.starts_with(LEGACY) {
+                        errors.extend(remove(id, host).err());
+                    }
+                    scripts.or_default(loader).push(text.clone());
+                }
+                (_, Some(Table::Saved { loader, text })) if id.starts_with(LEGACY) => {
+                    scripts.or_default(loader).push(listing::emptied(text));
+                }
+                _ => new.push(id),
+            }
+        }
+        for (loader, tables) in scripts.iter() {
+            // One table may name a link that is gone.
+            if programs::load(loader, &tables.concat(), host).is_err() {
+                let loaded = tables.iter().map(|it| programs::load(loader, it, host));
+                errors.extend(loaded.filter_map(Result::err));
+            }
+        }
+        errors.extend(new.into_iter().filter_map(|id| remove(id, host).err()));
+        errors
+    }
+}
+
+/// The commands of `nft` that replace a table. The first line makes it if it is missing.
+fn replacement(id: &str, text: &str) -> String {
+    format!("table {id}\ndelete table {id}\n{text}")
+}
+
+const LEGACY: &str = "legacy ";

@@ -1,0 +1,36 @@
+//! The hosts that the machine has TCP connections with: the operator, and the servers of an agent.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::subnet::Subnet;
+use crate::host::Host;
+
+/// Reads them from `/proc`. A server with very many connections gives none.
+pub(super) fn peers(host: &dyn Host) -> Vec<Subnet> {
+    let mut found = Vec::new();
+    for path in ["/proc/net/tcp", "/proc/net/tcp6"] {
+        let table = host.read(path, LARGEST).unwrap_or_default();
+        found.extend(String::from_utf8_lossy(&table).lines().filter_map(peer));
+    }
+    found
+}
+
+/// The third field has the address as numbers of 32 bits in the machine's byte order, and the port.
+fn peer(line: &str) -> Option<Subnet> {
+    let mut fields = line.split_whitespace().skip(2);
+    let (digits, _port) = fields.next()?.split_once(':')?;
+    fields.next().filter(|state| *state == ESTABLISHED)?;
+    let mut bytes = Vec::new();
+    for at in (0..digits.len()).step_by(8) {
+        let number = u32::from_str_radix(digits.get(at..at + 8)?, 16).ok()?;
+        bytes.extend(number.to_ne_bytes());
+    }
+    let address = bytes.strip_prefix(&MAPPED).unwrap_or(&bytes);
+    Some(Subnet::new(address, 128))
+}
+
+const LARGEST: u64 = 64 << 10;
+const ESTABLISHED: &str = "01";
+/// The beginning of an IPv4 address on an IPv6 socket.
+const MAPPED: [u8; 12] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
