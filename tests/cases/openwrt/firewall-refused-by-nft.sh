@@ -20,7 +20,8 @@ nft flush ruleset; power_on 2>/dev/null
 nft list table inet fw4 >/dev/null 2>&1 || fail "after the next boot the router has no firewall"
 
 # Without an undo, every run fails until the file is repaired, also one without a change.
-refuses 4 'syntax error'
+echo 'echo "[!] Section @rule[9] is disabled, ignoring section"' >/etc/fw4-says
+refuses 4 'stderr: In file included'
 refuses 4 'fw4 check exited 1'
 refuses 4 'fw4 check exited 1' --noop m.yaml
 echo '- service: [firewall: {}]' | manifest only.yaml

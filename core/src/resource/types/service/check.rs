@@ -40,14 +40,18 @@ pub(super) fn run(
     if !is_in_use || seen.runs.answer == Answer::Unknown || host.current().0 != 0 {
         return Ok(Vec::new());
     }
-    let command = Unit::find(name, cx.provider, host)?.question(line, host);
+    // A check takes as long as a reload, so it gets the time limit of a change.
+    let command = Unit::find(name, cx.provider, host)?.command(line, host);
     if host.find(&command.program).is_none() {
         return Ok(Vec::new());
     }
-    let output = host.ask(&command)?;
+    let mut output = host.ask(&command)?;
     if output.code == 0 {
         return Ok(warnings(&output));
     }
+    let said = String::from_utf8_lossy(&output.stderr);
+    let said = said.split_inclusive('\n').filter(|line| !is_harmless(line));
+    output.stderr = said.collect::<String>().into();
     let error = refused(&command, &output, "");
     // A dry run has checked the old files, which an earlier resource may repair.
     if cx.occasion.noop && cx.known.services.may_be_outdated.get() {
@@ -63,14 +67,19 @@ pub(super) fn warnings(output: &Output) -> Vec<String> {
     }
     let text = condensed(&String::from_utf8_lossy(&output.stderr));
     let mut seen = BTreeSet::new();
-    let mut lines = text.lines().map(str::trim).filter(|line| {
-        !line.is_empty() && !HARMLESS.iter().any(|it| line.contains(it)) && seen.insert(*line)
-    });
+    let mut lines = text
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && !is_harmless(line) && seen.insert(*line));
     let shown = lines.by_ref().take(MAX_LINES);
     let mut warnings: Vec<String> = shown.map(|it| format!("the service says: {it}")).collect();
     let more = lines.count();
     warnings.extend((more > 0).then(|| format!("the service has printed {more} more lines")));
     warnings
+}
+
+fn is_harmless(line: &str) -> bool {
+    HARMLESS.iter().any(|part| line.contains(part))
 }
 
 /// The maximum number of lines that become warnings.
