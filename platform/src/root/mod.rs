@@ -28,6 +28,8 @@ mod mounts;
 mod points;
 pub(crate) mod resolver;
 mod start;
+#[cfg(target_endian = "little")]
+mod swap;
 
 pub use mounts::{share_directory, share_session};
 pub use start::serve_as_first_process;
@@ -150,15 +152,13 @@ impl Position {
     }
 }
 
-/// Network, kernel, clock and console are those of the running machine, so commands must not change
+/// Network, kernel, swap, clock and console are those of the running machine, so commands must not change
 /// them.
 fn drop_capabilities() -> rustix::io::Result<()> {
     let dropped = [
         CapabilitySet::AUDIT_CONTROL,
         CapabilitySet::NET_ADMIN,
         CapabilitySet::SYSLOG,
-        // Swap, the device mapper, and new mounts of /proc and /sys, which would be writable.
-        CapabilitySet::SYS_ADMIN,
         CapabilitySet::SYS_BOOT,
         CapabilitySet::SYS_MODULE,
         CapabilitySet::SYS_PACCT,
@@ -166,7 +166,13 @@ fn drop_capabilities() -> rustix::io::Result<()> {
         CapabilitySet::SYS_TTY_CONFIG,
     ];
     let mut sets = capabilities(None)?;
-    for capability in dropped {
+    // The package for filters is only for little-endian processors.
+    #[cfg(target_endian = "little")]
+    let has_filter = swap::forbid();
+    #[cfg(target_endian = "big")]
+    let has_filter = false;
+    let for_swap = (!has_filter).then_some(CapabilitySet::SYS_ADMIN);
+    for capability in dropped.into_iter().chain(for_swap) {
         // A program that root starts gets only what is in one of these two sets.
         remove_capability_from_bounding_set(capability)?;
         sets.inheritable.remove(capability);

@@ -8,10 +8,10 @@ for command in 'swapon /swapfile' 'swapoff /swapfile'; do
     manifest <<<"- exec: [$command: {}]"
     refuses 4 'not permitted' --root disk m.yaml
 done
-# A new /proc would have writable kernel parameters.
+# Boot loaders and the scripts of packages need the same capability for other things.
 mkdir disk/mnt
-manifest <<<'- exec: [mount -t proc proc /mnt: {}]'
-refuses 4 'permission denied' --root disk m.yaml
+manifest <<<'- exec: [mount -t tmpfs none /mnt: {}]'
+applies --root disk m.yaml
 
 # `debootstrap --foreign` can leave this link.
 ln -s /proc disk/proc
