@@ -55,7 +55,10 @@ network() {
             ip $family rule
         done
     } | grep -v ctr | sort
-    nft --stateless list ruleset 2>/dev/null
+    # The order of rules matters, but not that of tables and chains.
+    nft --stateless list ruleset 2>/dev/null |
+        awk '/^table/ { table = $0; chain = "" } /^\t[a-z].*[{]$/ { chain = $2 } NF && !/^\t?}$/ { print table chain "|" $0 }' |
+        sort --stable --field-separator='|' --key=1,1
     # A legacy table cannot be removed. Empty, it has no effect.
     for save in iptables-legacy-save ip6tables-legacy-save; do
         $save | sed -E '/^([#*]|COMMIT|:[A-Z]+ ACCEPT)/d; s/ \[.*\]$//'
