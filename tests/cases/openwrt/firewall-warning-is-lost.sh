@@ -22,3 +22,20 @@ warns_once 'no such interface'
 exits 1 grep -q 'is disabled' out.txt || fail "a harmless line is shown"
 stable
 warns_once 'unknown option'
+
+# Up to OpenWrt 21.02, the firewall also lists all that it does there.
+cat >/etc/fw4-says <<'END'
+echo "Warning: Section 'cam' refers to not existing zone 'guest'
+Warning: Unable to locate ipset utility, disabling ipset support
+ * Clearing IPv4 filter table
+ * Populating IPv4 filter table
+   * Rule 'Allow-Ping'
+   * Rule #7
+   * Forward 'lan' -> 'wan'
+   * Zone 'lan'
+ * Set tcp_ecn to off
+ * Running script '/etc/firewall.user'"
+END
+stable
+warns_once 'the service says'
+warns_once 'not existing zone'

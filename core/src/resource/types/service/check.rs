@@ -86,7 +86,7 @@ fn is_harmless(line: &str) -> bool {
 const MAX_LINES: usize = 20;
 
 /// Parts of the lines that scripts print when all is well.
-const HARMLESS: [&str; 9] = [
+const HARMLESS: [&str; 27] = [
     // fw4: a section that was switched off, the rules of a package, a start after that by hotplug,
     // and a port forwarding without `dest`, or while the uplink has no address.
     "is disabled, ignoring section",
@@ -94,6 +94,26 @@ const HARMLESS: [&str; 9] = [
     "appears to be already loaded",
     "does not specify a destination, assuming",
     "cannot be determined, disabling reflection",
+    // fw4: the includes of packages that also work with fw3.
+    "option 'reload' is not supported by fw4",
+    // fw3, up to OpenWrt 21.02, lists all that it does, and each uplink that is down.
+    "* Clearing IPv",
+    "* Flushing IPv",
+    "* Flushing conntrack",
+    "* Populating IPv",
+    "* Rule '",
+    "* Rule #",
+    "* Redirect '",
+    "* Redirect #",
+    "* NAT '",
+    "* NAT #",
+    "* Forward '",
+    "* Zone '",
+    "* Set tcp_",
+    "* Running script '",
+    "* Loading include '",
+    "Unable to locate ipset utility",
+    "cannot resolve device of network",
     // dnsmasq on OpenWrt looks for another DHCP server.
     "udhcpc: ",
     // The restart of a service that procd does not list, before and since OpenWrt 22.03.
