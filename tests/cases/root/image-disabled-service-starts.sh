@@ -33,3 +33,12 @@ manifest <<<'- service: [off: {enable: true}, web: {enable: true}]'
 applies --root disk m.yaml
 systemctl -q --root disk preset-all
 enabled off.service web.service
+
+# A service and the socket in its `Also` are to differ. Each has its own line, so the runs converge.
+rm disk/usr/lib/systemd/system-preset/99-default.preset
+manifest <<<'- service: [avahi: {enable: true}, avahi.socket: {enable: false}]'
+applies --root disk m.yaml; stable --root disk m.yaml
+manifest <<<'- service: [avahi: {enable: false}, avahi.socket: {enable: true}]'
+applies --root disk m.yaml; stable --root disk m.yaml
+systemctl -q --root disk --preset-mode enable-only preset-all
+enabled avahi.socket off.service web.service

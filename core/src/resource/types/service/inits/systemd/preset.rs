@@ -68,7 +68,8 @@ pub(in crate::resource::types::service) fn edits(
         Some("disable")
     };
     let mut lines: Vec<(String, Option<String>)> = Vec::new();
-    for name in names(&Unit::find(&cx.common.name, cx.provider, host)?.name, host)? {
+    let unit = Unit::find(&cx.common.name, cx.provider, host)?;
+    for name in names(&unit.name, enable, host)? {
         let line = verb.map(|verb| format!("{verb} {name}"));
         if listed.get(&name) != line.as_slice() {
             lines.push((name, line));
@@ -86,8 +87,8 @@ pub(in crate::resource::types::service) fn edits(
     Ok(edits)
 }
 
-/// The names by which presets know a unit and those in its `Also`.
-fn names(name: &str, host: &dyn Host) -> Result<Vec<String>> {
+/// The names by which presets know a unit and those in its `Also` that are as `enable` says.
+fn names(name: &str, enable: bool, host: &dyn Host) -> Result<Vec<String>> {
     let mut names = Vec::new();
     // A preset does nothing to a unit that is masked, missing or cannot be enabled.
     if !matches!(
@@ -100,7 +101,11 @@ fn names(name: &str, host: &dyn Host) -> Result<Vec<String>> {
         Some(files) => files.into_iter().map(|(file, _)| file.name).collect(),
         None => Vec::from([file::full_name(name)]),
     };
-    for unit in units {
+    for (at, unit) in units.into_iter().enumerate() {
+        // Another resource may want the opposite, as for the socket of a disabled service.
+        if at > 0 && (links::word(&unit, host)? == "enabled") != enable {
+            continue;
+        }
         // A template stands for its default instance.
         match file::template(&unit) {
             Some(template) if UnitFile::read(&template, host)?.default_name() == unit => {
