@@ -2,6 +2,7 @@
 //! sections.
 
 use alloc::rc::Rc;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::control::is_managed;
@@ -10,7 +11,7 @@ use crate::error::Result;
 use crate::host::{FileKind, Host};
 use crate::manifest::{self, Document};
 use crate::render::Env;
-use crate::resource::system::managed::{Manifest, with_place};
+use crate::resource::system::managed::{Child, Manifest};
 use crate::resource::{Known, Planned, Ready};
 use crate::text::address::{NO_DIRECTORY, has_scheme};
 
@@ -25,7 +26,10 @@ pub(super) fn paths(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     if let Some(directory) = plan.world.unpacked() {
         known.managed.add_unpacked(directory);
     }
-    let parents = known.managed.begin(wanted(plan, known, &*stage.host));
+    let route = known.managed.route.borrow().clone();
+    let parents = known
+        .managed
+        .begin(wanted(plan, route, known, &*stage.host));
     // The children of an outer manifest are not inside of this one.
     let run = || Run {
         chain: Vec::new(),
@@ -37,19 +41,20 @@ pub(super) fn paths(plan: &Plan, run: &Run, stage: &Stage<'_>) {
 }
 
 /// The resources whose paths are to exist. Also adds the sections that the manifest names.
-fn wanted(plan: &Plan, known: &Known, host: &dyn Host) -> Manifest {
+fn wanted(plan: &Plan, route: String, known: &Known, host: &dyn Host) -> Manifest {
     let env = plan.env(host);
     // A `control` that cannot be evaluated yet may be true when its turn comes.
     let is_wanted = |resource: &&Planned| {
         let common = &resource.common;
         let is_absent = &*common.ensure == "absent";
-        let is_wanted = !is_absent && is_managed(common, &env).unwrap_or(true);
-        if is_wanted || is_absent {
-            known.sections.add(resource);
+        if is_absent && resource.kind.name != "uci" || !is_managed(common, &env).unwrap_or(true) {
+            return false;
         }
-        is_wanted
+        known.sections.add(resource);
+        !is_absent
     };
     Manifest {
+        route,
         world: plan.world.for_paths(),
         resources: plan.resources.iter().filter(is_wanted).cloned().collect(),
     }
@@ -72,15 +77,15 @@ fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
                 Ok(None)
             )
         };
+        let apply = Child::new(&parent.route, &resource.id(), &resource.common);
         if child.is_err() && !is_missing() {
-            managed.set_readable(&resource.id(), &resource.common, false);
+            managed.set_readable(&apply, false);
         }
-        let apply = with_place(&resource.id(), &resource.common);
         known
             .sections
-            .add_child(&apply, matches!(child, Ok(Some(_))));
+            .foresee_child(&apply, matches!(child, Ok(Some(_))));
         if let Ok(Some((plan, run))) = child {
-            let child = Rc::new(wanted(&plan, known, host));
+            let child = Rc::new(wanted(&plan, apply.route, known, host));
             managed.foresee(child.clone());
             foresee_children(&child, &run, stage);
         }

@@ -81,7 +81,7 @@ impl Known {
 
     /// Notes that a resource has run or was skipped.
     pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
-        self.sections.finish(resource);
+        self.sections.finish(resource, is_skipped);
         if is_package(resource) {
             self.packages.finish(&resource.common, is_skipped);
         }

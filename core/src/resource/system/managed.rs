@@ -39,7 +39,9 @@ pub(crate) struct Managed {
     /// For each directory with files that cannot be listed, the resources that write them.
     unknown: RefCell<NameMap<BTreeMap<String, Extent>>>,
     /// The `apply` resources whose manifests cannot be read, so that their files may be anywhere.
-    unreadable: RefCell<BTreeSet<String>>,
+    unreadable: RefCell<BTreeSet<Child>>,
+    /// The [`Child::route`] of the manifest that runs.
+    pub(crate) route: RefCell<String>,
     /// What `purge` has removed.
     purged: RefCell<BTreeSet<Text>>,
     /// The current resource, as [`with_place`] names it.
@@ -58,6 +60,29 @@ pub(crate) struct Manifest {
     /// See [`World::for_paths`].
     pub(crate) world: World,
     pub(crate) resources: Vec<Planned>,
+    /// The [`Child::route`] of its `apply`; empty for the outermost manifest.
+    pub(crate) route: String,
+}
+
+/// One use of an `apply`. A loop has several, and so has a manifest that is applied twice.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Child {
+    /// The resource, as [`with_place`] names it.
+    pub(crate) name: String,
+    /// The names and the keys of `each` of all `apply` resources that lead to the manifest.
+    pub(crate) route: String,
+}
+
+impl Child {
+    /// An `apply` in the manifest with the route `parent`.
+    pub(crate) fn new(parent: &str, id: &str, apply: &Common) -> Self {
+        let name = with_place(id, apply);
+        let route = match &apply.entry {
+            Some(entry) => format!("{parent}\n{name} for {}", entry.key()),
+            None => format!("{parent}\n{name}"),
+        };
+        Self { name, route }
+    }
 }
 
 /// What other resources have in a directory that is purged. Paths are relative to it.
@@ -108,12 +133,12 @@ impl Managed {
     }
 
     /// Notes whether the manifest of an `apply` could be read. While one cannot, nothing is purged.
-    pub(crate) fn set_readable(&self, id: &str, common: &Common, is_readable: bool) {
+    pub(crate) fn set_readable(&self, child: &Child, is_readable: bool) {
         let mut unreadable = self.unreadable.borrow_mut();
         if !is_readable {
-            unreadable.insert(with_place(id, common));
-        } else if !unreadable.is_empty() {
-            unreadable.remove(&with_place(id, common));
+            unreadable.insert(child.clone());
+        } else {
+            unreadable.remove(child);
         }
     }
 
@@ -306,7 +331,7 @@ impl Others<'_> {
         let unreadable = self.managed.unreadable.borrow();
         let of_child = unreadable
             .first()
-            .map(|id| format!("the manifest of {id} cannot be read"));
+            .map(|it| format!("the manifest of {} cannot be read", it.name));
         let Some(reason) = of_child.or_else(|| self.spellings(below).find_map(|it| reason(&it)))
         else {
             return false;
@@ -328,7 +353,7 @@ pub(crate) fn with_parents(path: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Names a resource also if another has its name, and however often its manifest was read.
-pub(crate) fn with_place(id: &str, common: &Common) -> String {
+fn with_place(id: &str, common: &Common) -> String {
     format!("{id} at {}", common.site)
 }
 

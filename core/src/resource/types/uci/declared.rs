@@ -7,6 +7,7 @@ use core::cell::RefCell;
 
 use super::Uci;
 use super::path::Path;
+use crate::resource::system::managed::Child;
 use crate::resource::system::uci::{Config, Selector};
 use crate::resource::{Planned, Resource};
 use crate::value::{NameMap, Text};
@@ -15,15 +16,16 @@ use crate::value::{NameMap, Text};
 #[derive(Debug, Default)]
 pub(crate) struct Declared {
     by_name: RefCell<NameMap<Entry>>,
-    /// For each `apply`, whether the resources of its manifest are known.
-    children: RefCell<NameMap<bool>>,
+    /// For the route of each `apply`, its name if the resources of its manifest are not known.
+    children: RefCell<NameMap<Option<String>>>,
     /// For each type of rule, the resource so far whose section comes last in the file.
     pub(super) lowest: RefCell<NameMap<Text>>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Entry {
-    is_present: bool,
+    /// False if the whole section is to be absent.
+    keeps_section: bool,
     has_run: bool,
 }
 
@@ -49,14 +51,20 @@ impl Declared {
     /// Adds a resource that will be managed, if it is a `uci`.
     pub(crate) fn add(&self, resource: &Planned) {
         if resource.kind.name == Uci::NAME {
+            let common = &resource.common;
+            let is_option = || Path::parse(&common.name).is_some_and(|it| it.option.is_some());
             let mut all = self.by_name.borrow_mut();
-            all.or_default(&resource.common.name).is_present |=
-                &*resource.common.ensure != "absent";
+            all.or_default(&common.name).keeps_section |=
+                &*common.ensure != "absent" || is_option();
         }
     }
 
     /// Notes that a resource has run or was skipped.
-    pub(crate) fn finish(&self, resource: &Planned) {
+    pub(crate) fn finish(&self, resource: &Planned, is_skipped: bool) {
+        // Its `control` may have become true since the run began.
+        if !is_skipped {
+            self.add(resource);
+        }
         if resource.kind.name == Uci::NAME
             && let Some(entry) = self.by_name.borrow_mut().get_mut(&resource.common.name)
         {
@@ -64,16 +72,24 @@ impl Declared {
         }
     }
 
-    /// Notes an attempt to read the manifest of an `apply`. One success is enough.
-    pub(crate) fn add_child(&self, apply: &str, is_read: bool) {
-        *self.children.borrow_mut().or_default(apply) |= is_read;
+    /// Notes an attempt to read the manifest of an `apply` outside of its turn. That keeps an earlier
+    /// success, since a manifest from a server is only read in its turn.
+    pub(crate) fn foresee_child(&self, child: &Child, is_read: bool) {
+        if is_read || self.children.borrow().get(&child.route).is_none() {
+            self.enter_child(child, is_read);
+        }
+    }
+
+    /// Notes whether the turn of an `apply` has read its manifest.
+    pub(crate) fn enter_child(&self, child: &Child, is_read: bool) {
+        *self.children.borrow_mut().or_default(&child.route) =
+            (!is_read).then(|| child.name.clone());
     }
 
     /// An `apply` that may name any section.
-    pub(super) fn unread_child(&self) -> Option<Text> {
+    pub(super) fn unread_child(&self) -> Option<String> {
         let children = self.children.borrow();
-        let mut unread = children.iter().filter(|(_, is_read)| !**is_read);
-        unread.next().map(|(apply, _)| apply.clone())
+        children.iter().find_map(|(_, unread)| unread.clone())
     }
 
     pub(super) fn has_run(&self, name: &str) -> bool {
@@ -85,7 +101,7 @@ impl Declared {
         let mut all = alloc::vec![Named::Never; config.sections.len()];
         self.each(file, &mut |_, path, entry| {
             let how = match entry {
-                _ if !entry.is_present => return,
+                _ if !entry.keeps_section => return,
                 Entry { has_run: true, .. } => Named::Earlier,
                 _ if path.option.is_some() => Named::OptionLater,
                 _ => Named::Later,
