@@ -7,6 +7,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::Cell;
+use core::fmt::Display;
 use core::time::Duration;
 
 use super::optional::{leads_somewhere, list_optional, unless_refused};
@@ -55,8 +56,13 @@ impl Boot {
             };
             self.was_seen.set(true);
             let (is_own, is_late) = (is_ancestor(step.process, host)?, step.is_late());
-            // An `rc.local` that never returns must not hold all later runs back.
-            if *current > *script || !is_own && is_late && step.age >= LATE_LIMIT {
+            // A script that waits for this run does not hang, unless it did so before the run.
+            let is_stuck = if is_own {
+                is_late && step.age.saturating_sub(host.monotonic()) >= LATE_LIMIT
+            } else {
+                step.is_stuck()
+            };
+            if *current > *script || is_stuck {
                 break;
             }
             if is_own || !may_wait || step.age >= PATIENCE || host.stop_requested().is_some() {
@@ -107,7 +113,7 @@ pub fn await_end(is_moot: &dyn Fn() -> bool, host: &dyn Host) {
 /// Whether the boot is known to have the network and the firewall still ahead.
 pub(crate) fn is_before_network(host: &dyn Host) -> bool {
     match find_step(host) {
-        Ok(Some(step)) if step.script.is_some() => !step.is_late(),
+        Ok(Some(step)) if step.script.is_some() => !step.is_late() && !step.is_stuck(),
         Ok(Some(_)) => {
             let level = host.read("/run/openrc/softlevel", 256).unwrap_or_default();
             matches!(level.trim_ascii(), b"sysinit" | b"boot")
@@ -121,6 +127,11 @@ pub(crate) fn is_before_network(host: &dyn Host) -> bool {
 impl Step {
     fn is_late(&self) -> bool {
         self.script.as_deref().is_some_and(|it| it >= RC_LOCAL)
+    }
+
+    /// A script that never returns must not hold all later runs back.
+    fn is_stuck(&self) -> bool {
+        self.age >= if self.is_late() { LATE_LIMIT } else { LIMIT }
     }
 }
 
@@ -156,6 +167,10 @@ fn find_step(host: &dyn Host) -> Result<Option<Step>> {
         let Some(status) = Status::of(process, host)?.filter(|it| !it.is_fork) else {
             continue;
         };
+        // The boot of a container is not that of this system.
+        if depth(&entry, host)? > depth("self", host)? {
+            continue;
+        }
         if needs_rcs
             && command_line(status.parent, host)?
                 .first()
@@ -177,13 +192,20 @@ fn find_step(host: &dyn Host) -> Result<Option<Step>> {
 
 /// The words of a process, without the shell that runs a script.
 fn command_line(process: u32, host: &dyn Host) -> Result<Vec<String>> {
-    let line = text(process, "cmdline", host)?;
+    let line = text(&process, "cmdline", host)?;
     let is_shell = |word: &&str| processes::SHELLS.contains(&path::name(word)) || *word == "-e";
     let words = line.split_terminator('\0').skip_while(is_shell);
     Ok(words.map(String::from).collect())
 }
 
-fn text(process: u32, file: &str, host: &dyn Host) -> Result<String> {
+/// The number of PID namespaces that a process is in.
+fn depth(process: &str, host: &dyn Host) -> Result<usize> {
+    let status = text(&process, "status", host)?;
+    let ids = status.lines().find_map(|line| line.strip_prefix("NSpid:"));
+    Ok(ids.map_or(1, |ids| ids.split_whitespace().count()))
+}
+
+fn text(process: &dyn Display, file: &str, host: &dyn Host) -> Result<String> {
     let bytes = processes::read(&alloc::format!("{process}"), file, host)?;
     Ok(String::from_utf8_lossy(&bytes.unwrap_or_default()).into_owned())
 }
@@ -231,23 +253,35 @@ struct Status {
 impl Status {
     fn of(process: u32, host: &dyn Host) -> Result<Option<Self>> {
         let uptime = unless_refused(host.read("/proc/uptime", 256))?.unwrap_or_default();
-        let stat = text(process, "stat", host)?;
-        Ok(Self::parse(&stat, &String::from_utf8_lossy(&uptime)))
+        let uptime = String::from_utf8_lossy(&uptime);
+        let uptime = uptime.split('.').next().and_then(|it| it.parse().ok());
+        // LXC shows the uptime of the container, but start times count from the boot of its host.
+        let own = started(&text(&"self", "stat", host)?).unwrap_or(0);
+        let earliest = own.saturating_add(host.monotonic().as_secs());
+        let now = uptime.unwrap_or(0).max(earliest);
+        Ok(Self::parse(&text(&process, "stat", host)?, now))
     }
 
-    fn parse(stat: &str, uptime: &str) -> Option<Self> {
+    fn parse(stat: &str, now: u64) -> Option<Self> {
         const PF_FORKNOEXEC: u64 = 0x40;
-        const TICKS_PER_SECOND: u64 = 100;
-        // The name of the program comes first, and may have blanks and brackets.
-        let (_, fields) = stat.rsplit_once(") ")?;
-        let field = |at| fields.split(' ').nth(at)?.parse::<u64>().ok();
-        let now: u64 = uptime.split('.').next()?.parse().ok()?;
         Some(Self {
-            parent: field(1)?.try_into().ok()?,
-            is_fork: field(6)? & PF_FORKNOEXEC != 0,
-            age: Duration::from_secs(now.saturating_sub(field(19)? / TICKS_PER_SECOND)),
+            parent: field(stat, 1)?.try_into().ok()?,
+            is_fork: field(stat, 6)? & PF_FORKNOEXEC != 0,
+            age: Duration::from_secs(now.saturating_sub(started(stat)?)),
         })
     }
+}
+
+/// The start of a process, in seconds since the boot.
+fn started(stat: &str) -> Option<u64> {
+    const TICKS_PER_SECOND: u64 = 100;
+    Some(field(stat, 19)? / TICKS_PER_SECOND)
+}
+
+/// The name of the program comes before the fields, and may have blanks and brackets.
+fn field(stat: &str, at: usize) -> Option<u64> {
+    let (_, fields) = stat.rsplit_once(") ")?;
+    fields.split(' ').nth(at)?.parse().ok()
 }
 
 /// The script of OpenWrt that runs `/etc/rc.local`.
