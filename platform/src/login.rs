@@ -37,6 +37,10 @@ impl Login {
                     is_detached: false,
                 });
             }
+            // A cron that was restarted over ssh keeps the variables of that login.
+            if connection.is_none() && member.is_cron() {
+                return None;
+            }
             connection = connection.or_else(|| member.connection());
         }
         let began = oldest_of_login(connection.as_deref());
@@ -105,6 +109,10 @@ impl Member {
         let first = line.split(['\0', ':']).next().unwrap_or_default();
         SERVERS.contains(&ccm_core::text::path::name(first))
             || SERVERS.contains(&self.read("comm").trim_end())
+    }
+
+    fn is_cron(&self) -> bool {
+        matches!(self.read("comm").trim_end(), "cron" | "crond")
     }
 
     /// Whether this is the privileged one of the two processes that OpenSSH has for a connection.
