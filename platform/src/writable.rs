@@ -66,6 +66,11 @@ impl Writable {
             return Ok(());
         };
         self.leave(&info.entry.point);
+        // A command may have made it writable since the table was read, and then it stays so.
+        let present = mounts().remove(&*info.entry.point).unwrap_or_default();
+        if !Info::parse(&present).is_some_and(|it| is_read_only(&it)) {
+            return Ok(());
+        }
         self.list = self.list.take().or_else(|| open_list(true));
         let kind = if is_disk_read_only(&info) {
             MsFlags::empty()

@@ -70,7 +70,7 @@ pub(super) fn take_back_claimed(
     fault::set_outlook(Outlook::Undoing(number));
     let record = Record::read(run);
     let open = record.as_ref().ok().filter(|_| run.state == State::Undoing);
-    let disks = open.map(|it| Disks::for_undo(it, true, console));
+    let mut disks = open.map(|it| Disks::for_undo(it, true, console));
     let (failures, reboots) = match record {
         // Another process was faster.
         record if run.state != State::Undoing => (record?.failures(), false),
@@ -78,7 +78,7 @@ pub(super) fn take_back_claimed(
             let is_due = record.has_asked_for_reboot() && !has_rebooted(&record, occasion);
             (record.failures(), is_due && occasion != Occasion::Stopped)
         }
-        Ok(record) => carry_out(&record, occasion, console)?,
+        Ok(record) => carry_out(&record, occasion, disks.as_mut(), console)?,
         // It must not block all later runs.
         Err(error) => (vec![error.to_string()], false),
     };
@@ -133,6 +133,7 @@ fn has_rebooted(record: &Record, occasion: Occasion) -> bool {
 fn carry_out(
     record: &Record,
     occasion: Occasion,
+    mut disks: Option<&mut Disks<'_>>,
     console: &Console,
 ) -> Result<(Vec<String>, bool)> {
     let extent = Extent::after(record.attempts());
@@ -147,6 +148,9 @@ fn carry_out(
     let (mut files, mut host, displaced) = prepare(record, occasion, console);
     let mut has_failed = false;
     let mut restore = |at| {
+        if let Some(disks) = &mut disks {
+            disks.before_restore(at, record);
+        }
         let restored = displaced.check(record, at);
         let restored =
             restored.and_then(|()| record.contents.restore(at, has_rebooted, &mut files));

@@ -1,6 +1,6 @@
 //! Makes the file systems writable that an undo or a confirmation writes to, and read-only again.
 
-use ccm_core::engine::undo::Change;
+use ccm_core::engine::undo::{Change, Stored};
 use ccm_platform::writable::Writable;
 use ccm_platform::{Linux, trusted};
 
@@ -38,7 +38,8 @@ impl<'a> Disks<'a> {
     }
 
     /// Makes everything writable that the undo of a run changes. With `skips_mounts`, a file system
-    /// is left to the step of the run's `mount` for it.
+    /// is left to the step of the run's `mount` for it, and files that are restored after the `undo`
+    /// of a command are left to [`Disks::before_restore`].
     pub(super) fn for_undo(record: &Record, skips_mounts: bool, console: &'a Console) -> Self {
         let mut disks = Self::for_state(console);
         let changes = &record.changes.all;
@@ -51,10 +52,23 @@ impl<'a> Disks<'a> {
         }
         let is_service = |change: &Change| change.resource.starts_with("service#");
         let has_links = record.trial().is_some() || changes.iter().any(is_service);
-        let paths = changes.iter().flat_map(|change| &change.paths);
+        let is_command = |it: &Change| it.resource.starts_with("exec#") && it.action().is_some();
+        let first = changes.iter().rposition(is_command);
+        let first = first.filter(|_| skips_mounts).unwrap_or(0);
+        let paths = changes.iter().enumerate().flat_map(|(number, change)| {
+            let is_due = move |(_, at): &&(_, Option<_>)| number >= first || at.is_none();
+            change.paths.iter().filter(is_due)
+        });
         let paths = paths.map(|(path, at)| (&**path, *at));
         disks.add(paths.chain(has_links.then_some((ETC, None))), Some(record));
         disks
+    }
+
+    /// Makes the file of an entry writable, unless a step of the undo has done so.
+    pub(super) fn before_restore(&mut self, at: usize, record: &Record) {
+        let entry = record.contents.entries().get(at);
+        let path = entry.and_then(|it| Stored::new(it).text("path"));
+        self.add(path.map(|path| (path, Some(at))).into_iter(), Some(record));
     }
 
     /// Adds paths, each with its entry in the journal if it has one.
