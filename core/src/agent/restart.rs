@@ -75,6 +75,12 @@ pub fn has_verb(text: &str) -> bool {
     text.lines().any(|line| !verbs(line).is_empty())
 }
 
+/// Whether a text can send KILL.
+#[must_use]
+pub fn has_kill(text: &str) -> bool {
+    text.lines().any(|line| verbs(line).contains(&Verb::Kill))
+}
+
 /// The names and paths in a line of a script. A comment has none.
 pub fn words(line: &str) -> impl Iterator<Item = &str> {
     let is_comment = line.trim_start().starts_with('#');
@@ -89,14 +95,18 @@ fn verbs(line: &str) -> Vec<Verb> {
         verbs.extend(match (before, word) {
             (_, "stop" | "force-stop" | "disable") => Some(Verb::Stop),
             (_, "kill" | "pkill" | "killall") => Some(Verb::Kill),
-            (_, "force-reload") => Some(Verb::Restart),
+            (_, "force-reload" | "s6-svc") => Some(Verb::Restart),
             _ if word.ends_with("restart") => Some(Verb::Restart),
+            ("sv", "shutdown" | "force-shutdown") => Some(Verb::Stop),
             // `sv` only looks at the first letter.
             ("sv", _) if word.starts_with(['d', 'e', 'x']) => Some(Verb::Stop),
-            ("sv", _) if word.starts_with(['t', 'i']) => Some(Verb::Restart),
+            ("sv", _) if word.starts_with(['t', 'i', 'k']) => Some(Verb::Restart),
             _ => None,
         });
-        before = word;
+        // Options, and the number after `-w`, come before the verb.
+        if !word.starts_with(|first: char| first == '-' || first.is_ascii_digit()) {
+            before = word;
+        }
     }
     verbs
 }
@@ -121,6 +131,9 @@ mod tests {
             "sh -c UNIT=keeper\nsystemctl restart \"$UNIT\"",
             "systemctl restart 'keep*'",
             "sv t /etc/service/keeper",
+            "sv -v -w 9 term keeper",
+            "sv shutdown keeper",
+            "s6-svc -wr -r /run/service/keeper",
             "kill $(pidof ccm)",
             "kill $(cat /run/x.pid)\n4711",
             "/etc/init.d/x restart\ncommand=/usr/bin/ccm\ncommand_args=agent",

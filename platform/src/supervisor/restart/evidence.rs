@@ -23,8 +23,8 @@ const DELETED: &str = " (deleted)";
 pub(super) struct Service {
     pub(super) identity: Identity,
     pub(super) notice: Notice,
-    /// Whether a restart is under way that ends all processes of the service.
-    pub(super) ends_commands: bool,
+    /// Whether a new start is known to follow the end of the agent.
+    pub(super) is_restarting: bool,
 }
 
 impl Service {
@@ -35,7 +35,7 @@ impl Service {
         let mut service = Self {
             identity,
             notice: Notice::Leave,
-            ends_commands: false,
+            is_restarting: false,
         };
         let status = small_text(&format!("/proc/{agent}/status"));
         let parent = value(&status, "PPid:").trim();
@@ -59,6 +59,7 @@ impl Service {
             self.identity.services.extend(words.next().map(Into::into));
             let state = small_text(&format!("/proc/{parent}/cwd/supervise/stat"));
             self.identity.is_stopping = state.contains("want down") || state.contains("want exit");
+            self.is_restarting = state.starts_with("run") && !self.identity.is_stopping;
         }
     }
 
@@ -79,9 +80,9 @@ impl Service {
         let job = systemctl(&["list-jobs", "--no-legend", "--", unit]);
         let job = job.split_whitespace().nth(2);
         self.identity.is_stopping |= job == Some("stop");
+        self.is_restarting |= job == Some("restart");
         if value(&shown, "KillMode=") != "process" {
             self.notice = Notice::Stay;
-            self.ends_commands = job == Some("restart");
         }
     }
 

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_core::agent::fleet::revision;
-use ccm_core::agent::restart::has_verb;
+use ccm_core::agent::restart::{has_kill, has_verb};
 use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{Clock, Command, Output, Processes};
 use nix::sys::signal::{Signal, kill};
@@ -77,6 +77,8 @@ struct Watch {
     /// When the latest signal has come that the run has asked for.
     signalled: Option<Instant>,
     has_forgiven: bool,
+    /// Whether the memo names the command that runs.
+    has_noted_kill: bool,
 }
 
 /// A command of the run.
@@ -110,6 +112,7 @@ pub fn watch(memo: Option<String>) {
         is_ordered: false,
         signalled: None,
         has_forgiven: false,
+        has_noted_kill: false,
     }));
 }
 
@@ -167,6 +170,9 @@ pub(crate) fn run(machine: &Linux, command: &Command, limit: Option<Duration>) -
     let Some(would_block) = with(|watch| watch.begin(command)) else {
         return machine.execute(command, limit);
     };
+    if !command.uninterruptible && with(Watch::has_killed_before) == Some(true) {
+        return Ok(Output::default());
+    }
     let result = machine.execute(command, if would_block { Some(DEADLOCK) } else { limit });
     let is_waiting = || machine.stop_requested().is_none() && state() != Restart::Begun;
     if is_waiting() && with(Watch::awaits_signal) == Some(true) {
@@ -207,6 +213,23 @@ impl Watch {
         would_block
     }
 
+    /// Whether the command that is about to start has killed the worker before, as `pkill -9 ccm`
+    /// does. That worker could not record it as done, so the memo names it for as long as it runs.
+    fn has_killed_before(&mut self) -> bool {
+        let (Some(running), Some(path)) = (&self.running, self.memo.clone()) else {
+            return false;
+        };
+        let text = evidence::with_files(running.line.clone(), &running.directory);
+        let note = format!("kill {}", revision(running.line.as_bytes()));
+        if !has_kill(&text) || !self.service().identity.is_ended_by(&text) {
+            return false;
+        }
+        let has_killed = swap_memo(&path, &note);
+        self.has_noted_kill = !has_killed;
+        self.has_forgiven |= has_killed;
+        self.running.take_if(|_| has_killed).is_some()
+    }
+
     /// Whether the command that has just ended has asked for a signal that has not come yet.
     fn awaits_signal(&mut self) -> bool {
         let Some(running) = self.running.take() else {
@@ -225,6 +248,10 @@ impl Watch {
         let running = self.running.as_mut().or(suspect);
         let has_ended_agent = running.is_some_and(|it| std::mem::take(&mut it.has_ended_agent));
         self.running = None;
+        let has_noted_kill = std::mem::take(&mut self.has_noted_kill);
+        if let Some(path) = self.memo.as_ref().filter(|_| has_noted_kill) {
+            let _it_expires = std::fs::remove_file(path);
+        }
         has_ended_agent
     }
 
@@ -282,21 +309,25 @@ impl Watch {
     /// Whether the restart before has ended this command too. systemd can end the processes of a
     /// command before they are seen, and one whose text says nothing would be repeated for ever.
     fn is_ended_again(&mut self, command: &Running) -> bool {
-        let is_ending = self.service().ends_commands;
-        let Some(path) = self.memo.as_ref().filter(|_| is_ending) else {
+        let is_restarting = self.service().is_restarting;
+        let Some(path) = self.memo.as_ref().filter(|_| is_restarting) else {
             return false;
         };
-        let digest = revision(command.line.as_bytes());
-        let age = std::fs::metadata(path).and_then(|file| file.modified());
-        let is_recent = age.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < LOOP));
-        let is_same = is_recent && evidence::small_text(path) == digest;
-        let _it_is_repeated_then = std::fs::write(path, if is_same { "" } else { &digest });
-        is_same
+        swap_memo(path, &revision(command.line.as_bytes()))
     }
 
     fn service(&mut self) -> &Service {
         self.service.get_or_insert_with(|| Service::of(self.agent))
     }
+}
+
+/// Whether the memo has got this note a short time ago. It is then cleared, and otherwise gets it.
+fn swap_memo(path: &str, note: &str) -> bool {
+    let age = std::fs::metadata(path).and_then(|file| file.modified());
+    let is_recent = age.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < LOOP));
+    let is_same = is_recent && evidence::small_text(path) == note;
+    let _it_is_repeated_then = std::fs::write(path, if is_same { "" } else { note });
+    is_same
 }
 
 impl Notice {
