@@ -161,10 +161,9 @@ pub fn run(flags: Flags) -> Outcome {
     let inits = choose(INITS, |init| init.name, &flags.only)?;
     let ccm = flags.ccm.clone().map_or_else(packages::build, Ok)?;
     let folder = shell::target().join("inits");
-    let ours = folder.join("ccm");
-    let _nothing_there = fs::remove_dir_all(&ours);
-    packages::write(&dist::release(&ccm)?, &ccm, &ours)?;
-    copy(&shell::root().join("examples/agent"), &ours.join("agent"))?;
+    if inits.iter().any(|init| flags.tree(init).is_none()) {
+        write_packages(&ccm, &folder.join("ccm"))?;
+    }
     let mut failed = 0;
     for init in inits {
         let began = Instant::now();
@@ -191,6 +190,13 @@ pub fn run(flags: Flags) -> Outcome {
     }
     ensure!(failed == 0, "{failed} init systems failed");
     Ok(())
+}
+
+/// Writes the directory that becomes `/ccm`.
+fn write_packages(ccm: &Path, ours: &Path) -> Outcome {
+    let _nothing_there = fs::remove_dir_all(ours);
+    packages::write(&dist::release(ccm)?, ccm, ours)?;
+    copy(&shell::root().join("examples/agent"), &ours.join("agent"))
 }
 
 /// Tests an init system in namespaces.

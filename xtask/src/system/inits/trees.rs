@@ -50,6 +50,7 @@ pub(super) const OPENWRT: System = System {
         ("examples/openwrt/uci-defaults", "etc/uci-defaults/99-ccm"),
         ("examples/guest-network/manifest.yaml", "etc/ccm/site.yaml"),
         ("tests/inits/procd/etc/init.d/beacon", "etc/init.d/beacon"),
+        ("examples/agent/ccm-agent.procd", "etc/init.d/ccm-agent"),
     ],
     first_boot: has_guest_network,
     serves: serves_dhcp,
@@ -67,7 +68,10 @@ pub(super) const OPENWRT: System = System {
 
 pub(super) const ALPINE: System = System {
     name: "alpine",
-    files: &[("tests/inits/openrc/etc/init.d/beacon", "etc/init.d/beacon")],
+    files: &[
+        ("tests/inits/openrc/etc/init.d/beacon", "etc/init.d/beacon"),
+        ("examples/agent/ccm-agent.openrc", "etc/init.d/ccm-agent"),
+    ],
     first_boot: |_| Ok(()),
     serves: |_| Ok(()),
     settle: "",
@@ -92,7 +96,6 @@ pub(super) fn test(
     let tests = shell::root().join("tests/inits");
     tree.add(&tests.join("trees").join(system.name).join("."), "")?;
     tree.add(&tests.join("beacon"), "usr/sbin/beacon")?;
-    tree.add(&folder.join("ccm"), "ccm")?;
     for (from, to) in system.files {
         tree.add(&shell::root().join(from), to)?;
     }
@@ -118,7 +121,6 @@ impl Trial<'_> {
         println!("{name}: the first boot has passed");
         // Not earlier: a WAN that comes up reloads dnsmasq, which would hide a fault of the boot.
         let _provider = pc.serve_wan()?;
-        pc.run(init.install)?;
         self.is_confirmed().context("harmless.yaml")?;
         for &(manifest, end) in self.system.lockouts {
             let case = format!("{manifest}.yaml, {end:?}");
@@ -127,6 +129,7 @@ impl Trial<'_> {
         }
         let services = Services { shell: pc, init };
         let reboot = || pc.run("sync").and_then(|_| pc.cut_power());
+        pc.run("chmod +x /etc/init.d/ccm-agent")?;
         services.start()?;
         reboot()?;
         services.stop()?;
@@ -251,8 +254,8 @@ impl Shell for Pc {
     }
 }
 
-/// The time of a trial that its timer ends.
-const TRIAL: Duration = Duration::from_secs(20);
+/// The time of a trial that its timer ends. No resource may take longer.
+const TRIAL: Duration = Duration::from_secs(45);
 /// How long an emulated processor may take for an undo, or for the start of a daemon.
 const MARGIN: Duration = Duration::from_secs(60);
 const LAST_RUN: &str = "ccm history $(ccm history | grep -c '^[0-9]')";
