@@ -27,6 +27,7 @@ pub(super) struct System {
     first_boot: fn(&Pc) -> Outcome,
     /// The same after each undo.
     serves: fn(&Pc) -> Outcome,
+    has_wan: bool,
     /// Waits until the network stops changing by itself.
     settle: &'static str,
     /// Lists what a trial can change, beside [`NETWORK`].
@@ -54,6 +55,7 @@ pub(super) const OPENWRT: System = System {
     ],
     first_boot: has_guest_network,
     serves: serves_dhcp,
+    has_wan: true,
     settle: "until ip route | grep -q default && sleep 2 && ! pidof hotplug-call; do sleep 1; done",
     settings: "uci show; nft -s list ruleset; ls /etc/init.d /etc/rc.d /etc/nftables.d",
     lockouts: &[
@@ -74,6 +76,7 @@ pub(super) const ALPINE: System = System {
     ],
     first_boot: |_| Ok(()),
     serves: |_| Ok(()),
+    has_wan: false,
     settle: "",
     settings: "cat /etc/network/interfaces /etc/ssh/sshd_config; find /etc/init.d /etc/runlevels",
     lockouts: &[
@@ -120,7 +123,8 @@ impl Trial<'_> {
         ensure!(self.logs_in(), "no login after the first boot");
         println!("{name}: the first boot has passed");
         // Not earlier: a WAN that comes up reloads dnsmasq, which would hide a fault of the boot.
-        let _provider = pc.serve_wan()?;
+        let provider = self.system.has_wan.then(|| self.connect_during_trial());
+        let _provider = provider.transpose().context("a lease during a trial")?;
         self.is_confirmed().context("harmless.yaml")?;
         for &(manifest, end) in self.system.lockouts {
             let case = format!("{manifest}.yaml, {end:?}");
@@ -129,7 +133,6 @@ impl Trial<'_> {
         }
         let services = Services { shell: pc, init };
         let reboot = || pc.run("sync").and_then(|_| pc.cut_power());
-        pc.run("chmod +x /etc/init.d/ccm-agent")?;
         services.start()?;
         reboot()?;
         services.stop()?;
@@ -139,6 +142,17 @@ impl Trial<'_> {
 
     fn logs_in(&self) -> bool {
         wait_until(MARGIN, || self.pc.can_log_in())
+    }
+
+    /// An undo keeps a lease that has arrived during its trial, although netifd makes its address
+    /// and its route look static. Returns the DHCP server.
+    fn connect_during_trial(&self) -> Result<Process> {
+        self.pc
+            .run("ccm apply --confirm-within 10m harmless.yaml")?;
+        let provider = self.pc.serve_wan()?;
+        self.pc.run(self.system.settle)?;
+        self.pc.run("ccm undo && ip route | grep default")?;
+        Ok(provider)
     }
 
     /// The login of a trial cannot confirm it, and a new one can.
