@@ -249,6 +249,8 @@ fn has_guest_network(pc: &Pc) -> Outcome {
 }
 
 fn serves_dhcp(pc: &Pc) -> Outcome {
+    // OpenWrt reloads services for each interface that comes up, also after the end of the boot.
+    pc.run("while pgrep -f 'rc.common|hotplug-call'; do sleep 2; done")?;
     let address = pc.lease(0).context("on the LAN")?;
     ensure!(address.starts_with("192.168.1."), "the LAN gets {address}");
     Ok(())
@@ -269,9 +271,9 @@ impl Shell for Pc {
 }
 
 /// The time of a trial that its timer ends. No resource may take longer.
-const TRIAL: Duration = Duration::from_secs(45);
+const TRIAL: Duration = Duration::from_secs(60);
 /// How long an emulated processor may take for an undo, or for the start of a daemon.
-const MARGIN: Duration = Duration::from_secs(60);
+const MARGIN: Duration = Duration::from_secs(120);
 const LAST_RUN: &str = "ccm history $(ccm history | grep -c '^[0-9]')";
 /// Lists addresses and routes. The link-local address of an empty bridge is random.
 const NETWORK: &str = "ip -o address | awk '$4 !~ /^fe80/ { print $2, $4 }'
