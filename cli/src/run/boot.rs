@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use ccm_core::host::{Command, Processes};
 use ccm_core::resource::service::boot;
-use ccm_platform::{Linux, detached, lock};
+use ccm_platform::{Linux, detached, lock, syslog};
 
 use crate::console::logger::Console;
 use crate::console::problem;
@@ -13,7 +12,8 @@ use crate::console::problem;
 const NAME: &str = "ccm-after-boot";
 /// How long it waits for a run to end. It goes on without the lock after that.
 const LOCK_PATIENCE: Duration = Duration::from_secs(600);
-const LOG_TIMEOUT: Duration = Duration::from_secs(5);
+/// The severity of its lines in the system log.
+const WARNING: u8 = 4;
 
 /// Starts the process if there is work for it.
 pub(crate) fn hand_over(console: &Console) {
@@ -39,14 +39,7 @@ pub(crate) fn serve() -> bool {
     true
 }
 
-/// Writes a line to the system log, for a process whose output nobody reads.
+/// Writes a line to the system log, for a process whose output is discarded.
 pub(crate) fn log(text: &str) {
-    let command = Command {
-        program: "logger".into(),
-        arguments: ["-t", "ccm", "-p", "daemon.warning"].map(Into::into).into(),
-        input: format!("{text}\n").into(),
-        timeout: Some(LOG_TIMEOUT),
-        ..Command::default()
-    };
-    let _the_machine_may_have_no_log = Linux::new().run(&command);
+    let _the_machine_may_have_no_log = syslog(WARNING, text);
 }

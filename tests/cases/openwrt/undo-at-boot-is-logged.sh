@@ -2,7 +2,11 @@
 # Right: soon after its end dnsmasq runs, although procd has not listed its link, and the system log names the undo.
 . "$DATA/lib.sh"
 router; lan
-printf '#!/bin/sh\ncat >>/case/syslog\n' | install /dev/stdin /usr/bin/logger
+need python3
+python3 -uc 'import socket
+log = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); log.bind("/dev/log")
+while True: print(log.recv(65536).decode())' >syslog &
+within 30 test -S /dev/log
 power_on
 manifest <<<'- service: [dnsmasq: {ensure: stopped, enable: false}]'
 applies --confirm-within 5m m.yaml

@@ -100,7 +100,7 @@ pub(super) fn take_back_claimed(
     let extent = if failures.is_empty() { "" } else { " in part" };
     let text = format!("Run {number} is undone{extent}{reason}.");
     console.user(Level::Warn, &text, &[]);
-    // Nobody reads the output of a watcher.
+    // The output of a watcher is discarded.
     if matches!(occasion, Occasion::Watched | Occasion::AfterBoot) {
         log(&text);
     }

@@ -1,4 +1,4 @@
-//! Tells static addresses from those of DHCP, router advertisements and dial-up connections.
+//! Separates static addresses from those of DHCP, router advertisements and dial-up connections.
 //!
 //! An undo leaves such leases alone. If one has changed, so have the routes and rules that depend
 //! on it, although these may look static.
