@@ -11,7 +11,7 @@ snapshot() {
 }
 
 # It does not call ccm, which would undo a trial that has lost its watcher.
-is_open() { ls /var/lib/ccm/journal | grep -Eq '\.(running|trial|undoing)$'; }
+is_open() { find /var/lib/ccm/journal | grep -Eq '\.(running|trial|undoing)$'; }
 
 case $1 in
     prepare)
