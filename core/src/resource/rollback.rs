@@ -89,6 +89,11 @@ impl Passes {
         self.services.check(&self.known, host)
     }
 
+    /// Whether a step has failed that cannot add an address which a link has already.
+    pub(crate) fn needs_bare_links(&self) -> bool {
+        self.services.has_ifupdown_failed()
+    }
+
     /// Takes the steps that may end this process. Returns what has failed.
     pub(crate) fn finish(self, host: &mut dyn Host) -> Vec<Error> {
         self.services.finish(&self.known, host)

@@ -1,10 +1,10 @@
 # The user moves from ifupdown to systemd-networkd, and has mistyped the gateway.
-# Right: the login comes back. A stopped networkd leaves its address and route, and `ifup` fails on them: the history says so.
+# Right: the login comes back. A stopped networkd leaves its address and route, and `ifup` fails on them. Its socket would start it again.
 . "$DATA/lib.sh"
 need ifup
 operator
 printf 'auto lan\niface lan inet static\n  address 192.0.2.2/24\n  gateway 192.0.2.1\n' >/etc/network/interfaces
-systemd_with networking.service systemd-networkd.service && power_on && systemctl start networking
+systemd_with networking.service systemd-networkd.{service,socket} && power_on && systemctl start networking
 manifest <<'EOF'
 - file:
     - /etc/systemd/network/20-lan.network:
@@ -15,5 +15,5 @@ manifest <<'EOF'
     - networking: {ensure: stopped}
     - systemd-networkd: {ensure: running}
 EOF
-returns
-grep -A1 'undone in part' history.txt | grep -q 'undoing service#networking' || fail "the history says: $(cat history.txt)"
+comes_back
+[ "$(systemctl is-active networking systemd-networkd{,.socket} | xargs)" = "active inactive inactive" ] || fail "the wrong units run"

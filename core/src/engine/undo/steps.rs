@@ -47,6 +47,9 @@ pub(super) fn take(
             let mut restored = network.restore(host);
             // A daemon may have failed for want of its address.
             if restored.was_needed && !failed.is_empty() {
+                if forwards.passes.needs_bare_links() {
+                    network.remove_addresses(host);
+                }
                 failed = forwards.take(host);
                 restored = network.restore(host);
             }
@@ -130,7 +133,7 @@ impl Forwards<'_> {
                 ""
             };
             self.warnings.push(format!(
-                "{} fails without its new files, so what it has loaded from them{but} may stay",
+                "{} fails without its new files, so what it has written or loaded{but} may stay",
                 change.resource
             ));
         }

@@ -24,9 +24,10 @@ use core::time::Duration;
 
 use self::compare::{Difference, Stage};
 use self::firewall::Firewall;
+use self::leases::Leases;
 use self::pair::Pair;
 use self::parameters::Parameters;
-use self::routing::{Dump, Routing};
+use self::routing::{Dump, List, Routing};
 use self::subnet::Subnet;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -185,6 +186,21 @@ impl Snapshot {
         restored.errors = texts.map(Error::invalid).collect();
         restored.errors.extend(causes);
         restored
+    }
+
+    /// Removes the static addresses of old links, which a stopped network manager may have left
+    /// there. [`Snapshot::restore`] must follow.
+    pub(super) fn remove_addresses(&self, host: &mut dyn Host) {
+        let now = Routing::of(&Dump::take(host).ok().flatten().unwrap_or_default());
+        let (old, now) = (&Routing::of(&self.dump), &now);
+        let pair = Pair { old, now };
+        let leases = Leases::of(pair);
+        for (address, link) in pair.addresses(now) {
+            if address.is_global && link.name != "lo" && !leases.is_lease(address, link) {
+                // Others of its subnet go with the first one.
+                let _ = host.tell_kernel(&List::Addresses.remove(&address.on(address.link)));
+            }
+        }
     }
 
     /// Why the present network cannot be compared with it.

@@ -19,6 +19,11 @@ pub(super) struct Parameters(Vec<String>);
 impl Parameters {
     /// Reads those of the links that have an address.
     pub(super) fn take(routing: &Routing, host: &dyn Host) -> Self {
+        // A container mounts these read-only, so an undo could not set them.
+        let is_mounted = |path| matches!(host.is_mount_point(path), Ok(true));
+        if is_mounted("/proc/sys") && !is_mounted(DIRECTORY) {
+            return Self::default();
+        }
         let mut used = NameMap::default();
         for address in routing.addresses.iter().filter(|it| it.is_global) {
             if let Some(link) = routing.link(address.link) {

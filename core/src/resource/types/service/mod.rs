@@ -270,12 +270,12 @@ impl Resource for Service {
         cx: &Context<'_, Self>,
         seen: &State,
         action: &Action,
-        _: &dyn Host,
+        host: &dyn Host,
     ) -> Result<Undo> {
         // The journal has the file of presets.
         let enable = action.enable.filter(|boot| *boot != Boot::Preset);
         let before = Before::of(self, &cx.common.name, seen, Action { enable, ..*action });
-        Ok(Undo::by(Step::Service(before)))
+        Ok(Undo::by(Step::Service(before.with_triggers(host))))
     }
 
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {

@@ -16,7 +16,7 @@ use super::{OnChange, Service, State, all, boot, later, links, state};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{any, leads_somewhere};
-use crate::resource::undo::{Stored, ensure_resource};
+use crate::resource::undo::{Stored, ensure_resource, texts};
 use crate::resource::{Known, Ready, Resource, offer};
 use crate::value::{Map, NameMap};
 
@@ -33,6 +33,8 @@ pub(crate) struct Before {
     reloads: bool,
     /// Whether the change makes the link with which runit watches the service.
     is_new_link: bool,
+    /// The sockets, timers and paths that can start the service, and that did not run either.
+    triggers: Vec<String>,
 }
 
 impl Before {
@@ -56,7 +58,18 @@ impl Before {
             was_masked: action.mask.map(|_| seen.is_masked()),
             reloads: wanted.on_change == OnChange::Reload,
             is_new_link: seen.runs.answer == Answer::Unwatched && is_turned_on,
+            triggers: Vec::new(),
         }
+    }
+
+    /// Notes the units that a start may pull in, and that would start the service again.
+    pub(super) fn with_triggers(mut self, host: &dyn Host) -> Self {
+        if self.ran == Some(false)
+            && let Ok(unit) = Unit::find(&self.name, self.init, host)
+        {
+            self.triggers = self.init.rules.idle_triggers(&unit, host);
+        }
+        self
     }
 
     /// The state of a service that runs before its turn has come. `None` for other resources.
@@ -91,6 +104,9 @@ impl Before {
         let mut map = Map::new();
         map.insert("name", &*self.name);
         map.insert("provider", self.init.offer.name);
+        if !self.triggers.is_empty() {
+            map.insert("triggers", texts(&self.triggers));
+        }
         for (key, flag) in [
             ("running", self.ran),
             ("untouched", self.ran_untouched),
@@ -117,12 +133,19 @@ impl Before {
             was_masked: step.flag("masked"),
             reloads: step.flag("reload")?,
             is_new_link: step.flag("new_link") == Some(true),
+            triggers: step.texts("triggers"),
         })
     }
 
     /// Stops, disables and masks the service, where the change has done the opposite.
     fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
-        let stopped = self.ensure(false, false, known, host);
+        let mut stopped = Ok(());
+        for name in &self.triggers {
+            let properties = format!("{{provider: {}, ensure: stopped}}", self.init.offer.name);
+            let trigger = (Service::NAME, &**name);
+            stopped = stopped.and(ensure_resource(trigger, properties, false, known, host));
+        }
+        let stopped = self.ensure(false, false, known, host).and(stopped);
         self.remove_new_link(host).and(stopped)
     }
 
@@ -298,6 +321,12 @@ impl Services {
             }
         }
         errors
+    }
+
+    /// Whether ifupdown has failed to start.
+    pub(crate) fn has_ifupdown_failed(&self) -> bool {
+        let names = ["networking", "networking.service"];
+        names.iter().any(|it| self.started.get(it) == Some(&false))
     }
 
     /// Restarts or stops the service that runs ccm. Nothing can be done after that.

@@ -63,6 +63,11 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
         Ok(!has_daemon && !procd::uses_procd(&script) && !is_running(&unit.name, host)?)
     }
 
+    /// The units that can start a service, and that do not run.
+    fn idle_triggers(&self, _unit: &Unit, _host: &dyn Host) -> Vec<String> {
+        Vec::new()
+    }
+
     /// The main process of a service.
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>>;
 

@@ -169,6 +169,16 @@ impl Rules for Systemd {
         Ok(command.arguments.len() == words || host.ask(&command)?.code != 0)
     }
 
+    fn idle_triggers(&self, unit: &Unit, host: &dyn Host) -> Vec<String> {
+        let is_idle = |name: &&str| {
+            let found = Unit::find(name, unit.init, host).and_then(|it| it.ask_runs(None, host));
+            found.is_ok_and(|report| report.answer == No)
+        };
+        let shown = show(unit, "TriggeredBy", host);
+        let names = value(&shown, "TriggeredBy").split_whitespace();
+        names.filter(is_idle).map(String::from).collect()
+    }
+
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
         Ok(value(&show(unit, "MainPID", host), "MainPID").parse().ok())
     }
