@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::leases::Leases;
 use super::objects::{Address, Link, Origin, Route};
 use super::pair::{Pair, name};
-use super::routing::List;
+use super::routing::{List, reset_queue};
 use super::sequence;
 use super::subnet::{Subnet, Subnets};
 use crate::host::NetlinkRequest;
@@ -50,6 +50,7 @@ pub(super) fn differences(pair: Pair<'_>, peers: &[Subnet]) -> Vec<Difference> {
     };
     comparison.links();
     comparison.addresses();
+    comparison.intruding_leases();
     comparison.automatic_addresses();
     comparison.addresses_of_new_links();
     comparison.routes(List::Routes, &pair.old.routes, &pair.now.routes);
@@ -143,6 +144,9 @@ impl<'a> Comparison<'a> {
             let repair = [turn(false), set(Link::HARDWARE, &old.hardware)];
             add("has another hardware address", &repair);
         }
+        if old.is_up && now.has_own_queue() && now.queue != old.queue {
+            add(&format!("has the queue {}", now.queue), &[reset_queue(now)]);
+        }
         if now.is_up != old.is_up {
             let text = if now.is_up { "is up" } else { "is down" };
             add(text, &[turn(old.is_up)]);
@@ -190,6 +194,28 @@ impl<'a> Comparison<'a> {
             name(address, link) + " is missing",
             &repair,
         );
+    }
+
+    /// Finds a new lease that has become the first address of a static subnet. The kernel would
+    /// remove the other addresses of that subnet when it expires.
+    fn intruding_leases(&mut self) {
+        let pair = self.pair;
+        let mut first = NameMap::<Option<&Address>>::default();
+        for (address, link) in pair.addresses(pair.now) {
+            let usage = self.leases.usage(link, &address.subnet);
+            if !address.subnet.is_ipv4() || usage.had_lease || !usage.had_static {
+                continue;
+            }
+            let subnet = format!("{} {}", link.name, address.subnet.as_str());
+            if first.get(&subnet).is_none() {
+                first.insert(subnet.into(), address.is_dynamic.then_some(address));
+            } else if !address.is_dynamic
+                && let Some(lease) = first.or_default(&subnet).take()
+            {
+                let repair = [List::Addresses.remove(&lease.on(lease.link))];
+                self.add(Stage::NewAddresses, name(lease, link) + " is new", &repair);
+            }
+        }
     }
 
     /// Finds links that have lost an automatic address, and have no other in its place.

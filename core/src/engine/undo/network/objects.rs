@@ -24,6 +24,8 @@ pub(super) struct Link {
     pub(super) master: u32,
     pub(super) mtu: u32,
     pub(super) hardware: Vec<u8>,
+    /// The kind of its root queueing discipline.
+    pub(super) queue: String,
 }
 
 impl Link {
@@ -32,6 +34,7 @@ impl Link {
     pub(super) const NAME: u16 = 3;
     pub(super) const MTU: u16 = 4;
     pub(super) const MASTER: u16 = 10;
+    const QUEUE: u16 = 6;
     const INFO: u16 = 18;
     const KIND: u16 = 1;
     const UP: u32 = 0x1;
@@ -41,7 +44,13 @@ impl Link {
     const DIALLED: [u16; 2] = [512, 519];
 
     pub(super) fn trim(body: &[u8]) -> Option<Vec<u8>> {
-        let kept = [Self::HARDWARE, Self::NAME, Self::MTU, Self::MASTER];
+        let kept = [
+            Self::HARDWARE,
+            Self::NAME,
+            Self::MTU,
+            Self::MASTER,
+            Self::QUEUE,
+        ];
         let mut trimmed = copy(body, Self::HEAD, &|kind| kept.contains(&kind))?;
         let info = attribute(body, Self::HEAD, Self::INFO).unwrap_or_default();
         let mut kind = Vec::new();
@@ -65,6 +74,7 @@ impl Link {
             kind,
             master: number(value(Self::MASTER), 0).unwrap_or(0),
             mtu: number(value(Self::MTU), 0).unwrap_or(0),
+            queue: netlink::text(value(Self::QUEUE)),
             hardware: value(Self::HARDWARE).to_vec(),
         })
     }
@@ -79,6 +89,12 @@ impl Link {
     /// Whether links of its kind come and go with containers, virtual machines and connections.
     pub(super) fn is_transient(&self) -> bool {
         self.is_dialled || matches!(&*self.kind, "veth" | "netkit" | "tun")
+    }
+
+    /// Whether it has a queueing discipline that the kernel does not give a link by default.
+    pub(super) fn has_own_queue(&self) -> bool {
+        let usual = ["noop", "noqueue", "mq", "pfifo_fast", "fq_codel", "fq"];
+        !usual.contains(&&*self.queue)
     }
 
     /// Whether it combines other links.

@@ -59,6 +59,14 @@ impl List {
     }
 }
 
+/// The request that gives a link its default queueing discipline.
+pub(super) fn reset_queue(link: &Link) -> NetlinkRequest {
+    const REMOVE: u16 = 37;
+    const ROOT: u32 = u32::MAX;
+    let body = [0, link.index, 0, ROOT, 0].map(u32::to_ne_bytes).concat();
+    request(netlink::request(REMOVE, netlink::ACKNOWLEDGE, &body))
+}
+
 fn request(packet: Vec<u8>) -> NetlinkRequest {
     NetlinkRequest {
         is_netfilter: false,

@@ -86,7 +86,9 @@ fn is_harmless(line: &str) -> bool {
 const MAX_LINES: usize = 20;
 
 /// Parts of the lines that scripts print when all is well.
-const HARMLESS: [&str; 27] = [
+const HARMLESS: [&str; 28] = [
+    // OpenRC: each restart of `networking`.
+    "you are stopping a boot service",
     // fw4: a section that was switched off, the rules of a package, a start after that by hotplug,
     // and a port forwarding without `dest`, or while the uplink has no address.
     "is disabled, ignoring section",
