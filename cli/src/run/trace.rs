@@ -12,8 +12,9 @@ use std::time::{Duration, Instant};
 use ccm_core::Result;
 use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, DnsQuestion,
-    FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless, Network,
-    Output, Probes, Processes, Stat, Stop, Timestamp, Unpack, UnpackOptions, Written,
+    FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless, NetlinkFilter,
+    NetlinkRequest, Network, Output, Probes, Processes, Stat, Stop, Timestamp, Unpack,
+    UnpackOptions, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::text::shell;
@@ -515,6 +516,18 @@ impl Probes for Traced<'_> {
 }
 
 impl Network for Traced<'_> {
+    fn ask_kernel(
+        &self,
+        request: &NetlinkRequest,
+        keep: &NetlinkFilter<'_>,
+    ) -> Result<Option<Vec<Vec<u8>>>> {
+        self.host.ask_kernel(request, keep)
+    }
+
+    fn tell_kernel(&mut self, request: &NetlinkRequest) -> Result<()> {
+        self.host.tell_kernel(request)
+    }
+
     fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>> {
         let path = format!("kv://{bucket}/{key}");
         let read = |host: &Linux| host.key_value(bucket, key);
