@@ -230,11 +230,15 @@ fn is_temporary(path: &str) -> bool {
 }
 
 /// Whether a path is one that ccm keeps for the user: the journal of a run that has ended, or a
-/// backup. A repeated undo makes one of a file whose owner is back and whose mode is not.
+/// backup. A repeated undo makes one of a file whose owner is back and whose mode is not. The
+/// note of a refresh that was due stays too, until the next run of its manifest.
 fn is_history(path: &str) -> bool {
     let name = path.strip_prefix(STATE).unwrap_or_default();
     matches!(name, "/journal" | "/journal/1.kept" | "/journal/1.undone")
-        || name.starts_with("/backups") && !is_temporary(name)
+        || ["/backups", "/pending"]
+            .iter()
+            .any(|it| name.starts_with(it))
+            && !is_temporary(name)
 }
 
 const UNITS: &str = "/etc/systemd/system";

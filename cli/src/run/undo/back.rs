@@ -222,7 +222,9 @@ fn prepare(record: &Record, occasion: Occasion, console: &Console) -> (Linux, Li
     if occasion != Occasion::AtOnce {
         // These are written without an entry in the journal. The account files are in `/etc` too.
         let state = files.state_directory();
-        for directory in Hook::DIRECTORIES.iter().copied().chain(state.as_deref()) {
+        let pending = state.as_ref().map(|it| format!("{it}/pending"));
+        let own = state.as_deref().into_iter().chain(pending.as_deref());
+        for directory in Hook::DIRECTORIES.iter().copied().chain(own) {
             remove_leftovers(directory);
         }
     }
