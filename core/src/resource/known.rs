@@ -105,7 +105,7 @@ impl Known {
         later::of(self).owes_command()
     }
 
-    /// Whether the resource that has just had its turn is a service that the boot has yet to start.
+    /// Whether the latest resource is a service that the boot has yet to start.
     pub(crate) fn take_left_to_boot(&self) -> bool {
         self.services.is_ahead.take()
     }

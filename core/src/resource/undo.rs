@@ -19,7 +19,7 @@ pub struct Undo {
     pub(crate) step: Option<Step>,
     /// The refresh that runs again with the old files, if `step` is its `undo` command.
     pub(crate) repeat: Option<Step>,
-    /// Whether the change runs a command, although there is no step.
+    /// Whether the change runs a command, even one whose `undo` is `true`.
     pub(crate) is_command: bool,
     /// Why the change cannot be undone.
     pub(crate) irreversible: Option<&'static str>,

@@ -38,7 +38,7 @@ impl Service<'_> {
         }
     }
 
-    /// Tells the state machine whether it may start runs.
+    /// Pauses the state machine while the agent is paused or expects a restart.
     pub(super) fn hold_runs(&mut self) {
         self.agent
             .pause(self.paused.is_some() || self.restart_by.is_some());

@@ -1,6 +1,6 @@
 //! Whether the boot is still going on, and how far it has come.
 //!
-//! systemd is asked. The other init systems tell nobody, so their processes are looked for. procd
+//! systemd is asked. Other init systems cannot be, so their processes are looked for. procd
 //! and BusyBox run one script after the other, in the order of their names: the script that runs is
 //! the position of the boot.
 
@@ -135,7 +135,7 @@ impl Step {
     }
 }
 
-/// The script that the boot runs. Between two scripts there is none for a moment.
+/// The script that the boot runs. No script runs for a moment between two of them.
 fn position(host: &dyn Host) -> Result<Option<(Step, String)>> {
     let is_young = Status::of(1, host)?.is_some_and(|init| init.age < YOUNG);
     for attempt in 0..if is_young { ATTEMPTS } else { 1 } {
@@ -295,7 +295,7 @@ const LIMIT: Duration = Duration::from_secs(300);
 const LATE_LIMIT: Duration = Duration::from_secs(60);
 /// How long a run waits for one script.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// How long there must be no sign of the boot. There is none between two runlevels either.
+/// How long no boot process must be seen. This covers the gap between two runlevels.
 const QUIET: Duration = Duration::from_secs(1);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// While init is younger than this, a run looks [`ATTEMPTS`] times, with a [`GAP`] between them.

@@ -271,7 +271,7 @@ impl Buckets<'_> {
                     _ => break,
                 }
             }
-            // A report that has come since the description is no reason to read them all.
+            // A report newer than the description does not require reading them all.
             if new.is_none() || reports.sequence < last {
                 let messages = client.last_messages(&stream, &filter, deadline)?;
                 *reports = Reports::default();
