@@ -49,7 +49,7 @@ pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
 }
 
 /// The folders that only `--system` runs.
-const SLOW: [&str; 3] = ["cluster", "roll-out", "upgrade"];
+const SLOW: [&str; 5] = ["cluster", "roles", "roll-out", "upgrade", "whole-machine"];
 
 /// The scripts that the flags choose.
 fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
