@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::block::{self, After};
 use super::look::source_size;
-use super::{Action, Change, Ensure, File, Source, backup, caused_by, tree};
+use super::{Action, Change, Ensure, File, Source, backup, caused_by, settings, tree};
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
@@ -153,6 +153,13 @@ pub(super) fn prepare(
     attributes.mode = attributes.mode.or(default_mode(wanted, action));
     if !matches!(action, Action::MakeDirectory | Action::Write { .. }) {
         return Ok(attributes);
+    }
+    if let Action::Write {
+        change: Change::Create,
+        ..
+    } = action
+    {
+        settings::require_whole(wanted, path)?;
     }
     let missing = missing_parents(path, host)?;
     let are_made = wanted.parents || wanted.ensure == Ensure::Directory;

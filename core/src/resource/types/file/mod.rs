@@ -5,21 +5,21 @@
 //! devices are never opened.
 //!
 //! - `place` finds the end of a symlink that is to be followed.
-//! - `read` checks the properties of a manifest, `look` compares them with the machine.
-//! - `difference` decides what is to be done, `act` does it.
+//! - `read` checks the properties of a manifest, `look` compares them with the machine and
+//!   gives a `state`.
+//! - `decide` says what is to be done, `act` does it.
 //! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
 //! - `backup` keeps the old content. `wants` tells other resources what this one enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
-//!   and `ini` and `json` are the editors of the two formats.
+//!   and `ini`, `json` and `words` are the editors of the formats.
 
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Files, Host, Modeless, Stat};
+use crate::host::{FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
@@ -35,6 +35,7 @@ use crate::value::{Map, Text};
 mod act;
 pub(crate) mod backup;
 mod block;
+mod decide;
 mod delta;
 mod ini;
 mod json;
@@ -45,13 +46,20 @@ mod place;
 mod read;
 mod settings;
 mod source;
+mod state;
 mod tree;
 mod values;
 mod wants;
+mod words;
+
+use decide::{attributes_differ, difference, if_accepted};
+use state::Bytes;
 
 pub use crate::resource::property::Mode;
 pub use crate::resource::system::validate::Validate;
+pub use decide::{Action, Change};
 pub use source::Source;
+pub use state::State;
 pub use values::Values;
 
 properties! {
@@ -81,7 +89,8 @@ properties! {
     /// `archive` is unpacked into.
     ///
     /// `into: ini` and `into: json` set some keys of a file that others own, and keep all other
-    /// bytes. Null removes a key. `ensure: absent` removes the named keys, and never the file.
+    /// bytes. `into: words` does so for the kernel's command line. Null removes a key.
+    /// `ensure: absent` removes the named keys, and never the file.
     ///
     /// ```yaml
     ///     - file:
@@ -95,6 +104,11 @@ properties! {
     ///             into: json
     ///             values:
     ///               log-opts: {max-size: 10m}
+    ///         - /etc/default/grub:
+    ///             ensure: present
+    ///             into: words
+    ///             variable: GRUB_CMDLINE_LINUX
+    ///             values: {audit: 1, quiet: null, console: [tty0, ttyS0]}
     /// ```
     pub struct File<T> {
         /// the wanted state
@@ -118,8 +132,8 @@ properties! {
         group: Option<Text>,
         /// permission bits, such as 0644. Directories also get x where they have r or w. With recurse,
         /// programs get x where they have r; if mode is left out, all modes of the source are kept
-/// (setuid and setgid of a file only if the copy has the same owner and group, and no other user
-/// can replace the source)
+        /// (setuid and setgid of a file only if the copy has the same owner and group, and no other user
+        /// can replace the source)
         mode: Option<Mode>,
         /// copy everything in the source, which is a directory
         recurse: bool = false,
@@ -140,10 +154,13 @@ properties! {
         /// content, or the keys in values. Each further region in the same file needs an alias
         #[flag("into")]
         part as "into": Option<Part>,
-        /// the keys for into: ini or json, whose texts are templates; null removes a key. In INI a
-        /// map is a section, a list is a key with several lines, and {} is a key without a value
+        /// the keys for into: ini, json or words, whose texts are templates; null removes a key.
+        /// In INI a map is a section. In INI and words, a list is a repeated key, and {} is a key
+        /// without a value
         #[secret(is_private)]
         values: Option<Values<T>>,
+        /// for into: words, the variable that has the words in a file of the shell or of U-Boot
+        variable: Option<Text>,
         /// the characters that start a comment in the file
         comment: Text = "#".into(),
         /// where a new region goes; a first line such as #!/bin/sh stays first
@@ -194,6 +211,8 @@ keywords! {
         Ini = "ini",
         /// Keys of a JSON file.
         Json = "json",
+        /// Words of the kernel's command line.
+        Words = "words",
     }
 }
 
@@ -422,259 +441,6 @@ impl<T> File<T> {
         } else {
             mode.bits()
         })
-    }
-}
-
-/// What is at the path.
-#[derive(Clone, Debug, PartialEq)]
-pub struct State {
-    /// The status of the path itself; `None` if nothing exists there.
-    found: Option<Stat>,
-    /// The status of what a symlink at the path leads to, if that exists.
-    target: Option<Stat>,
-    /// How the content compares with the wanted one.
-    content: Bytes,
-    /// The ids of the wanted owner and group; `None` if the machine does not know them.
-    ids: (Option<u32>, Option<u32>),
-    /// Set when owner, group or mode differ and the file system cannot store them.
-    modeless: Option<Modeless>,
-    /// What is to be done in a directory that is copied.
-    tree: tree::Changes,
-}
-
-/// How the content compares with the wanted one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Bytes {
-    /// The content is not managed, or does not exist.
-    Unmanaged,
-    Same,
-    Other,
-}
-
-impl State {
-    /// The status that a reader of the path gets. Symlinks are followed.
-    #[must_use]
-    pub fn met(&self) -> Option<&Stat> {
-        match &self.found {
-            Some(Stat {
-                kind: FileKind::Symlink,
-                ..
-            }) => self.target.as_ref(),
-            found => found.as_ref(),
-        }
-    }
-
-    fn is_link(&self) -> bool {
-        matches!(
-            self.found,
-            Some(Stat {
-                kind: FileKind::Symlink,
-                ..
-            })
-        )
-    }
-
-    /// The value of `ensure` that corresponds to the state.
-    #[must_use]
-    pub fn ensure(&self) -> Ensure {
-        match self.met() {
-            None if self.is_link() => Ensure::Present,
-            None => Ensure::Absent,
-            Some(Stat {
-                kind: FileKind::Directory,
-                ..
-            }) => Ensure::Directory,
-            Some(_) => Ensure::Present,
-        }
-    }
-}
-
-/// What is to be done to the path.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Action {
-    /// Make a directory.
-    MakeDirectory,
-    /// Replace a symlink by an empty directory.
-    ReplaceLink,
-    /// Remove a file, a symlink, a FIFO, a device.
-    RemoveFile,
-    /// Remove a directory that must be empty.
-    RemoveDirectory,
-    /// Remove a directory and everything below it.
-    RemoveTree,
-    /// Set owner, group and mode in place, and change what is in a directory.
-    SetAttributes(tree::Changes),
-    /// Change what is in a directory.
-    Copy(tree::Changes),
-    /// Write the content.
-    Write {
-        /// What a dry run calls it.
-        change: Change,
-        /// The command that must accept the new file.
-        validate: Option<Text>,
-    },
-}
-
-/// What writing the content does to the path.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Change {
-    /// The file does not exist yet.
-    Create,
-    /// The file does not exist yet, and has no content.
-    CreateEmpty,
-    /// The file gets other content.
-    Change,
-    /// A symlink is replaced by a file.
-    ReplaceLink,
-    /// A region of the file is removed, and the file with it if nothing else is in there. Or keys
-    /// are removed, and the file stays.
-    RemoveBlock,
-}
-
-impl Action {
-    fn write(wanted: &File, change: Change) -> Self {
-        let validate = wanted.validate.as_ref();
-        Self::Write {
-            change,
-            validate: validate.map(|validate| validate.line().clone()),
-        }
-    }
-
-    /// What a dry run says.
-    #[must_use]
-    pub fn would(&self) -> Cow<'static, str> {
-        let text = match self {
-            Self::MakeDirectory => "Would have created directory",
-            Self::ReplaceLink => "Would have replaced the symlink by a directory",
-            Self::RemoveFile => "Would have removed the file",
-            Self::RemoveDirectory => "Would have removed the directory",
-            Self::RemoveTree => "Would have recursively removed the directory",
-            Self::SetAttributes(changes) if changes.is_empty() => "Would have updated attributes",
-            Self::SetAttributes(changes) | Self::Copy(changes) => return changes.would().into(),
-            Self::Write { change, validate } => {
-                let text = match change {
-                    // The reference has one text for both, and scripts look for it.
-                    Change::Create | Change::Change => "Would have created the file",
-                    Change::CreateEmpty => {
-                        "Would have created an empty file with requested attributes"
-                    }
-                    Change::ReplaceLink => "Would have replaced the symlink by a file",
-                    Change::RemoveBlock => "Would have removed the block from the file",
-                };
-                return if_accepted(text, validate.as_ref());
-            }
-        };
-        text.into()
-    }
-}
-
-fn if_accepted(text: &'static str, validate: Option<&Text>) -> Cow<'static, str> {
-    match validate {
-        Some(line) => format!("{text}, if {line} accepts it").into(),
-        None => text.into(),
-    }
-}
-
-/// The necessary action, and the first difference as a reason for it. `None` if nothing differs.
-fn difference(wanted: &File, seen: &State) -> Option<(Action, Difference)> {
-    match wanted.ensure {
-        Ensure::Absent => to_remove(wanted, seen).map(|action| (action, Difference::Exists)),
-        Ensure::Directory => {
-            let differs = match seen.met() {
-                Some(met) if met.kind == FileKind::Directory => {
-                    match attributes_differ(wanted, seen, met) {
-                        Some(differs) => differs,
-                        None if seen.tree.is_empty() => return None,
-                        None => return Some((Action::Copy(seen.tree), Difference::Content)),
-                    }
-                }
-                Some(_) => Difference::NotDirectory,
-                None => Difference::Missing,
-            };
-            let action = match &seen.found {
-                _ if seen.is_link() => Action::ReplaceLink,
-                Some(_) => Action::SetAttributes(seen.tree),
-                None => Action::MakeDirectory,
-            };
-            Some((action, differs))
-        }
-        Ensure::Present => {
-            let write = |change| Action::write(wanted, change);
-            let change = if seen.is_link() {
-                Change::ReplaceLink
-            } else {
-                Change::Change
-            };
-            let Some(met) = seen.met() else {
-                let change = match wanted.manages_content() {
-                    _ if seen.is_link() => Change::ReplaceLink,
-                    true => Change::Create,
-                    false => Change::CreateEmpty,
-                };
-                return Some((write(change), Difference::Missing));
-            };
-            if seen.content == Bytes::Other {
-                return Some((write(change), Difference::Content));
-            }
-            let differs = attributes_differ(wanted, seen, met)?;
-            let action = if seen.is_link() && seen.content == Bytes::Same {
-                write(change)
-            } else {
-                Action::SetAttributes(seen.tree)
-            };
-            Some((action, differs))
-        }
-    }
-}
-
-fn to_remove(wanted: &File, seen: &State) -> Option<Action> {
-    if wanted.part.is_some() {
-        return (seen.content == Bytes::Other).then(|| Action::write(wanted, Change::RemoveBlock));
-    }
-    Some(match seen.found.as_ref()?.kind {
-        FileKind::Directory if wanted.force => Action::RemoveTree,
-        FileKind::Directory => Action::RemoveDirectory,
-        FileKind::Regular | FileKind::Symlink | FileKind::Special(_) => Action::RemoveFile,
-    })
-}
-
-/// A difference between the state and the wanted state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Difference {
-    Missing,
-    NotDirectory,
-    Exists,
-    Content,
-    Owner(u32),
-    Group(u32),
-    Mode(u32, u32),
-}
-
-fn attributes_differ(wanted: &File, seen: &State, met: &Stat) -> Option<Difference> {
-    if seen.modeless.is_some() {
-        return None;
-    }
-    if wanted.owner.is_some() && seen.ids.0 != Some(met.uid) {
-        return Some(Difference::Owner(met.uid));
-    }
-    if wanted.group.is_some() && seen.ids.1 != Some(met.gid) {
-        return Some(Difference::Group(met.gid));
-    }
-    let mode = wanted.wanted_mode()?;
-    (mode != met.mode).then_some(Difference::Mode(met.mode, mode))
-}
-
-impl fmt::Display for Difference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Missing => f.write_str("nothing exists"),
-            Self::NotDirectory => f.write_str("a file exists"),
-            Self::Exists => f.write_str("it still exists"),
-            Self::Content => f.write_str("the content differs"),
-            Self::Owner(seen) => write!(f, "the owner is {seen}"),
-            Self::Group(seen) => write!(f, "the group is {seen}"),
-            Self::Mode(seen, wanted) => write!(f, "the mode is {seen:04o}, not {wanted:04o}"),
-        }
     }
 }
 

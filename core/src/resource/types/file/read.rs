@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{Ensure, File, Into, Part, keep, settings};
+use super::{Ensure, File, Into, Part, keep, settings, words};
 use crate::error::Result;
 use crate::render::{Field, has_expression};
 use crate::resource::Common;
@@ -76,11 +76,20 @@ impl File<Field<Text>> {
         Ok(())
     }
 
-    /// Checks the properties of `into: ini` and `into: json`.
+    /// Checks the properties of `into: ini`, `into: json` and `into: words`.
     fn check_values(&mut self, block: &Block<'_>) -> Result<()> {
-        let Some(part @ (Part::Ini | Part::Json)) = self.part else {
+        if let Some(name) = &self.variable {
+            if self.part != Some(Part::Words) {
+                return Err(block.fault("variable", "variable needs into: words"));
+            }
+            if !words::is_variable(name) {
+                let text = "variable must be a name without $ or =, such as GRUB_CMDLINE_LINUX";
+                return Err(block.fault("variable", text));
+            }
+        }
+        let Some(part @ (Part::Ini | Part::Json | Part::Words)) = self.part else {
             return match self.values {
-                Some(_) => Err(block.fault("values", "values needs into: ini or into: json")),
+                Some(_) => Err(block.fault("values", "values needs into: ini, json or words")),
                 None => Ok(()),
             };
         };
@@ -112,7 +121,7 @@ impl File<Field<Text>> {
         };
         // Reading has made the texts literal. A rendered manifest quotes them as templates.
         self.template = true;
-        if part == Part::Ini {
+        if part != Part::Json {
             values.0.keep_spelling();
         }
         if values.0.has_computed_key() {

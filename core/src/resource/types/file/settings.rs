@@ -1,6 +1,6 @@
-//! `into: ini` and `into: json`: some keys of a file that others own.
+//! `into: ini`, `into: json` and `into: words`: some keys of a file that others own.
 //!
-//! This module has what both formats share. `ini` and `json` edit bytes, and do no I/O.
+//! This module has what the formats share. `ini`, `json` and `words` edit bytes, and do no I/O.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::values::{Setting, unreadable};
 use super::{
-    Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, ini, json, place,
+    Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, ini, json, place, words,
 };
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -24,14 +24,17 @@ pub(super) struct Edit<'a> {
     pub(super) members: &'a [(Text, Setting)],
     /// Whether all named keys are removed, whatever their values are.
     pub(super) removes: bool,
+    /// The variable that has the words.
+    pub(super) variable: Option<&'a str>,
 }
 
 impl<'a> Edit<'a> {
-    pub(super) fn of(wanted: &File, values: &'a Setting, path: &'a str) -> Result<Self> {
+    pub(super) fn of(wanted: &'a File, values: &'a Setting, path: &'a str) -> Result<Self> {
         Ok(Self {
             path,
             members: values.members()?,
             removes: wanted.ensure == Ensure::Absent,
+            variable: wanted.variable.as_deref(),
         })
     }
 }
@@ -43,7 +46,8 @@ pub(super) fn cautions(
     seen: &State,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
-    let (Some(values), Some(Part::Ini)) = (&wanted.values, wanted.part) else {
+    let (Some(values), Some(part @ (Part::Ini | Part::Words))) = (&wanted.values, wanted.part)
+    else {
         return Ok(block::caution(wanted, common, host).into_iter().collect());
     };
     let removes = |(_, it): &(Text, Setting)| matches!(it, Setting::Null);
@@ -57,10 +61,24 @@ pub(super) fn cautions(
         .as_ref()
         .map(|_| host.read_unfollowed(path, block::LIMIT));
     let old = old.transpose()?.unwrap_or_default();
-    Ok(ini::warnings(
+    let (old, edit) = (
         lines::split_mark(&old).1,
         Edit::of(wanted, &values.0, path)?,
-    ))
+    );
+    if part == Part::Words {
+        return words::warnings(old, edit);
+    }
+    Ok(ini::warnings(old, edit))
+}
+
+/// Refuses to create a file that would do harm with only these keys.
+pub(super) fn require_whole(wanted: &File, path: &str) -> Result<()> {
+    match (&wanted.values, wanted.part) {
+        (Some(values), Some(Part::Words)) => {
+            words::require_root(Edit::of(wanted, &values.0, path)?)
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Refuses values that the format cannot hold. Templates are skipped.
@@ -68,6 +86,7 @@ pub(super) fn check<T>(wanted: &File<T>) -> Result<()> {
     match (&wanted.values, wanted.part) {
         (Some(values), Some(Part::Ini)) => ini::check(values.0.members()?),
         (Some(values), Some(Part::Json)) => json::check(values.0.members()?),
+        (Some(values), Some(Part::Words)) => words::check(values.0.members()?),
         (None, _) | (_, None | Some(Part::Block)) => Ok(()),
     }
 }
@@ -84,7 +103,11 @@ pub(super) fn put(
 ) -> Result<Vec<u8>> {
     let edit = Edit::of(wanted, values, path)?;
     let is_json = wanted.part == Some(Part::Json);
-    let put = if is_json { json::put } else { ini::put };
+    let put = match wanted.part {
+        Some(Part::Json) => json::put,
+        Some(Part::Words) => words::put,
+        Some(Part::Ini | Part::Block) | None => ini::put,
+    };
     let missing: &[u8] = if is_json { b"{}\n" } else { b"" };
     let (mark, old) = lines::split_mark(before.unwrap_or(missing));
     if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {

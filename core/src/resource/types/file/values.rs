@@ -1,4 +1,4 @@
-//! `values`: the settings that `into: ini` and `into: json` put into a file.
+//! `values`: the settings that `into: ini`, `json` and `words` put into a file.
 //!
 //! Unlike a [`Value`], they keep the order of their keys and the spelling of their numbers.
 

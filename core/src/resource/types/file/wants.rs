@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::block::{self, After};
 use super::settings::Edit;
 use super::values::Setting;
-use super::{Ensure, File, Part, ini, tree};
+use super::{Ensure, File, Part, ini, tree, words};
 use crate::error::Result;
 use crate::host::{FileKind, Files};
 use crate::resource::conflicts::{self, BLOCK};
@@ -135,6 +135,9 @@ fn keys(file: &File, path: &str) -> Result<Vec<(String, String)>> {
     let edit = Edit::of(file, &values.0, path)?;
     if file.part == Some(Part::Ini) {
         return Ok(ini::claims(edit));
+    }
+    if file.part == Some(Part::Words) {
+        return Ok(words::claims(edit));
     }
     let mut keys = Vec::new();
     add_json("", edit.members, edit.removes, &mut keys);

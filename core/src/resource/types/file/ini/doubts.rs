@@ -19,10 +19,7 @@ pub(super) fn require_lines(file: &str) -> Result<()> {
     if path::name(file) != "cmdline.txt" && !file.ends_with("/kernel/cmdline") {
         return Ok(());
     }
-    let text = format!(
-        "{file} is one line of words, not an INI file: change it with the type line, a pattern \
-         and backrefs, or give all of it as content"
-    );
+    let text = format!("{file} is one line of words, not an INI file: write into: words");
     Err(Error::invalid(text).about("into"))
 }
 

@@ -1,0 +1,68 @@
+//! What was found at the path of a `file`.
+
+use super::{Ensure, tree};
+use crate::host::{FileKind, Modeless, Stat};
+
+/// What is at the path.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    /// The status of the path itself; `None` if nothing exists there.
+    pub(super) found: Option<Stat>,
+    /// The status of what a symlink at the path leads to, if that exists.
+    pub(super) target: Option<Stat>,
+    /// How the content compares with the wanted one.
+    pub(super) content: Bytes,
+    /// The ids of the wanted owner and group; `None` if the machine does not know them.
+    pub(super) ids: (Option<u32>, Option<u32>),
+    /// Set when owner, group or mode differ and the file system cannot store them.
+    pub(super) modeless: Option<Modeless>,
+    /// What is to be done in a directory that is copied.
+    pub(super) tree: tree::Changes,
+}
+
+/// How the content compares with the wanted one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Bytes {
+    /// The content is not managed, or does not exist.
+    Unmanaged,
+    Same,
+    Other,
+}
+
+impl State {
+    /// The status that a reader of the path gets. Symlinks are followed.
+    #[must_use]
+    pub fn met(&self) -> Option<&Stat> {
+        match &self.found {
+            Some(Stat {
+                kind: FileKind::Symlink,
+                ..
+            }) => self.target.as_ref(),
+            found => found.as_ref(),
+        }
+    }
+
+    pub(super) fn is_link(&self) -> bool {
+        matches!(
+            self.found,
+            Some(Stat {
+                kind: FileKind::Symlink,
+                ..
+            })
+        )
+    }
+
+    /// The value of `ensure` that corresponds to the state.
+    #[must_use]
+    pub fn ensure(&self) -> Ensure {
+        match self.met() {
+            None if self.is_link() => Ensure::Present,
+            None => Ensure::Absent,
+            Some(Stat {
+                kind: FileKind::Directory,
+                ..
+            }) => Ensure::Directory,
+            Some(_) => Ensure::Present,
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! A line of words, split as `next_arg` of the kernel does it: a blank ends a word unless it is
+//! between double quotes, and nothing escapes a quote.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+/// A line of a file, or the value of an assignment.
+pub(super) struct Line<'a> {
+    /// Where it is in the file.
+    pub(super) range: Range<usize>,
+    pub(super) words: Vec<Word<'a>>,
+    /// The blanks after the last word.
+    tail: Vec<Piece<'a>>,
+    pub(super) is_changed: bool,
+}
+
+/// A word with its quotes. It has no pieces once it is removed.
+pub(super) struct Word<'a> {
+    /// The blanks before it.
+    gap: Vec<Piece<'a>>,
+    pub(super) pieces: Vec<Piece<'a>>,
+}
+
+/// The smallest part of a line.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Piece<'a> {
+    Byte(u8),
+    /// A variable or a command, which a shell replaces by text.
+    Expansion(&'a [u8]),
+    /// A backslash and a line end, which a shell removes.
+    Continuation,
+}
+
+/// A word as the kernel reads it, without its quotes.
+#[derive(PartialEq, Eq)]
+pub(super) struct Parameter<'t> {
+    pub(super) name: &'t [u8],
+    pub(super) value: Option<&'t [u8]>,
+}
+
+impl<'a> Line<'a> {
+    /// Splits pieces into words; `None` if a quote is not closed.
+    pub(super) fn new(range: Range<usize>, pieces: Vec<Piece<'a>>) -> Option<Self> {
+        let (mut words, mut gap) = (Vec::<Word<'a>>::new(), Vec::new());
+        let mut is_quoted = false;
+        for piece in pieces {
+            let is_blank = match piece {
+                Piece::Byte(byte) => !is_quoted && matches!(byte, b' ' | b'\t'..=b'\r'),
+                Piece::Expansion(_) => false,
+                Piece::Continuation => words.is_empty() || !gap.is_empty(),
+            };
+            is_quoted ^= piece == Piece::Byte(b'"');
+            match words.last_mut() {
+                _ if is_blank => gap.push(piece),
+                Some(word) if gap.is_empty() => word.pieces.push(piece),
+                _ => words.push(Word {
+                    gap: core::mem::take(&mut gap),
+                    pieces: [piece].into(),
+                }),
+            }
+        }
+        (!is_quoted).then_some(Self {
+            range,
+            words,
+            tail: gap,
+            is_changed: false,
+        })
+    }
+
+    /// Replaces a word by a text, which may be empty or have several words.
+    pub(super) fn set(&mut self, word: usize, text: &[u8]) {
+        self.words[word].pieces = literal(text);
+        self.is_changed = true;
+    }
+
+    /// Adds words before the one with this index, or after the last one.
+    pub(super) fn insert(&mut self, before: Option<usize>, text: &[u8]) {
+        let mut pieces = literal(text);
+        match before {
+            Some(word) => {
+                pieces.push(Piece::Byte(b' '));
+                pieces.append(&mut self.words[word].pieces);
+                self.words[word].pieces = pieces;
+            }
+            None => {
+                let gap = literal(if self.words.is_empty() { b"" } else { b" " });
+                self.words.push(Word { gap, pieces });
+            }
+        }
+        self.is_changed = true;
+    }
+
+    /// The line as it is now. A word that is removed takes one gap with it.
+    pub(super) fn pieces(&self) -> Vec<Piece<'a>> {
+        let mut indent = self.words.first().map(|word| &word.gap);
+        let mut pieces = Vec::new();
+        for word in self.words.iter().filter(|word| !word.pieces.is_empty()) {
+            pieces.extend_from_slice(indent.take().unwrap_or(&word.gap));
+            pieces.extend_from_slice(&word.pieces);
+        }
+        pieces.extend_from_slice(&self.tail);
+        pieces
+    }
+}
+
+impl<'t> Parameter<'t> {
+    /// Reads a word. The quotes may be around all of it, or around its value.
+    pub(super) fn of(word: &'t [u8]) -> Self {
+        let unquoted = |text: &'t [u8]| match text {
+            [b'"', inner @ .., b'"'] | [b'"', inner @ ..] => inner,
+            text => text,
+        };
+        let word = unquoted(word);
+        match word.iter().position(|byte| *byte == b'=') {
+            Some(at) => Self {
+                name: &word[..at],
+                value: Some(unquoted(&word[at + 1..])),
+            },
+            None => Self {
+                name: word,
+                value: None,
+            },
+        }
+    }
+}
+
+/// The spelling in which names are compared: the kernel takes `-` for `_`.
+pub(super) fn key(name: &[u8]) -> String {
+    String::from_utf8_lossy(name).replace('-', "_")
+}
+
+pub(super) fn literal(text: &[u8]) -> Vec<Piece<'static>> {
+    text.iter().copied().map(Piece::Byte).collect()
+}
+
+/// The text of pieces. Each expansion is a NUL, which neither files nor values have.
+pub(super) fn text(pieces: &[Piece<'_>]) -> Vec<u8> {
+    let byte = |piece: &Piece<'_>| match piece {
+        Piece::Byte(byte) => Some(*byte),
+        Piece::Expansion(_) => Some(0),
+        Piece::Continuation => None,
+    };
+    pieces.iter().filter_map(byte).collect()
+}
