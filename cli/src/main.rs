@@ -37,6 +37,7 @@ fn main() -> ExitCode {
     }
     let mut console = Console::new(Verbosity::default());
     let code = serve(&mut console);
+    run::remount::end(&console);
     ExitCode::from(if console.finish() {
         code
     } else {

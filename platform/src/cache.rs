@@ -22,6 +22,7 @@ use crate::os::errno::io_fault;
 use crate::source::Loaded;
 use crate::trusted;
 use crate::unpack::{Unpacked, discard};
+use crate::writable::remount;
 
 mod notes;
 mod trial;
@@ -65,6 +66,10 @@ impl Cache {
     /// # Errors
     /// If it cannot be created.
     pub fn open(directory: &str) -> Result<Self> {
+        if Path::new(directory).is_dir() {
+            return Ok(Self::at(directory));
+        }
+        remount::before_write(directory)?;
         // `/var` and `/var/lib` are for all programs. A failure is reported below.
         if directory.starts_with("/var/lib/") {
             let _reported = DirBuilder::new()
@@ -116,6 +121,7 @@ impl Cache {
         if !is_new && known.is_some_and(is_stored) {
             return Ok(false);
         }
+        self.before_write()?;
         let tree = match loaded.unpacked {
             Some(tree) => tree,
             None => with_text(&loaded.text)?,
@@ -161,6 +167,7 @@ impl Cache {
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
         let lock = lock(&directory);
         if about(&next).is_some_and(|new| about(&now).is_none() || works(&new)) {
+            self.before_write()?;
             // If this is interrupted, the next version is still found.
             if now.exists() {
                 discard(&now).map_err(|error| fail(&error))?;
@@ -210,6 +217,10 @@ impl Cache {
         }
         self.set_note(&data_name(source), Some(text))?;
         Ok(true)
+    }
+
+    fn before_write(&self) -> Result<()> {
+        remount::before_write(&self.0.to_string_lossy())
     }
 
     /// The folders of the version in use and of the next one. Their name shows what is in

@@ -43,7 +43,7 @@ use crate::exit;
 use crate::run::environment::absolute;
 use crate::run::fleet::Recipient;
 use crate::run::guard::Guard;
-use crate::run::{inputs, register};
+use crate::run::{inputs, register, remount};
 use service::{End, Service};
 
 /// Whether this edition can fetch from servers. If not, the compiler leaves out fetches and new
@@ -69,7 +69,9 @@ pub(crate) fn run(mut settings: Settings, console: &Console) -> Result<u8> {
     loop {
         let (settings, config, sources) = next;
         let console = work::log(console, &config, settings.level);
+        settings.allow_remount();
         let service = Service::new(settings, config, sources, &console, &mut supervisor);
+        remount::end(&console);
         match service.run()? {
             End::Stopped => {
                 console.out.finish_by(Instant::now() + LAST_LINES);
@@ -92,6 +94,7 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
     sources
         .iter()
         .try_for_each(|it| source::check_address(it))?;
+    remount::check(&ccm_platform::writable::remount::allowed(), "remount")?;
     let text = format!("{} is valid. Its manifests:\n", settings.name);
     console.out.text(&text);
     for source in &sources {

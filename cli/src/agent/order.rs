@@ -10,6 +10,7 @@ use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
+use ccm_platform::writable::remount;
 use ccm_platform::{Linux, environment, source, state};
 
 use super::fetch::Seen;
@@ -44,6 +45,13 @@ impl Settings {
             level,
             state: None,
         })
+    }
+
+    /// Lets this process remount what the configuration names.
+    pub(crate) fn allow_remount(&self) {
+        if let Ok((config, _)) = self.config() {
+            remount::allow(config.remount.iter().map(ToString::to_string).collect());
+        }
     }
 
     /// The configuration, and warnings about it.

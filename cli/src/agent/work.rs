@@ -43,6 +43,7 @@ pub(crate) fn work(console: &Console) -> Result<u8> {
     let order = source::load_data(&Linux::new(), "-")?;
     let order = Order::decode(&order.text)?;
     let (config, _) = order.settings.config()?;
+    order.settings.allow_remount();
     let mut console = log(console, &config, order.settings.level);
     // What each run reads is only logged at the level debug.
     if console.verbosity.diagnostic == Level::Info {

@@ -64,6 +64,7 @@ impl Agent {
         let asked = console.verbosity.diagnostic;
         let level = (asked != Verbosity::default().diagnostic).then_some(asked);
         let settings = Settings::load(file, context, level)?;
+        settings.allow_remount();
         match action {
             None if self.check => agent::check(&settings, console),
             None => agent::run(settings, console),

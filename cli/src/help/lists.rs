@@ -132,7 +132,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/etc/ccm-state/",
-        "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is writable and not RAM, as on OpenWrt; \
+        "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is not RAM and is writable, also by `--remount`, as on OpenWrt; \
          `backups/`, `downloaded-packages/` and `stale-package-lists` stay in RAM",
     ),
     (
@@ -158,7 +158,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/run/ccm-writable",
-        "the read-only file systems that an undo has made writable",
+        "the read-only file systems that an undo or `--remount` has made writable",
     ),
     (
         "/run/ccm-pending/",

@@ -10,6 +10,7 @@ pub(crate) mod load;
 pub(crate) mod lock;
 pub(crate) mod options;
 pub(crate) mod register;
+pub(crate) mod remount;
 pub(crate) mod report;
 pub(crate) mod root;
 mod table;
@@ -22,7 +23,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
-use ccm_core::host::{Host, Processes};
+use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
@@ -37,6 +38,9 @@ use self::report::{Reporter, describe_levels, describe_plan};
 use self::trace::Traced;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
+
+/// The bit of the exit code for a run that has failed.
+const FAILED: u8 = 4;
 
 /// Everything that is needed to run manifests.
 pub(crate) struct Setup<'a> {
@@ -61,6 +65,7 @@ impl<'a> Setup<'a> {
                 "--noop and --monitor-only cannot be used together",
             ));
         }
+        remount::allow(&options.remount)?;
         console.choose(options.format);
         let lines = console.clone();
         let machine = Linux::new()
@@ -195,16 +200,20 @@ impl<'a> Setup<'a> {
             reporter.summarise(&summary, stop.is_some());
         }
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
-        self.end_run(&summary);
-        Ok(summary.exit_code(self.options.detailed, stop))
+        Ok(self.end_run(&summary, stop))
     }
 
-    /// Does what follows the last resource. Call it under the run lock.
-    fn end_run(&mut self, summary: &Summary) {
+    /// Does what follows the last resource, and returns the exit code. Call it under the run lock.
+    fn end_run(&mut self, summary: &Summary, stop: Option<Stop>) -> u8 {
         self.end_undo(summary);
+        let mut code = summary.exit_code(self.options.detailed, stop);
         if self.options.changes() {
             boot::hand_over(self.console);
+            if !remount::end_run(self.console) && stop.is_none() {
+                code |= FAILED;
+            }
         }
+        code
     }
 
     /// Takes over the state that an earlier version has left in RAM.
@@ -260,8 +269,7 @@ impl<'a> Setup<'a> {
         let loader = Loader::default();
         let (run, plan, _lock) = self.prepare(&loaded, &loader, &mut session)?;
         let summary = self.perform(&plan, &run, &loader, session, observer);
-        self.end_run(&summary);
-        Ok(summary.exit_code(self.options.detailed, self.host.stop_requested()))
+        Ok(self.end_run(&summary, self.host.stop_requested()))
     }
 
     /// Runs a manifest for the agent, which has an observer of its own. Also returns whether the
@@ -278,7 +286,7 @@ impl<'a> Setup<'a> {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
         let summary = self.perform(&plan, &run, loader, session, observer);
-        self.end_run(&summary);
+        self.end_run(&summary, None);
         Ok((summary, has_checks))
     }
 

@@ -36,6 +36,8 @@ pub(crate) struct Options {
     pub(crate) detailed: bool,
     /// Whether and when the run is undone.
     pub(crate) undo: Wish,
+    /// Paths whose read-only file systems are made writable for changes.
+    pub(crate) remount: Vec<String>,
     /// The name of the NATS context.
     pub(crate) context: Option<String>,
     /// The stream of the service registry.
@@ -119,6 +121,9 @@ macro_rules! run_command {
             /// with --confirm-within: reboot if the undo cannot bring the network or a service back
             #[argh(switch)]
             reboot_if_needed: bool,
+            /// make the read-only file system at PATH writable for changes; may be repeated
+            #[argh(option, arg_name = "PATH")]
+            remount: Vec<String>,
             /// how long to wait for another run to end (default: 60s)
             #[argh(option, arg_name = "DURATION")]
             lock_timeout: Option<String>,
@@ -158,6 +163,7 @@ macro_rules! run_command {
                         allow_irreversible: self.allow_irreversible,
                         reboot_if_needed: self.reboot_if_needed,
                     },
+                    remount: self.remount.clone(),
                     context: self.context.clone(),
                     registration: None,
                     destination: None,

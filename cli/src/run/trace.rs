@@ -423,6 +423,14 @@ impl Processes for Traced<'_> {
         self.host.runs()
     }
 
+    fn make_writable(&mut self) -> Result<()> {
+        self.host.make_writable()
+    }
+
+    fn is_writable_for_now(&self, point: &str) -> bool {
+        self.host.is_writable_for_now(point)
+    }
+
     fn expect_restart(&mut self) {
         self.host.expect_restart();
     }

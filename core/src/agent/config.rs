@@ -56,6 +56,8 @@ pub struct Config {
     pub undo_on_failure: bool,
     /// Reboot if the undo of a trial cannot bring the network or a service back.
     pub reboot_if_needed: bool,
+    /// Paths whose read-only file systems are made writable for changes.
+    pub remount: Vec<Text>,
 }
 
 /// Declares an enum whose values are words of the configuration.
@@ -320,6 +322,21 @@ pub const KEYS: &[Key] = &[
         },
     },
     Key {
+        name: "remount",
+        default: "none",
+        about: "read-only file systems that are made writable for changes and for the cache, such as `[/]`",
+        read: |config, key, node| {
+            for item in node.items().unwrap_or(core::slice::from_ref(node)) {
+                let path = text(key, item)?;
+                if !path.starts_with('/') {
+                    return Err(format!("{key}: {path} is not an absolute path"));
+                }
+                config.remount.push(path);
+            }
+            Ok(())
+        },
+    },
+    Key {
         name: "report",
         default: "off",
         about: "where the status of this machine is put for `ccm mesh status`, such as `kv://FLEET_STATUS`",
@@ -401,6 +418,7 @@ impl Config {
             confirm_within: None,
             undo_on_failure: false,
             reboot_if_needed: false,
+            remount: Vec::new(),
         }
     }
 }
@@ -486,7 +504,8 @@ mod tests {
              cache_dir: /var/cache/ccm\nmonitor_port: 9100\nmonitor_listen: '::'\nlog_level: warn\n\
              log_format: json\nnats_context: SITE\nregistration: jetstream\n\
              registration_stream: REG\nnoop: true\nreport: kv://F_STATUS\nx-note: free\n\
-             confirm_within: 2m\nundo_on_failure: true\nreboot_if_needed: true\n",
+             confirm_within: 2m\nundo_on_failure: true\nreboot_if_needed: true\n\
+             remount: [/, /boot]\n",
         )
         .unwrap();
         let expected = Config {
@@ -507,6 +526,7 @@ mod tests {
             confirm_within: Some(Duration::from_secs(120)),
             undo_on_failure: true,
             reboot_if_needed: true,
+            remount: ["/".into(), "/boot".into()].into(),
             report: Some("F_STATUS".into()),
         };
         assert_eq!(config, expected);

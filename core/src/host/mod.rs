@@ -550,6 +550,20 @@ pub trait Processes {
         false
     }
 
+    /// Makes the read-only file systems writable that the user has named for this run. It is called
+    /// before each change.
+    ///
+    /// # Errors
+    /// When the kernel refuses.
+    fn make_writable(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    /// Whether the mount at a point is read-only again after this run.
+    fn is_writable_for_now(&self, _point: &str) -> bool {
+        false
+    }
+
     /// Announces that the next command restarts the service that runs this process. The signal that
     /// follows then does not interrupt the run of an agent.
     fn expect_restart(&mut self) {}

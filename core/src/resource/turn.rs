@@ -123,6 +123,9 @@ fn run(steps: &mut dyn Steps, turn: Turn<'_>, host: &mut dyn Host) -> Result<Tak
     if is_listed_later == Some(false) {
         steps.deltas(host, deltas);
     }
+    if decision.is_some() && !occasion.noop {
+        host.make_writable()?;
+    }
     if decision.is_some() && listener.keeps_journal() {
         listener.record(steps.undo(host)?, host)?;
     }

@@ -10,6 +10,7 @@ use nix::unistd::{AccessFlags, access};
 
 use super::{Cache, lock, write};
 use crate::os::errno::io_fault;
+use crate::writable::remount;
 use crate::{source, state, trusted};
 
 impl Cache {
@@ -44,6 +45,7 @@ impl Cache {
         if text.is_none() && !path.exists() {
             return Ok(());
         }
+        self.before_write()?;
         let change = || {
             let directory = File::open(&self.0)?;
             let _lock = lock(&directory);
@@ -60,11 +62,12 @@ impl Cache {
         change().map_err(|error| io_fault("store", path.to_string_lossy(), &error))
     }
 
-    /// Whether the cache is, or would be, on a read-only file system.
+    /// Whether the cache is, or would be, on a read-only file system that is not remounted for it.
     #[must_use]
     pub fn is_read_only(&self) -> bool {
         let nearest = self.0.ancestors().find(|path| path.exists());
         nearest.is_some_and(|path| access(path, AccessFlags::W_OK) == Err(Errno::EROFS))
+            && !remount::is_needed_for(&self.0.to_string_lossy())
     }
 
     /// Creates a cache in a directory, with a copy of this one. An existing one stays as it is.

@@ -68,6 +68,7 @@ impl Cache {
         source: &str,
         change: &dyn Fn(&[PathBuf; 3]) -> io::Result<bool>,
     ) -> Result<bool> {
+        self.before_write()?;
         let [now, next] = self.places(source);
         let folders = [now, next, self.0.join(self.note_name(source, "previous"))];
         let change = || {

@@ -10,6 +10,7 @@ use super::attributes::Rights;
 use super::target::Target;
 use super::{MAX_KEPT, overwrite, remove};
 use crate::os::errno::is_missing;
+use crate::writable::remount;
 use crate::{Linux, state, trusted};
 
 /// A version of a file.
@@ -78,6 +79,7 @@ impl Linux {
         let Some((path, versions)) = load()? else {
             return Ok(());
         };
+        remount::before_change()?;
         let repaired = match Target::of(&path) {
             Ok(target) => self.repair(&target, &versions),
             Err(error) if is_missing(&error) => Ok(()),

@@ -4,6 +4,8 @@ use ccm_core::Error;
 use ccm_core::error::{Cause, Kind, System};
 use nix::errno::Errno;
 
+use crate::writable::remount;
+
 /// An operation on an object that the system refused.
 #[cold]
 pub(crate) fn fault(operation: &'static str, object: impl Into<String>, errno: Errno) -> Error {
@@ -18,6 +20,10 @@ fn fault_of(operation: &'static str, object: String, errno: Errno) -> Error {
             "this user namespace does not have that user or group; `unshare -r --map-auto` has all"
                 .into()
         }
+        (_, Errno::EROFS) if operation != "remount" => match remount::hint(&object) {
+            Some(hint) => format!("{}; {hint}", sentence(errno)),
+            None => sentence(errno),
+        },
         _ => sentence(errno),
     };
     refusal(operation, object, cause(errno), text)

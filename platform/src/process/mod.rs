@@ -19,6 +19,7 @@ use nix::unistd::{AccessFlags, access};
 use crate::os::errno::refusal;
 use crate::root::resolver::Cover;
 use crate::supervisor::restart;
+use crate::writable::remount;
 use crate::{Linux, environment, root};
 pub(crate) use family::{descendants, remember_children};
 pub(crate) use tail::Sink;
@@ -44,6 +45,7 @@ impl Processes for Linux {
 
     fn run(&mut self, command: &Command) -> Result<Output> {
         self.runs += 1;
+        remount::before_change()?;
         restart::run(self, command, command.timeout.or(self.command_limit))
     }
 
@@ -67,6 +69,14 @@ impl Processes for Linux {
 
     fn runs(&self) -> u64 {
         self.runs
+    }
+
+    fn make_writable(&mut self) -> Result<()> {
+        remount::before_change()
+    }
+
+    fn is_writable_for_now(&self, point: &str) -> bool {
+        remount::is_temporary(point)
     }
 
     fn expect_restart(&mut self) {

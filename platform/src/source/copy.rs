@@ -102,6 +102,10 @@ impl Linux {
     /// # Errors
     /// If the state directory cannot be written. The next run then downloads more.
     pub fn remember_servers(&mut self) -> Result<()> {
+        // This is not worth a remount.
+        if crate::trusted::state().is_some_and(|it| crate::writable::remount::is_needed_for(&it)) {
+            return Ok(());
+        }
         #[cfg(feature = "tls")]
         if self.servers.had_certificate.take() {
             crate::net::tls::remember_time(self)?;

@@ -20,6 +20,7 @@ use rustix::fs::{FlockOperation, flock};
 use crate::files::remove_directory;
 use crate::journal::Run;
 use crate::os::errno::io_fault;
+use crate::writable::remount;
 use crate::{Linux, environment, root};
 
 /// The state directory, unless it is in RAM. Files that a reboot may lose are always here.
@@ -46,9 +47,18 @@ pub fn leave_ram() -> Result<()> {
     if !belongs_in_etc() || is_in_etc() {
         return Ok(());
     }
+    remount::before_write(IN_ETC)?;
     copy_state().map_err(|error| {
         io_fault("create", IN_ETC, &error).doing("the state stays in RAM, and a reboot loses it")
     })
+}
+
+/// Marks state that was stored while `/etc` was writable for a run, so that commands without
+/// `--remount` find it too. Call it before the file systems are read-only again.
+pub(crate) fn mark_remounted() {
+    if Path::new(IN_ETC).exists() && !Path::new(REMOUNTED).exists() && belongs_in_etc() {
+        let _the_next_remount_tries_again = File::create(REMOUNTED);
+    }
 }
 
 /// Makes OpenWrt's `sysupgrade` keep the state. Call it after a run that may have stored some.
@@ -82,7 +92,10 @@ fn belongs_in_etc() -> bool {
             // The administrator may have put this one directory on a disk.
             && is_lost_at_boot(USUAL) == Some(true)
             && is_lost_at_boot("/etc") == Some(false)
-            && (is_writable("/etc") || has_open_run())
+            && (is_writable("/etc")
+                || remount::is_needed_for("/etc")
+                || Path::new(REMOUNTED).exists()
+                || has_open_run())
     })
 }
 
@@ -191,6 +204,8 @@ pub(crate) fn copy_trees(source: &Path, names: &[OsString], target: &Path) -> io
 const USUAL: &str = "/var/lib/ccm";
 /// The state directory where the usual one is in RAM.
 pub(crate) const IN_ETC: &str = "/etc/ccm-state";
+/// The file of [`mark_remounted`].
+const REMOUNTED: &str = "/etc/ccm-state/remounted";
 /// The name of [`IN_ETC`] while it is filled.
 const UNFINISHED: &str = "/etc/.ccm-state.new";
 /// These stay in RAM: backups and packages would fill the flash, and a reboot loses the package lists too.

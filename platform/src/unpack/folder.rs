@@ -19,6 +19,7 @@ use rustix::fs::{FlockOperation, flock};
 use crate::files::remove_directory;
 use crate::open::is_trusted;
 use crate::os::errno::{io_fault, refusal};
+use crate::writable::remount;
 use crate::{environment, root};
 
 /// A folder that only this user can enter. Dropping it removes it with everything in it.
@@ -35,6 +36,10 @@ const PREFIX: &str = "ccm-unpacked-";
 impl PrivateFolder {
     /// Creates a folder in the first suitable place.
     pub(crate) fn new() -> Result<Self> {
+        // The agent unpacks into its cache.
+        if let Some(chosen) = environment::TMPDIR.path() {
+            remount::before_write(&chosen)?;
+        }
         let mut first_error = None;
         for place in places() {
             match safe_directory(&place).and_then(|parent| Self::create_in(&parent)) {

@@ -50,6 +50,9 @@ impl<'a> Disks<'a> {
                 disks.writable.leave(point);
             }
         }
+        // The commands of the undo may write where those of the run have written.
+        let remounted = record.remounted();
+        disks.add(remounted.iter().map(|path| (&**path, None)), None);
         let is_service = |change: &Change| change.resource.starts_with("service#");
         let has_links = record.trial().is_some() || changes.iter().any(is_service);
         let is_command = |it: &Change| it.resource.starts_with("exec#") && it.action().is_some();

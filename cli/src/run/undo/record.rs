@@ -11,6 +11,7 @@ use ccm_core::value::{Map, Value};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Contents, Run, State};
 use ccm_platform::login::Login;
+use ccm_platform::writable::remount;
 
 use super::Wish;
 
@@ -35,6 +36,8 @@ const REBOOT: &str = "reboot";
 const OPEN: &str = "open";
 /// The mark of the hook of the boot. A container may keep the boot id of its host.
 const BOOTED: &str = "booted";
+/// The paths of `--remount`.
+const REMOUNT: &str = "remount";
 const WARNINGS: &str = "warnings";
 
 /// The first entry of a journal.
@@ -44,6 +47,10 @@ pub(super) fn header(manifest: &str, policy: Policy, wish: Wish) -> Value {
     header.insert("time", Timestamp { seconds, nanos: 0 }.rfc3339());
     header.insert("manifest", &*hide_credentials(manifest));
     header.insert("boot", boot_id());
+    let paths = remount::allowed();
+    if !paths.is_empty() {
+        header.insert(REMOUNT, texts(&paths));
+    }
     if policy == Policy::StopAtFailure {
         header.insert("on_failure", true);
     }
@@ -186,6 +193,12 @@ impl Record {
     /// Whether the run has had `--reboot-if-needed`.
     pub(super) fn may_reboot(&self) -> bool {
         self.latest(MAY_REBOOT).is_some()
+    }
+
+    /// The paths that the run has had for `--remount`.
+    pub(super) fn remounted(&self) -> Vec<String> {
+        let header = self.contents.entries().first().map(Stored::new);
+        header.map(|it| it.texts(REMOUNT)).unwrap_or_default()
     }
 
     /// Whether its undo has ended with a request for a reboot.

@@ -9,6 +9,7 @@ use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
 use ccm_platform::lock::{self, RunLock};
 use ccm_platform::watcher::Watcher;
+use ccm_platform::writable::remount;
 
 use super::back::{self, Occasion};
 use super::record::{self, Record};
@@ -57,6 +58,7 @@ fn close(mut run: Run, console: &Console) -> Result<()> {
     let (number, facts) = (run.number, facts(run));
     match facts.recovery() {
         Recovery::Keep => {
+            remount::before_change()?;
             let _only_for_the_history = run.note(&record::mark(record::ABORTED));
             if run.turn(State::Kept)? {
                 let text = format!("run {number} was cut short, and its changes stay");

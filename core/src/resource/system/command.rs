@@ -11,6 +11,9 @@ use crate::text::printed::condensed;
 /// How many bytes of each stream an error shows.
 pub(crate) const TAIL: usize = 4096;
 
+/// How the C libraries and apt report a read-only file system.
+const READ_ONLY: [&str; 2] = ["Read-only file system", "read only lock file"];
+
 /// The environment of all commands. It does not depend on the environment of ccm itself.
 pub fn environment(host: &dyn Host) -> Vec<String> {
     environment_of(host.current().0, host)
@@ -40,6 +43,9 @@ pub(crate) fn said(output: &Output) -> String {
         if !tail.is_empty() {
             text.push_str(&format!("; {name}: {tail}"));
         }
+    }
+    if READ_ONLY.iter().any(|words| text.contains(words)) {
+        text.push_str("; `--remount PATH` makes a read-only file system writable for a run");
     }
     text
 }

@@ -20,6 +20,7 @@ use crate::files::{remove, temporary};
 use crate::open::split;
 use crate::os::errno::io_fault;
 use crate::watcher::Progress;
+use crate::writable::remount;
 use crate::{Linux, state, trusted};
 
 /// How much is kept.
@@ -104,6 +105,7 @@ impl Linux {
 
     /// Has `save` save paths before they are changed, if the run keeps a journal.
     fn saving(&self, path: &str, save: &dyn Fn(&mut Open, &str) -> Result<()>) -> Result<()> {
+        remount::before_write(path)?;
         let Some(writer) = &self.journal else {
             return Ok(());
         };

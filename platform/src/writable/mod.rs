@@ -3,15 +3,21 @@
 //! Several processes may need that at the same time, such as `ccm undo` and a watcher. They share a
 //! list of the mounts in the run directory, and a lock on it. The last one makes them read-only
 //! again, also those of a process that was killed.
+//!
+//! An undo decides by itself what it needs. A run only changes what [`remount`] allows.
 
-use std::collections::BTreeMap;
+pub mod remount;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
 use std::time::Duration;
 
 use ccm_core::Result;
 use ccm_core::text::mount_table::Info;
+use nix::errno::Errno;
 use nix::libc::O_NOFOLLOW;
 use nix::mount::{MsFlags, mount};
 use nix::unistd::{geteuid, sync};
@@ -22,6 +28,7 @@ use crate::state::place::nearest_existing;
 use crate::{Linux, lock, root};
 
 /// File systems that are writable until [`Writable::end`], or until this value is dropped.
+#[derive(Default)]
 pub struct Writable {
     /// The line of `mountinfo` for each mount point, if any mount is read-only.
     mounts: BTreeMap<String, String>,
@@ -35,19 +42,19 @@ impl Writable {
     /// Changes nothing yet. What another process has made writable stays so.
     #[must_use]
     pub fn begin() -> Self {
-        let mut writable = Self {
-            mounts: BTreeMap::new(),
-            list: None,
-            changed: Vec::new(),
-        };
         // How the disk of `--root` is mounted is up to the user.
-        if geteuid().is_root() && !root::is_entered() {
-            writable.mounts = mounts();
-            writable.list = open_list(false);
-            if writable.list.is_some() {
-                writable.mounts = mounts();
-            }
+        if !geteuid().is_root() || root::is_entered() {
+            return Self::default();
         }
+        let mut writable = Self::join();
+        writable.mounts = mounts();
+        writable
+    }
+
+    /// Keeps other processes from making anything read-only again.
+    fn join() -> Self {
+        let mut writable = Self::default();
+        writable.list = open_list(false);
         writable
     }
 
@@ -67,20 +74,26 @@ impl Writable {
         };
         self.leave(&info.entry.point);
         // A command may have made it writable since the table was read, and then it stays so.
-        let present = mounts().remove(&*info.entry.point).unwrap_or_default();
-        if !Info::parse(&present).is_some_and(|it| is_read_only(&it)) {
+        let present = mounts().remove(&*info.entry.point);
+        present.map_or(Ok(()), |line| self.make(line))
+    }
+
+    /// Makes the mount with this line writable, if it is read-only.
+    fn make(&mut self, line: String) -> Result<()> {
+        let Some(info) = Info::parse(&line).filter(is_read_only) else {
             return Ok(());
-        }
+        };
+        // The list comes first, so that a kill leaves nothing writable that is not in it.
         self.list = self.list.take().or_else(|| open_list(true));
+        if let Some(list) = &mut self.list {
+            let _this_process_still_knows = list.write_all(format!("{line}\n").as_bytes());
+        }
         let kind = if is_disk_read_only(&info) {
             MsFlags::empty()
         } else {
             MsFlags::MS_BIND
         };
         remount(&info, kind).map_err(|errno| fault("remount", &*info.entry.point, errno))?;
-        if let Some(list) = &mut self.list {
-            let _this_process_still_knows = list.write_all(format!("{line}\n").as_bytes());
-        }
         self.changed.push(line);
         Ok(())
     }
@@ -95,15 +108,13 @@ impl Writable {
     /// The mount of a path. A symlink at its end is not followed.
     fn line_of(&self, path: &str) -> Option<String> {
         let (directory, name) = crate::open::split(path);
-        let real = nearest_existing(directory)?.join(name);
-        let mut above = real.ancestors().filter_map(|it| it.to_str());
-        above.find_map(|it| self.mounts.get(it)).cloned()
+        line_above(&self.mounts, &nearest_existing(directory)?.join(name))
     }
 
     /// Makes the file systems read-only again, unless another process still needs them.
     ///
     /// # Errors
-    /// When one of them stays writable.
+    /// When one of them stays writable. It stays in the list then.
     pub fn end(&mut self) -> Result<()> {
         let (list, mut lines) = (self.list.take(), std::mem::take(&mut self.changed));
         if let Some(list) = &list {
@@ -111,14 +122,19 @@ impl Writable {
             if flock(list, FlockOperation::NonBlockingLockExclusive).is_err() {
                 return Ok(());
             }
-            let text = list_path().and_then(|it| fs::read_to_string(it).ok());
-            lines.extend(text.unwrap_or_default().lines().map(String::from));
-            let _a_second_remount_does_no_harm = list.set_len(0);
+            lines.extend(listed());
         }
-        let mut result = Ok(());
-        for info in lines.iter().filter_map(|line| Info::parse(line)) {
-            let blame = |errno| fault("remount", &*info.entry.point, errno);
-            result = result.and(protect(&info).map_err(blame));
+        let (mut result, mut left) = (Ok(()), String::new());
+        for line in BTreeSet::from_iter(lines) {
+            if let Err(error) = protect(&line) {
+                result = result.and(Err(error));
+                left = left + &line + "\n";
+            }
+        }
+        if let Some(mut list) = list {
+            let shortened = list.set_len(0);
+            let _a_second_remount_does_no_harm =
+                shortened.and_then(|()| list.write_all(left.as_bytes()));
         }
         result
     }
@@ -130,23 +146,42 @@ impl Drop for Writable {
     }
 }
 
-/// Makes a mount read-only as it was.
-fn protect(info: &Info<'_>) -> nix::Result<()> {
+/// Makes the mount of a line read-only as it was. Its other flags stay as they are now.
+fn protect(line: &str) -> Result<()> {
+    // The first field is the number of the mount. Another one may have taken its place.
+    let (table, number) = (mount_table(), line.split(' ').next());
+    let present = table.lines().find(|it| it.split(' ').next() == number);
+    let (Some(before), Some(now)) = (Info::parse(line), present.and_then(Info::parse)) else {
+        return Ok(());
+    };
+    if (before.number, &before.entry.point) != (now.number, &now.entry.point) {
+        return Ok(());
+    }
+    restore(&before, &now).map_err(|errno| {
+        let error = fault("remount", &*now.entry.point, errno);
+        match errno {
+            Errno::EBUSY => error.with_hint("a program has a file open for writing there"),
+            _ => error,
+        }
+    })
+}
+
+fn restore(before: &Info<'_>, now: &Info<'_>) -> nix::Result<()> {
     let only_mount = MsFlags::MS_BIND | MsFlags::MS_RDONLY;
-    if !is_disk_read_only(info) {
-        return remount(info, only_mount);
+    if !is_disk_read_only(before) {
+        return remount(now, only_mount);
     }
     // The disk refuses while a program has a file open that was replaced or removed.
     let is_refused = |attempt: u32| {
         std::thread::sleep(RETRY * attempt);
-        remount(info, MsFlags::MS_RDONLY).is_err()
+        remount(now, MsFlags::MS_RDONLY).is_err()
     };
     if (0..ATTEMPTS).all(is_refused) {
         sync();
-        return remount(info, only_mount);
+        return remount(now, only_mount);
     }
-    if info.entry.options.starts_with("rw") {
-        remount(info, MsFlags::MS_BIND)?;
+    if before.entry.options.starts_with("rw") {
+        remount(now, MsFlags::MS_BIND)?;
     }
     Ok(())
 }
@@ -180,16 +215,32 @@ fn is_read_only(info: &Info<'_>) -> bool {
     !is_kernel && (info.entry.options.starts_with("ro") || is_disk_read_only(info))
 }
 
-fn mounts() -> BTreeMap<String, String> {
+fn mount_table() -> String {
     let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
+    String::from_utf8_lossy(&table).into_owned()
+}
+
+fn mounts() -> BTreeMap<String, String> {
     let (mut mounts, mut has_any) = (BTreeMap::new(), false);
-    for line in String::from_utf8_lossy(&table).lines() {
+    for line in mount_table().lines() {
         if let Some(info) = Info::parse(line) {
             has_any |= is_read_only(&info);
             mounts.insert(info.entry.point, line.to_owned());
         }
     }
     if has_any { mounts } else { BTreeMap::new() }
+}
+
+/// The line of the mount that holds a path without symlinks.
+fn line_above(mounts: &BTreeMap<String, String>, real: &Path) -> Option<String> {
+    let mut above = real.ancestors().filter_map(|it| it.to_str());
+    above.find_map(|it| mounts.get(it)).cloned()
+}
+
+/// The lines of the shared list.
+fn listed() -> Vec<String> {
+    let text = list_path().and_then(|it| fs::read_to_string(it).ok());
+    text.unwrap_or_default().lines().map(String::from).collect()
 }
 
 fn list_path() -> Option<String> {

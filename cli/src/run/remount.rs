@@ -1,0 +1,43 @@
+//! `--remount`: checks its paths, and reports a file system that stays writable.
+//!
+//! [`ccm_platform::writable::remount`] makes the file systems writable when they are needed.
+
+use ccm_core::Result;
+use ccm_platform::writable::remount;
+
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
+
+/// Takes the paths of the flag.
+pub(super) fn allow(paths: &[String]) -> Result<()> {
+    check(paths, "--remount")?;
+    // A worker of the agent has those of its configuration.
+    if !paths.is_empty() {
+        remount::allow(paths.to_vec());
+    }
+    Ok(())
+}
+
+/// Checks the paths of a flag or key with this name.
+pub(crate) fn check(paths: &[String], name: &'static str) -> Result<()> {
+    let checked = paths.iter().try_for_each(|path| remount::check(path));
+    checked.map_err(|error| error.doing(name))
+}
+
+/// Makes read-only what this process has made writable. `false` if that fails.
+pub(crate) fn end(console: &Console) -> bool {
+    let result = remount::end().map_err(|error| error.doing(STAYS));
+    let result = result.inspect_err(|error| problem::report(console, Level::Error, error));
+    result.is_ok()
+}
+
+/// As [`end`], and repairs what an earlier run has left writable.
+pub(super) fn end_run(console: &Console) -> bool {
+    let has_ended = end(console);
+    if has_ended && let Err(error) = remount::repair() {
+        problem::warn(console, &error.doing(STAYS));
+    }
+    has_ended
+}
+
+const STAYS: &str = "a file system stays writable";

@@ -1,0 +1,145 @@
+//! The file systems of `--remount`, which are writable from the first change until [`end`].
+//!
+//! The setting holds for the whole process, since state is written from many places. The mounts are
+//! examined before each change: a command, such as a hook of apt, may have made one read-only again.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use ccm_core::text::mount_table::Info;
+use ccm_core::{Error, Result};
+use nix::errno::Errno;
+use nix::unistd::{AccessFlags, access, geteuid};
+
+use super::{Writable, is_read_only, line_above, listed, mounts};
+use crate::os::errno::io_fault;
+use crate::state::place::{mark_remounted, nearest_existing};
+
+/// The paths that were given, and the file systems that were made writable for them.
+struct Remount {
+    paths: Vec<String>,
+    writable: Option<Writable>,
+}
+
+static REMOUNT: Mutex<Remount> = Mutex::new(Remount {
+    paths: Vec::new(),
+    writable: None,
+});
+
+fn state() -> MutexGuard<'static, Remount> {
+    REMOUNT.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Allows this process to make the file systems of these paths writable. Call it before the state
+/// directory is used, since it decides where that is.
+pub fn allow(paths: Vec<String>) {
+    state().paths = paths;
+}
+
+/// The paths of [`allow`].
+#[must_use]
+pub fn allowed() -> Vec<String> {
+    state().paths.clone()
+}
+
+/// Checks a path for [`allow`].
+///
+/// # Errors
+/// If it is relative or does not exist, or if this user cannot remount its file system.
+pub fn check(path: &str) -> Result<()> {
+    if !path.starts_with('/') {
+        return Err(Error::invalid(format!("{path} is not an absolute path")));
+    }
+    fs::metadata(path).map_err(|error| io_fault("use", path, &error))?;
+    if !geteuid().is_root() && is_protected(Path::new(path)) {
+        return Err(Error::invalid(format!("only root can remount {path}")));
+    }
+    Ok(())
+}
+
+/// Makes all allowed file systems writable.
+///
+/// # Errors
+/// When the kernel refuses.
+pub fn before_change() -> Result<()> {
+    let Remount { paths, writable } = &mut *state();
+    for real in paths.iter().filter_map(|it| fs::canonicalize(it).ok()) {
+        // If another process has made it writable, that one must not end this in the middle.
+        let writable = writable.get_or_insert_with(Writable::join);
+        if is_protected(&real) {
+            let line = line_above(&mounts(), &real).ok_or_else(|| {
+                Error::invalid(format!("remounting {} needs /proc", real.display()))
+            })?;
+            writable.make(line)?;
+        }
+    }
+    Ok(())
+}
+
+/// As [`before_change`], if a path cannot be written otherwise.
+pub(crate) fn before_write(path: &str) -> Result<()> {
+    if is_needed_for(path) {
+        before_change()?;
+    }
+    Ok(())
+}
+
+/// Whether a path is on an allowed file system that is read-only at present.
+pub(crate) fn is_needed_for(path: &str) -> bool {
+    let paths = allowed();
+    let real = (!paths.is_empty()).then(|| nearest_existing(path));
+    let Some(real) = real.flatten().filter(|it| is_protected(it)) else {
+        return false;
+    };
+    let table = mounts();
+    let mount = line_above(&table, &real);
+    let mut reals = paths.iter().filter_map(|it| fs::canonicalize(it).ok());
+    reals.any(|it| line_above(&table, &it) == mount)
+}
+
+/// Whether the mount at a point is writable only until the end of this run or another one.
+pub(crate) fn is_temporary(point: &str) -> bool {
+    let own = state().writable.as_ref().map(|it| it.changed.clone());
+    let mut lines = own.into_iter().flatten().chain(listed());
+    lines.any(|line| Info::parse(&line).is_some_and(|it| it.entry.point == point))
+}
+
+/// Makes the file systems read-only again. A later change makes them writable once more.
+///
+/// # Errors
+/// When one stays writable. The next run tries again.
+pub fn end() -> Result<()> {
+    let writable = state().writable.take();
+    let Some(mut writable) = writable else {
+        return Ok(());
+    };
+    let device = |path: &str| fs::metadata(path).map(|it| it.dev()).ok();
+    let mut changed = writable.changed.iter().filter_map(|line| Info::parse(line));
+    if changed.any(|it| device(&it.entry.point) == device("/etc")) {
+        mark_remounted();
+    }
+    writable.end()
+}
+
+/// Makes the file systems read-only that a killed process has left writable.
+///
+/// # Errors
+/// As [`end`].
+pub fn repair() -> Result<()> {
+    Writable::join().end()
+}
+
+/// What to do about a path that is on a read-only file system, if a remount can help.
+pub(crate) fn hint(path: &str) -> Option<String> {
+    let line = line_above(&mounts(), &nearest_existing(path)?)?;
+    let entry = Info::parse(&line).filter(is_read_only)?.entry;
+    let is_image = ["squashfs", "erofs", "iso9660", "cramfs", "romfs"].contains(&&*entry.fstype);
+    (!is_image).then(|| format!("`--remount {}` makes it writable for a run", entry.point))
+}
+
+/// `access` needs no /proc, and sees both a read-only mount and a read-only disk.
+fn is_protected(path: &Path) -> bool {
+    access(path, AccessFlags::W_OK) == Err(Errno::EROFS)
+}
