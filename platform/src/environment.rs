@@ -56,7 +56,7 @@ macro_rules! variables {
 }
 
 variables! {
-    CCM_HIERA_DATA: "data to merge over that of the manifest; `--hiera` wins",
+    CCM_HIERA_DATA: "one source of data to merge over that of the manifest; not used with `--hiera`",
     CCM_SESSION_STORE: "the directory of the session that `ccm ensure` and `ccm session` use; `--session` wins",
     HIERA_INPUT: "the document that `ccm hiera parse` reads if none is named",
     NATS_CONTEXT: "the name of the NATS context; `--context` wins",

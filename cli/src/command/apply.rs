@@ -3,7 +3,6 @@
 use ccm_core::agent::fleet::State;
 use ccm_core::engine::{Loaded, Plan, Rendered};
 use ccm_core::{Error, Result, yaml};
-use ccm_platform::environment;
 
 use crate::console::logger::Console;
 use crate::console::problem;
@@ -11,6 +10,7 @@ use crate::exit;
 use crate::run::Setup;
 use crate::run::fleet::{self, Recipient};
 use crate::run::guard::Guard;
+use crate::run::inputs;
 use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
 use crate::run::register::destination;
@@ -22,9 +22,10 @@ macro_rules! apply_command {
         $crate::run::options::run_command! {
             $(#[$attribute])*
             pub(crate) struct $name {
-                /// data merged over the manifest's, lists are joined (CCM_HIERA_DATA)
+                /// data merged over the manifest's, lists are joined; may be repeated, and later
+                /// ones win (CCM_HIERA_DATA)
                 #[argh(option, arg_name = "SOURCE")]
-                hiera: Option<String>,
+                hiera: Vec<String>,
                 /// run health checks only
                 #[argh(switch)]
                 monitor_only: bool,
@@ -74,8 +75,8 @@ macro_rules! apply_command {
 pub(super) use apply_command;
 
 apply_command! {
-    /// Applies a manifest: a file, `-` for standard input, a tarball that holds a manifest.yaml, or
-    /// a signed bundle.
+    /// Applies a manifest: a file, `-` for standard input, a folder or tarball that holds a
+    /// manifest.yaml, or a signed bundle.
     #[argh(subcommand, name = "apply")]
     pub(crate) struct Apply {
         /// accept only a bundle signed with this public key (default: any key in keys/ of the
@@ -101,7 +102,7 @@ apply_command! {
 /// The flags of [`apply_command`].
 pub(super) struct Request {
     pub(super) options: Options,
-    pub(super) hiera: Option<String>,
+    pub(super) hiera: Vec<String>,
     /// Print the resolved manifest instead of applying it.
     pub(super) render: bool,
     /// Print a summary.
@@ -112,6 +113,7 @@ pub(super) struct Request {
 
 impl Apply {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
+        inputs::require_one_stdin(self.hiera.iter().chain([&self.manifest]))?;
         let mut request = self.request();
         if let Some(address) = &self.report_to {
             if self.render || self.monitor_only || self.root.is_some() {
@@ -143,18 +145,18 @@ impl Request {
                 "--render and --format cannot be used together",
             ));
         }
-        let hiera = self.hiera.or_else(|| environment::CCM_HIERA_DATA.value());
-        let admitted = guard.check_data(hiera.as_deref().unwrap_or_default());
+        let hiera = inputs::data_sources(self.hiera);
+        let admitted: Result<Vec<_>> = hiera.iter().map(|it| guard.check_data(it)).collect();
         let noop = self.options.noop;
         let options = Options {
-            hiera: hiera.map_or(Data::None, Data::Required),
+            hiera: hiera.into_iter().map(Data::Required).collect(),
             ..self.options
         };
         let mut setup = Setup::new(options, console)?;
         let loader = Loader::new(guard);
         let mut revision = None;
-        let result = admitted.and_then(|warning| {
-            if let Some(warning) = &warning {
+        let result = admitted.and_then(|warnings| {
+            for warning in warnings.iter().flatten() {
                 problem::warn(console, warning);
             }
             if !self.render {

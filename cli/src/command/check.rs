@@ -31,9 +31,9 @@ pub(crate) struct Check {
     /// a fact for all machines, K=V; a dotted K sets a nested fact; may be repeated
     #[argh(option, arg_name = "K=V")]
     fact: Vec<String>,
-    /// data merged over the manifest's, lists are joined
+    /// data merged over the manifest's, lists are joined; may be repeated, and later ones win
     #[argh(option, arg_name = "SOURCE")]
-    hiera: Option<String>,
+    hiera: Vec<String>,
     /// accept only a bundle signed with this public key (default: any key in keys/ of the
     /// configuration directory)
     #[argh(option, arg_name = "PUBLIC")]
@@ -72,18 +72,20 @@ impl Check {
     }
 
     fn add_machines(&self, check: &mut check::Check, console: &Console) -> Result<()> {
+        inputs::require_one_stdin(self.hiera.iter().chain([&self.manifest]))?;
         let host = Linux::new();
         let loader = Loader::new(Guard::for_check(self.key.clone()));
         let load = |directory: &str, name: &str| loader.load(&host, console, directory, name);
         let loaded = load("", &self.manifest)?;
-        let data = self.hiera.clone().map_or(Data::None, Data::Required);
-        let data = inputs::overlay_source(&data, &host, console)?;
+        let data = self.hiera.iter().cloned().map(Data::Required);
+        let data: Vec<_> = data.collect();
+        let data = inputs::overlay_sources(&data, &host, console)?;
         let environ = inputs::environ(false, console)?;
         let run = |file| {
             let facts = self.facts_of(file, &host, console)?;
-            let resolve = |data| inputs::resolve_overlay(data, &facts, &environ, &host, console);
+            let overlay = inputs::resolve_overlay(&data, &facts, &environ, &host, console)?;
             Ok(Run {
-                overlay: data.as_ref().map(resolve).transpose()?.map(Arc::new),
+                overlay: overlay.map(Arc::new),
                 environ: environ.clone(),
                 ..Run::new(&loaded.identity, facts)
             })

@@ -9,7 +9,7 @@ use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
 use ccm_platform::root::outside;
 use ccm_platform::source::{self, dotenv};
-use ccm_platform::{Linux, facts};
+use ccm_platform::{Linux, environment, facts};
 
 use super::load::read;
 use super::options::{Data, Options};
@@ -112,34 +112,58 @@ pub(crate) fn read_yaml(source: &Source, console: &Console) -> Result<yaml::Docu
     Ok(document)
 }
 
-/// The external data, which overrides the data of every manifest. It is resolved with its own
-/// hierarchy.
+/// The sources of `--hiera`, or else the one of `CCM_HIERA_DATA`.
+pub(crate) fn data_sources(mut flags: Vec<String>) -> Vec<String> {
+    if flags.is_empty() {
+        flags.extend(environment::CCM_HIERA_DATA.value());
+    }
+    flags
+}
+
+/// Refuses sources of which several are standard input.
+pub(crate) fn require_one_stdin<'a>(sources: impl Iterator<Item = &'a String>) -> Result<()> {
+    if sources.filter(|source| *source == "-").count() > 1 {
+        return Err(Error::invalid(
+            "standard input (-) can be read only once: give the other source as a file, or as a \
+             pipe such as <(COMMAND)",
+        ));
+    }
+    Ok(())
+}
+
+/// The external data, which overrides the data of every manifest.
 pub(crate) fn overlay(
-    data: &Data,
+    data: &[Data],
     facts: &Value,
     environ: &Map,
     host: &Linux,
     console: &Console,
 ) -> Result<Option<hiera::Resolved>> {
-    let loaded = overlay_source(data, host, console)?;
-    let resolve = |loaded| resolve_overlay(&loaded, facts, environ, host, console);
-    loaded.map(resolve).transpose()
+    let loaded = overlay_sources(data, host, console)?;
+    resolve_overlay(&loaded, facts, environ, host, console)
 }
 
-/// Resolves external data that was read.
+/// Resolves each source of external data with its own hierarchy, and merges it over the earlier
+/// ones. `None` without a source.
 pub(crate) fn resolve_overlay(
-    loaded: &source::Loaded,
+    sources: &[source::Loaded],
     facts: &Value,
     environ: &Map,
     host: &Linux,
     console: &Console,
-) -> Result<hiera::Resolved> {
-    let source = source::data_source(&loaded.name, &loaded.text);
-    let resolved = resolve(&source, facts, environ, host)?;
-    if source.is_private() {
-        console.private.add(&resolved.data);
+) -> Result<Option<hiera::Resolved>> {
+    let mut all = hiera::Resolved::default();
+    for loaded in sources {
+        let source = source::data_source(&loaded.name, &loaded.text);
+        let resolved = resolve(&source, facts, environ, host)?;
+        if source.is_private() {
+            console.private.add(&resolved.data);
+        }
+        all.merge(&resolved);
+        all.levels.extend(resolved.levels);
+        all.warnings.extend(resolved.warnings);
     }
-    Ok(resolved)
+    Ok((!sources.is_empty()).then_some(all))
 }
 
 /// Resolves a document of data with its hierarchy.
@@ -153,12 +177,24 @@ pub(crate) fn resolve(
     hiera::Document::read(source)?.resolve(&Env::timed(&world, host), &hiera::Options::default())
 }
 
-/// Reads the external data.
-pub(crate) fn overlay_source(
-    data: &Data,
+/// Reads the sources of external data.
+pub(crate) fn overlay_sources(
+    data: &[Data],
     host: &Linux,
     console: &Console,
-) -> Result<Option<source::Loaded>> {
+) -> Result<Vec<source::Loaded>> {
+    require_one_stdin(data.iter().filter_map(|data| match data {
+        Data::Required(source) | Data::Optional(source) => Some(source),
+        Data::None | Data::Here(_) => None,
+    }))?;
+    let mut loaded = Vec::new();
+    for data in data {
+        loaded.extend(overlay_source(data, host, console)?);
+    }
+    Ok(loaded)
+}
+
+fn overlay_source(data: &Data, host: &Linux, console: &Console) -> Result<Option<source::Loaded>> {
     match data {
         Data::None => Ok(None),
         Data::Required(source) => {

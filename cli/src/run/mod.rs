@@ -114,7 +114,7 @@ impl<'a> Setup<'a> {
     /// Sets the external data and the wish for an undo: the agent knows them only when it has chosen
     /// a revision.
     pub(crate) fn choose(&mut self, data: options::Data, wish: undo::Wish) {
-        self.options.hiera = data;
+        self.options.hiera = vec![data];
         self.options.undo = wish;
     }
 

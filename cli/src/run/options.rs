@@ -24,7 +24,8 @@ pub(crate) struct Options {
     pub(crate) flat_facts: bool,
     /// A file of facts.
     pub(crate) facts: Option<String>,
-    pub(crate) hiera: Data,
+    /// The external data. Later sources win.
+    pub(crate) hiera: Vec<Data>,
     pub(crate) lock_timeout: Option<String>,
     /// Show how files change.
     pub(crate) diff: bool,
@@ -150,7 +151,7 @@ macro_rules! run_command {
                     fact: self.fact.clone(),
                     flat_facts: self.flat_facts,
                     facts: self.facts.clone(),
-                    hiera: $crate::run::options::Data::None,
+                    hiera: Vec::new(),
                     lock_timeout: self.lock_timeout.clone(),
                     diff: self.diff,
                     format: self.format,

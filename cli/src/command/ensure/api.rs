@@ -33,7 +33,7 @@ impl Ensure {
         let mut options = self.all_options();
         options.format = Some(Format::Log);
         if let Some(file) = flags.value("data") {
-            options.hiera = Data::Required(file.into());
+            options.hiera = vec![Data::Required(file.into())];
         }
         let reply = match self.answer(options, console) {
             Ok(event) => Reply::State(Box::new(event)),

@@ -21,6 +21,7 @@ use ccm_platform::{environment, root};
 use crate::console::logger::Console;
 use crate::run::Setup;
 use crate::run::environment::absolute;
+use crate::run::inputs;
 use crate::run::options::{Data, Options, run_command};
 use crate::run::report::Reporter;
 use flags::GivenFlags;
@@ -34,9 +35,10 @@ run_command! {
         /// the directory that records events (CCM_SESSION_STORE)
         #[argh(option, arg_name = "DIR")]
         session: Option<String>,
-        /// data for templates (CCM_HIERA_DATA, or .hiera if it exists)
+        /// data for templates; may be repeated, and later ones win (CCM_HIERA_DATA, or .hiera if it
+        /// exists)
         #[argh(option, arg_name = "SOURCE")]
-        hiera: Option<String>,
+        hiera: Vec<String>,
         /// a flag for a property, NAME=VALUE, as `args` writes it
         #[argh(option, hidden_help)]
         property: Vec<String>,
@@ -88,13 +90,14 @@ impl Ensure {
     }
 
     fn all_options(&self) -> Options {
-        let hiera = self
-            .hiera
-            .clone()
-            .or_else(|| environment::CCM_HIERA_DATA.value());
+        let named = inputs::data_sources(self.hiera.clone());
+        let mut hiera: Vec<_> = named.into_iter().map(Data::Optional).collect();
+        if hiera.is_empty() {
+            hiera.push(Data::Here(".hiera"));
+        }
         let flags = GivenFlags(&self.property);
         Options {
-            hiera: hiera.map_or(Data::Here(".hiera"), Data::Optional),
+            hiera,
             registration: flags.value("registration").map(Into::into),
             ..self.options()
         }
