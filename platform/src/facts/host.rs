@@ -4,7 +4,7 @@ use ccm_core::value::{Map, Member, Value};
 use nix::sys::sysinfo::sysinfo;
 use nix::sys::utsname::uname;
 
-use super::{Roots, int, map, packages, platform, record, text, virtualization};
+use super::{Roots, fqdn, int, map, packages, platform, record, text, virtualization};
 use crate::root;
 
 pub(super) const INFO: &[Member] = &[
@@ -25,6 +25,7 @@ pub(super) const INFO: &[Member] = &[
     Member::new("PackageCodename", "packageCodename"),
     Member::new("PackageArch", "packageArch"),
     Member::new("ReleaseArch", "releaseArch"),
+    Member::new("FQDN", "fqdn"),
 ];
 
 pub(super) fn facts(roots: &Roots, wanted: bool) -> Value {
@@ -48,13 +49,13 @@ fn info(roots: &Roots) -> Value {
     let installed = root::is_entered()
         .then(|| packages::kernel_arch(roots))
         .flatten();
+    let name = said(kernel.as_ref().map(|kernel| kernel.nodename()));
+    let full_name = fqdn::detect(roots, name.as_text().unwrap_or_default());
     let mut members = vec![
         ("bootTime", int(boot_time(roots, guest.system, uptime))),
+        ("fqdn", full_name.into()),
         ("hostId", host_id(roots).into()),
-        (
-            "hostname",
-            said(kernel.as_ref().map(|kernel| kernel.nodename())),
-        ),
+        ("hostname", name),
         (
             "kernelArch",
             installed.map_or_else(|| said(kernel.as_ref().map(|it| it.machine())), Value::from),

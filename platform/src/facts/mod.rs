@@ -19,6 +19,7 @@ use crate::{read_up_to, root};
 mod cpu;
 mod described;
 pub mod files;
+mod fqdn;
 mod host;
 mod memory;
 mod netlink;
