@@ -95,6 +95,12 @@ fn facts_are_a_command_and_a_topic() {
     );
 }
 
+#[test]
+fn the_schema_is_a_topic() {
+    let schema = include_str!("../../docs/schemas/manifest.json");
+    assert!(said(&["help", "schema"]) == schema);
+}
+
 /// The commands and flags that a usage names.
 fn named(usage: &str) -> (Vec<String>, Vec<String>) {
     let items = |heading: &str| -> Vec<String> {

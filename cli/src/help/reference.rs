@@ -83,8 +83,8 @@ fn index() -> String {
 const EDITORS: &str = "
 ## In an editor
 
-Editors with a YAML language server complete and check manifests by [manifest.json](../schemas/manifest.json). Name the file in
-the first line of a manifest:
+Editors with a YAML language server complete and check manifests by a JSON Schema. `ccm help schema >manifest.json` writes the one of
+your version, which is also [here](../schemas/manifest.json). Name the file in the first line of a manifest, relative to its folder:
 
 ```text
 # yaml-language-server: $schema=manifest.json

@@ -19,10 +19,16 @@ pub(super) fn schemas() -> Vec<(&'static str, String)> {
         ("reply.json", reply()),
         ("event.json", event()),
     ];
-    let text = |schema| json::to_string(&Value::Map(schema), JsonStyle::PRETTY).unwrap_or_default();
-    schemas
-        .map(|(name, schema)| (name, text(schema) + "\n"))
-        .into()
+    schemas.map(|(name, schema)| (name, text(schema))).into()
+}
+
+/// The text of `ccm help schema`.
+pub(super) fn of_manifests() -> String {
+    text(manifest())
+}
+
+fn text(schema: Map) -> String {
+    json::to_string(&Value::Map(schema), JsonStyle::PRETTY).unwrap_or_default() + "\n"
 }
 
 /// The keys of a manifest, such as `hierarchy.order`, and their meanings.

@@ -60,6 +60,7 @@ pub(crate) fn synopsis(path: &[&'static Command]) -> String {
 const NOTE: &str = "
 `ccm help COMMAND` describes a command. `ccm help TYPE` describes a type of resource.
 `ccm help manifest`, `expressions` and `facts` teach by example.
+`ccm help schema` prints the JSON Schema of manifests, for editors.
 ";
 
 /// A flag as a usage names it: `-o, --output FILE`.
