@@ -152,7 +152,7 @@ pub(crate) fn is_the_same_when_rewritten(machine: &mut impl Machine, site: &Site
     Ok(run.changed_types())
 }
 
-/// The machine ends the same with a tarball, and its disk ends the same with `--root`.
+/// The machine ends the same with a tarball, and its disk with `--root` and the folder.
 pub(crate) fn is_the_same_when_moved(machine: &mut Real, site: &Site) -> Verdict {
     let (site, run) = without_failures(machine, site, Mode::Plain);
     let (expected, disk) = (machine.state(), state(machine.files(), "", &STORED));

@@ -103,7 +103,7 @@ impl Real {
         Self::write_manifests(site);
         clear(DISK);
         install(site, DISK, &mut self.host);
-        run(&[MANIFEST, "--root", DISK])
+        run(&["/site", "--root", DISK])
     }
 
     /// Starts a NATS server with the buckets `SECRETS` and `STATUS`. It ends with the machine.

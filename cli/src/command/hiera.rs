@@ -62,7 +62,7 @@ struct Parse {
     /// the prefix of the names of --env (default: HIERA)
     #[argh(option, arg_name = "PREFIX")]
     env_prefix: Option<String>,
-    /// the document (HIERA_INPUT), then facts, K=V
+    /// the document or the folder of a manifest (HIERA_INPUT), then facts, K=V
     #[argh(positional)]
     input: Vec<String>,
 }
@@ -177,6 +177,7 @@ fn document(input: &str, host: &Linux, console: &Console) -> Result<Document> {
             absolute(input)?
         )));
     }
+    let input = &source::manifest_of(input)?;
     let loaded = load::read(console, input, || source::load_data(host, input))?;
     Document::read(&source::data_source(&loaded.name, &loaded.text))
 }

@@ -36,7 +36,7 @@ impl Loader {
         }
     }
 
-    /// Loads a manifest: a path relative to `directory`, an address, or `-`.
+    /// Loads a manifest: a file or folder relative to `directory`, an address, or `-`.
     pub(crate) fn load(
         &self,
         host: &Linux,
@@ -48,6 +48,14 @@ impl Loader {
             name.to_string()
         } else {
             path::resolve(directory, name)
+        };
+        // Only the manifest of the command line has no directory above it.
+        let is_named = directory.is_empty();
+        // A folder and its manifest have the same identity.
+        let reference = if is_named {
+            root::outside(|| source::manifest_of(&reference))?
+        } else {
+            source::manifest_of(&reference)?
         };
         let below = |folder: &String| {
             path::clean(&reference)
@@ -63,8 +71,7 @@ impl Loader {
                 .iter()
                 .any(|tree| below(&folder(tree)));
         let trust = self.guard.trust(in_bundle);
-        // Only the manifest of the command line has no directory above it.
-        let load = if directory.is_empty() {
+        let load = if is_named {
             source::load_named
         } else {
             source::load

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::control::is_managed;
 use super::{Plan, Run, Stage, nested};
 use crate::error::Result;
+use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
 use crate::manifest::{self, Document};
 use crate::render::Env;
@@ -71,12 +72,7 @@ fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
             .resolve(&env)
             .and_then(|it| read_child(&it, &env, run, stage));
         // An earlier resource may bring a manifest that is missing.
-        let is_missing = || {
-            matches!(
-                host.stat_target(&env.locate(&resource.common.name)),
-                Ok(None)
-            )
-        };
+        let is_missing = || matches!(stat(&env.locate(&resource.common.name), host), Ok(None));
         let apply = Child::new(&parent.route, &resource.id(), &resource.common);
         if child.is_err() && !is_missing() {
             managed.set_readable(&apply, false);
@@ -89,6 +85,15 @@ fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
             managed.foresee(child.clone());
             foresee_children(&child, &run, stage);
         }
+    }
+}
+
+/// The kind of the file that an `apply` names, or of the manifest in its folder.
+fn stat(path: &str, host: &dyn Host) -> Result<Option<FileKind>> {
+    let kind = |path: &str| Ok(host.stat_target(path)?.map(|it| it.kind));
+    match kind(path)? {
+        Some(FileKind::Directory) => kind(&[path, "/manifest.yaml"].concat()),
+        other => Ok(other),
     }
 }
 
@@ -105,16 +110,14 @@ fn read_child(
     let Some(child) = resource.child().filter(|_| is_local) else {
         return Ok(None);
     };
-    if host
-        .stat_target(&path)?
-        .is_some_and(|it| matches!(it.kind, FileKind::Special(_)))
-    {
+    if stat(&path, host)?.is_some_and(|kind| matches!(kind, FileKind::Special(_))) {
         return Ok(None);
     }
     stage.session.known.managed.keep(&path, host);
     let (loaded, run) = nested::open(name, child, env.world(), run, stage.load)?;
     let document = Document::read(&loaded.source, run.unknown)?;
     let inputs = nested::inputs(&loaded, &run, Some(child), host);
-    let manifest = manifest::Manifest::resolve_with(document, &inputs, nested::lists(child), None)?;
+    let (lists, enforce) = (nested::lists(child), &mut Resolved::enforce);
+    let manifest = manifest::Manifest::resolve_with(document, &inputs, lists, None, enforce)?;
     Ok(Some((Plan::of(manifest, &run, host, stage.session)?, run)))
 }

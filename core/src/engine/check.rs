@@ -9,6 +9,7 @@ use alloc::rc::Rc;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::parameters::{self, Broken, Caller};
 use super::references::Earlier;
 use super::{Loaded, Run, Session, control, each, health, nested, register};
 use crate::error::{Error, Result};
@@ -79,6 +80,7 @@ impl Check {
             earlier: Earlier::default(),
             conflicts: Conflicts::default(),
             is_certain: true,
+            callers: Vec::new(),
             host,
             load,
         };
@@ -141,6 +143,8 @@ struct Walk<'a> {
     conflicts: Conflicts,
     /// Whether the `control` of each `apply` around the current resource is known to allow it.
     is_certain: bool,
+    /// The `apply` resources around the current resource, the outermost first.
+    callers: Vec<Caller>,
     host: &'a dyn Host,
     load: &'a Load<'a>,
 }
@@ -172,11 +176,23 @@ impl Walk<'_> {
         self.check.add(warning, !is_open, fact.is_some());
     }
 
+    /// Adds a key of data that breaks its rules.
+    fn parameter(&mut self, Broken { error, is_unset }: Broken) {
+        let is_open = is_unset && self.target.has_unknown_data;
+        let error = match self.callers.last() {
+            Some(caller) => caller.with_context(error),
+            None if is_unset => error.with_hint("to check with a value, give it with --hiera"),
+            None => error,
+        };
+        self.check.add(error, !is_open, false);
+    }
+
     fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<&Apply>) {
         let mut faults = Vec::new();
         let document = Document::read_all(&loaded.source, &mut faults);
         self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
         self.mistakes(faults);
+        let mut broken = Vec::new();
         let resolved = document.and_then(|(mut document, _)| {
             let messages = [
                 ("pre_message", document.pre_message.take()),
@@ -185,11 +201,17 @@ impl Walk<'_> {
             let lists = parent.map_or(GivenLists::Join, nested::lists);
             let inputs = nested::inputs(loaded, run, parent, self.host);
             let target = Some(self.target.clone());
+            // A broken rule does not end the check.
+            let enforce = &mut |own: &_| {
+                broken = parameters::broken(own, &self.callers, inputs.overlay);
+                Ok(())
+            };
             Ok((
-                Manifest::resolve_with(document, &inputs, lists, target)?,
+                Manifest::resolve_with(document, &inputs, lists, target, enforce)?,
                 messages,
             ))
         });
+        broken.into_iter().for_each(|key| self.parameter(key));
         let (manifest, messages) = match resolved {
             Ok(resolved) => resolved,
             Err(error) => {
@@ -298,7 +320,9 @@ impl Walk<'_> {
                     self.mistakes(unknown);
                 }
                 let around = core::mem::replace(&mut self.is_certain, is_certain);
+                self.callers.push(Caller::new(&resource.common, wanted));
                 self.manifest(&loaded, &run, Some(wanted));
+                self.callers.pop();
                 self.is_certain = around;
             }
             None => self.earlier.is_incomplete = true,

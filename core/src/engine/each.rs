@@ -126,7 +126,7 @@ fn unknown_member(path: &str, condition: &str, all: &[Planned], env: &Env<'_>) -
 }
 
 /// Names an entry by its key. Its item may be a secret.
-fn context_of(entry: &Entry) -> String {
+pub(super) fn context_of(entry: &Entry) -> String {
     match entry.key() {
         Value::Text(key) => format!("for the entry {key} of each"),
         index => format!("for the entry with Key {index} of each"),

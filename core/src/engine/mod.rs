@@ -44,6 +44,7 @@ pub mod id;
 mod key;
 mod mode;
 mod nested;
+mod parameters;
 mod pending;
 pub mod plan;
 mod references;

@@ -296,6 +296,12 @@ impl Resolved {
         rules::failures(&self.rules, &self.data)
     }
 
+    /// The parts of the key of a failure.
+    pub(crate) fn path_of(&self, failure: &Failure) -> &[Text] {
+        let first = self.rules.partition_point(|rule| rule.key < failure.key);
+        self.rules.get(first).map_or(&[], |rule| &rule.path)
+    }
+
     /// Checks that the data satisfies all rules.
     ///
     /// # Errors

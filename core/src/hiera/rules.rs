@@ -52,7 +52,7 @@ pub enum Reason {
 
 impl Failure {
     /// One sentence for each broken rule.
-    pub(super) fn sentences(&self) -> impl Iterator<Item = String> + '_ {
+    pub(crate) fn sentences(&self) -> impl Iterator<Item = String> + '_ {
         let key = &self.key;
         self.reasons.iter().map(move |(reason, site)| match reason {
             Reason::Required => format!("key {key:?} is required but has no value ({site})"),

@@ -79,23 +79,27 @@ impl Manifest {
     /// # Errors
     /// If the data cannot be resolved or breaks a rule, or a message cannot be evaluated.
     pub fn resolve(document: Document, inputs: &Inputs<'_>) -> Result<Self> {
-        Self::resolve_with(document, inputs, GivenLists::Join, None)
+        Self::resolve_with(
+            document,
+            inputs,
+            GivenLists::Join,
+            None,
+            &mut hiera::Resolved::enforce,
+        )
     }
 
-    /// As [`Manifest::resolve`], with a rule for the lists of the given data. For a target, broken
-    /// rules are warnings, so that the rest can be checked.
+    /// As [`Manifest::resolve`], with a rule for the lists of the given data. `enforce` checks
+    /// the merged data against its rules.
     pub(crate) fn resolve_with(
         document: Document,
         inputs: &Inputs<'_>,
         lists: GivenLists,
         target: Option<Rc<Target>>,
+        enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
         let mut warnings = document.warnings;
         let resolved = data(&document.yaml, inputs, lists)?;
-        match resolved.enforce() {
-            Err(broken) if target.is_some() => warnings.push(broken),
-            result => result?,
-        }
+        enforce(&resolved)?;
         warnings.extend(resolved.warnings);
         let world = World::new(
             inputs.facts.clone(),
@@ -123,6 +127,16 @@ impl Manifest {
             warnings,
         })
     }
+}
+
+/// Whether a text is a manifest with an `apply`, or with a template that can print one.
+#[must_use]
+pub fn may_have_children(text: &str) -> bool {
+    let document = Document::read(&Source::anonymous(text), Unknown::Warn);
+    document.is_ok_and(|document| match document.resources {
+        Resources::Inline(items) => items.list.iter().any(|item| &*item.kind == "apply"),
+        Resources::Jet { .. } => true,
+    })
 }
 
 /// Merges the data of all sources, and their rules.

@@ -1,12 +1,11 @@
-//! Loading manifests and data from files and standard input. A manifest may be in a tarball or
-//! signed bundle.
+//! Loading manifests and data from files and standard input. A manifest may be in a folder, a
+//! tarball or a signed bundle.
 //!
 //! `address` reads what the user named, `input` waits for its bytes, and this file finds out
 //! what they are.
 
 use std::io::{Cursor, Read};
 
-use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{NetlinkFilter, NetlinkRequest, Network};
 #[cfg(feature = "nats")]
 use ccm_core::registration::{Entry, Filter};
@@ -24,12 +23,14 @@ use crate::{Linux, read_up_to, root, trusted};
 mod address;
 pub(crate) mod copy;
 pub mod dotenv;
+mod folder;
 mod input;
 mod private;
 mod remote;
 
 use address::Address;
 pub use address::check_address;
+pub use folder::manifest_of;
 use input::{Input, Summed};
 pub use private::{data_source, is_private};
 pub use remote::{Offer, Remote, Revision, answers, load_changed, load_newer};
@@ -70,14 +71,14 @@ pub(crate) struct Answer {
 /// Maximum size of a manifest or data file in bytes.
 pub const LARGEST: u64 = 32 << 20;
 
-/// Loads a manifest: a text, a tarball with a `manifest.yaml`, or a signed bundle.
+/// Loads a manifest: a text, a folder or tarball with a `manifest.yaml`, or a signed bundle.
 ///
 /// # Errors
 /// If the source cannot be read, is too large or is not UTF-8; if a tarball holds a member that is
 /// not allowed; if a bundle is not signed by a trusted key; if `trust` requires a bundle and the
 /// source is something else.
 pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
-    let mut input = Input::open(machine, source).map_err(explain_directory)?;
+    let mut input = Input::open(machine, &manifest_of(source)?)?;
     load_input(machine, &mut input, trust)
 }
 
@@ -87,7 +88,7 @@ pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
 /// # Errors
 /// As [`load`].
 pub fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
-    let mut input = root::outside(|| Input::open(machine, source).map_err(explain_directory))?;
+    let mut input = root::outside(|| Input::open(machine, &manifest_of(source)?))?;
     let mut loaded = load_input(machine, &mut input, trust)?;
     if loaded.unpacked.is_none() && loaded.folder != ccm_core::text::address::NO_DIRECTORY {
         loaded.folder = root::share_directory(&loaded.folder)?;
@@ -314,21 +315,6 @@ fn decode(name: &str, bytes: Vec<u8>) -> Result<String> {
     })
 }
 
-/// If the error is that a manifest is a directory, the error that names the manifest in it.
-fn explain_directory(error: Error) -> Error {
-    let folder = match error.kind() {
-        Kind::System(system) if system.cause == Cause::IsDirectory => &system.object,
-        _ => return error,
-    };
-    let manifest = format!("{}/manifest.yaml", folder.trim_end_matches('/'));
-    let hint = if std::path::Path::new(&manifest).exists() {
-        format!("use the manifest in it, {manifest}")
-    } else {
-        "it has no manifest.yaml".to_owned()
-    };
-    Error::invalid(format!("{folder} is a directory: {hint}"))
-}
-
 /// The first bytes of formats that are not supported, and their names.
 const UNSUPPORTED: [(&[u8], &str); 2] = [(b"PK\x03\x04", "zip"), (b"7z\xbc\xaf", "7z")];
 
@@ -379,11 +365,13 @@ mod tests {
     #[test]
     fn a_file_is_loaded_with_its_folder() {
         let folder = Folder::new();
-        let path = folder.file("m.yaml", "ccm: {}\n");
+        let path = folder.file("manifest.yaml", "ccm: {}\n");
         for reference in [
             path.clone(),
+            folder.path(""),
+            format!("file://{}", folder.path("")),
             format!("file:{path}"),
-            format!("file://{path}").replace("m.y", "%6d.y"),
+            format!("file://{path}").replace("t.y", "%74.y"),
         ] {
             let loaded = load(&Linux::new(), &reference, &Trust::default()).unwrap();
             assert_eq!(
@@ -425,10 +413,9 @@ mod tests {
         assert!(refusal("ftp://h/x").contains("unsupported source ftp"));
         assert!(refusal("file://host/x").contains("must name a file of this machine"));
         assert!(refusal("").contains("required"));
-        assert!(refusal(&folder.path("")).contains("it has no manifest.yaml"));
-        folder.file("manifest.yaml", "ccm: {}\n");
-        let with_manifest = refusal(&folder.path(""));
-        assert!(with_manifest.ends_with("/manifest.yaml"), "{with_manifest}");
+        assert!(refusal(&folder.path("")).contains("has no manifest.yaml: create one"));
+        folder.file("manifest.yml", "ccm: {}\n");
+        assert!(refusal(&folder.path("")).contains("has no manifest.yaml: rename"));
         for (start, kind) in UNSUPPORTED {
             let text = refusal(&folder.file("site.tar", start));
             assert!(text.contains(&format!("is a {kind} file")), "{text}");

@@ -11,6 +11,7 @@ use std::io::Read;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use ccm_core::manifest::may_have_children;
 use ccm_core::{Error, Result};
 
 use crate::Linux;
@@ -99,13 +100,27 @@ impl Unpacked {
         // No other user can enter the folder, so only the permission to execute matters.
         file.set_permissions(Permissions::from_mode(mode & 0o755 | 0o600))
             .map_err(fail)?;
-        if self.manifest.is_none() && path.ends_with("manifest.yaml") {
+        if path.ends_with("manifest.yaml") && self.is_main(&path) {
             self.manifest = Some(path);
         }
         Ok(())
     }
 
-    /// The path of the first `manifest.yaml` in the order of the archive.
+    /// Whether a manifest takes the place of the one found so far. `tar` packs a folder in any
+    /// order, so a role can come before the site that applies it.
+    fn is_main(&self, manifest: &Path) -> bool {
+        let Some(earlier) = &self.manifest else {
+            return true;
+        };
+        let is_above = manifest.parent().is_some_and(|it| earlier.starts_with(it));
+        let is_small = |file: std::fs::Metadata| file.len() <= crate::source::LARGEST;
+        is_above
+            && manifest.metadata().is_ok_and(is_small)
+            && std::fs::read_to_string(manifest).is_ok_and(|text| may_have_children(&text))
+    }
+
+    /// The path of the first `manifest.yaml` in the order of the archive, or of one in a folder
+    /// above it that applies other manifests.
     #[must_use]
     pub fn manifest(&self) -> Option<&Path> {
         self.manifest.as_deref()

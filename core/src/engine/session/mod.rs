@@ -17,6 +17,7 @@ use super::event::{Event, Properties, Record};
 use super::forecast::Forecast;
 use super::history::History;
 use super::id::EventId;
+use super::parameters::Caller;
 use super::pending::Pending;
 use super::summary::Summary;
 use super::undo::Policy;
@@ -64,6 +65,8 @@ pub struct Session {
     pub(super) private: Secrets,
     /// Whether the user was told that health checks and registrations are left out.
     pub(super) has_left_out: bool,
+    /// The `apply` resources around the current resource, the outermost first.
+    pub(super) callers: Vec<Caller>,
     /// What the journal needs.
     pub(super) recorder: Recorder,
     /// Whether this session only looks for changes that cannot be undone.

@@ -66,6 +66,13 @@ impl Common {
         }
     }
 
+    /// A property as it is written, in the resource or in `defaults`.
+    pub(crate) fn node(&self, property: &str) -> Option<&Node> {
+        let maps = self.written.iter().flatten();
+        let mut nodes = maps.filter_map(|map| map.get(property));
+        nodes.find(|node| !node.is_null())
+    }
+
     /// A property as the resource itself has it, without `defaults`.
     pub(crate) fn written(&self, property: &str) -> Option<&Node> {
         self.written.first()?.as_ref()?.get(property)

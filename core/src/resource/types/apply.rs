@@ -17,9 +17,13 @@ properties! {
     ///
     /// ```yaml
     ///     - apply:
-    ///         - monitoring/manifest.yaml:
+    ///         - roles/monitoring:
     ///             data: {port: 9100}
     /// ```
+    ///
+    /// The name is a source as for `ccm apply`, relative to this manifest. A folder means its
+    /// manifest.yaml. The `data` of the child declares its parameters. If one breaks a `@require`
+    /// or `@validate`, nothing of the child runs, and the error names the line that has set it.
     pub struct Apply {
         /// always present
         ensure: Ensure = Ensure::Present,
@@ -29,7 +33,7 @@ properties! {
         health_check_only: bool = false,
         /// the child manifest may have `apply` resources itself
         allow_apply: bool = true,
-        /// SHA-256 that the child manifest must have
+        /// SHA-256 that the child manifest must have; of a folder, only manifest.yaml is compared
         checksum: Option<Text>,
         /// data merged over that of the child manifest: values are replaced, maps are merged. A key
         /// that the child neither declares nor can read gives a warning

@@ -1,0 +1,174 @@
+//! Reports a broken `@require` or `@validate` of a child manifest at the line of its caller.
+//!
+//! The `data` of a child declares its parameters, and the `data` of an `apply` sets them. A value
+//! that a caller only passes on, as `{{ Data.port }}`, is followed to the caller that has set it.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::each;
+use crate::error::{Error, HieraFault, Kind, Result};
+use crate::hiera::{Failure, Reason, Resolved};
+use crate::render::whole_expression;
+use crate::resource::Common;
+use crate::resource::apply::Apply;
+use crate::span::Site;
+use crate::text::secret::hide_credentials;
+use crate::value::{Map, Text};
+
+/// An `apply` resource whose child is being read or run.
+#[derive(Debug)]
+pub(super) struct Caller {
+    common: Arc<Common>,
+    data: Map,
+}
+
+/// A key whose value breaks its rules.
+pub(super) struct Broken {
+    pub(super) error: Error,
+    /// The key is required, and neither a caller nor the external data sets it.
+    pub(super) is_unset: bool,
+}
+
+/// The keys of a manifest that break their rules. `callers` lead to the manifest, the outermost
+/// first, and `overlay` is the external data.
+pub(super) fn broken(
+    own: &Resolved,
+    callers: &[Caller],
+    overlay: Option<&Resolved>,
+) -> Vec<Broken> {
+    let mut all = Vec::new();
+    for failure in own.failures().iter().take(MOST_KEYS) {
+        let path = own.path_of(failure);
+        let is_external = overlay.is_some_and(|overlay| has(&overlay.data, path));
+        let is_given = callers.last().is_some_and(|it| has(&it.data, path));
+        let sentences: Vec<String> = failure.sentences().collect();
+        let text = sentences.join("\n");
+        let error = match callers.split_last() {
+            None => Error::invalid(text),
+            Some(_) if is_external => Error::invalid(text + ", as given by the external data"),
+            Some((caller, outer)) if is_given => {
+                let error = Error::invalid(text + ", as given by the caller");
+                let error = caller.of_entry(error.at(caller.site(path).0));
+                with_origins(error, path, (caller, outer), overlay)
+            }
+            Some((caller, _)) => {
+                let error = Error::invalid(text + ": set it in the data of apply");
+                caller.of_entry(error.at(caller.site(path).0))
+            }
+        };
+        let is_unset = is_required(failure) && !is_external && !is_given;
+        all.push(Broken { error, is_unset });
+    }
+    all
+}
+
+/// Checks the rules of a child manifest.
+///
+/// # Errors
+/// One error with all keys that break them.
+pub(super) fn enforce(
+    own: &Resolved,
+    callers: &[Caller],
+    overlay: Option<&Resolved>,
+) -> Result<()> {
+    match broken(own, callers, overlay).as_slice() {
+        [] => Ok(()),
+        [only] => Err(only.error.copy()),
+        several => {
+            let sentences = several.iter().map(|it| it.error.to_string());
+            Err(Kind::Hiera(HieraFault::Broken(sentences.collect())).into())
+        }
+    }
+}
+
+impl Caller {
+    pub(super) fn new(common: &Arc<Common>, wanted: &Apply) -> Self {
+        Self {
+            common: common.clone(),
+            data: wanted.data.clone().unwrap_or_default(),
+        }
+    }
+
+    /// Adds what the event of a run would say about the resource.
+    pub(super) fn with_context(&self, error: Error) -> Error {
+        let context = format!("in apply#{}", hide_credentials(&self.common.name));
+        self.common.with_origin(error).doing(context)
+    }
+
+    /// The position of a key's value, or of the nearest thing above it that is written. Also returns
+    /// the rest of the path below that.
+    fn site<'a>(&self, mut path: &'a [Text]) -> (Site, &'a [Text]) {
+        let Some(mut node) = self.common.node("data") else {
+            return (self.common.site.clone(), path);
+        };
+        while let Some((key, rest)) = path.split_first()
+            && let Some(inner) = node.get(key).filter(|_| !node.is_result())
+        {
+            (node, path) = (inner, rest);
+        }
+        (self.common.site.source.at(node.span), path)
+    }
+
+    /// The path of a key's value in the caller's own data, if the caller only passes it on.
+    fn passed_on(&self, path: &[Text]) -> Option<Vec<Text>> {
+        let (site, rest) = self.site(path);
+        let written = site.span.of(site.source.text()).trim_matches(['"', '\'']);
+        let name = whole_expression(written)?.trim().strip_prefix("Data.")?;
+        let keys = name.split('.').map(Text::from);
+        Some(keys.chain(rest.iter().cloned()).collect())
+    }
+
+    fn of_entry(&self, error: Error) -> Error {
+        match &self.common.entry {
+            Some(entry) => error.doing(each::context_of(entry)),
+            None => error,
+        }
+    }
+}
+
+/// Adds the positions at which outer callers set a value that is passed on.
+fn with_origins<'a>(
+    mut error: Error,
+    path: &[Text],
+    (mut caller, mut outer): (&'a Caller, &'a [Caller]),
+    overlay: Option<&Resolved>,
+) -> Error {
+    let mut path = path.to_vec();
+    while let Some(passed) = caller.passed_on(&path) {
+        if overlay.is_some_and(|overlay| has(&overlay.data, &passed)) {
+            return error.with_hint("the value comes from the external data");
+        }
+        match outer.split_last() {
+            Some(next) if has(&next.0.data, &passed) => (caller, outer) = next,
+            _ => break,
+        }
+        let (site, _) = caller.site(&passed);
+        if site.source.is_public() {
+            let hint = format!("the value comes from {} ({site})", passed.join("."));
+            error = error.with_hint(&hint).at(site);
+        }
+        path = passed;
+    }
+    error
+}
+
+fn has(data: &Map, path: &[Text]) -> bool {
+    let Some((last, above)) = path.split_last() else {
+        return false;
+    };
+    let inner = above
+        .iter()
+        .try_fold(data, |map, key| map.get(key)?.as_map());
+    inner.is_some_and(|map| map.get(last).is_some())
+}
+
+fn is_required(failure: &Failure) -> bool {
+    let mut reasons = failure.reasons.iter();
+    reasons.any(|(reason, _)| *reason == Reason::Required)
+}
+
+/// How many keys of one manifest are reported.
+const MOST_KEYS: usize = 100;
