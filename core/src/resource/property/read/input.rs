@@ -185,6 +185,11 @@ impl Input<'_> {
         self.node.to_value()
     }
 
+    /// The result of a value that is a whole expression, or else the value.
+    pub(crate) fn evaluated(&self) -> Result<Input<'_>> {
+        Ok(self.part(self.block.typed(self.key, &self.node)?))
+    }
+
     /// The value of the property, then that of its default, with the results of whole expressions.
     pub(crate) fn layers(&self) -> Result<Vec<Input<'_>>> {
         let layers = self.block.layers(self.key)?;

@@ -92,7 +92,7 @@ impl Block<'_> {
     }
 
     /// The result of a node that is a whole expression, or else the node.
-    fn typed(&self, key: &str, node: &Node) -> Result<Node> {
+    pub(super) fn typed(&self, key: &str, node: &Node) -> Result<Node> {
         let result = self.evaluate(key, node)?;
         Ok(result.map_or_else(|| node.clone(), |value| Node::result(&value, node.span)))
     }

@@ -3,9 +3,11 @@
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use super::answers::Found;
+use super::debconf::Mismatch;
 use super::known::Scope;
 use super::marks::Marks;
 use super::{Ensure, Manager, Package, State, state};
@@ -22,6 +24,8 @@ pub struct Action {
     pub(super) from: Option<String>,
     /// The wanted hold, if it differs.
     pub(super) hold: Option<bool>,
+    /// The answers that differed.
+    pub(super) mismatches: Vec<Mismatch>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +37,7 @@ pub(super) enum Verb {
     Purge,
     Hold,
     Release,
+    Reconfigure,
     /// Fetch the lists or mark the package as wanted, and look again.
     Upkeep,
 }
@@ -47,6 +52,7 @@ impl Verb {
             Self::Purge => "purge",
             Self::Hold => "hold",
             Self::Release => "release",
+            Self::Reconfigure => "reconfigure",
             Self::Upkeep => "refresh",
         }
     }
@@ -73,7 +79,13 @@ impl Action {
             },
             Verb::Upgrade | Verb::Downgrade => deltas.add(action, "", from, version),
             Verb::Remove | Verb::Purge => deltas.add(action, "", from, None),
-            Verb::Hold | Verb::Release => {}
+            Verb::Hold | Verb::Release | Verb::Reconfigure => {}
+        }
+        for Mismatch { question, values } in &self.mismatches {
+            match values {
+                Some([from, to]) => deltas.value(question, from, to),
+                None => deltas.name(question),
+            }
         }
         if let Some(hold) = self.hold {
             deltas.act(if hold { "hold" } else { "release" }, "");
@@ -82,6 +94,19 @@ impl Action {
 
     /// What a dry run reports.
     pub(super) fn would(&self) -> Cow<'static, str> {
+        let mut text = self.would_first();
+        if self.verb != Verb::Reconfigure && !self.mismatches.is_empty() {
+            text += " and reconfigured it";
+        }
+        match self.hold {
+            _ if matches!(self.verb, Verb::Hold | Verb::Release) => text,
+            Some(true) => text + " and held it",
+            Some(false) => text + " and released the hold",
+            None => text,
+        }
+    }
+
+    fn would_first(&self) -> Cow<'static, str> {
         let (verb, ensure) = (self.verb.name(), &*self.ensure);
         match self.verb {
             Verb::Install if ensure == "latest" => "Would have installed latest".into(),
@@ -94,6 +119,7 @@ impl Action {
             Verb::Purge => "Would have purged".into(),
             Verb::Hold => "Would have held".into(),
             Verb::Release => "Would have released the hold".into(),
+            Verb::Reconfigure => "Would have reconfigured".into(),
             Verb::Upkeep => "Would have refreshed the package lists".into(),
         }
     }
@@ -108,6 +134,7 @@ pub(super) fn needed(wanted: &Package, seen: &State) -> Option<Verb> {
     compare(&wanted.ensure, version, seen.found.as_ref(), seen.manager)
         .or(is_unlisted.then_some(Verb::Install))
         .or(hold.map(|hold| if hold { Verb::Hold } else { Verb::Release }))
+        .or((!seen.mismatches.is_empty()).then_some(Verb::Reconfigure))
 }
 
 /// The change that the transaction of another resource has made for this one.

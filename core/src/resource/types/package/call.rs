@@ -1,14 +1,26 @@
 //! Runs the commands of a package manager, and reports their failures.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::MANAGERS;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command;
-use crate::text::secret::hide_user_info;
+use crate::text::secret::{Secrets, hide_user_info};
+
+/// How a manager is told to give up on a silent mirror.
+#[derive(Debug)]
+pub(super) struct Patience {
+    /// The options for `<attempts>` of `<seconds>` each.
+    pub(super) options: &'static str,
+    /// How many attempts it makes by default.
+    pub(super) usual_attempts: u64,
+    /// 1 if `<attempts>` is only the number of repetitions.
+    pub(super) uncounted: u64,
+}
 
 /// Access to the machine for reading or for changes.
 enum Machine<'a> {
@@ -53,7 +65,11 @@ pub(super) fn ask(line: &str, names: &[&str], host: &dyn Host) -> Result<Output>
 /// Runs a command that makes changes. It has no time limit and is not interrupted, because half an
 /// installation can only be repaired by hand.
 pub(super) fn run(words: &[String], host: &mut dyn Host) -> Result<Output> {
-    let mut command = command(words, host);
+    run_command(command(words, host), host)
+}
+
+/// As [`run`], for a command with input or more variables.
+pub(super) fn run_command(mut command: Command, host: &mut dyn Host) -> Result<Output> {
     command.uninterruptible = true;
     if let Some(time) = host.journal().and_then(|it| it.trial_time()) {
         let options = patience(&command.program, time.as_secs());
@@ -65,16 +81,17 @@ pub(super) fn run(words: &[String], host: &mut dyn Host) -> Result<Output> {
 /// The options with which a program gives up on a silent mirror within some seconds. The time of
 /// a trial does not run while it waits, although the trial may have cut the machine off.
 fn patience(program: &str, seconds: u64) -> Vec<String> {
-    // By default, apt makes four attempts of 30 seconds. For dnf, 0 means without end.
+    // For dnf, 0 means without end.
     let (timeout, attempts) = (seconds.clamp(1, 30), (seconds / 30).max(1));
-    let line = match program {
-        "apt-get" if attempts < 4 => {
-            let retries = attempts - 1;
-            format!("-o Acquire::http::Timeout={timeout} -o Acquire::Retries={retries}")
-        }
-        "dnf" if attempts < 10 => format!("--setopt=timeout={timeout} --setopt=retries={attempts}"),
-        _ => String::new(),
+    let manager = MANAGERS.iter().find(|it| it.program() == program);
+    let patience = manager.and_then(|it| it.patience.as_ref());
+    let Some(patience) = patience.filter(|it| attempts < it.usual_attempts) else {
+        return Vec::new();
     };
+    let line = patience
+        .options
+        .replace("<seconds>", &timeout.to_string())
+        .replace("<attempts>", &(attempts - patience.uncounted).to_string());
     words(&line, &[], "")
 }
 
@@ -145,6 +162,18 @@ pub(super) fn says(output: &Output, texts: &[&str]) -> bool {
         let stream = String::from_utf8_lossy(stream);
         texts.iter().any(|text| stream.contains(text))
     })
+}
+
+/// Removes secrets from an output that has been read, before it is shown.
+pub(super) fn hide(output: &mut Output, secrets: &Secrets) {
+    if !secrets.is_empty() {
+        for stream in [&mut output.stdout, &mut output.stderr] {
+            *stream = secrets
+                .hide(&String::from_utf8_lossy(stream))
+                .as_bytes()
+                .into();
+        }
+    }
 }
 
 #[cold]

@@ -9,6 +9,7 @@ use super::Known;
 use super::answers::{Found, Status, found, rpm_query, words_after};
 use super::call::{ask, failed};
 use super::manager::{Manager, Query};
+use super::questions::Questions;
 use crate::error::Result;
 use crate::host::{Host, Output};
 use crate::resource::system::optional::{list_optional, read_optional};
@@ -50,6 +51,8 @@ pub(super) struct Snapshot {
     pub(super) marks: OnceCell<Option<NameMap<String>>>,
     /// The version locks that `hold` has read.
     pub(super) locks: OnceCell<NameMap<String>>,
+    /// The questions that `debconf` has read.
+    pub(super) questions: OnceCell<Questions>,
 }
 
 /// Packages by name.
@@ -72,6 +75,7 @@ impl Snapshot {
             answers: RefCell::default(),
             marks: OnceCell::new(),
             locks: OnceCell::new(),
+            questions: OnceCell::new(),
         };
         // The manager itself is asked for what its files do not tell, and reports their errors.
         snapshot.is_complete = snapshot.is_usual && snapshot.add_file(host).unwrap_or(false);
@@ -271,13 +275,24 @@ fn relations(text: &str) -> impl Iterator<Item = &str> {
 
 /// Passes on the values of each paragraph of lines such as `Package: zsh` or `P:zsh`.
 pub(super) fn paragraphs(text: &str, keys: &Keys, each: &mut dyn FnMut([&str; 6])) {
-    let mut values = [""; 6];
-    for line in text.lines().chain([""]) {
+    paragraphs_of(text, keys, &mut |values| {
+        each(values.map(|value| value.unwrap_or_default().trim_ascii()));
+    });
+}
+
+/// As [`paragraphs`], with the values exactly as they are written.
+pub(super) fn paragraphs_of<'a>(
+    text: &'a str,
+    keys: &[&str],
+    each: &mut dyn FnMut([Option<&'a str>; 6]),
+) {
+    let mut values = [None; 6];
+    for line in text.split('\n').chain([""]) {
         let Some(first) = line.as_bytes().first() else {
-            if !values[0].is_empty() {
+            if values[0].is_some() {
                 each(values);
             }
-            values = [""; 6];
+            values = [None; 6];
             continue;
         };
         for (key, value) in keys.iter().zip(&mut values) {
@@ -285,7 +300,7 @@ pub(super) fn paragraphs(text: &str, keys: &Keys, each: &mut dyn FnMut([&str; 6]
             if key.as_bytes().first() == Some(first)
                 && let Some(rest) = line.strip_prefix(key)
             {
-                *value = rest.trim_ascii();
+                *value = Some(rest);
             }
         }
     }
@@ -321,6 +336,6 @@ pub(super) const ARCHITECTURES: &str = "/var/lib/dpkg/arch";
 /// Prints the providers of names with the keys of apk.
 const RPM_PROVIDERS: &str = r"rpm -q --whatprovides <name> --queryformat P:%{NAME}\nV:%{EPOCHNUM}:%{VERSION}-%{RELEASE}\nA:%{ARCH}\np:[%{PROVIDENAME},]\nr:[%{OBSOLETENAME},]\n\n";
 /// The largest database that is read.
-const LARGEST: u64 = 64 << 20;
+pub(super) const LARGEST: u64 = 64 << 20;
 /// Where distributions install their managers. A program elsewhere may have a database elsewhere.
 const FOLDERS: [&str; 4] = ["/usr/bin/", "/bin/", "/sbin/", "/usr/sbin/"];

@@ -29,6 +29,8 @@ pub struct Known {
     pub(super) fetch: RefCell<Option<Fetch>>,
     /// The packages that were downloaded before a removal, and are yet to be installed.
     pub(super) downloaded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    /// The packages whose answers were set for their installation.
+    pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// Warnings for the next package that reports a change.
     pub(super) warnings: RefCell<Vec<String>>,
 }

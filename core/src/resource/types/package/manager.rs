@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use super::answers::{self, Found, apk_list, apk_policy, dpkg_query, fields, repoquery, rpm_query};
+use super::call::Patience;
 use super::database::{self, Database};
 use super::hold::{Holds, Record};
 use super::lists::Lists;
@@ -66,6 +67,10 @@ pub struct Manager {
     pub(super) files: Files,
     /// How it downloads packages for a later installation, if ccm needs that.
     pub(super) cache: Option<Cache>,
+    /// Whether its packages ask their questions through debconf.
+    pub(super) has_debconf: bool,
+    /// How it gives up on a silent mirror; `None` if it has no options for that.
+    pub(super) patience: Option<Patience>,
     /// Compares two versions. It is used to decide and to verify.
     pub(super) compare: fn(&str, &str) -> Ordering,
     /// Whether events have epoch and release beside the version, and not in it.
@@ -170,6 +175,12 @@ pub static MANAGERS: [Manager; 4] = [
             offline: "",
         },
         cache: None,
+        has_debconf: true,
+        patience: Some(Patience {
+            options: "-o Acquire::http::Timeout=<seconds> -o Acquire::Retries=<attempts>",
+            usual_attempts: 4,
+            uncounted: 1,
+        }),
         compare: version::dpkg,
         splits_version: false,
     },
@@ -223,6 +234,12 @@ pub static MANAGERS: [Manager; 4] = [
             offline: "--disablerepo=*",
         },
         cache: None,
+        has_debconf: false,
+        patience: Some(Patience {
+            options: "--setopt=timeout=<seconds> --setopt=retries=<attempts>",
+            usual_attempts: 10,
+            uncounted: 0,
+        }),
         compare: version::rpm,
         splits_version: true,
     },
@@ -287,6 +304,8 @@ pub static MANAGERS: [Manager; 4] = [
             download: &["apk update", "apk cache download <name>"],
             without: "!<name>",
         }),
+        has_debconf: false,
+        patience: None,
         compare: version::apk,
         splits_version: false,
     },
@@ -354,6 +373,8 @@ pub static MANAGERS: [Manager; 4] = [
             download: &["opkg install --download-only <name>"],
             without: "--force-depends",
         }),
+        has_debconf: false,
+        patience: None,
         compare: version::dpkg,
         splits_version: false,
     },

@@ -10,10 +10,13 @@
 //! - `replacement` downloads a package before the one that it replaces is removed.
 //! - `lists` fetches the lists of available packages. `marks` and `hold` tell the manager what to
 //!   keep.
+//! - `preseed` reads the property `answers`, `questions` the files of debconf; `debconf` compares
+//!   and sets them.
 
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use crate::error::{Error, Result};
@@ -30,6 +33,7 @@ mod answers;
 mod call;
 mod change;
 mod database;
+mod debconf;
 mod ensure;
 mod guard;
 mod hold;
@@ -39,6 +43,8 @@ mod manager;
 mod marks;
 mod metadata;
 mod names;
+mod preseed;
+mod questions;
 mod replacement;
 mod source;
 mod state;
@@ -50,10 +56,12 @@ pub use action::Action;
 pub use ensure::Ensure;
 pub use known::Known;
 pub use manager::{MANAGERS, Manager};
+pub use preseed::Answers;
 pub use state::State;
 
 use action::Verb;
 use change::Change;
+use debconf::Debconf;
 use known::Scope;
 
 properties! {
@@ -98,6 +106,13 @@ properties! {
     /// respected, except for apk, where a hold is just a version in /etc/apk/world. dnf 4 needs its
     /// versionlock plugin.
     ///
+    /// `answers` are set before a package is installed, also as a dependency of an earlier one. If
+    /// debconf has other answers for an installed package, it is reconfigured, until that succeeds.
+    /// `debconf-show NAME` lists the questions. An answer is text, a number, `true`, `false`, or a
+    /// list for a question with several choices. Reports show an answer only if debconf knows that it
+    /// is not a password; the others are stored where only root can read them. Other managers than
+    /// apt ignore `answers` with a warning.
+    ///
     /// With `--root`, the package manager of that system runs inside it. With apt, apk and opkg, a
     /// package that is already as wanted also works on a system for another processor, except with
     /// `latest` or `source`.
@@ -113,6 +128,9 @@ properties! {
         recommends: Option<bool>,
         /// whether upgrades of the system leave the package alone; by default this is not changed
         hold: Option<bool>,
+        /// the answers to questions of debconf, such as {postfix/mailname: example.org}
+        #[secret]
+        answers: Answers,
     }
 }
 
@@ -158,12 +176,20 @@ impl Resource for Package {
         if let Some(hold) = self.hold {
             to.flag(format!("`hold` of package {name}"), hold);
         }
+        for (question, answer) in self.answers.0.iter().filter(|_| !self.ensure.removes()) {
+            to.value(format!("the answer to {question}"), &**answer);
+        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let mut seen = State::read(self, &cx.common.name, cx.into(), host)?;
         if cx.occasion.noop && self.ensure.removes() && seen.installed().is_some() {
             seen.dependants = guard::dependants(&seen.targets, cx.into(), host);
+        }
+        let debconf = self.debconf(&cx.common.name, cx.into());
+        if let Some(debconf) = debconf.filter(|_| seen.installed().is_some()) {
+            seen.mismatches = debconf.mismatches(host)?;
+            seen.has_closed_answers = !debconf.is_readable(host)?;
         }
         Ok(seen)
     }
@@ -173,9 +199,9 @@ impl Resource for Package {
         let is_due = seen.needs_upkeep()
             || !cx.known.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest;
         let needed = action::needed(self, seen);
-        // After a common transaction only the hold is left, and the report names both.
+        // After a common transaction only hold and answers are left, and the report names both.
         let verb = needed
-            .filter(|verb| !matches!(verb, Verb::Hold | Verb::Release))
+            .filter(|verb| !matches!(verb, Verb::Hold | Verb::Release | Verb::Reconfigure))
             .or_else(|| action::done_earlier(self, &cx.common.name, seen, cx.into()))
             .or(needed)
             .or_else(|| (is_due && !cx.occasion.noop).then_some(Verb::Upkeep))?;
@@ -187,6 +213,7 @@ impl Resource for Package {
             ensure,
             from,
             hold,
+            mismatches: seen.mismatches.clone(),
         })
     }
 
@@ -198,7 +225,12 @@ impl Resource for Package {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
         let seen = self.observe(cx, host)?;
-        Change::of(self, &cx.common.name, &seen)?;
+        // Another version may have other choices.
+        if Change::of(self, &cx.common.name, &seen)?.is_none()
+            && let Some(debconf) = self.debconf(&cx.common.name, cx.into())
+        {
+            debconf.check(host)?;
+        }
         guard::foresee(&seen.dependants, cx.into(), host)
     }
 
@@ -223,6 +255,15 @@ impl Resource for Package {
             (None, _) => return Ok(seen),
             (Some(Verb::Hold), _) => " and not held".into(),
             (Some(Verb::Release), _) => " and held".into(),
+            (Some(Verb::Reconfigure), _) => {
+                let questions: Vec<&str> = seen.mismatches.iter().map(|it| &*it.question).collect();
+                let text = format!(
+                    "the package has not kept the answer to {}: check it, or manage the file that \
+                     the package takes it from",
+                    questions.join(", ")
+                );
+                return Err(Error::invalid(text).about("answers"));
+            }
             (_, Some(version)) => format!(", {version} is available"),
             (_, None) => String::new(),
         };
@@ -234,6 +275,17 @@ impl Resource for Package {
     fn remark(seen: &State) -> Option<String> {
         let names = &seen.dependants;
         (!names.is_empty()).then(|| format!("would also remove {}", names.join(", ")))
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
+        let is_ignored = !self.answers.0.is_empty() && !cx.provider.has_debconf;
+        let warning = || {
+            format!(
+                "answers are ignored: {} has no debconf",
+                cx.provider.offer.name
+            )
+        };
+        is_ignored.then(warning).into_iter().collect()
     }
 
     fn deltas(
@@ -253,10 +305,16 @@ impl Resource for Package {
     }
 
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
-        let is_open = seen.is_outdated && self.decide(cx, seen).is_none();
-        is_open.then_some(Doubt::Because(
-            "the package lists are missing or old, and a run fetches them first",
-        ))
+        if self.decide(cx, seen).is_some() {
+            None
+        } else if seen.is_outdated {
+            let reason = "the package lists are missing or old, and a run fetches them first";
+            Some(Doubt::Because(reason))
+        } else if seen.has_closed_answers {
+            Some(Doubt::Because("only root can read some of its answers"))
+        } else {
+            self.ensure.removes().then_some(Doubt::Missing)
+        }
     }
 
     fn dry_run_message(action: &Action) -> Cow<'static, str> {
@@ -284,6 +342,11 @@ impl Package {
         Some(&source.0)
     }
 
+    /// The answers of a package that is wanted.
+    fn debconf<'a>(&'a self, name: &'a Text, scope: Scope<'a>) -> Option<Debconf<'a>> {
+        Debconf::of(name, &self.answers, scope).filter(|_| !self.ensure.removes())
+    }
+
     /// Does what earlier transactions have left to do. Each step looks again, since the one before
     /// it may have brought another version or a provider of the name.
     fn change(&self, name: &Text, scope: Scope<'_>, host: &mut dyn Host) -> Result<Done> {
@@ -305,6 +368,9 @@ impl Package {
         }
         if let (Some(hold), Some(found)) = (self.hold, seen.installed()) {
             hold::set(&found.name, hold, scope, host)?;
+        }
+        if let Some((debconf, found)) = self.debconf(name, scope).zip(seen.installed()) {
+            done.had_no_effect &= !debconf.converge(&found.name, host)?;
         }
         if seen.is_dependency
             && let Err(error) = marks::mark_wanted(scope, host)

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::answers::Found;
+use super::debconf::Mismatch;
 use super::known::Scope;
 use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
 use crate::error::{Error, Result};
@@ -31,6 +32,10 @@ pub struct State {
     pub(super) is_outdated: bool,
     /// In a dry run: the other packages that a removal would remove.
     pub(super) dependants: Vec<String>,
+    /// The answers with which the installed package is not configured.
+    pub(super) mismatches: Vec<Mismatch>,
+    /// Some answers are in a file that this user cannot read.
+    pub(super) has_closed_answers: bool,
 }
 
 impl State {
@@ -93,6 +98,8 @@ impl State {
             available,
             is_outdated: false,
             dependants: Vec::new(),
+            mismatches: Vec::new(),
+            has_closed_answers: false,
         };
         if wanted.file().is_none() {
             let needs_available = seen.needs_available(&wanted.ensure);

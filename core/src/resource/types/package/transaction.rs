@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::action::Verb;
 use super::change::Change;
 use super::known::{Declared, Scope};
-use super::{Package, State, call, guard, hold, lists, marks, replacement};
+use super::{Package, State, call, debconf, guard, hold, lists, marks, replacement};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::resource::Resource;
@@ -44,13 +44,15 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     if !first.verb.installs() {
         replacement::download(changes, &transaction.others, scope, host)?;
     }
+    let secrets = debconf::prepare(changes, &transaction.others, scope, host)?;
     let mut reached = transaction.others.clone();
     let is_cheap = scope.database(host).is_cheap();
     reached.retain(|it| is_cheap && it.is_finished && guard::is_reached(it, scope, host));
     let output = transaction.persist(host);
     replacement::finish(&transaction.changes, scope, host);
     let held = transaction.hold_again(host);
-    let output = output?;
+    let mut output = output?;
+    call::hide(&mut output, &secrets);
     if output.code != 0 {
         let names: Vec<&str> = changes.iter().map(|it| &*it.name).collect();
         let error = call::failed(

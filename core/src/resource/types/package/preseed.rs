@@ -1,0 +1,90 @@
+//! `answers`: what the manifest answers to the questions of a package. `debconf` stores them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::Result;
+use crate::resource::property::read::Input;
+use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::text::secret::Secrets;
+use crate::value::{NameMap, Text, Value};
+
+/// Questions of debconf, each with its answer as debconf spells it.
+#[derive(Clone, Debug, Default)]
+pub struct Answers(pub(super) Vec<(Text, Text)>);
+
+impl PropertyType for Answers {
+    const SCHEMA: Schema = Schema::Map;
+    const OPTIONAL: bool = true;
+    ready!();
+
+    fn read(at: &Input<'_>) -> Result<Self> {
+        let (mut all, mut questions) = (Vec::new(), NameMap::default());
+        for layer in at.layers()? {
+            for (question, value) in layer.entries()? {
+                let is_plain =
+                    |letter: u8| letter.is_ascii_alphanumeric() || b"+-./_@".contains(&letter);
+                // In braces, the part of a password after a comma becomes a key: do not quote it.
+                if !question.contains('/') || !question.bytes().all(is_plain) {
+                    let text = "a key of answers must be a question such as postfix/mailname; \
+                                quote an answer that has a comma";
+                    return Err(value.fault(text).about(at.key));
+                }
+                if questions.insert(question.into(), ()).is_none() {
+                    all.push((question.into(), answer(question, &value)?));
+                }
+            }
+        }
+        Ok(Self(all))
+    }
+
+    fn show(&self, purpose: Purpose) -> Option<Value> {
+        let shown =
+            |(question, answer): &(Text, Text)| Some((question.clone(), answer.show(purpose)?));
+        (!self.0.is_empty()).then(|| Value::Map(self.0.iter().filter_map(shown).collect()))
+    }
+
+    /// Only the machine knows which of them are passwords.
+    fn add_secrets(&self, secrets: &mut Secrets) {
+        let answers = self.0.iter().map(|(_, answer)| &**answer);
+        answers
+            .filter(|answer| answer.parse::<bool>().is_err())
+            .for_each(|answer| secrets.add_all(&[answer]));
+    }
+
+    fn missing() -> Option<Self> {
+        Some(Self::default())
+    }
+}
+
+/// Reads one answer. No error has the answer, which may be a password.
+fn answer(question: &str, at: &Input<'_>) -> Result<Text> {
+    let fault = |text: &str| {
+        let text = format!("the answer to {question} {text}");
+        at.fault(text).about(at.key)
+    };
+    let scalar = |at: &Input<'_>| match at.value() {
+        Value::Bool(flag) => Ok(Text::from(if flag { "true" } else { "false" })),
+        Value::Int(_) | Value::Float(_) | Value::Text(_) => at.text(),
+        Value::Null | Value::List(_) | Value::Map(_) => Err(fault(
+            "must be text, a number, true, false or a list of these; \"\" is the empty answer",
+        )),
+    };
+    let at = at.evaluated()?;
+    let answer = if at.node().items().is_some() {
+        let mut choices: Vec<String> = Vec::new();
+        for item in at.items()? {
+            choices.push(scalar(&item)?.replace(',', "\\,"));
+        }
+        choices.join(", ").into()
+    } else {
+        scalar(&at)?
+    };
+    if answer.contains("\\n") {
+        return Err(fault(
+            "cannot have a backslash before an n: debconf would store a line break",
+        ));
+    }
+    Ok(answer)
+}
