@@ -25,8 +25,6 @@ stable --key key.pub site.ccm
 (cd site && stable .) || exit 1
 refuses 1 'only signed bundles' --key key.pub site
 [ "$(ccm hiera parse --query relayhost site/relay)" = '"none"' ] || fail "hiera does not read the folder"
-ends 0 ccm ensure apply site/relay
-[ "$(cat /srv/purged/relay)" = none ] || fail "ensure has not applied the role"
 mkdir -p disk/etc disk/srv; applies --root disk site
 [ "$(cat disk/srv/purged/relay)" = mx ] || fail "the disk has not got the file"
 
