@@ -13,8 +13,8 @@ use ccm_core::Result;
 use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, DnsQuestion,
     FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless, NetlinkFilter,
-    NetlinkRequest, Network, Output, Probes, Processes, Stat, Stop, Timestamp, Unpack,
-    UnpackOptions, Written,
+    NetlinkRequest, Network, Output, Owners, Probes, Processes, Stat, Stop, Survey, Timestamp,
+    Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::text::shell;
@@ -312,6 +312,20 @@ impl Files for Traced<'_> {
     fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool> {
         let set = |host: &mut Linux| host.set_attributes(path, attributes);
         self.did("owner and mode set", path, set)
+    }
+
+    fn survey(&self, path: &str, owners: &Owners<'_>) -> Result<Survey> {
+        let count = |found: &Survey| format!("{} differ", found.differing.count);
+        self.saw("tree examined", path, |it| it.survey(path, owners), count)
+    }
+
+    fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()> {
+        self.did("owners set", path, |host| host.set_owners(path, owners))
+    }
+
+    fn replace_directory_by_link(&mut self, path: &str, target: &str) -> Result<()> {
+        let replace = |host: &mut Linux| host.replace_directory_by_link(path, target);
+        self.did("directory replaced by a symlink", path, replace)
     }
 
     fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {

@@ -9,6 +9,7 @@
 mod journal;
 pub mod memory;
 mod netlink;
+mod owners;
 mod probes;
 
 use alloc::boxed::Box;
@@ -26,6 +27,7 @@ use crate::value::Value;
 pub use crate::text::time::Timestamp;
 pub use journal::{Journal, Rollback, is_own_state};
 pub use netlink::{NetlinkFilter, NetlinkRequest};
+pub use owners::{Owners, Sample, Survey};
 pub use probes::{DnsQuestion, HttpAnswer, HttpRequest, Probes};
 
 /// All traits together.
@@ -218,6 +220,23 @@ pub trait Files {
     /// have put there.
     fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool>;
 
+    /// Compares everything below a directory with its wanted owner and group. Neither symlinks nor
+    /// mounts are followed.
+    ///
+    /// # Errors
+    /// When the tree cannot be read, or this host cannot walk one.
+    fn survey(&self, _path: &str, _owners: &Owners<'_>) -> Result<Survey> {
+        Err(Error::invalid("this host cannot walk a tree"))
+    }
+
+    /// Changes the entries that [`Files::survey`] finds to differ. The directory itself stays.
+    ///
+    /// # Errors
+    /// The operation that failed. The entries before it have changed.
+    fn set_owners(&mut self, _path: &str, _owners: &Owners<'_>) -> Result<()> {
+        Err(Error::invalid("this host cannot walk a tree"))
+    }
+
     /// Makes one directory. It appears with its owner and mode.
     ///
     /// # Errors
@@ -269,6 +288,15 @@ pub trait Files {
     /// # Errors
     /// The operation that failed; the path is then as it was.
     fn make_link(&mut self, path: &str, target: &str) -> Result<()>;
+
+    /// Puts a symlink in the place of a directory, which is removed with everything in it.
+    ///
+    /// # Errors
+    /// As [`Files::remove_directory`] and [`Files::make_link`].
+    fn replace_directory_by_link(&mut self, path: &str, target: &str) -> Result<()> {
+        self.remove_directory(path, true)?;
+        self.make_link(path, target)
+    }
 
     /// Removes a file, symlink, FIFO, socket or device node.
     ///

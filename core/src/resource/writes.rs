@@ -10,12 +10,25 @@ use super::system::managed::with_parents;
 use super::system::real_path;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
+use crate::value::Text;
 
 /// The paths that a resource may create, change or remove. They need not exist.
 ///
 /// The directories above them are left out. So are ccm's own state, and what commands write.
 #[derive(Debug, Default)]
-pub struct Writes(Vec<(String, Extent)>);
+pub struct Writes {
+    paths: Vec<(String, Extent)>,
+    pub(crate) owned: Vec<Owned>,
+}
+
+/// A path whose owner or group a resource sets, so that the owner of a tree around it does not.
+#[derive(Debug)]
+pub(crate) struct Owned {
+    /// With a `/` at its end, it stands for everything below a directory.
+    pub(crate) path: String,
+    pub(crate) owner: Option<Text>,
+    pub(crate) group: Option<Text>,
+}
 
 /// What a resource writes at a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +60,7 @@ impl Writes {
 
     /// All paths, also those of directories.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, Extent)> {
-        self.0.iter().map(|(path, extent)| (&**path, *extent))
+        self.paths.iter().map(|(path, extent)| (&**path, *extent))
     }
 
     /// The paths of files and symlinks.
@@ -59,7 +72,18 @@ impl Writes {
     }
 
     pub(crate) fn add(&mut self, path: impl Into<String>, extent: Extent) {
-        self.0.push((path.into(), extent));
+        self.paths.push((path.into(), extent));
+    }
+
+    /// Notes the owner and group that a path gets: see [`Owned`].
+    pub(crate) fn own(&mut self, path: &str, owner: Option<&Text>, group: Option<&Text>) {
+        if owner.is_some() || group.is_some() {
+            self.owned.push(Owned {
+                path: path.into(),
+                owner: owner.cloned(),
+                group: group.cloned(),
+            });
+        }
     }
 
     /// Adds a file or a symlink.

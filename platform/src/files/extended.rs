@@ -75,7 +75,7 @@ impl Holder<'_> {
     }
 
     /// Sets or removes an attribute.
-    fn set(&self, name: &[u8], value: Option<&[u8]>, path: &str) -> Result<()> {
+    pub(super) fn set(&self, name: &[u8], value: Option<&[u8]>, path: &str) -> Result<()> {
         let flags = XattrFlags::empty();
         let set = match (self, value) {
             (Self::Open(file), Some(value)) => fs::fsetxattr(file, name, value, flags),

@@ -12,6 +12,7 @@
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
 //! - [`attributes`] sets owner, group and mode, and [`extended`] the extended attributes.
+//! - [`owners`] sets owner and group of a whole directory, which [`tree`] walks.
 //! - [`journal`] saves what is replaced, for an undo.
 //! - [`remove`] decides what may be removed, and removes it.
 //!
@@ -25,7 +26,7 @@ use std::rc::Rc;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, FileKind, FileLock, FileVersion, Files, Journal, Modeless,
-    Stat, Timestamp, Unpack, UnpackOptions, Written,
+    Owners, Stat, Survey, Timestamp, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -46,11 +47,13 @@ pub mod journal;
 mod learned;
 pub(crate) mod mounts;
 mod overwrite;
+mod owners;
 mod remove;
 mod replace;
 mod staging;
 mod target;
 mod temporary;
+mod tree;
 mod unfinished;
 
 use replace::NewContent;
@@ -276,6 +279,16 @@ impl Files for Linux {
         self.learned.set_in_place(&target, attributes, self.sync)
     }
 
+    fn survey(&self, path: &str, owners: &Owners<'_>) -> Result<Survey> {
+        self.reach(path)?;
+        owners::survey(path, owners)
+    }
+
+    fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()> {
+        self.reach(path)?;
+        owners::set(self, path, owners)
+    }
+
     fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {
         self.reach(path)?;
         self.save(path)?;
@@ -303,6 +316,13 @@ impl Files for Linux {
         self.reach(path)?;
         self.save(path)?;
         replace::by_link(self, &self.target(path)?, to)
+    }
+
+    fn replace_directory_by_link(&mut self, path: &str, to: &str) -> Result<()> {
+        self.reach(path)?;
+        remove::check(&Target::of(path)?)?;
+        self.save_tree(path)?;
+        staging::directory_by_link(self, path, to)
     }
 
     fn remove(&mut self, path: &str) -> Result<()> {

@@ -53,6 +53,15 @@ pub(crate) fn directory(path: &str, recursive: bool, sync: bool) -> Result<()> {
     unlink(&target, UnlinkatFlags::RemoveDir, sync)
 }
 
+/// Refuses a directory of which a part must not be removed.
+pub(super) fn check(target: &Target<'_>) -> Result<()> {
+    let directory = target.open(OFlag::O_DIRECTORY);
+    let directory = directory.map_err(|errno| fault("remove", target.path, errno))?;
+    let scope = Scope::around(&target.directory, target.path)?;
+    // The directory is removed from within a temporary one.
+    scope.walk(&directory, target.path, MAX_DEPTH - 1, Pass::Check)
+}
+
 /// Whether a path is on another mount than its directory.
 pub(super) fn is_mount_point(path: &str) -> Result<bool> {
     let target = Target::of(path)?;
@@ -167,7 +176,7 @@ pub(super) fn empty(parent: &OwnedFd, directory: &OwnedFd, path: &str) -> Result
     scope.walk(directory, path, MAX_DEPTH, Pass::Remove)
 }
 
-const DIRECTORY: OFlag = OFlag::O_DIRECTORY
+pub(super) const DIRECTORY: OFlag = OFlag::O_DIRECTORY
     .union(OFlag::O_NOFOLLOW)
     .union(OFlag::O_CLOEXEC);
 
@@ -249,7 +258,7 @@ impl Scope {
 /// A mount. The device alone does not identify it: a bind mount shows a part of a disk in a second
 /// place.
 #[derive(Debug, PartialEq, Eq)]
-enum Mount {
+pub(super) enum Mount {
     Number(u64),
     /// Where the kernel does not give the number.
     Device(dev_t),
@@ -259,7 +268,7 @@ enum Mount {
 const DONT_SYNC: AtFlags = AtFlags::from_bits_retain(0x4000);
 
 /// The kind of an entry, and the mount it is on. A symlink is not followed.
-fn status(directory: impl AsFd + Copy, name: &CStr) -> nix::Result<(FileKind, Mount)> {
+pub(super) fn status(directory: impl AsFd + Copy, name: &CStr) -> nix::Result<(FileKind, Mount)> {
     // Neither an automounter nor an unreachable server is asked.
     let flags = AtFlags::SYMLINK_NOFOLLOW | AtFlags::NO_AUTOMOUNT | DONT_SYNC;
     let wanted = StatxFlags::TYPE | StatxFlags::MNT_ID;

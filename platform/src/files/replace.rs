@@ -362,4 +362,4 @@ fn flush(machine: &Linux, file: &File, target: &Target<'_>) -> Result<()> {
         .map_err(|error| io_fault("fsync", target.path, &error))
 }
 
-const CAPABILITIES: &[u8] = b"security.capability";
+pub(super) const CAPABILITIES: &[u8] = b"security.capability";

@@ -15,6 +15,7 @@ use nix::errno::Errno;
 use nix::fcntl::{AtFlags, OFlag, openat, renameat};
 use nix::sys::stat::{FileStat, Mode, fstat, fstatat, mkdirat};
 use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, geteuid, linkat, symlinkat, unlinkat};
+use rustix::fs::{RenameFlags, renameat_with};
 
 use super::attributes::{Inode, Rights};
 use super::target::Target;
@@ -68,6 +69,29 @@ pub(super) fn directory(
         machine.set_attributes(&tree, wanted)?;
         machine.save_merge(&tree, path)?;
         renameat(&temporary.file, TREE, &target.directory, target.name).map_err(fail)
+    })
+}
+
+/// Puts a symlink in the place of a directory. The two change places in one step, and the directory
+/// is then removed as a part of the temporary one.
+pub(super) fn directory_by_link(machine: &mut Linux, path: &str, to: &str) -> Result<()> {
+    in_temporary(machine, path, |machine, target, temporary| {
+        let (fail, name) = (|errno| fault("symlink", path, errno), "link");
+        mkdirat(&temporary.file, TREE, Mode::S_IRWXU).map_err(fail)?;
+        symlinkat(to, &temporary.file, name).map_err(fail)?;
+        if machine.sync {
+            target.flush_open(&temporary.file)?;
+        }
+        let how = RenameFlags::EXCHANGE;
+        match renameat_with(&temporary.file, name, &target.directory, target.name, how) {
+            Ok(()) if machine.sync => target.flush(),
+            Ok(()) => Ok(()),
+            // Not all file systems can exchange names, and an overlay cannot move a lower directory.
+            Err(_) => {
+                remove::directory(path, true, machine.sync)?;
+                replace::by_link(machine, target, to)
+            }
+        }
     })
 }
 

@@ -124,9 +124,7 @@ pub(crate) fn refuse_foreign_hard_link(
         return Ok(());
     }
     let directory = fstat(directory).map_err(|errno| fault("stat", path, errno))?;
-    // A user can do no harm with links between his own files.
-    let is_own = directory.st_uid == file.st_uid && directory.st_mode & 0o022 == 0;
-    if is_own || !is_shared(&directory) {
+    if !may_be_planted(&directory, file) {
         return Ok(());
     }
     let text = format!(
@@ -134,6 +132,13 @@ pub(crate) fn refuse_foreign_hard_link(
         file.st_nlink
     );
     Err(refusal(operation, path, Cause::Denied, text))
+}
+
+/// Whether a hard link in a directory may have been made by a user who does not own its file.
+pub(crate) fn may_be_planted(directory: &FileStat, file: &FileStat) -> bool {
+    // A user can do no harm with links between his own files.
+    let is_own = directory.st_uid == file.st_uid && directory.st_mode & 0o022 == 0;
+    !is_own && is_shared(directory)
 }
 
 /// Files are opened without blocking, in case a FIFO replaced the file since its kind was checked.

@@ -13,7 +13,7 @@ use super::{Memory, parent, refused};
 use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{
     Archive, Attributes, Check, Clock, Content, Download, FileKind, FileVersion, Files, Journal,
-    Modeless, Special, Stat, Timestamp, Unpack, Written,
+    Modeless, Owners, Special, Stat, Survey, Timestamp, Unpack, Written,
 };
 use crate::text::hex;
 
@@ -173,6 +173,17 @@ impl Memory {
         entry.gid = attributes.gid.unwrap_or(entry.gid);
         entry.mode = attributes.mode.unwrap_or(entry.mode);
         true
+    }
+
+    /// The entries below a directory that need other owners, by their paths below it.
+    fn with_owners(&self, top: &str, owners: &Owners<'_>) -> Vec<(String, Entry)> {
+        let changed = |below: &str| {
+            let mut entry = self.entries.get(&format!("{top}/{below}"))?.clone();
+            let old = (entry.uid, entry.gid);
+            (entry.uid, entry.gid) = owners.of(below.as_bytes(), old);
+            ((entry.uid, entry.gid) != old).then(|| (below.to_owned(), entry))
+        };
+        self.children(top).filter_map(changed).collect()
     }
 
     pub(super) fn children(&self, path: &str) -> impl Iterator<Item = &str> {
@@ -380,6 +391,25 @@ impl Files for Memory {
             self.entries.insert(real, entry);
         }
         Ok(is_stored)
+    }
+
+    fn survey(&self, path: &str, owners: &Owners<'_>) -> Result<Survey> {
+        let mut survey = Survey::default();
+        for (below, _) in self.with_owners(&self.resolve(path, false)?, owners) {
+            survey.differing.add(path, below.as_bytes());
+        }
+        Ok(survey)
+    }
+
+    fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()> {
+        let top = self.resolve(path, false)?;
+        for (below, entry) in self.with_owners(&top, owners) {
+            let real = self.target("chown", &format!("{top}/{below}"))?;
+            self.save(&real, Detail::Attributes);
+            self.journal.push(format!("attributes {real}"));
+            self.entries.insert(real, entry);
+        }
+        Ok(())
     }
 
     fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {

@@ -96,6 +96,10 @@ impl Conflicts {
                 Want::Member(list, item, is_member) => self.member(&list, item, is_member, own),
                 Want::Only(list, items) => self.only(&list, items, own),
                 Want::Exists(path, exists) => self.exists(&path, exists, own),
+                Want::Empties(path) => self.user_of(&path).map(|earlier| Conflict {
+                    earlier,
+                    text: format!("needs {path}, which this one removes: make the link first"),
+                }),
                 Want::Link(path, target) => self.link(&path, &target),
                 Want::Directory(path, edit) => self.directory(
                     Editor {
@@ -121,9 +125,22 @@ impl Conflicts {
 
     /// The message for the resource that has caused a conflict.
     pub(crate) fn message(&self, conflict: &Conflict) -> String {
-        let earlier = self.resources.get(conflict.earlier);
-        let earlier = earlier.map(|(it, _)| format!("{} at {}", it.id(), it.common.site));
-        format!("{} {}", earlier.unwrap_or_default(), conflict.text)
+        format!("{} {}", self.name(conflict.earlier), conflict.text)
+    }
+
+    /// A resource and its place.
+    fn name(&self, index: usize) -> String {
+        let resource = self.resources.get(index);
+        let name = resource.map(|(it, _)| format!("{} at {}", it.id(), it.common.site));
+        name.unwrap_or_default()
+    }
+
+    /// The latest resource that needs a directory or something in it, unless a resource has made
+    /// that path a symlink.
+    fn user_of(&self, directory: &str) -> Option<usize> {
+        let path = self.resolve(directory, false);
+        let user = self.present.get(&path).copied();
+        user.filter(|_| self.links.get(&path).is_none())
     }
 
     /// Follows the symlinks that resources make. The one at the end only if `follows`.

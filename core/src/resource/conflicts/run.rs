@@ -42,6 +42,18 @@ impl RunConflicts {
         self.within.pop();
     }
 
+    /// The name and place of a resource so far that needs a directory or something in it.
+    pub(crate) fn user_of(
+        &mut self,
+        path: &str,
+        is_dry: bool,
+        files: &dyn Files,
+    ) -> Option<String> {
+        let group = &mut self.groups[usize::from(is_dry)];
+        group.index(files);
+        Some(group.conflicts.name(group.conflicts.user_of(path)?))
+    }
+
     /// Adds a resource after its turn, and returns a warning.
     pub(crate) fn add(
         &mut self,
@@ -58,10 +70,7 @@ impl RunConflicts {
             group.unchanged.push(resource.clone());
             return None;
         }
-        for earlier in core::mem::take(&mut group.unchanged) {
-            group.conflicts.add(&earlier, files, true);
-            group.changed.push(false);
-        }
+        group.index(files);
         group.changed.push(has_changed);
         let found = group.conflicts.add(resource, files, true);
         // In a dry run, the later one sees the machine without the change of the earlier one.
@@ -72,6 +81,16 @@ impl RunConflicts {
         self.warned
             .insert(place.as_str().into())
             .then(|| alloc::format!("{} ({place})", group.conflicts.message(conflict)))
+    }
+}
+
+impl Group {
+    /// Adds the resources that were only listed so far.
+    fn index(&mut self, files: &dyn Files) {
+        for earlier in core::mem::take(&mut self.unchanged) {
+            self.conflicts.add(&earlier, files, true);
+            self.changed.push(false);
+        }
     }
 }
 

@@ -20,6 +20,8 @@ pub(super) enum Want {
     Only(Setting, Vec<String>),
     /// A path exists, or must not exist.
     Exists(String, bool),
+    /// A directory is removed once, with what earlier resources have put into it.
+    Empties(String),
     /// A path is a symlink with this target.
     Link(String, String),
     /// A file has the content that `edited` gives.
@@ -89,6 +91,11 @@ impl Wants {
     /// Whether anything is at a path.
     pub(crate) fn exists(&mut self, path: &str, exists: bool) {
         self.0.push(Want::Exists(path.into(), exists));
+    }
+
+    /// A directory that is replaced, so that only later resources can have files there.
+    pub(crate) fn empties(&mut self, path: &str) {
+        self.0.push(Want::Empties(path.into()));
     }
 
     pub(crate) fn link(&mut self, path: &str, target: &str) {

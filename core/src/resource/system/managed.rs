@@ -1,7 +1,8 @@
-//! The paths that the resources of a run manage, so that `purge` does not remove them.
+//! The paths that the resources of a run manage, so that `purge` does not remove them, and the
+//! owner of a tree does not change theirs.
 //!
-//! They are only listed in a run with `purge`: those of a resource at its turn, and those of all
-//! others when the first `purge` needs them.
+//! They are only listed in a run with such a resource: those of a resource at its turn, and those
+//! of all others when the first one needs them.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -9,13 +10,13 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::cell::{Cell, RefCell};
+use core::cell::{Cell, Ref, RefCell};
 
 use super::real_path;
 use crate::error::Result;
 use crate::host::Host;
 use crate::render::World;
-use crate::resource::{Common, Extent, Known, Planned, Ready, Writes};
+use crate::resource::{Common, Extent, Known, Owned, Planned, Ready, Writes};
 use crate::text::path;
 use crate::value::{NameMap, Text};
 
@@ -30,12 +31,14 @@ pub(crate) struct Managed {
     searched: Cell<usize>,
     /// The same for manifests with a `uci`, which needs to know the sections of all others.
     searched_for_sections: Cell<usize>,
-    /// Whether a manifest that has begun has a `purge`.
-    has_purge: Cell<bool>,
+    /// Whether a manifest that has begun has a resource that [`sweeps`].
+    has_sweep: Cell<bool>,
     /// The resources that were listed at their turn, by their address.
     listed: RefCell<BTreeMap<usize, Arc<Common>>>,
     /// What `purge` leaves alone. A directory with a `/` at its end stays, but its files need not.
     paths: RefCell<BTreeSet<Text>>,
+    /// The paths with an owner or group of their own, without symlinks in their directories.
+    owned: RefCell<Vec<Owned>>,
     /// For each directory with files that cannot be listed, the resources that write them.
     unknown: RefCell<NameMap<BTreeMap<String, Extent>>>,
     /// The `apply` resources whose manifests cannot be read, so that their files may be anywhere.
@@ -99,9 +102,10 @@ impl Managed {
         self.unlisted.take();
         self.searched.take();
         self.searched_for_sections.take();
-        self.has_purge.take();
+        self.has_sweep.take();
         self.listed.take();
         self.paths.take();
+        self.owned.take();
         self.unknown.take();
         self.unreadable.take();
         self.purged.take();
@@ -112,17 +116,17 @@ impl Managed {
     /// Adds a manifest that is about to run. If it has a `purge` or a `uci`, returns the manifests
     /// whose children must be read for [`Managed::foresee`].
     pub(crate) fn begin(&self, manifest: Manifest) -> Vec<Rc<Manifest>> {
-        let has_purge = manifest.resources.iter().any(|it| purges(&it.common));
+        let has_sweep = manifest.resources.iter().any(|it| sweeps(&it.common));
         let has_uci = manifest.resources.iter().any(|it| it.kind.name == "uci");
         let (manifest, mut begun) = (Rc::new(manifest), self.begun.borrow_mut());
         self.unlisted.borrow_mut().push(manifest.clone());
         begun.push(manifest);
-        let searched = match (has_purge, has_uci) {
+        let searched = match (has_sweep, has_uci) {
             (true, _) => &self.searched,
             (false, true) => &self.searched_for_sections,
             (false, false) => return Vec::new(),
         };
-        self.has_purge.set(self.has_purge.get() || has_purge);
+        self.has_sweep.set(self.has_sweep.get() || has_sweep);
         let searched = searched.replace(begun.len());
         begun.iter().skip(searched).cloned().collect()
     }
@@ -150,14 +154,14 @@ impl Managed {
     /// Lists the paths of a resource whose turn begins, and those of all others if it purges.
     pub(crate) fn begin_turn(&self, resource: &Ready, known: &Known, host: &dyn Host) {
         let common = &resource.common;
-        if !self.has_purge.get() || &*common.ensure == "absent" {
+        if !self.has_sweep.get() || &*common.ensure == "absent" {
             return;
         }
         self.warnings.take();
         self.listed
             .borrow_mut()
             .insert(address(common), common.clone());
-        if purges(common) {
+        if sweeps(common) {
             self.list_others(known, host);
         }
         let (id, writes) = (
@@ -204,6 +208,12 @@ impl Managed {
 
     /// `real` remembers where directories lead.
     fn add(&self, id: &str, writes: &Writes, real: &mut NameMap<String>, host: &dyn Host) {
+        for Owned { path, owner, group } in &writes.owned {
+            let end = if path.ends_with('/') { "/" } else { "" };
+            let path = self.resolve(&path::clean(path), Extent::File, real, host) + end;
+            let (owner, group) = (owner.clone(), group.clone());
+            self.owned.borrow_mut().push(Owned { path, owner, group });
+        }
         for (path, extent) in writes.iter().filter(|(_, it)| *it != Extent::Foreign) {
             let spellings = self.add_path(path, extent, real, host);
             if matches!(extent, Extent::Unpacked | Extent::Unknown) {
@@ -226,9 +236,27 @@ impl Managed {
         host: &dyn Host,
     ) -> [String; 2] {
         let written = path::clean(written);
+        let spellings = [self.resolve(&written, extent, real, host), written];
+        for path in &spellings {
+            match extent {
+                Extent::Subdirectory => self.insert(&format!("{path}/")),
+                _ => self.insert(path),
+            }
+        }
+        spellings
+    }
+
+    /// A clean path without the symlinks on the way to it, which are added.
+    fn resolve(
+        &self,
+        written: &str,
+        extent: Extent,
+        real: &mut NameMap<String>,
+        host: &dyn Host,
+    ) -> String {
         let (directory, name) = match extent {
-            Extent::File => (path::parent(&written), path::name(&written)),
-            _ => (written.clone(), ""),
+            Extent::File => (path::parent(written), path::name(written)),
+            _ => (written.into(), ""),
         };
         if real.get(&directory).is_none() {
             // `purge` cannot read a directory either if this fails.
@@ -237,15 +265,12 @@ impl Managed {
             links.iter().for_each(|link| self.insert(link));
             real.insert(directory.as_str().into(), found);
         }
-        let resolved = path::join(&[real.get(&directory).unwrap_or(&directory), name]);
-        let spellings = [resolved, written];
-        for path in &spellings {
-            match extent {
-                Extent::Subdirectory => self.insert(&format!("{path}/")),
-                _ => self.insert(path),
-            }
-        }
-        spellings
+        path::join(&[real.get(&directory).unwrap_or(&directory), name])
+    }
+
+    /// The paths to which resources give an owner or group.
+    pub(crate) fn owned(&self) -> Ref<'_, Vec<Owned>> {
+        self.owned.borrow()
     }
 
     fn insert(&self, path: &str) {
@@ -357,8 +382,9 @@ fn with_place(id: &str, common: &Common) -> String {
     format!("{id} at {}", common.site)
 }
 
-fn purges(common: &Common) -> bool {
-    common.gives("purge")
+/// Whether a resource changes all of a directory that others have files in.
+fn sweeps(common: &Common) -> bool {
+    common.gives("purge") || common.gives("recurse") && !common.gives("source")
 }
 
 /// A key that differs for resources of the same name and place, such as those of one `each`.

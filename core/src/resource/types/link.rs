@@ -5,13 +5,15 @@ use alloc::format;
 use alloc::string::String;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, FileKind, Files, Host};
+use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
+use crate::resource::system::managed::with_parents;
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::{real_path, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, REMOVAL_OF, Resource, Wants, Writes,
+    member,
 };
 use crate::text::path;
 use crate::value::Text;
@@ -23,14 +25,21 @@ properties! {
     ///     - link:
     ///         - /etc/resolv.conf: {target: /run/resolv.conf}
     ///         - /etc/old: {ensure: absent}
+    ///         - /var/spool: {target: /tmp, remove_directory: true}
     /// ```
+    ///
+    /// `remove_directory` deletes what is in the directory: nothing is moved to the target. It is
+    /// refused if the directory has a mount, the target, the state of ccm, or a path of an earlier
+    /// resource in it.
     pub struct Link<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// where the link leads; a relative path starts from the directory of the link
         target: Option<Path<T>>,
-        /// replace a file; a directory is never replaced
+        /// replace a file, but not a directory
         force: bool = false,
+        /// replace a directory, and remove everything in it
+        remove_directory: bool = false,
         /// create missing directories above the path
         parents: bool = false,
     }
@@ -54,7 +63,7 @@ pub enum Action {
     Create,
     /// Let it lead to the wanted target.
     Change,
-    /// Put it in the place of a file.
+    /// Put it in the place of a file or directory.
     Replace,
     /// Remove it.
     Remove,
@@ -71,6 +80,10 @@ impl Resource for Link {
 
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
         require_path(common)?;
+        if read.remove_directory && &*common.name == "/" {
+            let text = "remove_directory cannot be used on /";
+            return Err(block.fault("remove_directory", text));
+        }
         match (read.ensure, &read.target) {
             (Ensure::Present, None) => {
                 Err(block.fault("target", "target is required: where the link leads"))
@@ -99,6 +112,9 @@ impl Resource for Link {
         else {
             return to.value_in(path, "the link", "");
         };
+        if self.remove_directory {
+            to.empties(path);
+        }
         to.link(path, target);
         if self.force {
             to.replaces(path, true);
@@ -110,12 +126,18 @@ impl Resource for Link {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
-        let refuse = |why| Err(Error::invalid(format!("{path} {why}")));
+        let refuse = |why| {
+            let error = Error::invalid(format!("{path} {why}"));
+            Err(error.with_missing(&format!("{REMOVAL_OF}file#{path}")))
+        };
         match host.stat(path)?.map(|found| found.kind) {
             None => Ok(State::Missing),
             Some(FileKind::Symlink) => host.read_link(path).map(State::Link),
             Some(_) if self.ensure == Ensure::Absent => Ok(State::Other),
-            Some(FileKind::Directory) => refuse("is a directory, which a link does not replace"),
+            Some(FileKind::Directory) if self.remove_directory => Ok(State::Other),
+            Some(FileKind::Directory) => refuse(
+                "is a directory: set remove_directory: true to remove it with everything in it",
+            ),
             Some(_) if !self.force => {
                 refuse("is not a symlink: set force: true to replace it by one")
             }
@@ -149,12 +171,19 @@ impl Resource for Link {
         self.foresee(cx, action, host)?;
         let attributes = Attributes::of_mode(0o755);
         make_parents(path, &attributes, host)?;
-        host.make_link(path, self.target.as_deref().unwrap_or_default())?;
+        let target = self.target.as_deref().unwrap_or_default();
+        if self.replaces_directory(path, host)? {
+            host.replace_directory_by_link(path, target)?;
+        } else {
+            host.make_link(path, target)?;
+        }
         Ok(Done::default())
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
-        if *action == Action::Replace {
+        if self.replaces_directory(&cx.common.name, host)? {
+            self.require_removable(cx, host)?;
+        } else if *action == Action::Replace {
             self.require_other_target(&cx.common.name, host)?;
         }
         match missing_parents(&cx.common.name, host)?.first() {
@@ -168,10 +197,10 @@ impl Resource for Link {
 
     fn deltas(
         &self,
-        _: &Context<'_, Self>,
+        cx: &Context<'_, Self>,
         seen: &State,
         action: &Action,
-        _: &dyn Host,
+        host: &dyn Host,
         deltas: &mut Deltas,
     ) {
         let target = self.target.as_deref().unwrap_or_default();
@@ -179,6 +208,11 @@ impl Resource for Link {
             (Action::Remove, _) => deltas.act("remove", ""),
             (_, State::Link(old)) => deltas.value("target", old, target),
             (_, State::Missing) => deltas.act("create", ""),
+            (_, State::Other)
+                if matches!(self.replaces_directory(&cx.common.name, host), Ok(true)) =>
+            {
+                deltas.value("type", "directory", "link");
+            }
             (_, State::Other) => deltas.value("type", "file", "link"),
         }
     }
@@ -196,6 +230,20 @@ impl Resource for Link {
             Action::Remove => "Would have removed the link",
         };
         text.into()
+    }
+
+    fn dry_run_text(&self, action: &Action) -> Cow<'static, str> {
+        match (action, self.remove_directory, self.force) {
+            (Action::Replace, true, false) => "Would have replaced the directory by a link".into(),
+            (Action::Replace, true, true) => {
+                "Would have replaced the file or directory by a link".into()
+            }
+            _ => Self::dry_run_message(action),
+        }
+    }
+
+    fn unseen(&self) -> Cow<'static, str> {
+        Self::dry_run_message(&Action::Create)
     }
 
     fn may_create(path: &str, missing: &str) -> bool {
@@ -224,12 +272,59 @@ impl Resource for Link {
 }
 
 impl Link {
-    /// Refuses to replace the file that the link would lead to: `/bin/x` may be `/usr/bin/x`.
-    fn require_other_target(&self, path: &str, host: &dyn Host) -> Result<()> {
-        let target = match self.target.as_deref().unwrap_or_default() {
+    fn replaces_directory(&self, path: &str, host: &dyn Host) -> Result<bool> {
+        let is_directory = |found: Stat| found.kind == FileKind::Directory;
+        Ok(self.remove_directory && host.stat(path)?.is_some_and(is_directory))
+    }
+
+    /// Refuses to remove a directory with something in it that is still needed.
+    fn require_removable(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<()> {
+        let path = &*cx.common.name;
+        let refuse = |why: String| {
+            let error = Error::invalid(format!("{path} is not removed, since {why}"));
+            Err(error.about("remove_directory"))
+        };
+        let target = self.absolute_target(path);
+        let mut is_needed = host.is_same_inode(&target, path);
+        // The way to the target may also lead through the directory, and out of it again.
+        let (_, links) = real_path::with_links(&target, host)?;
+        let folders = links.iter().map(|link| path::parent(link));
+        for step in folders.chain(with_parents(&target).map(Into::into)) {
+            is_needed |= real_path::is_within(&step, path, host)?;
+        }
+        if is_needed {
+            return refuse(format!("the target {target} would go with it"));
+        }
+        if let Some(state) = host.state_directory()
+            && real_path::is_within(&state, path, host)?
+        {
+            return refuse(format!("ccm keeps its state in {state}"));
+        }
+        let mounts = match host.is_mount_point(path)? {
+            true => [path.into()].into(),
+            false => host.survey(path, &Owners::default())?.mounts.first,
+        };
+        if let Some(mount) = mounts.first() {
+            let refusal = refuse(format!("{mount} is a mount point: unmount it first"));
+            return refusal.map_err(|it| it.with_missing(&format!("{REMOVAL_OF}mount#{mount}")));
+        }
+        let mut conflicts = cx.known.conflicts.borrow_mut();
+        match conflicts.user_of(path, cx.occasion.noop, host) {
+            Some(earlier) => refuse(format!("{earlier} needs it: make the link first")),
+            None => Ok(()),
+        }
+    }
+
+    fn absolute_target(&self, path: &str) -> String {
+        match self.target.as_deref().unwrap_or_default() {
             absolute if path::is_absolute(absolute) => absolute.into(),
             relative => format!("{}/{relative}", path::parent(path)),
-        };
+        }
+    }
+
+    /// Refuses to replace the file that the link would lead to: `/bin/x` may be `/usr/bin/x`.
+    fn require_other_target(&self, path: &str, host: &dyn Host) -> Result<()> {
+        let target = self.absolute_target(path);
         if real_path::is_within(&target, path, host)? {
             let text = format!("{target} is the file {path} itself, which the link would destroy");
             return Err(Error::invalid(text).about("target"));

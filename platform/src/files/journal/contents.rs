@@ -8,6 +8,7 @@ use ccm_core::engine::undo::Stored;
 use ccm_core::value::{Map, NameMap, Value};
 
 use super::format::{Fingerprint, Place, Record, Records};
+use super::owners;
 use super::version::{self, Detail};
 use crate::os::errno::io_fault;
 use crate::read_up_to;
@@ -137,7 +138,8 @@ impl Contents {
             !self.left(at).map_or(!if_unknown, is_left) && saved.now() != saved.place.fingerprint
         };
         let all = (0..self.entries().len()).filter_map(|at| Some((at, self.saved(at)?)));
-        let all = all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger"));
+        let all =
+            all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger" | owners::KIND));
         all.filter(|it| differs(*it))
             .map(|(_, it)| it.path)
             .collect()

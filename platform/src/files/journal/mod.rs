@@ -7,12 +7,14 @@
 //!   decides between a confirmation and an undo, and needs no free space.
 //! - [`Contents`] reads a journal and restores its files.
 //!
-//! `format` has the records, and `version` describes what is at a path.
+//! `format` has the records, and `version` describes what is at a path. `owners` saves and
+//! restores the owners of a whole tree.
 //!
 //! [`Linux`]: crate::Linux
 
 mod contents;
 mod format;
+mod owners;
 mod restore;
 mod runs;
 mod version;

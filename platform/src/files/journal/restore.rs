@@ -14,6 +14,7 @@ use nix::sys::stat::{Mode, SFlag, mknodat};
 use nix::unistd::{Gid, Uid, fchownat};
 
 use super::contents::{Contents, Saved};
+use super::owners;
 use super::version::{self, to_bytes};
 use crate::files::extended::Holder;
 use crate::files::replace::{self, NewContent};
@@ -56,7 +57,9 @@ impl Contents {
                 old => format!("it was on the file system that was mounted at {old}"),
             }
         };
-        if matches!(saved.kind, "missing" | "attributes") || self.is_below_new(saved.path) {
+        if matches!(saved.kind, "missing" | "attributes" | owners::KIND)
+            || self.is_below_new(saved.path)
+        {
             return Ok(None);
         }
         Err(Error::invalid(format!(
@@ -107,6 +110,9 @@ impl Contents {
 
     fn put(&self, saved: Saved<'_>, machine: &mut Linux) -> Result<Option<String>> {
         let path = saved.path;
+        if saved.kind == owners::KIND {
+            return owners::restore(saved, &self.bytes(saved.place, path)?, machine.sync);
+        }
         // This also removes what a killed run has left beside the path.
         let target = machine.target(path)?;
         if saved.now() == saved.place.fingerprint {

@@ -6,15 +6,17 @@ use std::os::unix::fs::DirBuilderExt;
 use std::rc::Rc;
 use std::time::Duration;
 
-use ccm_core::host::{Files, Journal, is_own_state};
+use ccm_core::host::{Files, Journal, Owners, is_own_state};
 use ccm_core::value::{NameMap, Value};
 use ccm_core::{Error, Result};
 use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
 use rustix::io::Errno;
 
 use super::format::{self, Record};
+use super::owners;
 use super::runs::{Run, State, directory};
 use super::version::{self, Detail, not_text};
+use crate::files::owners::Differing;
 use crate::files::target::Target;
 use crate::files::{remove, temporary};
 use crate::open::split;
@@ -127,6 +129,20 @@ impl Linux {
 
     pub(in crate::files) fn save_attributes(&self, path: &str) -> Result<()> {
         self.saving(path, &|open, path| open.save(path, Detail::Attributes))
+    }
+
+    /// Saves the owners of the entries of a directory that are about to get others.
+    pub(in crate::files) fn save_owners(
+        &self,
+        path: &str,
+        wanted: &Owners<'_>,
+        entries: &Differing<'_>,
+    ) -> Result<()> {
+        self.saving(path, &|open, path| {
+            // The directory is restored last, since its owner decides which hard links are trusted.
+            open.save(path, Detail::Attributes)?;
+            open.append(owners::describe(path, wanted, entries)?)
+        })
     }
 
     /// Saves a directory with everything in it.

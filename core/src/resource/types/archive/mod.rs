@@ -133,6 +133,7 @@ impl Resource for Archive {
 
     fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
         to.file(&*cx.common.name);
+        to.own(&cx.common.name, self.owner.as_ref(), self.group.as_ref());
         if let Some(directory) = self
             .extract_parent
             .as_deref()

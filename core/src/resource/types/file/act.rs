@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::block::{self, After};
 use super::look::source_size;
-use super::{Action, Change, Ensure, File, Source, backup, caused_by, settings, tree};
+use super::{Action, Change, Ensure, File, Source, backup, caused_by, owners, settings, tree};
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
@@ -36,6 +36,13 @@ pub(super) fn carry_out(
         let copy = backup::keep(path, host).map_err(|error| error.doing("making a backup"))?;
         done.warnings
             .extend(copy.map(|copy| format!("the old content is kept in {copy}")));
+    }
+    // The directory comes last: its owner could add hard links while the rest is changed.
+    if let Action::SetAttributes(changes) | Action::Copy(changes) = action
+        && wanted.owns_tree()
+        && !changes.is_empty()
+    {
+        owners::set(wanted, path, &attributes, managed, host)?;
     }
     match action {
         Action::RemoveFile => host.remove(path)?,

@@ -44,11 +44,21 @@ pub(super) fn list(
         let names = (wanted.owner.as_deref(), wanted.group.as_deref());
         deltas.attributes(found, names, seen.ids, wanted.wanted_mode(), host);
     }
-    for (action, count) in [("update", seen.tree.written), ("remove", seen.tree.removed)] {
+    let update = if wanted.owns_tree() {
+        "change"
+    } else {
+        "update"
+    };
+    let of = match (wanted.owns_tree(), &wanted.owner) {
+        (false, _) => "",
+        (true, Some(_)) => "owner of ",
+        (true, None) => "group of ",
+    };
+    for (action, count) in [(update, seen.tree.written), ("remove", seen.tree.removed)] {
         match count {
             0 => {}
-            1 => deltas.act(action, "1 path"),
-            _ => deltas.act(action, &format!("{count} paths")),
+            1 => deltas.act(action, &format!("{of}1 path")),
+            _ => deltas.act(action, &format!("{of}{count} paths")),
         }
     }
 }

@@ -5,10 +5,10 @@ use alloc::format;
 use super::block::{self, After};
 use super::{
     Action, Bytes, Ensure, File, Source, State, attributes_differ, caused_by, difference, number,
-    tree,
+    owners, tree,
 };
 use crate::error::{Cause, Error, Result};
-use crate::host::{FileKind, Files, Host, Stat};
+use crate::host::{FileKind, Files, Host, Stat, Survey};
 use crate::resource::Common;
 use crate::resource::property::RawText;
 use crate::resource::system::managed::Managed;
@@ -51,6 +51,7 @@ pub(super) fn observe(
         ids: (None, None),
         modeless: None,
         tree: tree::Changes::default(),
+        owners: Survey::default(),
     };
     if wanted.ensure == Ensure::Absent {
         if wanted.part.is_some() {
@@ -72,6 +73,9 @@ pub(super) fn observe(
     }
     if wanted.is_tree() {
         state.tree = tree::compare(wanted, path, managed, host)?;
+    } else if wanted.owns_tree() {
+        state.owners = owners::survey(wanted, path, &state, managed, host)?;
+        state.tree.written = state.owners.differing.count;
     }
     match difference(wanted, &state) {
         Some((Action::SetAttributes(_), _)) if state.is_link() => {

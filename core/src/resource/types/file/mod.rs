@@ -9,6 +9,7 @@
 //!   gives a `state`.
 //! - `decide` says what is to be done, `act` does it.
 //! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
+//! - `owners` gives everything in a directory an owner and a group.
 //! - `backup` keeps the old content. `wants` tells other resources what this one enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
 //!   and `ini`, `json` and `words` are the editors of the formats.
@@ -26,6 +27,7 @@ use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
+use crate::resource::system::real_path;
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Extent, Offer, Resource, Wants, Writes,
 };
@@ -42,6 +44,7 @@ mod json;
 mod keep;
 mod look;
 mod metadata;
+mod owners;
 mod place;
 mod read;
 mod settings;
@@ -81,6 +84,10 @@ properties! {
     ///
     /// `source` copies a file as it is. To have the `{{ }}` in a file computed, use
     /// `content: "{{ template('motd.templ') }}"`.
+    ///
+    /// `recurse` without a `source` gives everything in a directory the `owner` and `group`, and
+    /// `mode` only to the directory itself. It follows no symlink, enters no mount, and leaves
+    /// alone what other resources give an owner or group of their own.
     ///
     /// `purge` leaves alone what other resources of the run write, wherever they stand: also the keys
     /// of a `user`, the file of a `sysctl` and the links of a `service`. It does not know what packages
@@ -130,12 +137,13 @@ properties! {
         owner: Option<Text>,
         /// a group, by name or number
         group: Option<Text>,
-        /// permission bits, such as 0644. Directories also get x where they have r or w. With recurse,
-        /// programs get x where they have r; if mode is left out, all modes of the source are kept
+        /// permission bits, such as 0644. Directories also get x where they have r or w. In a directory
+        /// that is copied, programs get x where they have r; if mode is left out, all modes of the source are kept
         /// (setuid and setgid of a file only if the copy has the same owner and group, and no other user
         /// can replace the source)
         mode: Option<Mode>,
-        /// copy everything in the source, which is a directory
+        /// copy everything in the source, which is a directory; without a source, set owner and
+        /// group of everything in the directory
         recurse: bool = false,
         /// remove what the source does not have and no other resource manages
         purge: bool = false,
@@ -263,14 +271,20 @@ impl Resource for File {
             Ensure::Directory => Extent::Directory,
             Ensure::Present | Ensure::Absent => Extent::File,
         };
-        let name = &*cx.common.name;
+        let (name, owner, group) = (&*cx.common.name, self.owner.as_ref(), self.group.as_ref());
         if self.follow && extent == Extent::File {
-            return to.followed(name, host);
+            to.followed(name, host)?;
+            to.own(&real_path::of(name, host)?, owner, group);
+            return Ok(());
         }
         to.add(name, extent);
         let top = &*place::followed(self, cx.common, host)?.name.clone();
         if top != name {
             to.add(top, extent);
+        }
+        to.own(top, owner, group);
+        if self.owns_tree() {
+            to.own(&format!("{top}/"), owner, group);
         }
         tree::list(self, host, &mut |below, source| {
             let is_directory = source.kind == FileKind::Directory;
@@ -279,7 +293,9 @@ impl Resource for File {
             } else {
                 Extent::File
             };
-            to.add(path::join(&[top, below]), extent);
+            let path = path::join(&[top, below]);
+            to.own(&path, owner, group);
+            to.add(path, extent);
         })
     }
 
@@ -308,6 +324,9 @@ impl Resource for File {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        if self.owns_tree() {
+            return owners::cautions(&seen.owners);
+        }
         // A file that cannot be read fails the resource when it is written.
         settings::cautions(self, cx.common, seen, host).unwrap_or_default()
     }
@@ -335,6 +354,9 @@ impl Resource for File {
         host: &dyn Host,
     ) -> Option<crate::resource::Difference> {
         let common = place::followed(self, cx.common, host).ok()?;
+        if self.owns_tree() {
+            return Some(owners::difference(&self.observe(cx, host).ok()?.owners));
+        }
         act::difference(self, &common, action, &cx.known.managed, host)
     }
 
@@ -429,7 +451,12 @@ impl<T> File<T> {
 
     /// Whether a directory is copied with everything in it.
     fn is_tree(&self) -> bool {
-        self.ensure == Ensure::Directory && self.recurse
+        self.ensure == Ensure::Directory && self.recurse && self.source.is_some()
+    }
+
+    /// Whether everything in a directory gets the owner and group.
+    fn owns_tree(&self) -> bool {
+        self.ensure == Ensure::Directory && self.recurse && self.source.is_none()
     }
 
     /// The permission bits to set. In a directory, everybody who may read or write may also enter,

@@ -140,11 +140,19 @@ impl File<Field<Text>> {
             .map_or(Ok(()), |headers| download::check_headers(headers, block))
     }
 
-    /// Checks the properties of a directory that is copied.
+    /// Checks the properties of a directory with `recurse`.
     fn check_tree(&self, block: &Block<'_>) -> Result<()> {
         let fault = |key: &str, text: &str| Err(block.fault(key, text));
-        if self.recurse && (self.ensure != Ensure::Directory || self.source.is_none()) {
-            return fault("recurse", "recurse needs ensure: directory and a source");
+        let has_task = self.source.is_some() || self.owner.is_some() || self.group.is_some();
+        if self.recurse && (self.ensure != Ensure::Directory || !has_task) {
+            let text = "recurse needs ensure: directory and a source, an owner or a group";
+            return fault("recurse", text);
+        }
+        if self.purge && self.recurse && self.source.is_none() {
+            return fault(
+                "purge",
+                "purge needs a source, which has the files that stay",
+            );
         }
         if self.purge && !self.recurse {
             return fault("purge", "purge needs recurse: true");

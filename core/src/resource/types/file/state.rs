@@ -1,7 +1,7 @@
 //! What was found at the path of a `file`.
 
 use super::{Ensure, tree};
-use crate::host::{FileKind, Modeless, Stat};
+use crate::host::{FileKind, Modeless, Stat, Survey};
 
 /// What is at the path.
 #[derive(Clone, Debug, PartialEq)]
@@ -16,8 +16,10 @@ pub struct State {
     pub(super) ids: (Option<u32>, Option<u32>),
     /// Set when owner, group or mode differ and the file system cannot store them.
     pub(super) modeless: Option<Modeless>,
-    /// What is to be done in a directory that is copied.
+    /// What is to be done in a directory with `recurse`.
     pub(super) tree: tree::Changes,
+    /// The entries of a directory whose owner or group differs.
+    pub(super) owners: Survey,
 }
 
 /// How the content compares with the wanted one.

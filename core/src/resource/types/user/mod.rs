@@ -180,6 +180,8 @@ impl Resource for User {
         if !self.authorized_keys.is_empty() || self.only_keys {
             sysupgrade::list(cx.known, host, to)?;
             for path in login.key_paths(cx.known, host)? {
+                to.own(&path, Some(&cx.common.name), None);
+                to.own(&path::parent(&path), Some(&cx.common.name), None);
                 to.followed(&path, host)?;
                 if self.only_keys {
                     to.followed(&format!("{path}2"), host)?;

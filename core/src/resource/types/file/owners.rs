@@ -1,0 +1,143 @@
+//! `recurse: true` without a source: owner and group of everything in a directory.
+//!
+//! The host walks the tree. This module decides what is left out, and reports the result.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{File, State};
+use crate::error::{Error, Result};
+use crate::host::{Attributes, FileKind, Host, Owners, Sample, Survey};
+use crate::resource::diff::Difference;
+use crate::resource::system::managed::{Managed, with_parents};
+use crate::resource::system::real_path;
+use crate::value::NameMap;
+
+/// The paths below the top whose owner or group another resource sets.
+#[derive(Default)]
+struct Exceptions {
+    /// A path with a `/` at its end stands for everything below it.
+    owners: NameMap<()>,
+    groups: NameMap<()>,
+}
+
+/// Compares what is in the directory.
+///
+/// # Errors
+/// The path is a symlink, or the tree cannot be read.
+pub(super) fn survey(
+    wanted: &File,
+    top: &str,
+    seen: &State,
+    managed: &Managed,
+    host: &dyn Host,
+) -> Result<Survey> {
+    match seen.found.as_ref().map(|found| found.kind) {
+        Some(FileKind::Directory) if seen.modeless.is_none() => {}
+        Some(FileKind::Symlink) if super::difference(wanted, seen).is_none() || !wanted.force => {
+            return Err(Error::invalid(format!(
+                "{top} is a symlink, which recurse does not follow: set follow: true, or manage \
+                 its target"
+            )));
+        }
+        _ => return Ok(Survey::default()),
+    }
+    // No file belongs to a user who is yet to be created.
+    let id = |name: &Option<_>, id: Option<u32>| name.as_ref().map(|_| id.unwrap_or(u32::MAX));
+    let exceptions = Exceptions::of(wanted, top, managed, host)?;
+    let owners = Owners {
+        uid: id(&wanted.owner, seen.ids.0),
+        gid: id(&wanted.group, seen.ids.1),
+        keeps: Some(&|below| exceptions.keep(below)),
+    };
+    host.survey(top, &owners)
+}
+
+/// Changes what is in the directory.
+pub(super) fn set(
+    wanted: &File,
+    top: &str,
+    attributes: &Attributes,
+    managed: &Managed,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let exceptions = Exceptions::of(wanted, top, managed, host)?;
+    let owners = Owners {
+        uid: attributes.uid,
+        gid: attributes.gid,
+        keeps: Some(&|below| exceptions.keep(below)),
+    };
+    host.set_owners(top, &owners)
+}
+
+impl Exceptions {
+    fn of(wanted: &File, top: &str, managed: &Managed, host: &dyn Host) -> Result<Self> {
+        let start = real_path::of(top, host)? + "/";
+        if start == "//" {
+            return Err(Error::invalid("recurse cannot change the owner of /").about("recurse"));
+        }
+        let mut exceptions = Self::default();
+        for owned in managed.owned().iter() {
+            let Some(below) = owned.path.strip_prefix(&start) else {
+                continue;
+            };
+            if owned.owner.is_some() && owned.owner != wanted.owner {
+                exceptions.owners.or_default(below);
+            }
+            if owned.group.is_some() && owned.group != wanted.group {
+                exceptions.groups.or_default(below);
+            }
+        }
+        // ccm does not trust state that belongs to another user.
+        for state in [host.state_directory(), host.volatile_directory()]
+            .iter()
+            .flatten()
+        {
+            if let Some(below) = real_path::of(state, host)?.strip_prefix(&start) {
+                for path in [below, &format!("{below}/")] {
+                    exceptions.owners.or_default(path);
+                    exceptions.groups.or_default(path);
+                }
+            }
+        }
+        Ok(exceptions)
+    }
+
+    /// Whether the owner of an entry stays, and whether its group does.
+    fn keep(&self, below: &str) -> (bool, bool) {
+        let has = |paths: &NameMap<()>| {
+            let mut above = with_parents(below).map(|it| below.get(..=it.len()).unwrap_or(it));
+            !paths.is_empty() && above.any(|path| paths.get(path).is_some())
+        };
+        (has(&self.owners), has(&self.groups))
+    }
+}
+
+/// Warnings about what is left out or lost.
+pub(super) fn cautions(survey: &Survey) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let mut add = |start: &str, paths: &Sample| {
+        warnings.extend(paths.first.first().map(|path| match paths.count - 1 {
+            0 => format!("{start}: {path:?}"),
+            more => format!("{start}: {path:?} and {more} more"),
+        }));
+    };
+    let linked = "the owner of a file stays if it may have a hard link outside of the directory";
+    add(linked, &survey.linked);
+    let privileged = "a new owner or group clears setuid, setgid and capabilities";
+    add(privileged, &survey.privileged);
+    if survey.differing.count > 0 {
+        add("recurse leaves out mount points", &survey.mounts);
+    }
+    warnings
+}
+
+/// The first paths that change, for `--diff`.
+pub(super) fn difference(survey: &Survey) -> Difference {
+    let Sample { count, first } = &survey.differing;
+    let more = (*count > first.len()).then(|| format!("{} more", count - first.len()));
+    let paths = first.iter().chain(&more);
+    let line = |path: &String| Difference::of_path("change", &path.replace(char::is_control, "?"));
+    Difference::joined(paths.map(line).collect())
+}
