@@ -98,6 +98,24 @@ fn all_examples_are_accepted() {
 }
 
 #[test]
+fn a_site_with_all_roles_and_their_parameters_is_accepted() {
+    let roles = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/roles");
+    let (folder, roles) = (Folder::new(), roles.to_str().unwrap());
+    let data = "data:
+  ssh_key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ1mRQBBl2kCnT0cOwYVXbMwNsJv3w2b0Jc0K9uJp0aa
+  ssh_users: [ann]
+  time_servers: [time.example.org]
+  upgrades_all: true
+  relay_user: web
+  relay_password: tulip
+";
+    folder.file("data.yaml", data);
+    let ended = ccm(&folder, &["check", "--hiera", "data.yaml", roles]);
+    assert_eq!(ended.code, 0, "{}{}", ended.stdout, ended.stderr);
+    assert_eq!(ended.stdout.matches("not checked").count(), 1);
+}
+
+#[test]
 fn all_mistakes_are_reported_in_one_call() {
     let folder = site(&[
         "file: [{name: /a, ensure: present}]",

@@ -7,7 +7,9 @@ use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, Once, PoisonError};
 
-use self::Source::{Attributes, ByHand, ForCases, Go, History, Isolation, Package, Permission};
+use self::Source::{
+    Attributes, ByHand, ForCases, ForSlowCases, Go, History, Isolation, Package, Permission,
+};
 use super::tools::{self, Release, Tool};
 use super::{isolation, shell};
 use crate::Outcome;
@@ -23,6 +25,9 @@ enum Source {
     Package(&'static str),
     /// A Debian package that is installed only in the throw-away copies of cases.
     ForCases(&'static str),
+    /// The same, with blanks between packages, if a case names it after `need`.
+    /// Only `test --system` asks for it.
+    ForSlowCases(&'static str),
     /// The file system of temporary files has extended attributes.
     Attributes,
     Go(&'static Tool),
@@ -113,6 +118,12 @@ const NEEDS: &[(&str, Source)] = &[
     ("ufw", ForCases("ufw")),
     ("systemctl", ForCases("systemd")),
     ("wget", ForCases("wget")),
+    ("chronyd", ForSlowCases("chrony")),
+    (
+        "postfix",
+        ForSlowCases("postfix libsasl2-modules ca-certificates"),
+    ),
+    ("unattended-upgrade", ForSlowCases("unattended-upgrades")),
     ("apk", ByHand("build it from the source of apk-tools")),
     (
         "cargo-zigbuild",
@@ -163,7 +174,7 @@ pub fn is_known(need: &str) -> bool {
 
 /// Whether tests with this need belong to `test --system`.
 pub fn is_for_system(need: &str) -> bool {
-    matches!(source(need), Some(History(_) | ByHand(_)))
+    matches!(source(need), Some(ForSlowCases(_) | History(_) | ByHand(_)))
 }
 
 /// Whether this machine has it, after one attempt to get it.
@@ -191,7 +202,7 @@ fn attempt(need: &str) -> bool {
         Some(Package(package)) if is_root && shell::have("apt-get") && !isolation::is_active() => {
             install(package)
         }
-        Some(Package(_) | ForCases(_) | ByHand(_)) | None => return false,
+        Some(Package(_) | ForCases(_) | ForSlowCases(_) | ByHand(_)) | None => return false,
     };
     outcome
         .inspect_err(|reason| eprintln!("cannot get {need}: {reason:#}"))
@@ -231,16 +242,25 @@ pub fn missing_packages(text: &str) -> Vec<&'static str> {
     let packages = missing.filter_map(|(name, source)| match source {
         Package(package) => text.contains(name).then_some(*package),
         ForCases(package) => Some(*package),
+        ForSlowCases(package) => is_needed(text, name).then_some(*package),
         Isolation | Permission(_) | Attributes | Go(_) | History(_) | ByHand(_) => None,
     });
     packages.collect()
+}
+
+/// Whether a line of a case names a need after `need`.
+fn is_needed(text: &str, name: &str) -> bool {
+    let lines = text.lines().filter_map(|line| line.strip_prefix("need "));
+    lines.flat_map(str::split_whitespace).any(|it| it == name)
 }
 
 /// What the developer can do about a missing need.
 pub fn advice(need: &str) -> String {
     match source(need) {
         Some(Isolation | Permission(_)) => "run as root; a container must be privileged".to_owned(),
-        Some(Package(package) | ForCases(package)) => format!("apt-get install {package}"),
+        Some(Package(package) | ForCases(package) | ForSlowCases(package)) => {
+            format!("apt-get install {package}")
+        }
         Some(Attributes) => "set TMPDIR to a disk with extended attributes".to_owned(),
         Some(Go(tool)) => tool.advice(),
         Some(History(_)) => "it is built from the history: git fetch --unshallow".to_owned(),

@@ -1,0 +1,67 @@
+# Hardens the server of OpenSSH. Passwords are turned off only together with a key that replaces them.
+data:
+  # Public keys, one on each line. With them, nobody can log in with a password; without, logins stay as they are.
+  # @validate value == "" || value matches "^(ssh-|ecdsa-|sk-)[^ ]+ AAAA"
+  ssh_key: ""
+
+  # The account that gets the keys. It is created if it is missing, and keeps the keys that it has.
+  # @validate value matches "^[a-z_][a-z0-9_.-]*$"
+  ssh_admin: root
+
+  # Whether root may still log in with a key. false needs ssh_key and another ssh_admin, who should be able to become root.
+  # @validate value == true || value == false
+  ssh_root_login: true
+
+  # If there are any, only these accounts and ssh_admin may log in.
+  ssh_users: []
+
+  # Whether clients may forward ports and their agent. A jump host needs this.
+  # @validate value == true || value == false
+  ssh_forwarding: false
+
+ccm:
+  # No later step may happen without the key.
+  fail_on_error: true
+  resources:
+    - package: {name: openssh-server, ensure: present}
+
+    # Has ssh-keygen refuse a key that is cut off.
+    - file:
+        name: /etc/ssh/admin.pub
+        control: {if: 'Data.ssh_key != ""'}
+        ensure: present
+        content: "{{ trim(Data.ssh_key) }}\n"
+        validate: ssh-keygen -l -f %
+
+    - user:
+        name: "{{ Data.ssh_admin }}"
+        each: "{{ Data.ssh_key == '' ? [] : [Data.ssh_key] }}"
+        authorized_keys: ["{{ Item }}"]
+
+    - file:
+        # `sshd -t` needs this directory, which the first start of the server creates.
+        - /run/sshd:
+            control: {unless: "lookup('facts.offline', false)"}
+            ensure: directory
+
+        # sshd takes the first value of a setting, so this comes before files such as 50-cloud-init.conf.
+        - /etc/ssh/sshd_config.d/00-hardening.conf:
+            ensure: present
+            mode: "0644"
+            content: "{{ jet('hardening.conf.jet') }}"
+            validate: sshd -t -f %
+
+    # The sshd_config of a machine that was upgraded from an old release does not read the directory.
+    - line:
+        name: sshd reads its directory
+        path: /etc/ssh/sshd_config
+        line: Include /etc/ssh/sshd_config.d/*.conf
+        before: "^[A-Za-z]"
+        validate: sshd -t -f %
+
+    # A reload checks the whole configuration first, and keeps open sessions.
+    - service:
+        name: ssh
+        ensure: running
+        on_change: reload
+        subscribe: ["file#/etc/ssh/sshd_config.d/00-hardening.conf", "line#sshd reads its directory"]
