@@ -78,6 +78,12 @@ fn a_check_does_what_its_page_says() {
 
 #[test]
 #[ignore = "needs mounts"]
+fn roles_do_what_their_page_says() {
+    follow("docs/roles.md");
+}
+
+#[test]
+#[ignore = "needs mounts"]
 fn the_agent_does_what_its_page_says() {
     follow("docs/agent.md");
 }
