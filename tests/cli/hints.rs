@@ -154,6 +154,22 @@ fn a_command_or_guard_that_needs_a_shell_is_a_mistake_and_a_warning() {
 }
 
 #[test]
+fn a_check_that_needs_a_shell_is_a_mistake() {
+    for property in ["validate: 'a % && b'", "health_checks: [{command: a | b}]"] {
+        let file = format!("file: {{name: /a, ensure: present, {property}}}");
+        let found = mistake(&site("", &[&file]));
+        assert!(found.contains("needs a shell, as in sh -c"), "{found}");
+    }
+}
+
+#[test]
+fn a_default_that_does_not_go_with_a_property_is_named() {
+    let files = "file: [{/a: {force: true}}, {defaults: {ensure: present}}]";
+    let found = mistake(&site("", &[files]));
+    assert!(found.contains("ensure comes from defaults"), "{found}");
+}
+
+#[test]
 fn a_public_key_that_is_cut_off_is_a_mistake() {
     let key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
     let user = |key: &str| {

@@ -12,7 +12,9 @@ use alloc::vec::Vec;
 use super::Event;
 use super::event::{Outcome, Properties};
 use crate::error::Error;
+use crate::resource::system::managed::with_parents;
 use crate::resource::{Doubt, REMOVAL_OF, Type};
+use crate::text::path;
 use crate::value::{NameMap, Text};
 
 /// The changes that a dry run would have made so far, and the packages that have failed.
@@ -22,6 +24,8 @@ pub(super) struct Forecast {
     failed: Vec<Change>,
     /// The titles of the resources that would have been removed, by `type#name`.
     removed: NameMap<String>,
+    /// For each path after `rm`, `rmdir` or `mv` in a command, the index of the latest such command in `expected`.
+    mentioned: NameMap<usize>,
     /// Whether a package would have been installed or upgraded.
     expects_package: bool,
 }
@@ -60,6 +64,17 @@ impl Forecast {
         let is_parent = resource.is_some_and(|it| it.child().is_some());
         let would = event.would.as_deref().unwrap_or_default();
         self.expects_package |= event.kind.installs && !event.outcome.failed;
+        if let Some(command) = resource.filter(|_| event.kind.name == "exec") {
+            let texts = command.common.typed_texts().chain([&*event.name]);
+            let words = texts.flat_map(|it| it.split([' ', '\n', ';', '"', '\'']));
+            let removes = |word: &str| matches!(path::name(word), "rm" | "rmdir" | "mv");
+            for path in words
+                .skip_while(|it| !removes(it))
+                .filter(|it| path::is_absolute(it))
+            {
+                *self.mentioned.or_default(&path::clean(path)) = changes.len();
+            }
+        }
         changes.push(Change {
             kind: event.kind,
             name: event.name.clone(),
@@ -79,12 +94,24 @@ impl Forecast {
     /// installed`. A local file is one beside the manifest.
     pub(super) fn explain(&self, error: &Error, is_local: bool) -> Option<String> {
         if let Some(id) = error.missing()?.strip_prefix(REMOVAL_OF) {
-            return Some(format!("once {} is removed", self.removed.get(id)?));
+            return self.remover(id);
         }
         Some(match creator(&self.expected, error.missing()?, is_local)? {
             Creator::One(Change { kind, title, .. }) => format!("once {title} {}", kind.done),
             Creator::Unknown => UNKNOWN.into(),
         })
+    }
+
+    /// The change that would remove a resource. A file also goes with its directory, or by a
+    /// command that names it.
+    fn remover(&self, id: &str) -> Option<String> {
+        let path = id.strip_prefix("file#");
+        let mut ids = with_parents(id).take(if path.is_some() { usize::MAX } else { 1 });
+        if let Some(title) = ids.find_map(|id| self.removed.get(id)) {
+            return Some(format!("once {title} is removed"));
+        }
+        let Change { kind, title, .. } = self.expected.get(*self.mentioned.get(path?)?)?;
+        Some(format!("once {title} {}", kind.done))
     }
 
     /// Adds the failed package that would have created what an error says is missing.
@@ -130,7 +157,14 @@ fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<C
         .or_else(|| all.clone().find(|it| !it.is_guess && !it.is_waiting))
         // `nginx-light` for /etc/nginx.
         .or_else(|| similar(|name| name.split('-').next().unwrap_or(name)));
+    // A user brings only a home directory.
+    let is_plausible = |change: &Change| {
+        let home = change.path.as_deref().unwrap_or("/home");
+        let is_in = |path: &str, directory: &str| with_parents(path).any(|it| it == directory);
+        change.kind.name != "user" || is_in(missing, home) || is_in(home, missing)
+    };
     Some(match (known, guesses.next(), guesses.next()) {
+        (None, Some(change), None) if !is_plausible(change) => Creator::Unknown,
         (Some(change), ..) | (None, Some(change), None) => Creator::One(change),
         (None, Some(_), Some(_)) => Creator::Unknown,
         (None, None, _) => Creator::One(latest),

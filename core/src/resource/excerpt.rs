@@ -252,7 +252,8 @@ fn defaults(text: &str) -> impl Iterator<Item = &str> {
 
 /// Whether a line suggests that a file without a mode of its own is private.
 fn is_doubtful(line: &str) -> bool {
-    let line = line.to_ascii_lowercase();
+    // All users can read the kernel's command line.
+    let line = line.to_ascii_lowercase().replace("into: words", "");
     let signs = ["<<:", ": *", "into", "psk", "key"];
     has_public_mode(&line) == Some(false)
         || WORDS.iter().chain(&signs).any(|word| line.contains(word))
@@ -300,6 +301,7 @@ mod tests {
             "- {^ password: '{{ Data.users.ann }}', shell: /bin/sh}",
             "- /a^:\n    ensure: present",
             "^ password_login: false",
+            "- /cmdline.txt:\n    into: words\n    values: {^quiet: null}",
         ] {
             let line = text.lines().find(|line| line.contains('^')).unwrap();
             assert_eq!(shown(text), line);

@@ -36,6 +36,7 @@ pub mod literal;
 pub mod mount_table;
 pub mod nearest;
 pub mod netlink;
+pub(crate) mod operators;
 pub mod os_release;
 pub mod passwd;
 pub mod path;

@@ -14,6 +14,7 @@ use crate::registration::Entry;
 use crate::render::{self, Env, has_expression, literal, literals, whole_expression};
 use crate::resource::Type;
 use crate::span::Site;
+use crate::text::operators;
 use crate::text::path;
 use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::{Text, Value};
@@ -375,7 +376,12 @@ fn read_probe(block: &Block<'_>) -> Result<Probe> {
         rules => rules,
     });
     let probe = match (command, rules) {
-        (Some(command), None) => Probe::Nagios { command },
+        (Some(command), None) => {
+            if let Some(text) = operators::mistake_without_provider(&command) {
+                block.reading().warn(block.fault("command", text));
+            }
+            Probe::Nagios { command }
+        }
         (None, Some(rules)) => Probe::Goss { rules },
         (Some(_), Some(_)) => {
             return Err(block.fault(

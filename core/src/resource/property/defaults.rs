@@ -28,7 +28,7 @@ pub(crate) fn with_origin(
         })
     };
     let text = match error.kind() {
-        Kind::Invalid(text) if text.contains("cannot be used") => text,
+        Kind::Invalid(text) if CLASHES.iter().any(|it| text.contains(it)) => text,
         _ => "",
     };
     let is_named = |entry: &&Entry| text.split([' ', ',', ':']).any(|word| word == &*entry.key);
@@ -44,3 +44,6 @@ pub(crate) fn with_origin(
     }
     error.with_hint(&hint)
 }
+
+/// Words of the messages about two properties that do not go together.
+const CLASHES: [&str; 3] = ["cannot be used", " is only for ", " needs "];

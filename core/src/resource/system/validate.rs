@@ -11,6 +11,7 @@ use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::text::operators;
 use crate::text::path;
 use crate::text::secret::Secrets;
 use crate::value::{Text, Value};
@@ -43,6 +44,9 @@ impl PropertyType for Validate {
         };
         if words.iter().any(has_format) {
             let text = "%s in validate is the path of the new file with an s after it: write %";
+            at.block().reading().warn(at.fault(text));
+        }
+        if let Some(text) = operators::mistake_without_provider(&line) {
             at.block().reading().warn(at.fault(text));
         }
         Ok(Self { line, words })

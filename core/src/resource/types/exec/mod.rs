@@ -21,10 +21,10 @@ use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Occasion, Offer, Provider, Resource, Undo,
     member,
 };
+use crate::text::operators;
 use crate::text::path;
 use crate::value::{Text, Value};
 
-mod operators;
 mod read;
 mod shell;
 mod undo;
@@ -256,6 +256,28 @@ impl Resource for Exec {
 }
 
 impl Exec {
+    /// What `judge` says about the command, the guards and `undo`, each with its property.
+    fn shell_warnings<'a>(
+        &'a self,
+        common: &'a Common,
+        judge: fn(&str) -> Option<String>,
+    ) -> impl Iterator<Item = (&'static str, String)> + 'a {
+        let own = if common.gives("command") {
+            "command"
+        } else {
+            "name"
+        };
+        let lines = [
+            (own, Some(self.command.or(&common.name))),
+            ("onlyif", self.onlyif.as_deref()),
+            ("unless", self.unless.as_deref()),
+            ("undo", self.undo.as_deref()),
+        ];
+        let has_shell = common.provider.as_deref() == Some("shell");
+        let lines = lines.into_iter().filter(move |_| !has_shell);
+        lines.filter_map(move |(property, line)| Some((property, judge(line?)?)))
+    }
+
     /// The exit codes that count as success.
     fn allowed(&self) -> &[i32] {
         if self.returns.is_empty() {

@@ -66,7 +66,9 @@ pub(super) fn cautions(
         Edit::of(wanted, &values.0, path)?,
     );
     if part == Part::Words {
-        return words::warnings(old, edit);
+        let mut warnings = words::warnings(old, edit)?;
+        warnings.extend(words::overridden(edit, host));
+        return Ok(warnings);
     }
     Ok(ini::warnings(old, edit))
 }

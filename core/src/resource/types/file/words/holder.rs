@@ -194,6 +194,12 @@ impl<'a> Holder<'a> {
         }
     }
 
+    /// Whether the file assigns a variable, and drops the words that it had.
+    pub(super) fn overrides(&self, name: &str) -> bool {
+        let drops = |line: &Line<'_>| !refers_to(&line.pieces(), name);
+        self.new_start.is_none() && self.lines.first().is_some_and(drops)
+    }
+
     /// The file with the lines that have changed.
     pub(super) fn to_bytes(&self) -> Vec<u8> {
         let (mut new, mut at) = (Vec::new(), 0);

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use super::settings::Edit;
 use super::values::{Setting, fault};
 use crate::error::{Error, Result};
+use crate::host::Files;
 use crate::text::path;
 use crate::value::{NameMap, Text, Value};
 
@@ -195,6 +196,21 @@ pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Result<Vec<String>> {
         }
     }
     Ok(warnings)
+}
+
+/// A warning if a drop-in of GRUB replaces the variable, as those of cloud images do.
+pub(super) fn overridden(edit: Edit<'_>, files: &dyn Files) -> Option<String> {
+    let variable = edit.variable.filter(|_| edit.path.ends_with("/grub"))?;
+    let directory = format!("{}.d", edit.path);
+    // What cannot be read gives no warning.
+    files.list(&directory).ok()?.iter().rev().find_map(|name| {
+        let path = &path::join(&[&directory, name.strip_suffix(".cfg").and(Some(name))?]);
+        let file = files.read(path, super::block::LIMIT).ok()?;
+        let holder = Holder::of(&file, Edit { path, ..edit }).ok()?;
+        holder.overrides(variable).then(|| {
+            format!("{path} sets {variable} anew, so these words have no effect: set them there")
+        })
+    })
 }
 
 /// Refuses to create the file from which a machine boots, unless it gets a `root`.

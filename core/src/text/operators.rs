@@ -4,42 +4,21 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::Exec;
-use crate::resource::Common;
 use crate::text::path;
 
-impl Exec {
-    /// What `judge` says about the command, the guards and `undo`, each with its property.
-    pub(super) fn shell_warnings<'a>(
-        &'a self,
-        common: &'a Common,
-        judge: fn(&str) -> Option<String>,
-    ) -> impl Iterator<Item = (&'static str, String)> + 'a {
-        let own = if common.gives("command") {
-            "command"
-        } else {
-            "name"
-        };
-        let lines = [
-            (own, Some(self.command.or(&common.name))),
-            ("onlyif", self.onlyif.as_deref()),
-            ("unless", self.unless.as_deref()),
-            ("undo", self.undo.as_deref()),
-        ];
-        let has_shell = common.provider.as_deref() == Some("shell");
-        let lines = lines.into_iter().filter(move |_| !has_shell);
-        lines.filter_map(move |(property, line)| Some((property, judge(line?)?)))
-    }
-}
-
 /// The warning about a command line that may need a shell.
-pub(super) fn warning(line: &str) -> Option<String> {
+pub(crate) fn warning(line: &str) -> Option<String> {
     message(line, operator)
 }
 
 /// As [`warning`], but only for a line that surely needs a shell.
-pub(super) fn mistake(line: &str) -> Option<String> {
+pub(crate) fn mistake(line: &str) -> Option<String> {
     message(line, sure_operator)
+}
+
+/// As [`mistake`], for a command that has no provider: that of `validate` or of a health check.
+pub(crate) fn mistake_without_provider(line: &str) -> Option<String> {
+    Some(mistake(line)?.replace(PROVIDER, "a shell, as in sh -c '…'"))
 }
 
 /// The text has no argument of the command, since that may be a secret.
@@ -64,7 +43,7 @@ fn message(line: &str, operator: fn(&str) -> Option<&'static str>) -> Option<Str
         .split(['=', ';', '&'])
         .next()?;
     Some(format!(
-        "{operator} is an argument of {program}: a command with {operator} needs `provider: shell`"
+        "{operator} is an argument of {program}: a command with {operator} needs {PROVIDER}"
     ))
 }
 
@@ -110,6 +89,8 @@ fn without_quoted(line: &str) -> String {
     };
     line.chars().map(hide).collect()
 }
+
+const PROVIDER: &str = "`provider: shell`";
 
 /// Programs that pass their arguments to a shell, or have such operators of their own.
 const READERS: &str = "ssh autossh dbclient rsh adb watch parallel nft tcpdump expr";
