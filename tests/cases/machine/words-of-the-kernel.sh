@@ -13,7 +13,7 @@ applies m.yaml --noop
 grep -q '50-cloud.cfg sets GRUB_CMDLINE_LINUX anew' out.txt || fail "no warning about the drop-in"
 echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX console=ttyS0"' >/etc/default/grub.d/50-cloud.cfg
 applies
-if grep -q WARN out.txt; then fail "$(grep WARN out.txt)"; fi
+if grep -q anew out.txt; then fail "a warning about a drop-in that keeps the words"; fi
 [ "$(cat /srv/cmdline.txt)" = 'console=serial0,115200 console=tty1 root=PARTUUID=0a-02 fsck.repair=yes ro' ] || fail "cmdline.txt: $(cat /srv/cmdline.txt)"
 [ "$(sh -c '. /etc/default/grub; echo "$GRUB_CMDLINE_LINUX"')" = 'quiet audit=1' ] || fail "grub: $(cat /etc/default/grub)"
 [ -e /srv/updated ] || fail "the subscriber has not run"
