@@ -57,7 +57,7 @@ pub(crate) fn places(resource: &Resource) -> Vec<String> {
         "group" | "user" => &["/etc/passwd", "/home"],
         "hostname" => &["/etc/hostname", "/etc/hosts"],
         "module" => &["/etc/modules-load.d"],
-        "mount" => &["/etc/fstab", name],
+        "mount" | "swap" => &["/etc/fstab", name],
         "sysctl" => &["/etc/sysctl.d"],
         "timezone" => &["/etc/localtime"],
         "uci" => &["/etc/config/net"],
@@ -133,6 +133,7 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("package", package),
     ("scaffold", scaffold),
     ("service", service),
+    ("swap", swap),
     ("sysctl", sysctl),
     ("timezone", |dice| json!({"name": dice.pick(&ZONES)})),
     ("uci", uci),
@@ -222,7 +223,19 @@ fn link(dice: &mut Dice) -> Value {
     })
 }
 
+/// Never `active`: swap belongs to the whole kernel. A machine in RAM can only remove an entry.
+fn swap(dice: &mut Dice) -> Value {
+    json!({
+        "name": dice.pick(&["/srv/t/w", "/srv/t/d/w"]),
+        "ensure": dice.ensure(),
+        "size": dice.pick(&["640K", "704K"]),
+    })
+}
+
 fn mount(dice: &mut Dice) -> Value {
+    if dice.below(4) == 0 {
+        return json!({"name": "/srv/t/p", "ensure": "present", "options": dice.pick(&["ro", "sync"])});
+    }
     json!({
         "name": dice.pick(&["/srv/t/m", "/srv/t/d/m"]),
         "ensure": dice.ensure(),

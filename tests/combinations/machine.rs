@@ -166,7 +166,7 @@ const SYSTEM: &[(&str, Entry)] = &[
     ("/etc/.pwd.lock", Entry::File("")),
     ("/etc/config/net", Entry::File("config zone 'lan'\n\toption k '1'\n")),
     ("/etc/cron.d", Entry::Directory),
-    ("/etc/fstab", Entry::File("# static file systems\n")),
+    ("/etc/fstab", Entry::File("# static file systems\n/srv/t/w none swap sw 0 0\nnone /srv/t/p tmpfs rw\n")),
     ("/etc/group", Entry::File("root:x:0:\nstaff:x:50:\nolaf:x:1000:\n")),
     ("/etc/hostname", Entry::File("box\n")),
     ("/etc/modules-load.d", Entry::Directory),

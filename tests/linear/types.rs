@@ -24,6 +24,7 @@ const RESOURCES: &[&str] = &[
     "package: {name: p@, ensure: present}",
     "scaffold: {name: /opt/s@, ensure: present, source: /templates}",
     "service: {name: s@}",
+    "swap: {name: /opt/w@, ensure: present, size: 40K}",
     "sysctl: {name: net.p@, value: '1'}",
     "timezone: {name: UTC, alias: a@}",
     "uci: {name: dhcp.h@, kind: host}",

@@ -11,10 +11,10 @@ use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_core::host::{
-    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, DnsQuestion,
-    FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless, NetlinkFilter,
-    NetlinkRequest, Network, Output, Owners, Probes, Processes, Stat, Stop, Survey, Timestamp,
-    Unpack, UnpackOptions, Written,
+    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disk, Disks,
+    DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless,
+    NetlinkFilter, NetlinkRequest, Network, Output, Owners, Probes, Processes, Stat, Stop, Survey,
+    Timestamp, Unpack, UnpackOptions, Volume, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::text::shell;
@@ -379,12 +379,55 @@ impl Files for Traced<'_> {
         self.host.is_same_inode(path, other)
     }
 
+    fn disks(&self) -> Option<&dyn Disks> {
+        Some(self)
+    }
+
+    fn disks_mut(&mut self) -> Option<&mut dyn Disks> {
+        Some(self)
+    }
+
     fn journal(&self) -> Option<std::rc::Rc<dyn ccm_core::host::Journal>> {
         self.host.journal()
     }
 
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.host.modeless(path)
+    }
+}
+
+impl Disks for Traced<'_> {
+    fn examine(&self, path: &str) -> Result<Disk> {
+        self.host.examine(path)
+    }
+
+    fn read_at(&self, path: &str, offset: u64, buffer: &mut [u8]) -> Result<()> {
+        let part = format!("{} bytes at {offset}", buffer.len());
+        let read = |host: &Linux| host.read_at(path, offset, buffer);
+        self.saw("disk read", path, read, |()| part)
+    }
+
+    fn is_claimed(&self, path: &str) -> Result<bool> {
+        self.host.is_claimed(path)
+    }
+
+    fn volume(&self, directory: &str) -> Result<Volume> {
+        self.host.volume(directory)
+    }
+
+    fn page_size(&self) -> u64 {
+        self.host.page_size()
+    }
+
+    fn write_at(&mut self, path: &str, offset: u64, bytes: &[u8]) -> Result<()> {
+        self.did("disk written", path, |host| {
+            host.write_at(path, offset, bytes)
+        })
+    }
+
+    fn allocate(&mut self, path: &str, start: &[u8], size: u64, may_reserve: bool) -> Result<()> {
+        let allocate = |host: &mut Linux| host.allocate(path, start, size, may_reserve);
+        self.did("file written", path, allocate)
     }
 }
 

@@ -6,6 +6,7 @@
 //!
 //! The platform crate implements the traits for Linux, [`memory::Memory`] for tests.
 
+mod disks;
 mod journal;
 pub mod memory;
 mod netlink;
@@ -25,6 +26,7 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
+pub use disks::{Disk, Disks, Volume};
 pub use journal::{Journal, Rollback, is_own_state};
 pub use netlink::{NetlinkFilter, NetlinkRequest};
 pub use owners::{Owners, Sample, Survey};
@@ -326,6 +328,16 @@ pub trait Files {
 
     /// Whether the file system of a path is known to store neither owners nor modes, as FAT.
     fn modeless(&self, path: &str) -> Option<Modeless>;
+
+    /// The block devices, if this host has any.
+    fn disks(&self) -> Option<&dyn Disks> {
+        None
+    }
+
+    /// As [`Files::disks`], to change them.
+    fn disks_mut(&mut self) -> Option<&mut dyn Disks> {
+        None
+    }
 
     /// The journal of the current run, if the run can be undone.
     fn journal(&self) -> Option<Rc<dyn Journal>> {

@@ -49,6 +49,7 @@ impl Passes {
                 self.services.stop(before, &self.known, host)
             }
             Step::Mount(before) => before.restore(host),
+            Step::Swap(before) => before.restore(host),
             Step::Module(name, false) => set_module(name, false, host),
             Step::Refresh(_) | Step::Module(_, true) | Step::Accounts(_) => Ok(()),
         }
@@ -80,7 +81,7 @@ impl Passes {
             Step::Service(before) => self
                 .services
                 .start(&before.name, Some(at), &self.known, host),
-            Step::Revert(_) | Step::Mount(_) | Step::Accounts(_) => Ok(()),
+            Step::Revert(_) | Step::Mount(_) | Step::Swap(_) | Step::Accounts(_) => Ok(()),
         }
     }
 
@@ -111,7 +112,9 @@ impl Step {
         match self {
             Self::Revert(_) => "run its undo command",
             Self::Refresh(_) => "run it again",
-            Self::Service(_) | Self::Mount(_) | Self::Module(..) => "restore its state",
+            Self::Service(_) | Self::Mount(_) | Self::Swap(_) | Self::Module(..) => {
+                "restore its state"
+            }
             Self::Accounts(_) => "take back its entries",
         }
     }

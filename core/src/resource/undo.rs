@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::system::accounts;
-use super::{Ask, Known, Occasion, exec, mount, planned, service};
+use super::{Ask, Known, Occasion, exec, mount, planned, service, swap};
 use crate::error::Result;
 use crate::host::Host;
 use crate::value::{Map, Value};
@@ -33,7 +33,7 @@ impl Undo {
         let acts = |step: &Step| match step {
             Step::Revert(_) | Step::Refresh(_) | Step::Module(..) => true,
             Step::Service(before) => before.acts(),
-            Step::Mount(_) | Step::Accounts(_) => false,
+            Step::Mount(_) | Step::Swap(_) | Step::Accounts(_) => false,
         };
         self.is_command || self.irreversible.is_some() || self.step.as_ref().is_some_and(acts)
     }
@@ -62,6 +62,7 @@ pub(crate) enum Step {
     Refresh(exec::Stored),
     Service(service::Before),
     Mount(mount::Before),
+    Swap(swap::Before),
     /// A kernel module, and whether it was loaded.
     Module(String, bool),
     /// Entries of an account file.
@@ -75,6 +76,7 @@ impl Step {
             Self::Refresh(command) => ("refresh", command.to_map()),
             Self::Service(before) => ("service", before.to_map()),
             Self::Mount(before) => ("mount", before.to_map()),
+            Self::Swap(before) => ("swap", before.to_map()),
             Self::Accounts(lines) => ("accounts", lines.to_map()),
             Self::Module(name, was_loaded) => {
                 let mut map = Map::new();
@@ -94,6 +96,7 @@ impl Step {
             "refresh" => Self::Refresh(exec::Stored::read(step)?),
             "service" => Self::Service(service::Before::read(step)?),
             "mount" => Self::Mount(mount::Before::read(step)?),
+            "swap" => Self::Swap(swap::Before::read(step)?),
             "accounts" => Self::Accounts(accounts::Lines::read(step)?),
             "module" => Self::Module(step.text("name")?.into(), step.flag("loaded")?),
             _ => return None,

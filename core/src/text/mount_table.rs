@@ -108,7 +108,7 @@ pub(crate) fn escaped(text: &str) -> String {
 }
 
 /// Replaces escapes such as `\040`, a blank.
-fn unescaped(text: &str) -> String {
+pub(crate) fn unescaped(text: &str) -> String {
     let mut bytes = Vec::with_capacity(text.len());
     let mut left = text.as_bytes();
     while let Some((&byte, rest)) = left.split_first() {

@@ -13,6 +13,7 @@
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
 //! - [`attributes`] sets owner, group and mode, and [`extended`] the extended attributes.
 //! - [`owners`] sets owner and group of a whole directory, which [`tree`] walks.
+//! - [`disks`] reads and writes parts of devices, and makes swap files.
 //! - [`journal`] saves what is replaced, for an undo.
 //! - [`remove`] decides what may be removed, and removes it.
 //!
@@ -25,8 +26,8 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::rc::Rc;
 
 use ccm_core::host::{
-    Archive, Attributes, Check, Content, FileKind, FileLock, FileVersion, Files, Journal, Modeless,
-    Owners, Stat, Survey, Timestamp, Unpack, UnpackOptions, Written,
+    Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
+    Modeless, Owners, Stat, Survey, Timestamp, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -41,6 +42,7 @@ use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
 mod attributes;
+mod disks;
 mod extended;
 mod flock;
 pub mod journal;
@@ -363,6 +365,14 @@ impl Files for Linux {
 
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.learned.modeless(path)
+    }
+
+    fn disks(&self) -> Option<&dyn Disks> {
+        Some(self)
+    }
+
+    fn disks_mut(&mut self) -> Option<&mut dyn Disks> {
+        Some(self)
     }
 
     fn journal(&self) -> Option<Rc<dyn Journal>> {

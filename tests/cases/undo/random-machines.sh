@@ -68,7 +68,7 @@ resource() {
     path; place=\"$it\"; rights
     local given="owner: \"$owner\", group: \"$group\", mode: \"$mode\""
     pick one two; name=$it
-    case $((RANDOM % 26)) in
+    case $((RANDOM % 27)) in
         0|1) echo "file: {name: $place, alias: r$1, ensure: present, content: \"new $1\", parents: true, $given}" ;;
         2) echo "file: {name: $place, alias: r$1, ensure: directory, parents: true, $given}" ;;
         3|4) echo "file: {name: $place, alias: r$1, ensure: absent, force: true}" ;;
@@ -96,6 +96,8 @@ resource() {
         23) pick present absent; echo "module: {name: $name, alias: r$1, ensure: $it}" ;;
         24) echo "exec: {name: touch /srv/made$1, undo: rm -f /srv/made$1}" ;;
         25) echo "apply: {name: child.yaml, alias: r$1}" ;;
+        26) pick 640K 704K '1M, ensure: absent'; [[ $it = *absent ]] || it+=', ensure: present'
+            echo "swap: {name: /srv/swap, alias: r$1, size: $it}" ;;
     esac
 }
 
@@ -129,6 +131,6 @@ for seed in $seeds; do
     state | diff before - >difference || fail "seed $seed: $(head -5 difference)"
 done
 types=$(sort -u changed | xargs)
-all="apply archive cron exec file group hostname line link module mount scaffold service sysctl timezone uci user"
+all="apply archive cron exec file group hostname line link module mount scaffold service swap sysctl timezone uci user"
 [ "$types" = "$all" ] || fail "only these types have changed something: $types"
 echo "$(wc -l <changed) changes were undone"

@@ -48,6 +48,12 @@ fn samples(kind: &str) -> &'static [&'static str] {
             "name: /new/s, ensure: absent",
         ],
         "service" => &["name: web, enable: true", "name: web, enable: false"],
+        "swap" => &[
+            "name: /new/swapfile, size: 64K",
+            "name: /dev/sda2, priority: 1",
+            "name: /new/swapfile, ensure: absent",
+            "name: '*', ensure: absent",
+        ],
         "sysctl" => &[
             "name: vm.swappiness, value: '1'",
             "name: vm.swappiness, ensure: absent",

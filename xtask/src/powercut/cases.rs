@@ -291,6 +291,19 @@ pub const CASES: &[Case] = &[
         ..CASE
     },
     Case {
+        name: "mount-options",
+        before: &["echo 'LABEL=data /srv ext4 defaults 0 2' >/etc/fstab"],
+        manifest: "mount: {name: /srv, ensure: present, options: noatime}",
+        ..CASE
+    },
+    Case {
+        name: "swap",
+        of: Some("swap"),
+        before: &["echo 'proc /proc proc defaults 0 0' >/etc/fstab"],
+        manifest: "swap: {name: /srv/swap, ensure: present, size: 640K}",
+        ..CASE
+    },
+    Case {
         name: "module",
         of: Some("module"),
         before: &["printf 'loop\\nno_such_module\\n' >/etc/modules"],

@@ -12,8 +12,8 @@ use super::journal::Detail;
 use super::{Memory, parent, refused};
 use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{
-    Archive, Attributes, Check, Clock, Content, Download, FileKind, FileVersion, Files, Journal,
-    Modeless, Owners, Special, Stat, Survey, Timestamp, Unpack, Written,
+    Archive, Attributes, Check, Clock, Content, Disks, Download, FileKind, FileVersion, Files,
+    Journal, Modeless, Owners, Special, Stat, Survey, Timestamp, Unpack, Written,
 };
 use crate::text::hex;
 
@@ -87,7 +87,13 @@ impl Memory {
 
     fn look(&self, path: &str, follow: bool) -> Result<Option<Stat>> {
         match self.resolve(path, follow) {
-            Ok(path) => Ok(self.entries.get(&path).map(Entry::stat)),
+            Ok(path) => {
+                let mut found = self.entries.get(&path).map(Entry::stat);
+                if let Some(found) = found.as_mut().filter(|_| self.devices.contains_key(&path)) {
+                    found.kind = FileKind::Special(Special::BlockDevice);
+                }
+                Ok(found)
+            }
             Err(error)
                 if matches!(
                     error.kind(),
@@ -103,7 +109,7 @@ impl Memory {
         }
     }
 
-    fn bytes(&self, path: &str, follow: bool) -> Result<&[u8]> {
+    pub(super) fn bytes(&self, path: &str, follow: bool) -> Result<&[u8]> {
         match self
             .entries
             .get(&self.resolve(path, follow)?)
@@ -533,6 +539,14 @@ impl Files for Memory {
         self.is_modeless(path).then(|| Modeless {
             was_reported: self.modeless_reported.replace(true),
         })
+    }
+
+    fn disks(&self) -> Option<&dyn Disks> {
+        Some(self)
+    }
+
+    fn disks_mut(&mut self) -> Option<&mut dyn Disks> {
+        Some(self)
     }
 
     fn journal(&self) -> Option<Rc<dyn Journal>> {

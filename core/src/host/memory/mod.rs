@@ -25,6 +25,7 @@ use script::Scripted;
 
 pub use script::Reply;
 
+mod disks;
 mod files;
 mod journal;
 mod script;
@@ -32,6 +33,8 @@ mod script;
 /// A host in memory.
 pub struct Memory {
     entries: BTreeMap<String, Entry>,
+    /// The files that are block devices, and whether the kernel uses them.
+    devices: BTreeMap<String, bool>,
     users: Vec<(String, u32)>,
     groups: Vec<(String, u32)>,
     commands: Vec<Scripted>,
@@ -77,6 +80,7 @@ impl Memory {
     pub fn new() -> Self {
         let mut machine = Self {
             entries: BTreeMap::new(),
+            devices: BTreeMap::new(),
             users: Vec::from([("root".to_owned(), 0), ("daemon".to_owned(), 1)]),
             groups: Vec::from([("root".to_owned(), 0), ("daemon".to_owned(), 1)]),
             commands: Vec::new(),

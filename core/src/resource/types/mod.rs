@@ -17,6 +17,7 @@ pub mod mount;
 pub mod package;
 pub mod scaffold;
 pub mod service;
+pub mod swap;
 pub mod sysctl;
 pub mod timezone;
 pub mod uci;

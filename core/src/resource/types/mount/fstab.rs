@@ -1,9 +1,10 @@
 //! `/etc/fstab`. Without systemd its lines are mounted from the top, so their order matters.
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::Result;
+use crate::resource::system::fstab::with_fields;
 use crate::text::lines;
 use crate::text::mount_table::Entry;
 use crate::value::NameMap;
@@ -91,6 +92,24 @@ pub(super) fn set(old: &[u8], names: &[String], wanted: Option<&Entry>) -> Vec<u
     new.extend(moved.concat());
     new.extend(after.concat());
     new
+}
+
+/// A file in which the entries for a mount point have the fields of `new` that differ from `old`.
+pub(super) fn amend(file: &[u8], old: &Entry, new: &Entry) -> Vec<u8> {
+    let pass = new.pass.to_string();
+    let values = [
+        None,
+        None,
+        (old.fstype != new.fstype).then_some(&*new.fstype),
+        (old.options != new.options).then_some(&*new.options),
+        None,
+        (old.pass != new.pass).then_some(&*pass),
+    ];
+    let edit = |line: &[u8]| match Entry::parse(&lines::text(line)) {
+        Some(entry) if entry.point == old.point => with_fields(line, values),
+        _ => line.into(),
+    };
+    lines::split(file).flat_map(edit).collect()
 }
 
 /// Whether a path is below a directory. Nothing counts as below `/`, which the kernel mounts.

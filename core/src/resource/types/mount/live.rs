@@ -8,13 +8,13 @@ use super::options::is_bind;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Special};
 use crate::resource::Known;
+use crate::resource::system::fstab::MOUNTS;
 use crate::resource::system::optional::{leads_somewhere, target_optional};
 use crate::resource::system::{command, real_path};
 use crate::text::lines;
 use crate::text::mount_table::Entry;
 use crate::value::NameMap;
 
-const MOUNTS: &str = "/proc/self/mounts";
 /// Options that the kernel lists for every file system, with their opposites.
 pub(super) const FLAGS: [(&str, &str); 4] = [
     ("ro", "rw"),
@@ -22,11 +22,6 @@ pub(super) const FLAGS: [(&str, &str); 4] = [
     ("nosuid", "suid"),
     ("nodev", "dev"),
 ];
-
-/// Whether this system runs. Otherwise it is being prepared for its next boot.
-pub(super) fn is_running(host: &dyn Host) -> Result<bool> {
-    Ok(host.stat_target(MOUNTS)?.is_some() && !host.is_in_chroot())
-}
 
 /// Whether a directory that is made at a path now would be gone at the next boot of an offline
 /// system.

@@ -1,10 +1,10 @@
 //! `mount`: a file system in `/etc/fstab`, and where it is mounted now.
 //!
 //! The command `mount` does the work, since it knows labels, loop devices and the helpers of
-//! network file systems. `live` has the running system, `fstab` and `openwrt` the next boot.
+//! network file systems. `live` has the running system, `boot` the next boot with `fstab` and
+//! `openwrt`, and `mkfs` formats.
 
 use alloc::borrow::Cow;
-use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -15,9 +15,8 @@ use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Path, keywords, properties};
 use crate::resource::system::command;
-use crate::resource::system::layout::Settings;
+use crate::resource::system::fstab::{FSTAB, await_script, is_running, list, redacted};
 use crate::resource::system::paths::{make_parents, require_path};
-use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Undo, Wants,
     Writes, member,
@@ -25,8 +24,10 @@ use crate::resource::{
 use crate::text::mount_table::Entry;
 use crate::value::Text;
 
+mod boot;
 mod fstab;
 mod live;
+mod mkfs;
 mod openwrt;
 mod options;
 mod undo;
@@ -50,8 +51,16 @@ properties! {
     /// An existing line that names its mount point through a symlink is only found by that name. If a
     /// remount ignores an option, only the run that changes the option warns.
     ///
-    /// The whole line of `/etc/fstab` is managed, so `device` is needed also to change only the
-    /// options. To add an option on machines whose devices differ, use `line` with `backrefs`.
+    /// With `device`, the whole line of `/etc/fstab` is managed. Without it, the line must exist,
+    /// and only the given fields change, so one manifest fits cards with different PARTUUIDs.
+    /// `options` replaces all old options but those that say what is mounted, such as `subvol` and
+    /// `bind`. For `/` without `device`, `ro` takes effect at the next boot, so that the run can go on.
+    ///
+    /// `mkfs` formats a device or an image file only if it is blank and not in use. Blank means that
+    /// its first and last 5 MiB are erased, or that `wipefs -a` has cleared a common format and the
+    /// blkid of util-linux finds nothing. Anything else than the wanted file system is an error. A
+    /// format cannot be undone. After a power cut in the middle of it, clear the device by hand.
+    /// With `--root` and in a chroot no device is formatted, since its name belongs to another machine.
     ///
     /// The mount point is made if it is missing. With `--root`, in a chroot, or without /proc,
     /// nothing is mounted or unmounted, and the device need not exist. On OpenWrt a disk is also
@@ -60,7 +69,7 @@ properties! {
     pub struct Mount {
         /// the wanted state
         ensure: Ensure = Ensure::Mounted,
-        /// the device, or a label such as LABEL=data. Required, except with absent
+        /// the device, or a label such as LABEL=data; without it, the existing entry is changed
         device: Option<Path>,
         /// the type of the file system
         fstype: Text = "auto".into(),
@@ -68,6 +77,8 @@ properties! {
         options: Text = "defaults".into(),
         /// the order of checks at boot: 0 for none, 1 for the root, 2 for others
         pass: i32 = 0,
+        /// make the file system if the device is blank; needs device and fstype
+        mkfs: bool = false,
     }
 }
 
@@ -85,8 +96,6 @@ keywords! {
     }
 }
 
-const FSTAB: &str = "/etc/fstab";
-
 /// What is to be done.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct State {
@@ -97,6 +106,8 @@ pub struct State {
     file: bool,
     /// The mount point must be made.
     point: bool,
+    /// The device must be formatted.
+    format: bool,
 }
 
 /// A change of what is mounted.
@@ -122,9 +133,6 @@ impl Resource for Mount {
         if common.name.contains(['\n', '\r']) {
             return Err(common.name_fault("a mount point must be one line"));
         }
-        if read.ensure != Ensure::Absent && read.device.is_none() {
-            return Err(block.fault("device", "device is required"));
-        }
         let is_odd = |device: &str| device.starts_with(['-', '#']) || device.contains(['\n', '\r']);
         if read.device.as_deref().is_some_and(is_odd) {
             return Err(block.fault(
@@ -137,7 +145,7 @@ impl Resource for Mount {
                 return Err(block.fault(key, format!("{key} cannot have blanks")));
             }
         }
-        Ok(())
+        mkfs::check(read, block)
     }
 
     /// A run only fails where it would mount, which it does not with `--root`.
@@ -150,19 +158,24 @@ impl Resource for Mount {
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.add(&*cx.common.name, Extent::Directory);
-        if cx.known.layout(host)?.settings == Settings::Uci {
-            openwrt::list(host, to)?;
-        }
-        to.followed(FSTAB, host)
+        list(cx.known, host, to)
     }
 
     fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
         let path = &*common.name;
         let entry = (self.ensure != Ensure::Absent).then(|| self.entry(path));
-        to.value(
-            format!("the boot entry of {path}"),
-            entry.as_ref().map(Entry::line).unwrap_or_default(),
-        );
+        if !self.is_partial() {
+            to.value(
+                format!("the boot entry of {path}"),
+                entry.as_ref().map(Entry::line).unwrap_or_default(),
+            );
+        }
+        for (key, value) in self.fields() {
+            if !self.is_partial() || common.gives(key) {
+                let value = entry.as_ref().map(|_| value).unwrap_or_default();
+                to.value(format!("`{key}` of mount {path}"), value);
+            }
+        }
         if self.ensure != Ensure::Present {
             to.flag(
                 format!("`ensure` of mount {path}"),
@@ -184,8 +197,12 @@ impl Resource for Mount {
     ) -> Option<Vec<u8>> {
         let names = [String::from(&*common.name)];
         let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(&common.name));
-        let is_right = Fstab::parse(old).ok()?.is_right(&names, wanted.as_ref());
-        Some(if is_right {
+        let table = Fstab::parse(old).ok()?;
+        if self.is_partial() {
+            let (_, entry) = table.at(&names).pop()?;
+            return Some(fstab::amend(old, entry, &self.amended(entry, common)));
+        }
+        Some(if table.is_right(&names, wanted.as_ref()) {
             old.into()
         } else {
             fstab::set(old, &names, wanted.as_ref())
@@ -195,21 +212,29 @@ impl Resource for Mount {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
         if self.ensure != Ensure::Present && !cx.occasion.noop {
-            openwrt::await_script(cx.known, host)?;
+            await_script(cx.known, host)?;
         }
         let real = live::mount_point(path, cx.known, host)?;
         let mounted = live::mounted_at(&real, cx.known, host)?;
-        let (wanted, boot) = (self.entry(path), self.boot(cx, host)?);
+        let boot = self.boot(cx, host)?;
+        let wanted = &boot.wanted;
+        let format = self.needs_format(mounted.as_ref(), host)?;
+        // The kernel has mounted `/`, whatever its entry says.
+        let is_other = |live| -> Result<bool> {
+            Ok(format || !self.is_root_entry(&real) && live::is_other(wanted, live, &real, host)?)
+        };
         let live = match (self.ensure, &mounted) {
-            _ if !live::is_running(host)? => None,
+            _ if !is_running(host)? => None,
             (Ensure::Mounted, None) if wanted.fstype == "swap" => return Err(swap_fault()),
             (Ensure::Mounted, None) => Some(Live::Mount),
-            (Ensure::Mounted, Some(live)) if live::is_other(&wanted, live, &real, host)? => {
+            (Ensure::Mounted, Some(live)) if is_other(live)? => {
                 let text = format!("another file system is mounted at {path}: unmount it first");
                 return Err(Error::invalid(text).about("device"));
             }
             (Ensure::Mounted, Some(live)) => {
-                let is_new = boot.old.is_none_or(|old| old.options != wanted.options);
+                let options = |entry| self.for_remount(entry, live, host).options;
+                let is_new = (boot.old.as_ref()).is_none_or(|old| options(old) != options(wanted));
+                let wanted = self.for_remount(wanted, live, host);
                 (is_new || live::flags_differ(&wanted, live)).then_some(Live::Remount)
             }
             (Ensure::Unmounted | Ensure::Absent, Some(_)) => Some(Live::Unmount),
@@ -223,16 +248,25 @@ impl Resource for Mount {
             live,
             file: !boot.edits.is_empty(),
             point: needs_point && mounted.is_none() && host.stat_target(&real)?.is_none(),
+            format,
         })
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<State> {
-        (seen.file || seen.point || seen.live.is_some()).then_some(*seen)
+        (seen.file || seen.point || seen.format || seen.live.is_some()).then_some(*seen)
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
         let real = live::mount_point(&cx.common.name, cx.known, host)?;
-        let (wanted, boot) = (self.entry(&cx.common.name), self.boot(cx, host)?);
+        let boot = self.boot(cx, host)?;
+        let mounted = live::mounted_at(&real, cx.known, host)?;
+        let wanted = match &mounted {
+            Some(live) => self.for_remount(&boot.wanted, live, host),
+            None => boot.wanted.clone(),
+        };
+        if to.format {
+            self.format(host)?;
+        }
         if to.point {
             make_mount_point(&wanted, &real, host)?;
         }
@@ -251,50 +285,38 @@ impl Resource for Mount {
             if !left.is_empty() {
                 done.warnings.push(format!(
                     "the remount has not changed the options {}: that needs an unmount or a reboot",
-                    options::redacted(&left)
+                    redacted(&left)
                 ));
             }
+        }
+        let is_writable = mounted.is_some_and(|live| !live.has("ro"));
+        if is_writable && self.is_root_entry(&real) && boot.wanted.has("ro") {
+            done.warnings
+                .push("/ becomes read-only at the next boot".into());
         }
         Ok(done)
     }
 
     fn undo(&self, cx: &Context<'_, Self>, _: &State, to: &State, host: &dyn Host) -> Result<Undo> {
+        let irreversible = to.format.then_some("a formatted device stays formatted");
         let Some(change) = to.live else {
-            return Ok(Undo::default());
+            return Ok(irreversible.map(Undo::impossible).unwrap_or_default());
         };
         let point = live::mount_point(&cx.common.name, cx.known, host)?;
         let now = live::mounted_at(&point, cx.known, host)?;
-        let entries = (self.boot(cx, host)?.old, &self.entry(&cx.common.name));
-        Ok(undo::plan(change, point, entries, now))
+        let boot = self.boot(cx, host)?;
+        let mut undo = undo::plan(change, point, (boot.old, &boot.wanted), now);
+        undo.irreversible = irreversible.or(undo.irreversible);
+        Ok(undo)
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        let is_replaced = seen.file && self.ensure != Ensure::Absent;
-        if is_replaced
-            && !cx.common.gives("options")
-            && let Some(lost) = openwrt::lost_options(&cx.common.name, cx.known, host)
-        {
-            return [lost].into();
-        }
-        let Some(old) = is_replaced.then(|| self.boot(cx, host).ok()?.old).flatten() else {
+        if !seen.file || self.ensure == Ensure::Absent || self.is_partial() {
             return Vec::new();
-        };
-        let fields = [
-            ("fstype", &*old.fstype, &*self.fstype),
-            ("options", &*options::redacted(&old.options), &*self.options),
-            (
-                "pass",
-                &*format!("{}", old.pass),
-                &*format!("{}", self.pass),
-            ),
-        ];
-        let lost = fields
-            .iter()
-            .filter(|(key, old, new)| old != new && !cx.common.gives(key));
-        lost.map(|(key, old, new)| {
-            format!("{key} is not given, so {new} replaces {old} in {FSTAB}")
-        })
-        .collect()
+        }
+        let mut warnings = self.lost_fields(cx, host);
+        warnings.extend(self.left_unformatted(host));
+        warnings
     }
 
     fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
@@ -309,6 +331,9 @@ impl Resource for Mount {
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
+        if to.format {
+            deltas.act("format", self.device.as_deref().unwrap_or_default());
+        }
         if to.point {
             deltas.act("create", "mount point");
         }
@@ -321,15 +346,18 @@ impl Resource for Mount {
         if !to.file {
             return;
         }
-        let new = self.entry(&cx.common.name);
-        match self.boot(cx, host).ok().and_then(|boot| boot.old) {
+        let Ok(boot) = self.boot(cx, host) else {
+            return;
+        };
+        let new = boot.wanted;
+        match boot.old {
             _ if self.ensure == Ensure::Absent => deltas.act("remove", "boot entry"),
             None => deltas.act("add", "boot entry"),
             Some(old) if old == new => deltas.name("boot entry"),
             Some(old) => {
                 deltas.value("device", &old.device, &new.device);
                 deltas.value("fstype", &old.fstype, &new.fstype);
-                let is_public = |text: &str| options::redacted(text) == text;
+                let is_public = |text: &str| redacted(text) == text;
                 if is_public(&old.options) && is_public(&new.options) {
                     deltas.value("options", &old.options, &new.options);
                 } else if old.options != new.options {
@@ -343,6 +371,8 @@ impl Resource for Mount {
 
     fn dry_run_message(to: &State) -> Cow<'static, str> {
         match to.live {
+            Some(Live::Mount) if to.format => "Would have formatted the device and mounted it",
+            _ if to.format => "Would have formatted the device",
             Some(Live::Mount) => "Would have mounted the file system",
             Some(Live::Remount) => "Would have mounted the file system again",
             Some(Live::Unmount) => "Would have unmounted the file system",
@@ -376,55 +406,37 @@ impl Resource for Mount {
     }
 }
 
-/// What the next boot needs.
-struct Boot<'a> {
-    /// The entry that `/etc/fstab` has now.
-    old: Option<Entry>,
-    edits: Edits<'a>,
-}
-
 impl Mount {
-    fn entry(&self, path: &str) -> Entry {
-        Entry {
-            device: self.device.as_deref().unwrap_or_default().into(),
-            point: path.into(),
-            fstype: (*self.fstype).into(),
-            options: (*self.options).into(),
-            pass: self.pass,
-        }
+    /// Whether only some fields of an existing entry are managed.
+    fn is_partial(&self) -> bool {
+        self.device.is_none() && self.ensure != Ensure::Absent
     }
 
-    fn boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
-        let path = &*cx.common.name;
-        let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(path));
-        let mut edits = Edits::default();
-        if cx.known.layout(host)?.settings == Settings::Uci {
-            openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
-        }
-        let file = TextFile {
-            redact: Some(options::redacted_file),
-            ..TextFile::at(FSTAB, host)?
+    fn is_root_entry(&self, point: &str) -> bool {
+        self.is_partial() && point == "/"
+    }
+
+    /// An entry as the file system that is mounted can take it now.
+    ///
+    /// A run needs `/` to stay writable, and also what ccm has made writable for it.
+    fn for_remount(&self, entry: &Entry, live: &Entry, host: &dyn Host) -> Entry {
+        let is_held = || host.is_writable_for_now(&live.point);
+        let mut entry = if !live.has("ro") && (self.is_root_entry(&live.point) || is_held()) {
+            options::writable(entry)
+        } else {
+            entry.clone()
         };
-        let table = file.parsed(cx.known, host, &Fstab::parse)?;
-        let mut names = Vec::from([path.into(), live::mount_point(path, cx.known, host)?]);
-        names.dedup();
-        let is_right = table.is_right(&names, wanted.as_ref());
-        let old = table.at(&names).last().map(|(_, old)| old.clone());
-        if !is_right {
-            edits.add(
-                file,
-                Box::new(move |old| Ok(fstab::set(old, &names, wanted.as_ref()))),
-            );
+        // BusyBox cannot find a device by its PARTUUID.
+        if self.is_partial() && !options::is_bind(&entry) {
+            (entry.device, entry.fstype) = (live.device.clone(), live.fstype.clone());
         }
-        Ok(Boot { old, edits })
+        entry
     }
 }
 
 #[cold]
 fn swap_fault() -> Error {
-    let text = "swap cannot be mounted: give `ensure: present` for its line in /etc/fstab, and run \
-                swapon with an exec";
-    Error::invalid(text).about("fstype")
+    Error::invalid("swap cannot be mounted: use the type `swap`").about("fstype")
 }
 
 /// Makes a directory, or an empty file for the bind mount of a file.

@@ -11,12 +11,11 @@ use alloc::vec::Vec;
 use super::{fstab, live, options};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::system::boot::RC_LOCAL;
+use crate::resource::Known;
 use crate::resource::system::entries;
-use crate::resource::system::layout::Settings;
-use crate::resource::system::text_file::{Edits, TextFile};
-use crate::resource::system::uci::{self, Change, Selector, Setting, UciFile, Wanted};
-use crate::resource::{Known, Writes};
+use crate::resource::system::fstab::{BLOCK, block_device, block_option, edit_script, redacted};
+use crate::resource::system::text_file::Edits;
+use crate::resource::system::uci::{Change, Selector, Setting, UciFile, Wanted};
 use crate::text::mount_table::{Entry, escaped};
 use crate::text::{lines, shell};
 
@@ -28,7 +27,7 @@ pub(super) fn plan<'a>(
     known: &Known,
     host: &dyn Host,
 ) -> Result<()> {
-    let (section, command) = match wanted.map(|entry| (entry, disk(&entry.device))) {
+    let (section, command) = match wanted.map(|entry| (entry, block_option(&entry.device))) {
         None => (Wanted::Absent, None),
         Some((entry, None)) => {
             let real = live::mount_point(path, known, host)?;
@@ -48,63 +47,79 @@ pub(super) fn plan<'a>(
         wanted: section,
     };
     UciFile::read("fstab", known, host)?.plan(change, edits)?;
-    let script = TextFile {
-        redact: Some(options::redacted_file),
-        ..TextFile::at(SCRIPT, host)?
-    };
     let edit = move |old: &[u8]| Ok(with_command(old, path, command.as_deref()));
-    edits.add_if_needed(script, Box::new(edit), host)
+    edit_script(Box::new(edit), edits, host)
 }
 
-/// Lets a boot that goes on beside this run finish the script, so that only one of them mounts.
-pub(super) fn await_script(known: &Known, host: &dyn Host) -> Result<()> {
-    if known.layout(host)?.settings == Settings::Uci {
-        known.boot.turn(RC_LOCAL, true, host)?;
-    }
-    Ok(())
+/// The disk that `/etc/config/fstab` has for a path, as an entry.
+pub(super) fn listed(path: &str, known: &Known, host: &dyn Host) -> Result<Option<Entry>> {
+    let config = UciFile::read("fstab", known, host)?.config;
+    let entry = |section| {
+        let value = |option, default| config.value(section, option).unwrap_or(default).into();
+        Some(Entry {
+            device: block_device(&config, section)?,
+            point: path.into(),
+            fstype: value("fstype", "auto"),
+            options: value("options", "defaults"),
+            pass: 0,
+        })
+    };
+    let section = config.find(Selector::ByOption("mount", "target", path));
+    Ok(section.and_then(entry))
 }
 
-/// Lists the files that [`plan`] may edit.
-pub(super) fn list(host: &dyn Host, to: &mut Writes) -> Result<()> {
-    to.followed(&uci::path("fstab"), host)?;
-    to.followed(SCRIPT, host)
+/// Adds the edit that gives the section of [`listed`] the options of an entry.
+pub(super) fn plan_options<'a>(
+    path: &'a str,
+    wanted: &Entry,
+    edits: &mut Edits<'a>,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<()> {
+    let change = Change {
+        section: Selector::ByOption("mount", "target", path),
+        wanted: Wanted::Present {
+            kind: None,
+            options: settings(wanted).into(),
+        },
+    };
+    UciFile::read("fstab", known, host)?.plan(change, edits)
 }
 
 /// A warning if the default would replace the options that a disk has.
 pub(super) fn lost_options(path: &str, known: &Known, host: &dyn Host) -> Option<String> {
     let config = UciFile::read("fstab", known, host).ok()?.config;
     let section = config.find(Selector::ByOption("mount", "target", path))?;
-    let old = options::redacted(config.value(section, "options")?);
+    let old = redacted(config.value(section, "options")?);
     Some(format!(
         "options is not given, so defaults replaces {old} in /etc/config/fstab"
     ))
 }
 
-/// The option by which `block` finds a disk, and its value.
-fn disk(device: &str) -> Option<(&'static str, &str)> {
-    match device.split_once('=') {
-        Some(("UUID", uuid)) => Some(("uuid", uuid.trim_matches('"'))),
-        Some(("LABEL", label)) => Some(("label", label.trim_matches('"'))),
-        _ => device.starts_with("/dev/").then_some(("device", device)),
+fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {
+    let identity = |name| {
+        (
+            name,
+            Setting::Option(if name == key { value } else { "" }.into()),
+        )
+    };
+    let mut options = Vec::from(["uuid", "label", "device"].map(identity));
+    options.extend(settings(entry));
+    Wanted::Present {
+        kind: Some("mount"),
+        options,
     }
 }
 
-fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {
-    let text = |text: &str| Setting::Option(text.into());
-    let identity = |name| (name, text(if name == key { value } else { "" }));
+/// What the options of an entry are in its section.
+fn settings(entry: &Entry) -> [(&'static str, Setting); 2] {
     // `block` hands options such as `defaults` to the kernel, which refuses them.
     let flags: Vec<&str> = options::for_kernel(entry).collect();
-    let options = [
-        identity("uuid"),
-        identity("label"),
-        identity("device"),
-        ("options", text(&flags.join(","))),
-        ("enabled", text(if entry.has("noauto") { "0" } else { "1" })),
-    ];
-    Wanted::Present {
-        kind: Some("mount"),
-        options: options.into(),
-    }
+    let enabled = if entry.has("noauto") { "0" } else { "1" };
+    [
+        ("options", Setting::Option(flags.join(","))),
+        ("enabled", Setting::Option(enabled.into())),
+    ]
 }
 
 /// The line in the script. It makes the mount point, which may be in RAM. A run earlier in the
@@ -138,7 +153,5 @@ fn with_command(old: &[u8], path: &str, command: Option<&str>) -> Vec<u8> {
     .concat()
 }
 
-const BLOCK: &str = "/sbin/block";
-const SCRIPT: &str = "/etc/rc.local";
 /// Comes before the mount point at the end of our lines in the script.
 const MARK: &str = " # ccm mount ";

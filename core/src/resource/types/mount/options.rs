@@ -4,7 +4,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::text::mount_table::Entry;
-use crate::text::secret::REDACTED;
 
 pub(super) fn is_bind(entry: &Entry) -> bool {
     entry.has("bind") || entry.has("rbind")
@@ -71,23 +70,41 @@ fn with_number(option: &str) -> Option<(&str, u64)> {
     ))
 }
 
-/// A text without the passwords of network file systems.
-pub(super) fn redacted(text: &str) -> String {
-    const SEPARATORS: [char; 4] = [',', ' ', '\t', '\n'];
-    let hide = |part: &str| match part.split_once('=') {
-        Some((name, value)) if name.contains("pass") || name.ends_with("secret") => {
-            let separator = value.trim_start_matches(|letter| !SEPARATORS.contains(&letter));
-            [name, "=", REDACTED, separator].concat()
-        }
-        _ => part.into(),
+/// New options for an existing entry. The old ones that say what is mounted stay.
+pub(super) fn replacing(old: &str, new: &str) -> String {
+    const OF_THE_SOURCE: &str =
+        "bind rbind loop offset sizelimit subvol subvolid lowerdir upperdir workdir";
+    let family = |option: &'_ str| {
+        let name = option.split('=').next().unwrap_or(option);
+        let at = OF_THE_SOURCE.split(' ').position(|it| it == name)?;
+        // The first two replace each other, and so do the two names of a subvolume.
+        Some(if matches!(name, "rbind" | "subvolid") {
+            at - 1
+        } else {
+            at
+        })
     };
-    text.split_inclusive(SEPARATORS).map(hide).collect()
+    let stays = |option: &&str| {
+        family(option).is_some_and(|own| new.split(',').all(|it| family(it) != Some(own)))
+    };
+    let all: Vec<&str> = [new]
+        .into_iter()
+        .chain(old.split(',').filter(stays))
+        .collect();
+    all.join(",")
 }
 
-/// A file without the passwords of network file systems, for a diff.
-pub(super) fn redacted_file(file: &[u8], _old: &[u8]) -> Vec<u8> {
-    redacted(&String::from_utf8_lossy(file)).into_bytes()
+/// An entry with `rw` in place of `ro`.
+pub(super) fn writable(entry: &Entry) -> Entry {
+    let options = entry.options.split(',').filter(|it| !MODES.contains(it));
+    let options: Vec<&str> = options.chain(["rw"]).collect();
+    Entry {
+        options: options.join(","),
+        ..entry.clone()
+    }
 }
+
+const MODES: [&str; 3] = ["ro", "rw", "defaults"];
 
 #[cfg(test)]
 mod tests {
@@ -108,10 +125,8 @@ mod tests {
     }
 
     #[test]
-    fn a_password_is_hidden() {
-        assert_eq!(
-            redacted("cifs user=a,password=b=c 0"),
-            "cifs user=a,password=REDACTED 0"
-        );
+    fn the_options_that_name_the_source_stay() {
+        assert_eq!(replacing("rw,subvol=@,noatime", "ro"), "ro,subvol=@");
+        assert_eq!(replacing("subvol=@,bind", "subvolid=5"), "subvolid=5,bind");
     }
 }

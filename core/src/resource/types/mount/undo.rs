@@ -8,6 +8,7 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::command;
+use crate::resource::system::fstab::is_running;
 use crate::resource::undo::{Step, Stored, Undo};
 use crate::text::mount_table::Entry;
 use crate::value::Map;
@@ -82,7 +83,7 @@ impl Before {
     }
 
     pub(crate) fn restore(&self, host: &mut dyn Host) -> Result<()> {
-        if !live::is_running(host)? {
+        if !is_running(host)? {
             return Ok(());
         }
         let (point, known) = (&*self.point, &Known::default());

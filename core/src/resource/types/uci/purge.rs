@@ -36,7 +36,7 @@ impl<'a> Purge<'a> {
                  one section is @type[0] or @type[option=value]",
             ));
         }
-        if let ("fstab", "mount") | ("system", "system") = (self.file, self.kind) {
+        if let ("fstab", "mount" | "swap") | ("system", "system") = (self.file, self.kind) {
             let text = "these sections cannot be purged, since other types write them";
             return Err(block.fault("purge", text));
         }

@@ -1,0 +1,121 @@
+//! Block devices, and files that stand for one: where they are, and whether they may be formatted.
+//!
+//! `signatures` names what is on a disk, and `blank` decides that nothing is.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::command;
+use super::optional::{leads_somewhere, list_optional, read_optional, target_optional};
+use crate::error::{Error, Result};
+use crate::host::{Command, Disks, FileKind, Host, Output, Special};
+use crate::text::{lines, path};
+
+mod blank;
+mod signatures;
+
+pub(crate) use blank::{clear, needs_format};
+pub(crate) use signatures::{HIBERNATION, PAGE_SIZES, SWAP, identify, is_known};
+
+pub(crate) const DEVICE: FileKind = FileKind::Special(Special::BlockDevice);
+
+pub(crate) fn disks(host: &dyn Host) -> Result<&dyn Disks> {
+    host.disks().ok_or_else(no_disks)
+}
+
+pub(crate) fn disks_mut(host: &mut dyn Host) -> Result<&mut dyn Disks> {
+    host.disks_mut().ok_or_else(no_disks)
+}
+
+#[cold]
+fn no_disks() -> Error {
+    Error::invalid("this host has no disks")
+}
+
+/// The two parts of a name such as `UUID=1234`.
+pub(crate) fn tag(name: &str) -> Option<(&str, &str)> {
+    let (tag, value) = name.split_once('=')?;
+    let is_tag = ["UUID", "LABEL", "PARTUUID", "PARTLABEL"].contains(&tag);
+    is_tag.then(|| (tag, value.trim_matches('"')))
+}
+
+/// Whether a name can only be that of a device.
+pub(crate) fn is_device_name(name: &str) -> bool {
+    tag(name).is_some() || name.starts_with("/dev/") && !name.starts_with("/dev/shm/")
+}
+
+/// Whether a name is that of a device of a system that is not running. What has that name now may
+/// be any disk of the machine that does run.
+pub(crate) fn is_out_of_reach(name: &str, host: &dyn Host) -> Result<bool> {
+    Ok(host.is_in_chroot()
+        && (is_device_name(name)
+            || target_optional(name, host)?.is_some_and(|it| it.kind == DEVICE)))
+}
+
+/// The path of a device or file, which may be named by a tag. `None` if it does not exist.
+pub(crate) fn locate(name: &str, host: &dyn Host) -> Result<Option<String>> {
+    let Some((tag, value)) = tag(name) else {
+        return Ok(leads_somewhere(name, host)?.then(|| name.into()));
+    };
+    let value = value.replace('/', r"\x2f").replace(' ', r"\x20");
+    let link = format!("/dev/disk/by-{}/{value}", tag.to_ascii_lowercase());
+    if leads_somewhere(&link, host)? {
+        return Ok(Some(link));
+    }
+    // Without udev there are no links.
+    let found = ask(&["findfs", name], host).filter(|output| output.code == 0);
+    let found = found.map(|output| lines::text(&output.stdout).into_owned());
+    Ok(found.filter(|path| path.starts_with("/dev/")))
+}
+
+/// The error about a device that [`locate`] does not find.
+#[cold]
+pub(crate) fn not_found(name: &str) -> Error {
+    let hint = match tag(name) {
+        Some(("UUID" | "LABEL", _)) => {
+            ": a blank device has no label or UUID, so name it by a path such as /dev/disk/by-id/…"
+        }
+        _ => "",
+    };
+    Error::invalid(format!("{name} was not found{hint}")).with_missing(name)
+}
+
+/// Refuses a disk that is in use. `real` has no symlinks.
+fn require_unused(real: &str, host: &dyn Host) -> Result<()> {
+    let refuse = |why: &str| Err(Error::invalid(format!("{real} is not formatted: {why}")));
+    let list = |path: &str| Ok::<_, Error>(list_optional(path, host)?.unwrap_or_default());
+    for name in list("/sys/block")? {
+        let file = format!("/sys/block/{name}/loop/backing_file");
+        if let Some(backing) = read_optional(&file, 1 << 16, host)?
+            && host.is_same_inode(&lines::text(&backing), real)
+        {
+            return refuse(&format!("/dev/{name} uses it"));
+        }
+    }
+    if host.stat(real)?.is_none_or(|it| it.kind != DEVICE) {
+        return Ok(());
+    }
+    // The kernel keeps the partitions of a table that was erased.
+    let name = path::name(real);
+    let parts = list(&format!("/sys/class/block/{name}"))?;
+    if let Some(part) = parts.iter().find(|it| it.starts_with(name)) {
+        return refuse(&format!("it has the partition {part}"));
+    }
+    if disks(host)?.is_claimed(real)? {
+        return refuse("it is in use, by a mount, swap, RAID, the device mapper or a program");
+    }
+    Ok(())
+}
+
+/// Runs a program that only looks. `None` if the system has none that can run.
+fn ask(words: &[&str], host: &dyn Host) -> Option<Output> {
+    let (program, arguments) = words.split_first()?;
+    let command = Command {
+        program: command::locate(program, host)?,
+        arguments: Vec::from_iter(arguments.iter().map(|word| String::from(*word))),
+        environment: command::environment(host),
+        ..Command::default()
+    };
+    host.ask(&command).ok()
+}

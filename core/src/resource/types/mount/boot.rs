@@ -1,0 +1,148 @@
+//! The entry that a mount has for the next boot, and the edits that lead to the wanted one.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::fstab::{self, Fstab};
+use super::{Ensure, Mount, live, openwrt, options};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::system::fstab::{FSTAB, file, redacted};
+use crate::resource::system::layout::Settings;
+use crate::resource::system::text_file::Edits;
+use crate::resource::{Common, Context};
+use crate::text::mount_table::Entry;
+
+/// What the next boot needs.
+pub(super) struct Boot<'a> {
+    /// The entry that it has now.
+    pub(super) old: Option<Entry>,
+    pub(super) wanted: Entry,
+    pub(super) edits: Edits<'a>,
+}
+
+impl Mount {
+    pub(super) fn entry(&self, path: &str) -> Entry {
+        Entry {
+            device: self.device.as_deref().unwrap_or_default().into(),
+            point: path.into(),
+            fstype: (*self.fstype).into(),
+            options: (*self.options).into(),
+            pass: self.pass,
+        }
+    }
+
+    /// The properties that are fields of the entry and have a default.
+    pub(super) fn fields(&self) -> [(&'static str, String); 3] {
+        fields(&self.entry(""))
+    }
+
+    /// An existing entry with the fields that the manifest gives.
+    pub(super) fn amended(&self, old: &Entry, common: &Common) -> Entry {
+        let mut new = old.clone();
+        if common.gives("fstype") {
+            new.fstype = (*self.fstype).into();
+        }
+        if common.gives("options") {
+            new.options = options::replacing(&old.options, &self.options);
+        }
+        if common.gives("pass") {
+            new.pass = self.pass;
+        }
+        new
+    }
+
+    pub(super) fn boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
+        if self.is_partial() {
+            return self.partial_boot(cx, host);
+        }
+        let path = &*cx.common.name;
+        let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(path));
+        let mut edits = Edits::default();
+        if cx.known.layout(host)?.settings == Settings::Uci {
+            openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
+        }
+        let (file, names) = (file(FSTAB, host)?, names(cx, host)?);
+        let table = file.parsed(cx.known, host, &Fstab::parse)?;
+        let is_right = table.is_right(&names, wanted.as_ref());
+        let old = table.at(&names).last().map(|(_, old)| old.clone());
+        if !is_right {
+            edits.add(
+                file,
+                Box::new(move |old| Ok(fstab::set(old, &names, wanted.as_ref()))),
+            );
+        }
+        let wanted = self.entry(path);
+        Ok(Boot { old, wanted, edits })
+    }
+
+    fn partial_boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
+        let (path, file) = (&*cx.common.name, file(FSTAB, host)?);
+        let table = file.parsed(cx.known, host, &Fstab::parse)?;
+        let line = match table.at(&names(cx, host)?)[..] {
+            [] => None,
+            [(_, line)] => Some(line.clone()),
+            _ => {
+                let text = format!("{FSTAB} has several entries for {path}: give `device`");
+                return Err(Error::invalid(text));
+            }
+        };
+        let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
+        let section = is_uci.then(|| openwrt::listed(path, cx.known, host));
+        let section = section.transpose()?.flatten();
+        let Some(old) = line.clone().or_else(|| section.clone()) else {
+            let text = format!("{FSTAB} has no entry for {path}: give `device` to add one");
+            return Err(Error::invalid(text).with_missing(path));
+        };
+        let (wanted, mut edits) = (self.amended(&old, cx.common), Edits::default());
+        if section.is_none() && is_uci {
+            openwrt::plan(path, Some(&wanted), &mut edits, cx.known, host)?;
+        } else if is_uci && cx.common.gives("options") {
+            openwrt::plan_options(path, &wanted, &mut edits, cx.known, host)?;
+        }
+        if let Some(line) = line.filter(|line| *line != wanted) {
+            let new = wanted.clone();
+            edits.add(
+                file,
+                Box::new(move |old| Ok(fstab::amend(old, &line, &new))),
+            );
+        }
+        let old = Some(old);
+        Ok(Boot { old, wanted, edits })
+    }
+
+    /// Warnings about the defaults that replace what the old entry has.
+    pub(super) fn lost_fields(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Vec<String> {
+        if !cx.common.gives("options")
+            && let Some(lost) = openwrt::lost_options(&cx.common.name, cx.known, host)
+        {
+            return [lost].into();
+        }
+        let old = self.boot(cx, host).ok().and_then(|boot| boot.old);
+        let pairs = old.iter().flat_map(fields).zip(self.fields());
+        let lost = pairs.filter(|(old, new)| old != new && !cx.common.gives(old.0));
+        lost.map(|((key, old), (_, new))| {
+            let old = redacted(&old);
+            format!("{key} is not given, so {new} replaces {old} in {FSTAB}")
+        })
+        .collect()
+    }
+}
+
+fn fields(entry: &Entry) -> [(&'static str, String); 3] {
+    [
+        ("fstype", entry.fstype.clone()),
+        ("options", entry.options.clone()),
+        ("pass", entry.pass.to_string()),
+    ]
+}
+
+/// The names that the mount point can have in the file.
+fn names(cx: &Context<'_, Mount>, host: &dyn Host) -> Result<Vec<String>> {
+    let path = &*cx.common.name;
+    let mut names = Vec::from([path.into(), live::mount_point(path, cx.known, host)?]);
+    names.dedup();
+    Ok(names)
+}

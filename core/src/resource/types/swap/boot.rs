@@ -1,0 +1,299 @@
+//! The entries that switch swap on at boot.
+//!
+//! Every system gets a line in `/etc/fstab`. OpenWrt does not read it: there `block` switches on the
+//! sections of `/etc/config/fstab`, and without that program a command in `/etc/rc.local` does.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::header::Header;
+use super::space::Space;
+use super::{ALL, live};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::Known;
+use crate::resource::system::fstab::{self, BLOCK, FSTAB, block_device, block_option};
+use crate::resource::system::layout::Settings;
+use crate::resource::system::optional::{any, exists, leads_somewhere, list_optional};
+use crate::resource::system::text_file::{self, Edits};
+use crate::resource::system::uci::{self, Change, Config, Section, Selector, Setting, UciFile};
+use crate::resource::system::{command, disk, entries, real_path};
+use crate::text::mount_table::{Entry, escaped};
+use crate::text::{lines, path, shell};
+use crate::value::NameMap;
+
+/// The link by which OpenRC reads the entries, and its target.
+pub(super) const SERVICE: [&str; 2] = ["/etc/runlevels/boot/swap", "/etc/init.d/swap"];
+
+/// The entry that a swap is to have.
+#[derive(Clone, Copy)]
+pub(super) struct Wanted<'a> {
+    pub(super) name: &'a str,
+    pub(super) is_listed: bool,
+    /// `None` keeps that of the old entry.
+    pub(super) priority: Option<i32>,
+}
+
+/// What the next boot needs.
+pub(super) struct Boot<'a> {
+    /// The devices of the entries that it has now.
+    pub(super) old: Vec<String>,
+    /// The priority that it will have.
+    pub(super) priority: Option<i32>,
+    pub(super) edits: Edits<'a>,
+}
+
+/// The entries for swap in `/etc/fstab`, by their devices.
+struct Table {
+    by_device: NameMap<Vec<Entry>>,
+    /// The devices that can be another name of something.
+    aliases: Vec<String>,
+}
+
+impl Table {
+    fn parse(file: &[u8]) -> Result<Self> {
+        let (mut by_device, mut aliases) = (NameMap::<Vec<Entry>>::default(), Vec::new());
+        for entry in lines::split(file).filter_map(swap_entry) {
+            if disk::is_device_name(&entry.device) {
+                aliases.push(entry.device.clone());
+            }
+            by_device.or_default(&entry.device).push(entry);
+        }
+        Ok(Self { by_device, aliases })
+    }
+}
+
+fn swap_entry(line: &[u8]) -> Option<Entry> {
+    Entry::parse(&lines::text(line)).filter(|entry| entry.fstype == "swap")
+}
+
+/// Plans the edits for a swap. `header` is the one that it has now.
+pub(super) fn plan<'a>(
+    wanted: Wanted<'a>,
+    (space, header): (&Space, Option<Header>),
+    known: &Known,
+    host: &dyn Host,
+) -> Result<Boot<'a>> {
+    let file = fstab::file(FSTAB, host)?;
+    let table = file.parsed(known, host, &Table::parse)?;
+    let is_uci = known.layout(host)?.settings == Settings::Uci;
+    let config = is_uci.then(|| UciFile::read("fstab", known, host));
+    let config = config.transpose()?.map(|file| file.config);
+    let sections = config.iter().flat_map(|config| swap_sections(config));
+    let in_sections: Vec<String> = sections.map(|(_, device)| device).collect();
+    let mut names = Vec::from([wanted.name.into()]);
+    names.extend(space.path().map(String::from));
+    if wanted.name == ALL {
+        names.extend(table.by_device.iter().map(|(name, _)| name.to_string()));
+    }
+    for other in table.aliases.iter().chain(&in_sections) {
+        if wanted.name == ALL || is_alias(other, space, header, host)? {
+            names.push(other.clone());
+        }
+    }
+    names.sort_unstable();
+    names.dedup();
+    let old = names.iter().filter_map(|name| table.by_device.get(name));
+    let old: Vec<&Entry> = old.flatten().collect();
+    let mut boot = Boot {
+        old: old.iter().map(|entry| entry.device.clone()).collect(),
+        priority: wanted.priority.or_else(|| priority_of(old.first()?)),
+        edits: Edits::default(),
+    };
+    if is_uci {
+        let ours = in_sections.into_iter().filter(|it| is_among(it, &names));
+        boot.old.extend(ours);
+        plan_openwrt(wanted, &names, &mut boot, known, host)?;
+    }
+    // The boot finds a file only by its path.
+    let is_file = matches!(space, Space::File(_));
+    let is_right = match old[..] {
+        [old] if wanted.is_listed => {
+            options(old, wanted.priority) == old.options
+                && !(is_file && disk::tag(&old.device).is_some())
+        }
+        _ => old.is_empty() && !wanted.is_listed,
+    };
+    if !is_right {
+        let edit = move |old: &[u8]| Ok(with_entry(old, &names, wanted, is_file));
+        boot.edits.add(file, Box::new(edit));
+    }
+    Ok(boot)
+}
+
+/// Whether the device of an entry is another name of a swap.
+fn is_alias(name: &str, space: &Space, header: Option<Header>, host: &dyn Host) -> Result<bool> {
+    let tag = disk::tag(name).filter(|tag| header.is_some_and(|it| it.has_tag(*tag)));
+    Ok(match (space, tag) {
+        (_, Some(("UUID", _))) => true,
+        // Several devices can have one label.
+        (Space::Device(real), _) => match disk::locate(name, host)? {
+            Some(path) => host.is_same_inode(&path, real),
+            None => tag.is_some(),
+        },
+        (Space::File(_) | Space::Unseen, _) => false,
+    })
+}
+
+/// Whether a device is one of some sorted names.
+fn is_among(device: &str, names: &[String]) -> bool {
+    names.binary_search_by(|it| it.as_str().cmp(device)).is_ok()
+}
+
+fn priority_of(entry: &Entry) -> Option<i32> {
+    let mut options = entry.options.rsplit(',');
+    let priority = options.find_map(|it| it.strip_prefix("pri=")?.parse().ok());
+    priority.filter(|it| *it >= 0)
+}
+
+/// The options of an entry that the boot switches on with a priority. Other options stay.
+fn options(old: &Entry, priority: Option<i32>) -> String {
+    let priority = priority.filter(|it| priority_of(old) != Some(*it));
+    let is_replaced = |it: &str| priority.is_some() && (it.starts_with("pri=") || it == "defaults");
+    let kept = old
+        .options
+        .split(',')
+        .filter(|it| *it != "noauto" && !is_replaced(it));
+    let mut all: Vec<String> = kept.map(String::from).collect();
+    all.extend(priority.map(|it| format!("pri={it}")));
+    if all.is_empty() {
+        return "defaults".into();
+    }
+    all.join(",")
+}
+
+/// `/etc/fstab` with one entry for the sorted names of a swap, or with none. A new entry comes
+/// last, after the file system that it is on.
+pub(super) fn with_entry(old: &[u8], names: &[String], wanted: Wanted, is_file: bool) -> Vec<u8> {
+    let is_ours = |entry: &Entry| wanted.name == ALL || is_among(&entry.device, names);
+    let (mut new, mut is_due) = (Vec::new(), wanted.is_listed);
+    let name = escaped(wanted.name);
+    for line in lines::split(old) {
+        match swap_entry(line).filter(is_ours) {
+            None => new.extend(line),
+            Some(entry) if core::mem::take(&mut is_due) => {
+                let device = (is_file && disk::tag(&entry.device).is_some()).then_some(&*name);
+                let options = Some(options(&entry, wanted.priority));
+                let options = options.as_deref().filter(|it| *it != entry.options);
+                new.extend(fstab::with_fields(
+                    line,
+                    [device, None, None, options, None, None],
+                ));
+            }
+            Some(_) => {}
+        }
+    }
+    if is_due {
+        let options = wanted.priority.map(|it| format!("pri={it}"));
+        let options = options.as_deref().unwrap_or("defaults");
+        lines::push(&mut new, &format!("{name} none swap {options} 0 0"));
+    }
+    new
+}
+
+/// The sections for swap, each with its device.
+fn swap_sections(config: &Config) -> impl Iterator<Item = (&Section, String)> {
+    let sections = config.sections.iter().filter(|it| it.kind == "swap");
+    sections.filter_map(|section| Some((section, block_device(config, section)?)))
+}
+
+fn plan_openwrt<'a>(
+    wanted: Wanted<'a>,
+    names: &[String],
+    boot: &mut Boot<'a>,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<()> {
+    let file = UciFile::read("fstab", known, host)?;
+    let name = wanted.name;
+    let option = block_option(name).or(name.starts_with('/').then_some(("device", name)));
+    let has_block = leads_somewhere(BLOCK, host)?;
+    let option = option.filter(|_| wanted.is_listed && has_block);
+    if let Some((key, value)) = option {
+        let config = file.config.clone();
+        let mut all = config.sections.iter().filter(|it| it.kind == "swap");
+        let is_ours = |it| block_device(&config, it).is_some_and(|it| is_among(&it, names));
+        let found = all.clone().position(is_ours);
+        let old = found.and_then(|at| config.value(all.nth(at)?, "priority")?.parse().ok());
+        boot.priority = wanted.priority.or(old).or(boot.priority);
+        let mut options = Vec::from([("enabled", Setting::Option("1".into()))]);
+        let priority = boot.priority.map(|it| Setting::Option(it.to_string()));
+        options.extend(priority.map(|it| ("priority", it)));
+        let change = Change {
+            section: match found {
+                Some(at) => Selector::Numbered("swap", at as i32),
+                None => Selector::ByOption("swap", key, value),
+            },
+            wanted: uci::Wanted::Present {
+                kind: Some("swap"),
+                options,
+            },
+        };
+        file.plan(change, &mut boot.edits)?;
+    } else if !wanted.is_listed {
+        let names = names.to_vec();
+        let choose = move |config: &Config| {
+            let ours = swap_sections(config).filter(|(_, device)| is_among(device, &names));
+            Ok(ours.map(|(section, _)| section.index).collect())
+        };
+        file.plan_removal(Box::new(choose), &mut boot.edits)?;
+    }
+    let command = (wanted.is_listed && option.is_none()).then(|| {
+        let words = live::arguments(name, boot.priority);
+        let words: Vec<String> = words.iter().map(|word| shell::word(word)).collect();
+        format!("swapon {}{MARK}{name}", words.join(" "))
+    });
+    let edit = move |old: &[u8]| Ok(with_command(old, name, command.as_deref()));
+    fstab::edit_script(Box::new(edit), &mut boot.edits, host)
+}
+
+/// The script with the command for a swap before its `exit`, or without one.
+fn with_command(old: &[u8], name: &str, command: Option<&str>) -> Vec<u8> {
+    let key_of: entries::KeyOf = match name {
+        ALL => |line| line.contains(MARK).then(|| ALL.into()),
+        _ => |line| Some(line.rsplit_once(MARK)?.1.into()),
+    };
+    let early = lines::split(old).take_while(|line| !line.starts_with(b"exit"));
+    let (early, late) = old.split_at(early.map(<[u8]>::len).sum());
+    [
+        entries::set(early, key_of, name, command),
+        entries::set(late, key_of, name, None),
+    ]
+    .concat()
+}
+
+/// Whether the system has OpenRC, and no runlevel has the service that reads the entries.
+pub(super) fn lacks_service(host: &dyn Host) -> Result<bool> {
+    let levels = list_optional("/etc/runlevels", host)?.unwrap_or_default();
+    let has_it = |level: &&String| exists(&format!("/etc/runlevels/{level}/swap"), host);
+    Ok(levels.iter().any(|it| it == "boot")
+        && leads_somewhere(SERVICE[1], host)?
+        && !any(&levels, has_it)?)
+}
+
+/// Whether the init of BusyBox starts the system, and neither its table nor a script has `swapon`.
+pub(super) fn is_never_read(host: &dyn Host) -> Result<bool> {
+    let scripts = list_optional("/etc/init.d", host)?.unwrap_or_default();
+    let scripts = scripts.iter().map(|name| format!("/etc/init.d/{name}"));
+    let has_command = |file: &String| {
+        let text = text_file::read(file, host)?;
+        Ok(String::from_utf8_lossy(&text).contains("swapon"))
+    };
+    Ok(path::name(&real_path::of("/sbin/init", host)?) == "busybox"
+        && !any(scripts.chain(["/etc/inittab".into()]), has_command)?)
+}
+
+/// Has systemd read `/etc/fstab` again, or its units would switch removed swap on again. Returns a
+/// warning.
+pub(super) fn reload(host: &mut dyn Host) -> Option<String> {
+    if !matches!(leads_somewhere("/run/systemd/system", host), Ok(true)) {
+        return None;
+    }
+    let error = command::run(&["systemctl", "daemon-reload"], host).err()?;
+    Some(format!("systemd has not read {FSTAB} again: {error}"))
+}
+
+/// Comes before the name at the end of our lines in the script.
+const MARK: &str = " # ccm swap ";

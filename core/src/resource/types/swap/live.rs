@@ -1,0 +1,106 @@
+//! The swap that the kernel uses now, and the commands that change it.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::system::command;
+use crate::resource::system::optional::{leads_somewhere, read_optional};
+use crate::text::mount_table::unescaped;
+
+const SWAPS: &str = "/proc/swaps";
+
+/// A file or device that the kernel swaps to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Active {
+    pub(super) path: String,
+    /// `None` if the kernel has chosen it.
+    pub(super) priority: Option<i32>,
+}
+
+/// A line of the kernel's list, with its sizes in KiB.
+struct Row {
+    active: Active,
+    size: u64,
+    used: u64,
+}
+
+fn rows(host: &dyn Host) -> Result<Vec<Row>> {
+    let row = |line: &str| {
+        let mut fields = line.split_ascii_whitespace();
+        let path = unescaped(fields.next()?);
+        let (size, used) = (fields.nth(1)?.parse().ok()?, fields.next()?.parse().ok()?);
+        let priority = fields.next()?.parse().ok().filter(|it| *it >= 0);
+        let active = Active { path, priority };
+        Some(Row { active, size, used })
+    };
+    Ok(text(SWAPS, host)?.lines().filter_map(row).collect())
+}
+
+fn text(path: &str, host: &dyn Host) -> Result<String> {
+    let bytes = read_optional(path, 1 << 20, host)?.unwrap_or_default();
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+/// The active swap at a path, or without a path all of it.
+pub(super) fn active(path: Option<&str>, host: &dyn Host) -> Result<Vec<Active>> {
+    let all = rows(host)?.into_iter().map(|row| row.active);
+    let is_it = |it: &Active| path.is_none_or(|path| host.is_same_inode(path, &it.path));
+    Ok(all.filter(is_it).collect())
+}
+
+/// Refuses a machine on which swap cannot be switched on.
+pub(super) fn require_support(host: &dyn Host) -> Result<()> {
+    if !leads_somewhere(SWAPS, host)? {
+        return Err(Error::invalid("this kernel has no support for swap"));
+    }
+    program("swapon", host).map(drop)
+}
+
+/// Refuses to switch off swap whose pages have no other place: the kernel would kill programs.
+pub(super) fn require_room(leaving: &[Active], host: &dyn Host) -> Result<()> {
+    let memory = text("/proc/meminfo", host)?;
+    let line = memory
+        .lines()
+        .find_map(|it| it.strip_prefix("MemAvailable:"));
+    let number = line.and_then(|it| it.split_ascii_whitespace().next()?.parse().ok());
+    let (mut needed, mut room) = (0_u64, number.unwrap_or(u64::MAX));
+    for row in rows(host)? {
+        if leaving.contains(&row.active) {
+            needed = needed.saturating_add(row.used);
+        } else {
+            room = room.saturating_add(row.size.saturating_sub(row.used));
+        }
+    }
+    if needed <= room {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "the swap cannot be switched off: it holds {} MiB, and only {} MiB are available elsewhere",
+        needed.div_ceil(1024),
+        room / 1024
+    )))
+}
+
+/// The arguments of swapon.
+pub(super) fn arguments(path: &str, priority: Option<i32>) -> Vec<String> {
+    let flag = priority.map(|it| ["-p".into(), it.to_string()]);
+    flag.into_iter().flatten().chain([path.into()]).collect()
+}
+
+pub(super) fn switch_on(path: &str, priority: Option<i32>, host: &mut dyn Host) -> Result<()> {
+    let (program, arguments) = (program("swapon", host)?, arguments(path, priority));
+    let words = [&program].into_iter().chain(&arguments);
+    command::run(&Vec::from_iter(words.map(String::as_str)), host)
+}
+
+pub(super) fn switch_off(path: &str, host: &mut dyn Host) -> Result<()> {
+    command::run(&[&program("swapoff", host)?, path], host)
+}
+
+fn program(name: &str, host: &dyn Host) -> Result<String> {
+    command::locate(name, host)
+        .ok_or_else(|| Error::invalid(format!("{name} was not found")).with_missing(name))
+}
