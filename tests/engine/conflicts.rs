@@ -74,6 +74,16 @@ cron a present, schedule: '@daily', command: x ! cron a absent
 cron a present, schedule: '@daily', command: x ! file /etc/cron.d/a present, content: "A=1\n"
 mount /m present, device: a ! mount /m present, device: b
 mount /m present, device: a = mount /m unmounted, device: a
+mount /m present, device: a ! mount /m present, options: ro
+mount /m present, device: a, options: ro = mount /m present, options: ro
+mount /m present, options: ro = mount /m present, pass: 2
+mount /m present, options: ro ! mount /m absent
+swap /s active, size: 1G ! swap /s active, size: 2G
+swap /s active, size: 1G = swap /s present, size: 1024M
+swap /s active, size: 1G ! file /s absent
+swap /s active, size: 1G ! swap '*' absent
+swap '*' absent ! swap /dev/sda2 active
+swap /s active, size: 1G = mount /m present, device: a
 mount /m present, device: a ! file /etc/fstab present, content: ""
 service web unmanaged, enable: true ! service web.service unmanaged, enable: false
 service web unmanaged, enable: true = service web running

@@ -139,3 +139,22 @@ impl Case {
         Ok(engine::apply(&plan, &run, &mut stage))
     }
 }
+
+/// Lets a machine run, with a kernel that can swap to `/swap` and `/dev/sdb`.
+pub(crate) fn with_kernel_swap(host: Memory) -> Memory {
+    let lists = |row: String| {
+        let list = format!("Filename Type Size Used Priority\n{row}");
+        Reply::exits(0).doing(move |host| host.place_file("/proc/swaps", &list))
+    };
+    let mut host = host
+        .with_file("/proc/self/mounts", "")
+        .with_file("/proc/swaps", "Filename Type Size Used Priority\n")
+        .with_command("swapoff *", lists(String::new()));
+    for path in ["/swap", "/dev/sdb"] {
+        for (flag, priority) in [("", -2), ("-p 3 ", 3), ("-p 5 ", 5)] {
+            let row = format!("{path} file 60 0 {priority}\n");
+            host = host.with_command(&format!("swapon {flag}{path}"), lists(row));
+        }
+    }
+    host
+}

@@ -9,7 +9,7 @@ use ccm_core::host::memory::{Memory, Reply};
 use ccm_core::host::{Archive, Attributes, Content, Files, Host, Unpack};
 use ccm_core::value::Map;
 
-use crate::machine::{Case, machine};
+use crate::machine::{Case, machine, with_kernel_swap};
 use crate::rollback::{Applied, Undone};
 
 fn used_machine() -> Memory {
@@ -119,6 +119,23 @@ fn every_operation_on_files_is_taken_back_alone_and_after_every_other() {
                 assert_eq!(host.snapshot(), before, "{row}, {column}");
             }
         }
+    }
+}
+
+#[test]
+fn swap_comes_back_with_its_size_and_priority() {
+    let mut host = with_kernel_swap(used_machine());
+    change(&["swap: {name: /swap, size: 64K, priority: 3}"], &mut host);
+    let before = host.snapshot();
+    for resource in [
+        "swap: {name: /swap, size: 128K}",
+        "swap: {name: /swap, priority: 5}",
+        "swap: {name: /swap, ensure: absent}",
+        "swap: {name: '*', ensure: absent}",
+    ] {
+        let run = change(&[resource], &mut host);
+        assert_eq!(run.undo(&mut host), Undone::default());
+        assert!(host.snapshot() == before, "{resource}");
     }
 }
 

@@ -51,7 +51,7 @@ properties! {
     /// A file has no holes, the mode 0600, and no copy-on-write on btrfs. It is made again if its
     /// size differs or the kernel would refuse it; for that time it is switched off. A file that is
     /// not swap, or has a hibernation image, is never overwritten or removed. A device is formatted
-    /// only if it is blank, as for `mkfs` of [`mount`](mount.md), and that cannot be undone. Swap is
+    /// only if it is blank, as for `mkfs` of `mount`, and that cannot be undone. Swap is
     /// not switched off if its pages do not fit into the available memory.
     ///
     /// The entry in `/etc/fstab` is written last. An existing one keeps its options, except `noauto`,
