@@ -1,11 +1,11 @@
 //! Registers the resources of a manifest before they run, so that `purge` keeps their files and
-//! sections.
+//! sections, and an upgrade respects their packages.
 
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::control::is_managed;
+use super::control::{is_managed, resolve_if_managed};
 use super::{Plan, Run, Stage, nested};
 use crate::error::Result;
 use crate::hiera::Resolved;
@@ -22,15 +22,17 @@ pub(super) fn paths(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     if run.within.is_none() {
         known.managed.clear();
         known.sections.clear();
+        known.forget_children();
         known.conflicts.take();
     }
     if let Some(directory) = plan.world.unpacked() {
         known.managed.add_unpacked(directory);
     }
     let route = known.managed.route.borrow().clone();
-    let parents = known
-        .managed
-        .begin(wanted(plan, route, known, &*stage.host));
+    let parents = known.managed.begin(
+        wanted(plan, route, known, &*stage.host),
+        Known::needs_children(&plan.resources),
+    );
     // The children of an outer manifest are not inside of this one.
     let run = || Run {
         chain: Vec::new(),
@@ -81,6 +83,8 @@ fn foresee_children(parent: &Manifest, run: &Run, stage: &Stage<'_>) {
             .sections
             .foresee_child(&apply, matches!(child, Ok(Some(_))));
         if let Ok(Some((plan, run))) = child {
+            let env = plan.env(host);
+            known.foresee_child(&plan.resources, &|it| resolve_if_managed(it, &env));
             let child = Rc::new(wanted(&plan, apply.route, known, host));
             managed.foresee(child.clone());
             foresee_children(&child, &run, stage);

@@ -100,6 +100,8 @@ fn group<'a>(rest: &'a [Planned], session: &Session, checks_health: bool) -> &'a
         let is_open = |it: &Reference| it.kind() == first.kind.name && wildcard::is_in(it.as_str());
         resource.kind.name == first.kind.name
             && control.is_none()
+            // It stands for all of its type, and ends the group before it.
+            && &*resource.common.name != "*"
             && !require.iter().any(is_open)
             && session.named(require).iter().all(is_met)
     };

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Env, Known, Missing, Pass, Printed, registrations};
+use super::{Env, Known, Missing, Pass, Printed, reboot, registrations};
 use crate::error::{Error, RenderFault, Result};
 use crate::host::FileKind;
 use crate::jet::{self, Delimiters};
@@ -28,6 +28,7 @@ const ALL: &[Signature] = &[
     any("jet"),
     any("kvGet"),
     any("registrations"),
+    any("rebootRequired"),
 ];
 
 impl Functions for Env<'_> {
@@ -50,6 +51,7 @@ impl Functions for Env<'_> {
             "jet" => self.jet(arguments, fuel),
             "kvGet" => self.key_value(arguments, fuel),
             "registrations" => self.registrations(arguments, fuel),
+            "rebootRequired" => self.reboot_required(arguments, fuel),
             registrations::FILE_SD => registrations::file_sd(arguments),
             _ => Err(Error::invalid(format!(
                 "function {name} is not available here"
@@ -143,6 +145,17 @@ impl Env<'_> {
         let full = self.locate(path);
         self.require_readable(&full)?;
         Ok(files.stat_target(&full)?.is_some().into())
+    }
+
+    /// `rebootRequired()`: whether the system asks for a reboot.
+    fn reboot_required(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        let function = "rebootRequired";
+        between(function, "no arguments", arguments, &[0, 0])?;
+        let host = self.machine.ok_or(RenderFault::Unavailable { function })?;
+        self.require_machine("rebootRequired()")?;
+        // It may start a program.
+        fuel.step(10_000)?;
+        reboot::is_required(host).map(Value::from)
     }
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
@@ -341,6 +354,7 @@ impl<'e> Env<'e> {
             "template",
             "kvGet",
             "registrations",
+            "rebootRequired",
         ])
     }
 
@@ -355,6 +369,7 @@ impl<'e> Env<'e> {
             "jet",
             "kvGet",
             "registrations",
+            "rebootRequired",
         ])
     }
 

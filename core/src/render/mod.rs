@@ -56,6 +56,7 @@ mod files;
 mod foreign;
 mod functions;
 mod nearest;
+mod reboot;
 mod registrations;
 mod scan;
 mod sprig;
@@ -63,6 +64,7 @@ mod target;
 mod tree;
 mod whole;
 
+pub(crate) use reboot::running_kernel;
 /// The values that templates can use.
 #[derive(Debug)]
 pub struct World {
@@ -289,6 +291,7 @@ pub struct Env<'a> {
     network: Option<&'a dyn Network>,
     clock: Option<&'a dyn Clock>,
     accounts: Option<&'a dyn Accounts>,
+    machine: Option<&'a dyn Host>,
 }
 
 impl<'a> Env<'a> {
@@ -302,6 +305,7 @@ impl<'a> Env<'a> {
             network: Some(host),
             clock: Some(host),
             accounts: Some(host),
+            machine: Some(host),
         }
     }
 
@@ -341,6 +345,7 @@ impl<'a> Env<'a> {
             network: None,
             clock: None,
             accounts: None,
+            machine: None,
         }
     }
 
@@ -354,6 +359,7 @@ impl<'a> Env<'a> {
             network: None,
             clock: Some(clock),
             accounts: None,
+            machine: None,
         }
     }
 

@@ -79,6 +79,32 @@ impl Known {
         }
     }
 
+    /// Whether one of these resources must know the packages of child manifests before their turn.
+    pub(crate) fn needs_children(resources: &[Planned]) -> bool {
+        let chooses =
+            |it: &Planned| &*it.common.name == package::ALL || it.common.gives("autoremove");
+        resources
+            .iter()
+            .any(|it| it.kind.name == package::Package::NAME && chooses(it))
+    }
+
+    /// Adds the resources of a child manifest before its turn.
+    pub(crate) fn foresee_child(
+        &self,
+        resources: &[Planned],
+        resolve: &dyn Fn(&Planned) -> Option<Ready>,
+    ) {
+        let packages = resources.iter().filter(|it| is_package(it));
+        for package in packages.filter_map(resolve) {
+            self.packages.foresee(&package);
+        }
+    }
+
+    /// Forgets the child manifests of the previous run.
+    pub(crate) fn forget_children(&self) {
+        self.packages.foreseen.take();
+    }
+
     /// Notes that a resource has run or was skipped.
     pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
         self.sections.finish(resource, is_skipped);
@@ -161,8 +187,9 @@ impl Known {
     }
 }
 
+/// Whether a resource manages one package.
 fn is_package(resource: &Planned) -> bool {
-    resource.kind.name == package::Package::NAME
+    resource.kind.name == package::Package::NAME && &*resource.common.name != package::ALL
 }
 
 /// A value that is read once, and again after a command that may have changed it.

@@ -511,7 +511,11 @@ impl Ready {
 /// When the type is unknown, the name is not valid or the state cannot be read.
 pub fn look(kind: &str, name: &str, host: &dyn Host) -> Result<Details> {
     let kind = Type::named(kind)?;
-    ready(kind, name, format!("{{ensure: {}}}", kind.least()), host)?.look(host)
+    let ensure = match (kind.name, name) {
+        ("package", super::package::ALL) => "latest",
+        _ => kind.least(),
+    };
+    ready(kind, name, format!("{{ensure: {ensure}}}"), host)?.look(host)
 }
 
 /// A resource that is not from a manifest, with its properties as YAML.

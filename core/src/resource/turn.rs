@@ -118,9 +118,12 @@ fn run(steps: &mut dyn Steps, turn: Turn<'_>, host: &mut dyn Host) -> Result<Tak
         listener.warn(warning);
     }
     let mut decision = steps.decision();
-    let diff = occasion.diff.then(|| steps.difference(host)).flatten();
+    let difference =
+        |steps: &dyn Steps, host: &dyn Host| occasion.diff.then(|| steps.difference(host));
+    let mut diff = None;
     let is_listed_later = decision.as_ref().map(|it| it.is_listed_later);
     if is_listed_later == Some(false) {
+        diff = difference(steps, host).flatten();
         steps.deltas(host, deltas);
     }
     if decision.is_some() && !occasion.noop {
@@ -142,6 +145,7 @@ fn run(steps: &mut dyn Steps, turn: Turn<'_>, host: &mut dyn Host) -> Result<Tak
         decision.take_if(|_| done.had_no_effect);
     }
     if is_listed_later == Some(true) {
+        diff = difference(steps, host).flatten();
         steps.deltas(host, deltas);
     }
     Ok(Taken {
@@ -181,7 +185,7 @@ struct Decision {
     would: Cow<'static, str>,
     is_refresh: bool,
     is_stable_when_done: bool,
-    /// Whether [`Resource::deltas`] is called after the change.
+    /// Whether [`Resource::deltas`] and [`Resource::difference`] are called after the change.
     is_listed_later: bool,
 }
 

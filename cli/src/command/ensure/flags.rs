@@ -189,6 +189,10 @@ fn more(kind: &str) -> Vec<Flag> {
             "after a change, reload the services that read the file",
         )])
         .collect(),
+        "package" => vec![Flag {
+            optionality: Optionality::Repeating,
+            ..option("--answer", None, "QUESTION=VALUE", "an answer for debconf")
+        }],
         "service" => vec![switch("--disable", "do not start it at boot")],
         _ => Vec::new(),
     }

@@ -133,7 +133,7 @@ impl Ensure {
             }
             "file" => self.file(&mut properties, flags, host)?,
             "exec" => default(&mut properties, "timeout", "1m"),
-            "package" => default(&mut properties, "ensure", "present"),
+            "package" => package(&mut properties, flags)?,
             "uci" if flags.has("option") || flags.has("list") => {
                 properties.insert("options", uci_options(flags)?);
             }
@@ -290,6 +290,22 @@ fn attributes(
 fn may_be_planted(file: &str, found: &Stat, host: &(impl Files + Accounts)) -> bool {
     let directory = host.stat_target(&path::parent(file)).ok().flatten();
     found.uid != host.current().0 && directory.is_some_and(|it| it.mode & 0o002 != 0)
+}
+
+/// Adds the `answers` of a package, from `--answer`, and its default state.
+fn package(to: &mut Map, flags: &GivenFlags<'_>) -> Result<()> {
+    default(to, "ensure", "present");
+    let mut answers = Map::new();
+    for pair in flags.values("answer") {
+        let (question, answer) = pair
+            .split_once('=')
+            .ok_or_else(|| Error::invalid("--answer must have the form QUESTION=VALUE"))?;
+        answers.insert(question, answer);
+    }
+    if !answers.is_empty() {
+        to.insert("answers", answers);
+    }
+    Ok(())
 }
 
 /// The `options` of a `uci`, from `--option` and `--list`.

@@ -36,7 +36,9 @@ impl Session {
     }
 
     fn is_wildcard(&self, reference: &Reference) -> bool {
-        wildcard::is_in(reference.as_str()) && !self.knows(reference)
+        // The upgrade of all packages has this name, and is only one of those that match.
+        let text = reference.as_str();
+        wildcard::is_in(text) && (text == "package#*" || !self.knows(reference))
     }
 
     /// Replaces each reference with `*` by the earlier resources that match and can have an effect:

@@ -94,9 +94,10 @@ impl Group {
     }
 }
 
-/// Whether `control` looks at files, so that the next run may skip the resource.
+/// Whether `control` looks at the machine, so that the next run may skip the resource.
 fn may_run_once(common: &Common) -> bool {
     let conditions = common.control.iter().flat_map(|it| [&it.when, &it.unless]);
     let mut expressions = conditions.flatten().map(|it| &it.expression);
-    expressions.any(|it| it.contains("file(") || it.contains("fileExists("))
+    let calls = ["file(", "fileExists(", "rebootRequired("];
+    expressions.any(|it| calls.iter().any(|call| it.contains(call)))
 }

@@ -29,7 +29,7 @@ pub(crate) struct Managed {
     unlisted: RefCell<Vec<Rc<Manifest>>>,
     /// The number of those in `begun` whose children have been read.
     searched: Cell<usize>,
-    /// The same for manifests with a `uci`, which needs to know the sections of all others.
+    /// The same for manifests that need to know the sections or the packages of all others.
     searched_for_sections: Cell<usize>,
     /// Whether a manifest that has begun has a resource that [`sweeps`].
     has_sweep: Cell<bool>,
@@ -113,15 +113,15 @@ impl Managed {
         self.unpacked.take();
     }
 
-    /// Adds a manifest that is about to run. If it has a `purge` or a `uci`, returns the manifests
-    /// whose children must be read for [`Managed::foresee`].
-    pub(crate) fn begin(&self, manifest: Manifest) -> Vec<Rc<Manifest>> {
+    /// Adds a manifest that is about to run. If it has a `purge` or a `uci`, or `needs_children` for
+    /// another reason, returns the manifests whose children must be read for [`Managed::foresee`].
+    pub(crate) fn begin(&self, manifest: Manifest, needs_children: bool) -> Vec<Rc<Manifest>> {
         let has_sweep = manifest.resources.iter().any(|it| sweeps(&it.common));
         let has_uci = manifest.resources.iter().any(|it| it.kind.name == "uci");
         let (manifest, mut begun) = (Rc::new(manifest), self.begun.borrow_mut());
         self.unlisted.borrow_mut().push(manifest.clone());
         begun.push(manifest);
-        let searched = match (has_sweep, has_uci) {
+        let searched = match (has_sweep, has_uci || needs_children) {
             (true, _) => &self.searched,
             (false, true) => &self.searched_for_sections,
             (false, false) => return Vec::new(),
@@ -144,6 +144,15 @@ impl Managed {
         } else {
             unreadable.remove(child);
         }
+    }
+
+    /// Why the resources of a child manifest are not known, if one cannot be read.
+    pub(crate) fn unreadable_child(&self) -> Option<String> {
+        let unreadable = self.unreadable.borrow();
+        Some(format!(
+            "the manifest of {} cannot be read",
+            unreadable.first()?.name
+        ))
     }
 
     /// Leaves a file alone that no resource writes, such as a child manifest.
@@ -353,10 +362,7 @@ impl Others<'_> {
                     })
             })
         };
-        let unreadable = self.managed.unreadable.borrow();
-        let of_child = unreadable
-            .first()
-            .map(|it| format!("the manifest of {} cannot be read", it.name));
+        let of_child = self.managed.unreadable_child();
         let Some(reason) = of_child.or_else(|| self.spellings(below).find_map(|it| reason(&it)))
         else {
             return false;

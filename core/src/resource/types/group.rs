@@ -12,8 +12,8 @@ use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::system::settings;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, REMOVAL_OF, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Offer, REMOVAL_OF, Resource, Wants,
+    Writes, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -182,6 +182,11 @@ impl Resource for Group {
 
     fn may_create(name: &str, missing: &str) -> bool {
         missing.strip_prefix("group ") == Some(name)
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_moot = !seen.exists && self.decide(cx, seen).is_none();
+        is_moot.then_some(Doubt::Missing)
     }
 
     fn state_name(seen: &State) -> Text {

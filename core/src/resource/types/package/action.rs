@@ -10,6 +10,7 @@ use super::answers::Found;
 use super::debconf::Mismatch;
 use super::known::Scope;
 use super::marks::Marks;
+use super::steps::{self, Step};
 use super::{Ensure, Manager, Package, State, state};
 use crate::resource::Deltas;
 use crate::value::Text;
@@ -26,6 +27,8 @@ pub struct Action {
     pub(super) hold: Option<bool>,
     /// The answers that differed.
     pub(super) mismatches: Vec<Mismatch>,
+    /// What is done to the packages that the manager chooses.
+    pub(super) steps: Vec<Step>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +41,8 @@ pub(super) enum Verb {
     Hold,
     Release,
     Reconfigure,
+    /// Only the steps of an upgrade of all packages, or of `autoremove`.
+    Steps,
     /// Fetch the lists or mark the package as wanted, and look again.
     Upkeep,
 }
@@ -46,7 +51,7 @@ impl Verb {
     pub(super) fn name(self) -> &'static str {
         match self {
             Self::Install => "install",
-            Self::Upgrade => "upgrade",
+            Self::Upgrade | Self::Steps => "upgrade",
             Self::Downgrade => "downgrade",
             Self::Remove => "remove",
             Self::Purge => "purge",
@@ -74,12 +79,13 @@ impl Action {
             // The lists were fetched first, so the change was not known.
             Verb::Upkeep => match (from, version) {
                 (Some(from), Some(to)) => deltas.value("", from, to),
+                (None, None) => {}
                 (None, _) => deltas.add("install", "", None, version),
                 (_, None) => deltas.add("remove", "", from, None),
             },
             Verb::Upgrade | Verb::Downgrade => deltas.add(action, "", from, version),
             Verb::Remove | Verb::Purge => deltas.add(action, "", from, None),
-            Verb::Hold | Verb::Release | Verb::Reconfigure => {}
+            Verb::Hold | Verb::Release | Verb::Reconfigure | Verb::Steps => {}
         }
         for Mismatch { question, values } in &self.mismatches {
             match values {
@@ -97,6 +103,9 @@ impl Action {
         let mut text = self.would_first();
         if self.verb != Verb::Reconfigure && !self.mismatches.is_empty() {
             text += " and reconfigured it";
+        }
+        if self.verb != Verb::Steps && !self.steps.is_empty() {
+            text += Cow::from(format!(" and {}", steps::summary(&self.steps)));
         }
         match self.hold {
             _ if matches!(self.verb, Verb::Hold | Verb::Release) => text,
@@ -120,6 +129,7 @@ impl Action {
             Verb::Hold => "Would have held".into(),
             Verb::Release => "Would have released the hold".into(),
             Verb::Reconfigure => "Would have reconfigured".into(),
+            Verb::Steps => format!("Would have {}", steps::summary(&self.steps)).into(),
             Verb::Upkeep => "Would have refreshed the package lists".into(),
         }
     }
@@ -127,6 +137,10 @@ impl Action {
 
 /// The next change that leads to the wanted state.
 pub(super) fn needed(wanted: &Package, seen: &State) -> Option<Verb> {
+    let steps = (!seen.steps.is_empty()).then_some(Verb::Steps);
+    if seen.is_all {
+        return steps;
+    }
     let version = wanted.ensure.version().or(seen.available.as_deref());
     // For apk, to be in its world is a part of being installed.
     let is_unlisted = seen.is_dependency && seen.manager.marks == Some(Marks::World);
@@ -135,6 +149,7 @@ pub(super) fn needed(wanted: &Package, seen: &State) -> Option<Verb> {
         .or(is_unlisted.then_some(Verb::Install))
         .or(hold.map(|hold| if hold { Verb::Hold } else { Verb::Release }))
         .or((!seen.mismatches.is_empty()).then_some(Verb::Reconfigure))
+        .or(steps)
 }
 
 /// The change that the transaction of another resource has made for this one.

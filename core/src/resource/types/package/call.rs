@@ -68,6 +68,16 @@ pub(super) fn run(words: &[String], host: &mut dyn Host) -> Result<Output> {
     run_command(command(words, host), host)
 }
 
+/// As [`run`]. After a power cut, apt refuses all work until dpkg has completed its own.
+pub(super) fn run_after_repair(line: &[String], host: &mut dyn Host) -> Result<Output> {
+    let output = run(line, host)?;
+    if output.code == 0 || !says(&output, &["dpkg --configure -a"]) {
+        return Ok(output);
+    }
+    run(&words("dpkg --force-confold --configure -a", &[], ""), host)?;
+    run(line, host)
+}
+
 /// As [`run`], for a command with input or more variables.
 pub(super) fn run_command(mut command: Command, host: &mut dyn Host) -> Result<Output> {
     command.uninterruptible = true;

@@ -89,7 +89,7 @@ fn line(verb: Verb, wanted: &Package, seen: &State) -> Option<&'static str> {
             .or(seen.available.as_deref())
             .is_none_or(|it| seen.has(it));
     Some(match verb {
-        Verb::Hold | Verb::Release | Verb::Reconfigure | Verb::Upkeep => return None,
+        Verb::Hold | Verb::Release | Verb::Reconfigure | Verb::Steps | Verb::Upkeep => return None,
         Verb::Remove => manager.remove,
         Verb::Purge => match manager.purge.as_ref()? {
             Purge::AfterRemove(_) if !found?.is_removed() => manager.remove,

@@ -12,6 +12,7 @@ use super::action::Verb;
 use super::answers::Found;
 use super::database::Snapshot;
 use super::lists::Fetch;
+use super::steps::Step;
 use super::{Manager, Package};
 use crate::error::Error;
 use crate::host::Host;
@@ -29,6 +30,10 @@ pub struct Known {
     pub(super) fetch: RefCell<Option<Fetch>>,
     /// The packages that were downloaded before a removal, and are yet to be installed.
     pub(super) downloaded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    /// The packages of child manifests that were read before their turn.
+    pub(crate) foreseen: AssertUnwindSafe<RefCell<Vec<Declared>>>,
+    /// What the latest resource has done to packages that the manager chose.
+    pub(super) made: RefCell<Vec<Step>>,
     /// The packages whose answers were set for their installation.
     pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// Warnings for the next package that reports a change.
@@ -49,10 +54,25 @@ struct Entry {
 /// The last resource of a name. Earlier ones do not count: a manifest may install a compiler, use
 /// it and remove it.
 #[derive(Clone, Debug)]
-pub(super) struct Declared {
+pub(crate) struct Declared {
     pub(super) common: Arc<Common>,
     pub(super) wanted: Package,
     pub(super) is_finished: bool,
+}
+
+impl Declared {
+    fn of(resource: &Ready) -> Option<Self> {
+        Some(Self {
+            common: resource.common.clone(),
+            wanted: resource.own::<Package>()?.clone(),
+            is_finished: false,
+        })
+    }
+
+    fn may_belong_to(&self, manager: &Manager) -> bool {
+        let provider = self.common.provider.as_deref();
+        provider.is_none_or(|name| name == manager.offer.name)
+    }
 }
 
 impl Known {
@@ -60,13 +80,16 @@ impl Known {
     pub(crate) fn declare(&self, resource: &Ready) {
         self.update(&resource.common.name, &mut |entry| {
             if entry.declared.as_ref().is_none_or(|it| it.is_finished) {
-                entry.declared = resource.own::<Package>().map(|wanted| Declared {
-                    common: resource.common.clone(),
-                    wanted: wanted.clone(),
-                    is_finished: false,
-                });
+                entry.declared = Declared::of(resource);
             }
         });
+    }
+
+    /// Adds a resource of a child manifest that has not begun.
+    pub(crate) fn foresee(&self, resource: &Ready) {
+        // rpm is asked for all names at once.
+        self.update(&resource.common.name, &mut |_| {});
+        self.foreseen.borrow_mut().extend(Declared::of(resource));
     }
 
     /// Records that a resource has run.
@@ -159,15 +182,20 @@ impl Scope<'_> {
 
     /// The packages of the manifests that may belong to this manager.
     pub(super) fn declared(self) -> Vec<Declared> {
-        let is_ours = |it: &Declared| {
-            let provider = it.common.provider.as_deref();
-            provider.is_none_or(|name| name == self.manager.offer.name)
-        };
         let entries = self.known.entries.borrow();
         let all = entries
             .iter()
             .filter_map(|(_, entry)| entry.declared.clone());
-        all.filter(is_ours).collect()
+        all.filter(|it| it.may_belong_to(self.manager)).collect()
+    }
+
+    /// As [`Scope::declared`], with the packages of child manifests that were read ahead.
+    pub(super) fn declared_anywhere(self) -> Vec<Declared> {
+        let foreseen = self.known.foreseen.borrow();
+        let ours = foreseen.iter().filter(|it| it.may_belong_to(self.manager));
+        let mut all = self.declared();
+        all.extend(ours.cloned());
+        all
     }
 
     /// Keeps the state before a transaction, unless an earlier one has all packages.

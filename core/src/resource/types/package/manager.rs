@@ -15,7 +15,8 @@ use super::lists::Lists;
 use super::marks::Marks;
 use super::replacement::Cache;
 use super::source::Files;
-use super::version;
+use super::upgrade::Upgrades;
+use super::{steps, version};
 use crate::resource::offer::Offer;
 
 /// A package manager.
@@ -67,6 +68,8 @@ pub struct Manager {
     pub(super) files: Files,
     /// How it downloads packages for a later installation, if ccm needs that.
     pub(super) cache: Option<Cache>,
+    /// How it upgrades all packages and removes unneeded ones, or why ccm refuses that.
+    pub(super) upgrades: Result<Upgrades, &'static str>,
     /// Whether its packages ask their questions through debconf.
     pub(super) has_debconf: bool,
     /// How it gives up on a silent mirror; `None` if it has no options for that.
@@ -175,6 +178,18 @@ pub static MANAGERS: [Manager; 4] = [
             offline: "",
         },
         cache: None,
+        // A preference of the system may ask for a downgrade.
+        upgrades: Ok(Upgrades {
+            all: "dist-upgrade --allow-downgrades",
+            careful: Some("upgrade --with-new-pkgs --allow-downgrades"),
+            autoremove: Some("autoremove"),
+            with_autoremove: Some("--autoremove"),
+            simulate: "-s -q=1 -o APT::Cmd::Pattern-Only=true",
+            read: steps::of_apt,
+            keep: "<name>=<version>",
+            reject: "<name>-",
+            spare: "-oAPT::NeverAutoRemove::=^<pattern>$",
+        }),
         has_debconf: true,
         patience: Some(Patience {
             options: "-o Acquire::http::Timeout=<seconds> -o Acquire::Retries=<attempts>",
@@ -234,6 +249,18 @@ pub static MANAGERS: [Manager; 4] = [
             offline: "--disablerepo=*",
         },
         cache: None,
+        // With `best`, one package that cannot move stops all others.
+        upgrades: Ok(Upgrades {
+            all: "upgrade --setopt=best=0",
+            careful: None,
+            autoremove: Some("autoremove"),
+            with_autoremove: None,
+            simulate: "--assumeno",
+            read: steps::of_dnf,
+            keep: "--exclude=<name>",
+            reject: "--exclude=<name>",
+            spare: "--exclude=<name>",
+        }),
         has_debconf: false,
         patience: Some(Patience {
             options: "--setopt=timeout=<seconds> --setopt=retries=<attempts>",
@@ -304,6 +331,17 @@ pub static MANAGERS: [Manager; 4] = [
             download: &["apk update", "apk cache download <name>"],
             without: "!<name>",
         }),
+        upgrades: Ok(Upgrades {
+            all: "upgrade",
+            careful: None,
+            autoremove: None,
+            with_autoremove: None,
+            simulate: "--simulate",
+            read: steps::of_apk,
+            keep: "--ignore <name>",
+            reject: "",
+            spare: "",
+        }),
         has_debconf: false,
         patience: None,
         compare: version::apk,
@@ -373,6 +411,10 @@ pub static MANAGERS: [Manager; 4] = [
             download: &["opkg install --download-only <name>"],
             without: "--force-depends",
         }),
+        upgrades: Err(
+            "opkg supports neither \"*\" nor autoremove: OpenWrt advises against upgrading all \
+             packages, which can fill the flash or break the boot. Name the packages, or use sysupgrade",
+        ),
         has_debconf: false,
         patience: None,
         compare: version::dpkg,

@@ -56,7 +56,7 @@ pub(super) fn mark_wanted(scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     };
     let mut unmarked = Vec::new();
     for declared in scope
-        .declared()
+        .declared_anywhere()
         .iter()
         .filter(|it| !it.wanted.ensure.removes())
     {

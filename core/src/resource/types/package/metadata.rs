@@ -1,6 +1,6 @@
 //! The details of a package in events and in `ccm status package`.
 
-use super::{State, version};
+use super::{State, steps, version};
 use crate::resource::{Details, member};
 use crate::value::{Map, Text, Value};
 
@@ -11,7 +11,7 @@ pub(super) fn of(name: &Text, seen: &State) -> Details {
     let (epoch, shown, release) = match installed {
         Some(found) if manager.splits_version => version::parts(&found.version),
         Some(found) => (None, &*found.version, None),
-        None => (None, "absent", None),
+        None => (None, seen.ensure(), None),
     };
     let version = release.map_or_else(
         || shown.into(),
@@ -20,10 +20,15 @@ pub(super) fn of(name: &Text, seen: &State) -> Details {
     let status = found
         .as_ref()
         .map_or("unknown", |found| found.status.word());
+    let pending = steps::summary(&seen.steps);
     let more = [
+        ("pending", (!pending.is_empty()).then_some(&*pending)),
         ("epoch", epoch),
         ("release", release),
-        ("status", (!manager.splits_version).then_some(status)),
+        (
+            "status",
+            (!manager.splits_version && !seen.is_all).then_some(status),
+        ),
     ];
     let extended: Map = more
         .into_iter()

@@ -10,6 +10,8 @@
 //! - `replacement` downloads a package before the one that it replaces is removed.
 //! - `lists` fetches the lists of available packages. `marks` and `hold` tell the manager what to
 //!   keep.
+//! - `upgrade` has the name `*` and `autoremove`, within the `limits` of the manifests; `steps` reads
+//!   and shows what they do.
 //! - `preseed` reads the property `answers`, `questions` the files of debconf; `debconf` compares
 //!   and sets them.
 
@@ -24,7 +26,8 @@ use crate::host::{Files, Host};
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Ready, Resource, Undo, Wants,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Offer, Provider, Ready, Resource,
+    Undo, Wants,
 };
 use crate::value::Text;
 
@@ -38,6 +41,7 @@ mod ensure;
 mod guard;
 mod hold;
 mod known;
+mod limits;
 mod lists;
 mod manager;
 mod marks;
@@ -48,8 +52,10 @@ mod questions;
 mod replacement;
 mod source;
 mod state;
+mod steps;
 mod together;
 mod transaction;
+mod upgrade;
 pub mod version;
 
 pub use action::Action;
@@ -58,11 +64,13 @@ pub use known::Known;
 pub use manager::{MANAGERS, Manager};
 pub use preseed::Answers;
 pub use state::State;
+pub(crate) use upgrade::ALL;
 
 use action::Verb;
 use change::Change;
 use debconf::Debconf;
 use known::Scope;
+use upgrade::Upgrade;
 
 properties! {
     /// Installs, upgrades or removes a package, with apt, dnf, apk or opkg.
@@ -106,6 +114,21 @@ properties! {
     /// respected, except for apk, where a hold is just a version in /etc/apk/world. dnf 4 needs its
     /// versionlock plugin.
     ///
+    /// The name `"*"` with `ensure: latest` upgrades all packages with apt, dnf or apk; opkg refuses,
+    /// since OpenWrt advises against that. Lists older than `refresh` are fetched first: by default
+    /// after 24h, and for dnf as it is configured. New dependencies are installed, and configuration
+    /// files that you have changed stay. Holds and pins of the system are respected. So are the
+    /// packages of the manifest and its children, wherever they are written: one with a version,
+    /// `hold: true` or `source` is left to its own resource, a wanted one is not removed, an absent
+    /// one is not installed. An upgrade that needs one of these is left out; apk fails instead. apt
+    /// removes a conflicting package only if it came as a dependency or is `absent`, and otherwise
+    /// warns. The report names the first packages; `--diff` and JSON have all.
+    ///
+    /// `autoremove` removes all packages that came as dependencies and that nothing needs, except
+    /// those that the manifest wants and the running kernel. `"*"` with `ensure: present` does only
+    /// that. apk does it by itself in each transaction. A dry run lists what is unneeded before the
+    /// change, and for `"*"` with apt also after it.
+    ///
     /// `answers` are set before a package is installed, also as a dependency of an earlier one. If
     /// debconf has other answers for an installed package, it is reconfigured, until that succeeds.
     /// `debconf-show NAME` lists the questions. An answer is text, a number, `true`, `false`, or a
@@ -128,6 +151,8 @@ properties! {
         recommends: Option<bool>,
         /// whether upgrades of the system leave the package alone; by default this is not changed
         hold: Option<bool>,
+        /// also remove the dependencies that no package needs any more
+        autoremove: bool = false,
         /// the answers to questions of debconf, such as {postfix/mailname: example.org}
         #[secret]
         answers: Answers,
@@ -152,6 +177,9 @@ impl Resource for Package {
     type Action = Action;
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        if &*common.name == ALL {
+            return upgrade::check(read, common, block);
+        }
         names::check(&common.name).map_err(|fault| common.name_fault(fault))?;
         if read.hold == Some(true) && read.ensure.removes() {
             return Err(block.fault("hold", "hold cannot be true for a package that is removed"));
@@ -165,6 +193,9 @@ impl Resource for Package {
 
     fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
         let name = &*common.name;
+        if name == ALL {
+            return;
+        }
         to.flag(
             format!("`ensure` of package {name}"),
             !self.ensure.removes(),
@@ -182,14 +213,29 @@ impl Resource for Package {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let mut seen = State::read(self, &cx.common.name, cx.into(), host)?;
-        if cx.occasion.noop && self.ensure.removes() && seen.installed().is_some() {
-            seen.dependants = guard::dependants(&seen.targets, cx.into(), host);
+        let mut seen = match &*cx.common.name {
+            ALL => State {
+                is_all: true,
+                ..State::empty(cx.provider)
+            },
+            _ => self.observe_one(cx, host)?,
+        };
+        let Some(upgrade) = Upgrade::of(&cx.common.name, self, cx.into())? else {
+            return Ok(seen);
+        };
+        if let Some(reason) = cx.known.managed.unreadable_child() {
+            let text = format!("{reason}, so it is not known which packages must stay");
+            return Err(Error::invalid(text));
         }
-        let debconf = self.debconf(&cx.common.name, cx.into());
-        if let Some(debconf) = debconf.filter(|_| seen.installed().is_some()) {
-            seen.mismatches = debconf.mismatches(host)?;
-            seen.has_closed_answers = !debconf.is_readable(host)?;
+        seen.is_outdated |= upgrade.is_outdated(host)?;
+        let plans = match upgrade.plans(host) {
+            // New lists may be all that it needs.
+            Err(_) if seen.is_outdated => Vec::new(),
+            plans => plans?,
+        };
+        for plan in plans {
+            seen.steps.extend(plan.steps);
+            seen.left_out = seen.left_out.or(plan.warning);
         }
         Ok(seen)
     }
@@ -199,9 +245,9 @@ impl Resource for Package {
         let is_due = seen.needs_upkeep()
             || !cx.known.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest;
         let needed = action::needed(self, seen);
-        // After a common transaction only hold and answers are left, and the report names both.
+        // After a common transaction only the other verbs are left, and the report names all.
         let verb = needed
-            .filter(|verb| !matches!(verb, Verb::Hold | Verb::Release | Verb::Reconfigure))
+            .filter(|verb| verb.installs() || matches!(verb, Verb::Remove | Verb::Purge))
             .or_else(|| action::done_earlier(self, &cx.common.name, seen, cx.into()))
             .or(needed)
             .or_else(|| (is_due && !cx.occasion.noop).then_some(Verb::Upkeep))?;
@@ -214,11 +260,26 @@ impl Resource for Package {
             from,
             hold,
             mismatches: seen.mismatches.clone(),
+            steps: seen.steps.clone(),
         })
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {
-        let mut done = self.change(&cx.common.name, cx.into(), host)?;
+        let mut done = match &*cx.common.name {
+            ALL => Done {
+                had_no_effect: true,
+                ..Done::default()
+            },
+            _ => self.change(&cx.common.name, cx.into(), host)?,
+        };
+        let mut made = Vec::new();
+        if let Some(upgrade) = Upgrade::of(&cx.common.name, self, cx.into())? {
+            let said;
+            (made, said) = upgrade.run(host)?;
+            done.said += &said;
+            done.had_no_effect &= made.is_empty();
+        }
+        cx.known.packages.made.replace(made);
         done.warnings = cx.known.packages.warnings.take();
         Ok(done)
     }
@@ -264,6 +325,11 @@ impl Resource for Package {
                 );
                 return Err(Error::invalid(text).about("answers"));
             }
+            (Some(Verb::Steps), _) => {
+                let left = steps::summary(&seen.steps);
+                let text = format!("failed to reach desired state: it has not {left}");
+                return Err(Error::invalid(text).with_output(&*done.said));
+            }
             (_, Some(version)) => format!(", {version} is available"),
             (_, None) => String::new(),
         };
@@ -274,7 +340,9 @@ impl Resource for Package {
 
     fn remark(seen: &State) -> Option<String> {
         let names = &seen.dependants;
-        (!names.is_empty()).then(|| format!("would also remove {}", names.join(", ")))
+        let removal =
+            (!names.is_empty()).then(|| format!("would also remove {}", names.join(", ")));
+        removal.or_else(|| seen.left_out.clone())
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
@@ -302,6 +370,21 @@ impl Resource for Package {
             seen.installed().map(|found| &*found.version)
         };
         action.deltas(version, deltas);
+        steps::add_deltas(&steps_of(cx, action), deltas);
+    }
+
+    fn difference(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        _: &dyn Host,
+    ) -> Option<Difference> {
+        Some(steps::difference(&steps_of(cx, action)))
+    }
+
+    /// An upgrade is not what a later resource waits for.
+    fn may_create(name: &str, _: &str) -> bool {
+        name != ALL
     }
 
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
@@ -342,6 +425,20 @@ impl Package {
         Some(&source.0)
     }
 
+    /// The state of a package with a name.
+    fn observe_one(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let mut seen = State::read(self, &cx.common.name, cx.into(), host)?;
+        if cx.occasion.noop && self.ensure.removes() && seen.installed().is_some() {
+            seen.dependants = guard::dependants(&seen.targets, cx.into(), host);
+        }
+        let debconf = self.debconf(&cx.common.name, cx.into());
+        if let Some(debconf) = debconf.filter(|_| seen.installed().is_some()) {
+            seen.mismatches = debconf.mismatches(host)?;
+            seen.has_closed_answers = !debconf.is_readable(host)?;
+        }
+        Ok(seen)
+    }
+
     /// The answers of a package that is wanted.
     fn debconf<'a>(&'a self, name: &'a Text, scope: Scope<'a>) -> Option<Debconf<'a>> {
         Debconf::of(name, &self.answers, scope).filter(|_| !self.ensure.removes())
@@ -378,6 +475,15 @@ impl Package {
             scope.known.warn(format!("{error}"));
         }
         Ok(done)
+    }
+}
+
+/// The steps that a dry run foresees, or that a run has made with the lists that it fetched.
+fn steps_of(cx: &Context<'_, Package>, action: &Action) -> Vec<steps::Step> {
+    if cx.occasion.noop {
+        action.steps.clone()
+    } else {
+        cx.known.packages.made.borrow().clone()
     }
 }
 

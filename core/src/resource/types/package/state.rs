@@ -8,6 +8,7 @@ use core::time::Duration;
 use super::answers::Found;
 use super::debconf::Mismatch;
 use super::known::Scope;
+use super::steps::Step;
 use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -36,19 +37,48 @@ pub struct State {
     pub(super) mismatches: Vec<Mismatch>,
     /// Some answers are in a file that this user cannot read.
     pub(super) has_closed_answers: bool,
+    /// Whether this is the state of all packages.
+    pub(super) is_all: bool,
+    /// What an upgrade of all packages or `autoremove` has to do.
+    pub(super) steps: Vec<Step>,
+    /// Why some upgrades are not among the steps.
+    pub(super) left_out: Option<String>,
 }
 
 impl State {
+    /// A state in which nothing is installed.
+    pub(super) fn empty(manager: &'static Manager) -> Self {
+        Self {
+            manager,
+            found: None,
+            targets: Vec::new(),
+            is_provided: false,
+            available: None,
+            is_dependency: false,
+            is_held: false,
+            is_outdated: false,
+            dependants: Vec::new(),
+            mismatches: Vec::new(),
+            has_closed_answers: false,
+            is_all: false,
+            steps: Vec::new(),
+            left_out: None,
+        }
+    }
+
     pub(super) fn installed(&self) -> Option<&Found> {
         self.found.as_ref().filter(|found| found.is_installed())
     }
 
-    /// The value of `ensure` in events: the version, or `absent`.
+    /// The value of `ensure` in events: the version, or `absent`. For all packages it is `latest` or
+    /// `outdated`.
     #[must_use]
     pub fn ensure(&self) -> &str {
         match self.installed() {
             Some(found) if self.manager.splits_version => version::parts(&found.version).1,
             Some(found) => &found.version,
+            None if self.is_all && self.steps.is_empty() => "latest",
+            None if self.is_all => "outdated",
             None => "absent",
         }
     }
@@ -88,7 +118,6 @@ impl State {
         );
         let installed = found.as_ref().filter(|found| found.is_installed());
         let mut seen = Self {
-            manager,
             is_dependency: !removes
                 && any(installed, |it| marks::is_dependency(name, it, scope, host))?,
             is_held: any(installed, |it| hold::is_held(it, scope, host))?,
@@ -96,10 +125,7 @@ impl State {
             targets,
             is_provided,
             available,
-            is_outdated: false,
-            dependants: Vec::new(),
-            mismatches: Vec::new(),
-            has_closed_answers: false,
+            ..Self::empty(manager)
         };
         if wanted.file().is_none() {
             let needs_available = seen.needs_available(&wanted.ensure);

@@ -234,15 +234,7 @@ impl Transaction<'_> {
     /// Runs the manager with more options, and warns of the other packages that it has removed.
     fn execute(&self, options: &str, host: &mut dyn Host) -> Result<Output> {
         let words = self.words(options, host);
-        let mut output = call::run(&words, host)?;
-        // After a power cut, apt refuses all work until dpkg has completed its own.
-        if output.code != 0 && call::says(&output, &["dpkg --configure -a"]) {
-            call::run(
-                &call::words("dpkg --force-confold --configure -a", &[], ""),
-                host,
-            )?;
-            output = call::run(&words, host)?;
-        }
+        let output = call::run_after_repair(&words, host)?;
         let removed = guard::removed(&output, &self.arguments(), self.scope);
         if output.code == 0 && !removed.is_empty() {
             self.scope

@@ -14,8 +14,8 @@ use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
 use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Offer, Resource, Wants,
+    Writes, member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::text::path;
@@ -358,6 +358,11 @@ impl Resource for User {
             || missing.strip_prefix("group ") == Some(name)
             // The home directory can be anywhere.
             || missing.starts_with('/')
+    }
+
+    fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
+        let is_moot = !seen.exists && self.decide(cx, seen).is_none();
+        is_moot.then_some(Doubt::Missing)
     }
 
     fn state_name(seen: &State) -> Text {

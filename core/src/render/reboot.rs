@@ -1,0 +1,103 @@
+//! `rebootRequired()`: whether the running system needs a reboot to use what was installed.
+//!
+//! Each sign ends with the next boot, so that a manifest cannot reboot a machine again and again.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::ops::RangeInclusive;
+
+use crate::error::Result;
+use crate::host::{Command, Host};
+
+pub(super) fn is_required(host: &dyn Host) -> Result<bool> {
+    if host.is_offline() {
+        return Ok(false);
+    }
+    // The scripts of packages write these.
+    for flag in ["/run/reboot-required", "/run/reboot-needed"] {
+        if host.stat(flag)?.is_some() {
+            return Ok(true);
+        }
+    }
+    let Some(uptime) = uptime(host)?.filter(|_| !host.is_in_chroot()) else {
+        return Ok(false);
+    };
+    Ok(has_other_kernel(&uptime, host)? || has_new_core_package(&uptime, host)?)
+}
+
+/// The release of the running kernel; `None` without /proc.
+pub(crate) fn running_kernel(host: &dyn Host) -> Result<Option<String>> {
+    let release = text("/proc/sys/kernel/osrelease", host)?;
+    Ok(Some(release.trim().into()).filter(|it: &String| !it.is_empty()))
+}
+
+/// The seconds from the start of the first process until now. A container starts after its kernel.
+fn uptime(host: &dyn Host) -> Result<Option<RangeInclusive<i64>>> {
+    let (kernel, first) = (text("/proc/stat", host)?, text("/proc/1/stat", host)?);
+    let number = |word: Option<&str>| word?.parse::<i64>().ok();
+    let boot = number(kernel.lines().find_map(|line| line.strip_prefix("btime ")));
+    // The 22nd field counts hundredths of a second. The second one may have blanks.
+    let ticks = number(
+        first
+            .rsplit(") ")
+            .next()
+            .and_then(|it| it.split(' ').nth(19)),
+    );
+    let start = boot
+        .zip(ticks)
+        .map(|(boot, ticks)| boot.saturating_add(ticks / 100));
+    Ok(start.map(|start| start..=host.now().seconds))
+}
+
+/// Whether a kernel was installed since the boot, or the modules of the running one were removed.
+fn has_other_kernel(uptime: &RangeInclusive<i64>, host: &dyn Host) -> Result<bool> {
+    const MODULES: &str = "/lib/modules";
+    let changed = |path: &str| -> Result<Option<bool>> {
+        let found = host.stat_target(path)?;
+        Ok(found.map(|it| uptime.contains(&it.modified.seconds)))
+    };
+    let (Some(has_changed), Some(running)) = (changed(MODULES)?, running_kernel(host)?) else {
+        return Ok(false);
+    };
+    let releases = host.list(MODULES)?;
+    if has_changed && !releases.is_empty() && !releases.contains(&running) {
+        return Ok(true);
+    }
+    for release in releases
+        .iter()
+        .filter(|it| it.starts_with(char::is_numeric))
+    {
+        // The directory above it also changes when a single module is added.
+        if changed(&format!("{MODULES}/{release}/kernel"))? == Some(true) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The rule of `dnf needs-restarting -r`, a plugin that small systems lack.
+fn has_new_core_package(uptime: &RangeInclusive<i64>, host: &dyn Host) -> Result<bool> {
+    if host.find("rpm").is_none() || host.find("apt-get").is_some() {
+        return Ok(false);
+    }
+    let words = "-q --queryformat %{INSTALLTIME}\\n kernel kernel-core kernel-rt glibc \
+                 linux-firmware systemd dbus dbus-broker dbus-daemon microcode_ctl";
+    let output = host.ask(&Command {
+        program: "rpm".into(),
+        arguments: words.split(' ').map(Into::into).collect(),
+        environment: Vec::from(["LC_ALL=C".into(), "HOME=/root".into()]),
+        ..Command::default()
+    })?;
+    let times = String::from_utf8_lossy(&output.stdout);
+    let mut times = times.lines().filter_map(|line| line.parse().ok());
+    Ok(times.any(|time: i64| uptime.contains(&time)))
+}
+
+/// A file of /proc; empty if it is missing or hidden.
+fn text(path: &str, host: &dyn Host) -> Result<String> {
+    if host.stat_target(path)?.is_none() {
+        return Ok(String::new());
+    }
+    Ok(String::from_utf8_lossy(&host.read(path, 1 << 20)?).into())
+}

@@ -1,0 +1,304 @@
+//! The name `*` and `autoremove`: transactions whose packages the manager chooses.
+//!
+//! The manager simulates the transaction. Each step that breaks the `limits` of the manifests adds
+//! an argument that prevents it, until none is left. What the manager itself keeps back is in no
+//! simulation, so it never counts as a change.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::action::Verb;
+use super::known::Scope;
+use super::limits::Limits;
+use super::marks::Marks;
+use super::steps::{self, Step};
+use super::{Ensure, Manager, Package, answers, call, debconf, lists, marks};
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::resource::Common;
+use crate::resource::property::read::Block;
+use crate::resource::system::command;
+use crate::value::NameMap;
+
+/// The name of the resource that stands for all packages.
+pub(crate) const ALL: &str = "*";
+
+/// How a manager upgrades the system.
+#[derive(Debug)]
+pub(super) struct Upgrades {
+    /// The command words, with options.
+    pub(super) all: &'static str,
+    /// The same without any removal, if `all` may remove packages that conflict.
+    pub(super) careful: Option<&'static str>,
+    /// Removes the packages that nothing needs. `None` if each transaction does that.
+    pub(super) autoremove: Option<&'static str>,
+    /// The option with which an upgrade does that too.
+    pub(super) with_autoremove: Option<&'static str>,
+    /// The options that only show a transaction.
+    pub(super) simulate: &'static str,
+    pub(super) read: fn(&str) -> Vec<Step>,
+    /// The arguments that keep a package at its version.
+    pub(super) keep: &'static str,
+    /// The arguments that keep a package from being installed.
+    pub(super) reject: &'static str,
+    /// The arguments that keep a package from being removed as unneeded. `<pattern>` is its name as
+    /// a regular expression.
+    pub(super) spare: &'static str,
+}
+
+/// The transactions of one resource.
+#[derive(Clone, Copy)]
+pub(super) struct Upgrade<'a> {
+    name: &'a str,
+    wanted: &'a Package,
+    upgrades: &'static Upgrades,
+    scope: Scope<'a>,
+}
+
+/// A transaction that keeps all limits.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Plan {
+    /// The command words and arguments.
+    line: String,
+    pub(super) steps: Vec<Step>,
+    /// Why some upgrades are not among the steps.
+    pub(super) warning: Option<String>,
+}
+
+/// Refuses properties that mean nothing for all packages.
+pub(super) fn check(read: &Package, common: &Common, block: &Block<'_>) -> Result<()> {
+    let only_removes = read.ensure == Ensure::Present && read.autoremove;
+    if read.ensure != Ensure::Latest && !only_removes {
+        let text = "ensure must be latest for \"*\", which means all packages, or present with \
+                    autoremove: true";
+        return Err(block.fault("ensure", text));
+    }
+    let mut keys = ["source", "hold", "answers"].into_iter();
+    keys.find(|key| common.node(key).is_some())
+        .map_or(Ok(()), |key| {
+            let text = format!("{key} cannot be used with \"*\": name the package");
+            Err(block.fault(key, text))
+        })
+}
+
+/// How old the lists may be for an upgrade of all packages. dnf has a limit of its own.
+fn max_age(wanted: &Package, manager: &Manager) -> Option<Duration> {
+    let usual = manager
+        .lists
+        .as_ref()
+        .map(|_| Duration::from_secs(24 * 3600));
+    wanted.max_age().or(usual)
+}
+
+impl<'a> Upgrade<'a> {
+    /// `None` if the resource asks for no such transaction.
+    ///
+    /// # Errors
+    /// When the manager is not fit for them.
+    pub(super) fn of(name: &'a str, wanted: &'a Package, scope: Scope<'a>) -> Result<Option<Self>> {
+        if name != ALL && !wanted.autoremove {
+            return Ok(None);
+        }
+        let upgrades = scope.manager.upgrades.as_ref();
+        let upgrades = upgrades.map_err(|reason| Error::invalid(*reason))?;
+        Ok(Some(Self {
+            name,
+            wanted,
+            upgrades,
+            scope,
+        }))
+    }
+
+    fn moves_all(self) -> bool {
+        self.name == ALL && self.wanted.ensure == Ensure::Latest
+    }
+
+    /// Whether the lists must be fetched first.
+    pub(super) fn is_outdated(self, host: &dyn Host) -> Result<bool> {
+        let age = max_age(self.wanted, self.scope.manager);
+        Ok(self.moves_all() && lists::are_due(age, self.scope, host)?)
+    }
+
+    /// The transactions that are due, in their order.
+    pub(super) fn plans(self, host: &dyn Host) -> Result<Vec<Plan>> {
+        let (limits, upgrades) = (Limits::read(self.scope, host)?, self.upgrades);
+        let (mut plans, mut autoremove) = (Vec::new(), self.wanted.autoremove);
+        if self.moves_all() {
+            let option = upgrades.with_autoremove.filter(|_| autoremove);
+            autoremove &= option.is_none();
+            plans.push(self.plan_all(option.unwrap_or_default(), &limits, host)?);
+        }
+        if let Some(line) = upgrades.autoremove.filter(|_| autoremove) {
+            plans.push(self.plan(line.into(), &limits, host)?);
+        }
+        Ok(plans)
+    }
+
+    /// Allows the removal of dependencies that conflict, but of no package that somebody chose.
+    fn plan_all(self, option: &str, limits: &Limits, host: &dyn Host) -> Result<Plan> {
+        let plan = |line| self.plan(format!("{line} {option}"), limits, host);
+        let full = plan(self.upgrades.all);
+        let Some(careful) = self.upgrades.careful else {
+            return full;
+        };
+        let reason = match full {
+            Ok(full) => {
+                let mut lost = Vec::new();
+                for step in full.steps.iter().filter(|it| it.verb == Verb::Remove) {
+                    if limits.is_chosen(&step.name, self.scope, host)? {
+                        lost.push(&*step.name);
+                    }
+                }
+                if lost.is_empty() {
+                    return Ok(full);
+                }
+                let lost = steps::some_of(&lost);
+                format!("they would remove {lost}; write ensure: absent to allow that")
+            }
+            Err(error) => format!("{error}"),
+        };
+        Ok(Plan {
+            warning: Some(format!("some upgrades are left out: {reason}")),
+            ..plan(careful)?
+        })
+    }
+
+    /// Adds arguments to a command until it keeps the limits.
+    fn plan(self, mut line: String, limits: &Limits, host: &dyn Host) -> Result<Plan> {
+        let manager = self.scope.manager;
+        if let Some((option, value)) = manager.recommends.zip(self.wanted.recommends) {
+            line += &format!(" {option}{value}");
+        }
+        let mut given = BTreeSet::new();
+        loop {
+            let mut steps = self.simulate(&line, host)?;
+            // Wanted packages are added to the world before the transaction.
+            if manager.marks == Some(Marks::World) {
+                steps.retain(|it| it.verb != Verb::Remove || !limits.spares(&it.name));
+            }
+            let (mut first, known) = (None, given.len());
+            for breach in limits.breaches(&steps, self.upgrades) {
+                first.get_or_insert(breach.step);
+                if !breach.remedy.is_empty() && given.insert(breach.remedy.clone()) {
+                    line.extend([" ", &breach.remedy]);
+                }
+            }
+            match first {
+                None => {
+                    return Ok(Plan {
+                        line,
+                        steps,
+                        warning: None,
+                    });
+                }
+                Some(Step { verb, name, .. }) if given.len() == known => {
+                    let (program, verb) = (manager.program(), verb.name());
+                    let text = format!("{program} would {verb} {name} against the manifest");
+                    return Err(Error::invalid(text));
+                }
+                Some(_) => {}
+            }
+        }
+    }
+
+    fn simulate(self, line: &str, host: &dyn Host) -> Result<Vec<Step>> {
+        let (manager, database) = (self.scope.manager, self.scope.database(host));
+        let line = [manager.program(), line, self.upgrades.simulate].join(" ");
+        let output = database.ask_once(&line, &[], host)?;
+        let mut steps = (self.upgrades.read)(&String::from_utf8_lossy(&output.stdout));
+        // dnf exits with 1 if it is not allowed to go on.
+        if output.code != 0 && steps.is_empty() {
+            return Err(call::failed(self.verb(), self.name, &line, &output));
+        }
+        self.add_old_versions(&mut steps, host)?;
+        Ok(steps)
+    }
+
+    /// dnf does not print the old versions, and apt does not say which changes are downgrades.
+    fn add_old_versions(self, steps: &mut [Step], host: &dyn Host) -> Result<()> {
+        let manager = self.scope.manager;
+        let is_open = |it: &&Step| it.verb == Verb::Upgrade && it.from.is_none();
+        let names: Vec<&str> = steps.iter().filter(is_open).map(|it| &*it.name).collect();
+        let mut old = NameMap::default();
+        if !names.is_empty() && manager.splits_version {
+            let database = self.scope.database(host);
+            let output = database.ask_once(manager.installed.line, &names, host)?;
+            for found in answers::rpm_query("", &String::from_utf8_lossy(&output.stdout)) {
+                old.insert(found.name.into(), found.version);
+            }
+        }
+        for step in steps.iter_mut().filter(|it| it.verb == Verb::Upgrade) {
+            if let Some(version) = old.get(&step.name) {
+                step.from = Some(version.strip_prefix("0:").unwrap_or(version).into());
+            } else if let (Some(from), Some(to)) = (&step.from, &step.to)
+                && (manager.compare)(from, to).is_gt()
+            {
+                step.verb = Verb::Downgrade;
+            }
+        }
+        Ok(())
+    }
+
+    fn verb(self) -> &'static str {
+        if self.moves_all() {
+            "upgrade"
+        } else {
+            "autoremove after"
+        }
+    }
+
+    /// Makes the transactions. Returns their steps, and the end of the manager's output.
+    pub(super) fn run(self, host: &mut dyn Host) -> Result<(Vec<Step>, String)> {
+        let scope = self.scope;
+        if self.moves_all() {
+            lists::refresh(max_age(self.wanted, scope.manager), scope, host)?;
+        }
+        let (mut made, mut said, mut is_renewed) = (Vec::new(), String::new(), false);
+        let mut previous = Plan::default();
+        // An upgrade may make another one possible, and leave packages that nothing needs.
+        for _ in 0..ROUNDS {
+            let plans = self.plans(host).map_err(|it| lists::blame(it, scope))?;
+            let next = plans.into_iter().find(|it| !it.steps.is_empty());
+            let Some(plan) = next.filter(|it| *it != previous) else {
+                break;
+            };
+            scope.keep_original(host);
+            if scope.manager.marks == Some(Marks::World) {
+                marks::mark_wanted(scope, host)?;
+            }
+            let others = if self.moves_all() {
+                scope.declared_anywhere()
+            } else {
+                Vec::new()
+            };
+            let secrets = debconf::prepare(&[], &others, scope, host)?;
+            let line = [scope.manager.program(), &plan.line, scope.manager.options].join(" ");
+            let mut output = call::run_after_repair(&call::words(&line, &[], ""), host)?;
+            let is_lacking = lists::lacks_package(&output);
+            if is_lacking && !is_renewed && lists::renew(scope, host)? {
+                is_renewed = true;
+                continue;
+            }
+            call::hide(&mut output, &secrets);
+            if output.code != 0 {
+                let error = call::failed(self.verb(), self.name, &line, &output);
+                return Err(if is_lacking {
+                    lists::blame(error, scope)
+                } else {
+                    error
+                });
+            }
+            lists::note_installation(scope);
+            said = command::said(&output);
+            made.extend_from_slice(&plan.steps);
+            previous = plan;
+        }
+        Ok((made, said))
+    }
+}
+
+/// The most transactions of one resource.
+const ROUNDS: usize = 5;
