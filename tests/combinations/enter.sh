@@ -10,7 +10,7 @@ cp "$3" programs/ccm
 [ -z "$4" ] || cp "$4" programs/nats-server
 cp "$5" programs/test
 shift 5
-for tool in modprobe opkg tick untick update-rc.d; do ln -s tools "programs/$tool"; done
+for tool in apk modprobe opkg tick untick update-rc.d; do ln -s tools "programs/$tool"; done
 show() { mkdir -p "$2" && mount -o bind,ro "$1" "$2"; }
 for root in . disk; do
     for folder in usr bin sbin lib lib64; do

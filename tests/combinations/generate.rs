@@ -246,7 +246,17 @@ fn mount(dice: &mut Dice) -> Value {
 }
 
 fn package(dice: &mut Dice) -> Value {
-    json!({"name": dice.pick(&NAMES), "ensure": dice.ensure(), "provider": "opkg"})
+    let mut package =
+        json!({"name": dice.pick(&NAMES), "ensure": dice.ensure(), "provider": "opkg"});
+    match dice.below(4) {
+        0 => {
+            package =
+                json!({"name": "*", "ensure": "latest", "autoremove": true, "provider": "apk"})
+        }
+        1 => package["answers"] = json!({"a/question": "an answer"}),
+        _ => {}
+    }
+    package
 }
 
 fn scaffold(dice: &mut Dice) -> Value {

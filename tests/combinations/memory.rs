@@ -118,10 +118,11 @@ fn with_sources() -> Memory {
 
 /// Adds the programs of `tools.sh`, and the scripts of the services.
 fn with_tools(mut host: Memory) -> Memory {
-    let mut programs = ["modprobe", "opkg", "tick", "untick", "update-rc.d"]
+    let mut programs = ["apk", "modprobe", "opkg", "tick", "untick", "update-rc.d"]
         .map(String::from)
         .to_vec();
     programs.push("/etc/init.d/rcS".into());
+    host = host.with_command(SIMULATION, Reply::says(UPGRADE));
     for name in NAMES {
         for question in [
             format!("opkg status {name}"),
@@ -142,6 +143,7 @@ fn act(host: &mut Memory) {
     let line = host.calls().pop().unwrap();
     let line = line.strip_prefix("/etc/init.d/").unwrap_or(&line);
     match line.split(' ').collect::<Vec<_>>()[..] {
+        ["apk", "upgrade"] => host.place_file(UPGRADED, "2\n"),
         ["modprobe", "-r", name] => host.take_away(&format!("/sys/module/{name}")),
         ["modprobe", name] => host.place_directory(&format!("/sys/module/{name}")),
         ["opkg", verb @ ("install" | "remove"), ref names @ ..] => {
@@ -171,6 +173,8 @@ fn act(host: &mut Memory) {
 
 /// Makes the answers to questions fit the files.
 fn answer(host: &mut Memory) {
+    let steps = host.text(UPGRADED).map_or(UPGRADE, |_| "");
+    host.now_answers(SIMULATION, Reply::says(steps));
     for name in NAMES {
         let installed = host.text(&format!("/var/packages/{name}"));
         let status = installed.map_or_else(String::new, |_| {
@@ -181,3 +185,8 @@ fn answer(host: &mut Memory) {
         host.now_answers(&format!("/etc/init.d/{name} status"), Reply::exits(code));
     }
 }
+
+/// How apk is asked for the steps of an upgrade, its answer, and the file that it writes.
+const SIMULATION: &str = "apk upgrade --simulate";
+const UPGRADE: &str = "(1/1) Upgrading base (1 -> 2)\n";
+const UPGRADED: &str = "/var/packages/*";

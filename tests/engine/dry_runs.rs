@@ -218,6 +218,9 @@ fn what_is_absent_may_change_only_after_a_package_that_could_bring_it() {
         "link: {name: /etc/chrony/a, ensure: absent}",
         "line: {name: /etc/chrony/a, ensure: absent, line: x}",
         "service: {name: chrony, ensure: stopped}",
+        "package: {name: tzdata, ensure: absent}",
+        "user: {name: _chrony, ensure: absent}",
+        "group: {name: _chrony, ensure: absent}",
     ] {
         let resource = format!("    - {resource}\n");
         let both = [&resource, PACKAGE, &resource].concat();
