@@ -62,6 +62,7 @@ fn samples(name: &str, schema: Schema) -> Vec<String> {
         }
         (_, Schema::Flag) => return vec!["true".into(), "false".into()],
         (_, Schema::Integer) => "1".into(),
+        ("answers", _) => format!("{{a/b: {ONCE}}}"),
         (_, Schema::Map) => format!("{{a: {ONCE}}}"),
         ("control", _) => "{if: true, unless: false}".into(),
         ("health_checks", _) => format!("{{command: {ONCE}, tries: 2}}"),

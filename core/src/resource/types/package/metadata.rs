@@ -1,6 +1,8 @@
 //! The details of a package in events and in `ccm status package`.
 
-use super::{State, steps, version};
+use alloc::vec::Vec;
+
+use super::{State, version};
 use crate::resource::{Details, member};
 use crate::value::{Map, Text, Value};
 
@@ -20,7 +22,8 @@ pub(super) fn of(name: &Text, seen: &State) -> Details {
     let status = found
         .as_ref()
         .map_or("unknown", |found| found.status.word());
-    let pending = steps::summary(&seen.steps);
+    let pending: Vec<&str> = seen.steps.iter().map(|it| &*it.name).collect();
+    let pending = pending.join(", ");
     let more = [
         ("pending", (!pending.is_empty()).then_some(&*pending)),
         ("epoch", epoch),
