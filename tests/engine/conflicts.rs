@@ -74,16 +74,12 @@ cron a present, schedule: '@daily', command: x ! cron a absent
 cron a present, schedule: '@daily', command: x ! file /etc/cron.d/a present, content: "A=1\n"
 mount /m present, device: a ! mount /m present, device: b
 mount /m present, device: a = mount /m unmounted, device: a
-mount /m present, device: a ! mount /m present, options: ro
-mount /m present, device: a, options: ro = mount /m present, options: ro
-mount /m present, options: ro = mount /m present, pass: 2
-mount /m present, options: ro ! mount /m absent
-swap /s active, size: 1G ! swap /s active, size: 2G
-swap /s active, size: 1G = swap /s present, size: 1024M
-swap /s active, size: 1G ! file /s absent
-swap /s active, size: 1G ! swap '*' absent
+swap /s active, size: 1M ! swap /s active, size: 2M
+swap /s active, size: 1M = swap /s present, size: 1024K
+swap /s active, size: 1M ! file /s absent
+swap /s active, size: 1M ! swap '*' absent
 swap '*' absent ! swap /dev/sda2 active
-swap /s active, size: 1G = mount /m present, device: a
+swap /s active, size: 1M = mount /m present, device: a
 mount /m present, device: a ! file /etc/fstab present, content: ""
 service web unmanaged, enable: true ! service web.service unmanaged, enable: false
 service web unmanaged, enable: true = service web running
@@ -205,6 +201,18 @@ fn the_second_run_changes_something_only_if_both_resources_were_reported() {
 fn what_only_a_running_system_has_is_compared_too() {
     for (pair, count) in [
         (["service web running", "service web stopped"], 1),
+        (
+            [
+                "mount /m present, device: a",
+                "mount /m present, options: ro",
+            ],
+            1,
+        ),
+        (
+            ["mount /m present, options: ro", "mount /m present, pass: 2"],
+            0,
+        ),
+        (["mount /m present, options: ro", "mount /m absent"], 1),
         (["package a present", "package a purged"], 1),
         (["package a 1.0", "package a latest"], 1),
         (["package a 1.0", "package a present"], 0),

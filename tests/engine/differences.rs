@@ -172,6 +172,10 @@ const CASES: &[(&str, &str)] = &[
     ),
     ("service: {name: a}", "start"),
     (
+        "swap: {name: /swap, ensure: present, size: 64K}",
+        "create file, add boot entry",
+    ),
+    (
         "sysctl: {name: net.a, value: '1'}",
         "change value from 0 to 1, set boot entry",
     ),

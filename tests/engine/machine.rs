@@ -149,11 +149,11 @@ pub(crate) fn with_kernel_swap(host: Memory) -> Memory {
     let mut host = host
         .with_file("/proc/self/mounts", "")
         .with_file("/proc/swaps", "Filename Type Size Used Priority\n")
-        .with_command("swapoff *", lists(String::new()));
+        .with_command("/sbin/swapoff *", lists(String::new()));
     for path in ["/swap", "/dev/sdb"] {
         for (flag, priority) in [("", -2), ("-p 3 ", 3), ("-p 5 ", 5)] {
             let row = format!("{path} file 60 0 {priority}\n");
-            host = host.with_command(&format!("swapon {flag}{path}"), lists(row));
+            host = host.with_command(&format!("/sbin/swapon {flag}{path}"), lists(row));
         }
     }
     host

@@ -42,7 +42,7 @@ fn least(kind: &Type, property: &str) -> (&'static str, &'static str) {
             "ensure: directory, source: /b, recurse: true, purge: true",
         ),
         ("file", "values") => ("/a", "ensure: present, into: json"),
-        ("file" | "link" | "mount", _) => ("/a", "ensure: absent"),
+        ("file" | "link" | "mount" | "swap", _) => ("/a", "ensure: absent"),
         ("line", "backrefs") => ("a", "path: /a, line: a, pattern: a"),
         ("line", _) => ("a", "path: /a, line: a"),
         ("scaffold", _) => ("/a", "ensure: present, source: /templates"),

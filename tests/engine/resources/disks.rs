@@ -20,7 +20,7 @@ fn with_disk(parts: &[(usize, &[u8])]) -> Memory {
     let format = Reply::exits(0).doing(|host| host.place_file("/dev/sdb", disk(&[EXT])));
     Memory::new()
         .with_device("/dev/sdb", disk(parts))
-        .with_command("mkfs.ext2 -F /dev/sdb", format.once())
+        .with_command("/sbin/mkfs.ext2 -F /dev/sdb", format.once())
 }
 
 #[test]
@@ -40,6 +40,15 @@ fn a_member_of_a_mirror_is_not_taken_for_its_file_system() {
         let mut host = with_disk(&[EXT, (at, b"\xfc\x4e\x2b\xa9")]);
         assert!(failure(DATA, &mut host).contains("a member of a RAID"));
     }
+}
+
+#[test]
+fn a_partition_table_counts_more_than_the_file_system_from_before_it() {
+    let boot_sector = (0x1fe, &b"\x55\xaa"[..]);
+    converge(DATA, &mut with_disk(&[EXT, boot_sector]));
+    let partition = (0x1ce, &b"\x80\0\0\0\x83\0\0\0\0\x08\0\0"[..]);
+    let mut host = with_disk(&[EXT, boot_sector, partition]);
+    assert!(failure(DATA, &mut host).contains("a partition table"));
 }
 
 #[test]

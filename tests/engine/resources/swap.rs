@@ -40,7 +40,7 @@ fn an_active_file_changes_its_size_and_priority_and_goes() {
 
 #[test]
 fn a_file_that_the_kernel_refuses_leaves_nothing() {
-    let mut host = running().with_command("swapon /other", Reply::exits(255));
+    let mut host = running().with_command("/sbin/swapon /other", Reply::exits(255));
     let error = apply("swap: {name: /other, size: 64K}", &mut host).unwrap_err();
     assert!(error.to_string().contains("exited 255"), "{error}");
     assert_eq!(

@@ -111,7 +111,7 @@ fn blkid(real: &str, host: &dyn Host) -> Result<Answer> {
     };
     let text = String::from_utf8_lossy(&output.stdout);
     let value = |key: &str| text.lines().find_map(|line| line.strip_prefix(key));
-    let table = value("PTTYPE=").map(|_| "a partition table");
+    let table = value("PTTYPE=").map(|_| signatures::TABLE);
     Ok(match (output.code, value("TYPE=").or(table)) {
         (0, Some(found)) => Answer::Found(found.into()),
         // A blank partition has its entry in the table of the disk.

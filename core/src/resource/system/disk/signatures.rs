@@ -11,6 +11,7 @@ use crate::host::Disks;
 pub(crate) const SWAP: &str = "swap";
 pub(crate) const HIBERNATION: &str = "a hibernation image";
 pub(super) const UNFINISHED: &str = "an unfinished file system";
+pub(super) const TABLE: &str = "a partition table";
 /// The sizes that a page of memory can have. The signature of swap ends the first page.
 pub(crate) const PAGE_SIZES: [usize; 5] = [4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10];
 
@@ -39,6 +40,8 @@ pub(crate) fn identify(path: &str, disks: &dyn Disks) -> Result<Option<&'static 
     let ends_page = |magic: &[u8]| PAGE_SIZES.iter().any(|it| head.has(*it as u64 - 10, magic));
     let is_table_at = |distance| tail.has(size.saturating_sub(distance), b"EFI PART");
     Ok(match found.map(|(name, ..)| *name) {
+        // These leave the first sector free, so a later table does not overwrite them.
+        Some("ext4" | "btrfs" | "f2fs") if has_partitions(&head) => Some(TABLE),
         Some("ext4") => Some(ext_version(&head)),
         // mkfs.xfs clears this flag as its last step.
         Some("xfs") if !head.has(126, b"\0") => Some(UNFINISHED),
@@ -60,6 +63,14 @@ pub(super) fn is_wiped(path: &str, disks: &dyn Disks) -> Result<bool> {
     let head = Part::head(path, disks)?;
     let mut rows = WIPED.iter();
     Ok(rows.any(|(magic, at, rest)| head.has(*magic, b"\0\0") && head.has(*at, rest)))
+}
+
+/// Whether the first sector has a partition, and not only the code of a boot loader.
+fn has_partitions(head: &Part) -> bool {
+    // The flag for booting, the type, and the first sector.
+    let is_entry = |it: &[u8]| it[0] & 0x7f == 0 && it[4] != 0 && it[8..12] != [0; 4];
+    let entries = head.bytes.get(0x1be..0x1fe).unwrap_or_default();
+    head.has(0x1fe, b"\x55\xaa") && entries.chunks_exact(16).any(is_entry)
 }
 
 /// The three versions share a magic number, and differ in their features.
@@ -133,17 +144,17 @@ const SIGNATURES: [(&str, u64, &[u8]); 21] = [
     ("vfat", 0x36, b"FAT16   "),
     ("vfat", 0x36, b"FAT12   "),
     ("f2fs", 0x400, b"\x10\x20\xf5\xf2"),
-    ("a partition table", 0x200, b"EFI PART"),
-    ("a partition table", 0x1000, b"EFI PART"),
+    (TABLE, 0x200, b"EFI PART"),
+    (TABLE, 0x1000, b"EFI PART"),
     ("ext4", 0x438, b"\x53\xef"),
     ("btrfs", 0x1_0040, b"_BHRfS_M"),
     ("iso9660", 0x8001, b"CD001"),
     ("a LUKS header", 0x4000, b"SKUL\xba\xbe"),
-    ("a partition table", 0x1fe, b"\x55\xaa"),
+    (TABLE, 0x1fe, b"\x55\xaa"),
 ];
 
 /// The offset of a magic number, and the offset and bytes of a constant that wipefs leaves.
-const WIPED: [(u64, u64, &[u8]); 14] = [
+const WIPED: [(u64, u64, &[u8]); 13] = [
     // ext: the first inode for files.
     (0x438, 0x454, b"\x0b\0\0\0"),
     // xfs: the second sector.
@@ -154,11 +165,10 @@ const WIPED: [(u64, u64, &[u8]); 14] = [
     // f2fs: the sizes of a block and a segment.
     (0x400, 0x410, b"\x0c\0\0\0\x09\0\0\0"),
     (0x1fe, 3, b"mkfs.fat"),
-    // swap, LUKS 1 and 2, RAID 1.2 and GPT: the version.
+    // swap, LUKS 1 and 2, and GPT: the version.
     (0xff6, 0x3f8, b"\0\0\0\0\0\0\0\0\x01\0\0\0"),
     (0, 6, b"\0\x01aes"),
     (0, 6, b"\0\x02\0\0\0\0\0\0\x40\0"),
-    (0x1000, 0x1000, b"\0\0\0\0\x01\0\0\0"),
     (0x200, 0x208, b"\0\0\x01\0\x5c\0\0\0"),
     (0x218, 0x200, b"LABELONE"),
     // MBR: the usual starts of the first partition.

@@ -52,7 +52,8 @@ properties! {
     /// size differs or the kernel would refuse it; for that time it is switched off. A file that is
     /// not swap, or has a hibernation image, is never overwritten or removed. A device is formatted
     /// only if it is blank, as for `mkfs` of `mount`, and that cannot be undone. Swap is
-    /// not switched off if its pages do not fit into the available memory.
+    /// not switched off if its pages do not fit into the available memory. A file cannot be on a
+    /// read-only file system, nor on one such as tmpfs, overlay, jffs2 or ubifs.
     ///
     /// The entry in `/etc/fstab` is written last. An existing one keeps its options, except `noauto`,
     /// and may name a device by its UUID or a link. With OpenRC the service `swap` is enabled too. OpenWrt
