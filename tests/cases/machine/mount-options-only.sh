@@ -4,6 +4,8 @@ mkdir -p card/etc; printf 'PARTUUID=12-02\t/  btrfs  noatime,subvol=@  1 1\n' >c
 manifest <<<'- mount: [/: {options: "ro,noatime"}]'
 applies --root card m.yaml; stable --root card m.yaml
 [ "$(cat card/etc/fstab)" = $'PARTUUID=12-02\t/  btrfs  ro,noatime,subvol=@  1 1' ] || fail "fstab: $(cat card/etc/fstab)"
+echo 'LABEL=root / ext4 nofail' >card/etc/fstab
+applies --root card m.yaml; grep -q 'loses nofail' out.txt || fail "no warning about nofail"
 
 : >/etc/fstab; refuses 4 'has no entry for /'
 echo 'PARTUUID=12-02 / ext4 noatime 0 1' >/etc/fstab

@@ -65,7 +65,7 @@ impl fmt::Display for Point {
 const HARMLESS: &[&str] = &[
     "access", "execve", "faccessat", "faccessat2", "fadvise64", "fgetxattr", "flistxattr", "flock", "fstat", "fstatfs",
     "getcwd", "getdents64", "getxattr", "ioctl", "lgetxattr", "listxattr", "llistxattr", "lstat", "mmap", "newfstatat",
-    "poll", "readlink", "readlinkat", "stat", "statfs", "statx", "utimensat",
+    "poll", "pread64", "readlink", "readlinkat", "stat", "statfs", "statx", "utimensat",
 ];
 
 impl Recording {

@@ -113,6 +113,22 @@ impl Mount {
         Ok(Boot { old, wanted, edits })
     }
 
+    /// Warnings about dropped options without which a missing device stops the boot.
+    pub(super) fn lost_safeguards(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Vec<String> {
+        let Ok(Boot {
+            old: Some(old),
+            wanted,
+            ..
+        }) = self.boot(cx, host)
+        else {
+            return Vec::new();
+        };
+        let all = ["noauto", "nofail", "_netdev"].into_iter();
+        all.filter(|option| old.has(option) && !wanted.has(option))
+            .map(|option| format!("options replaces the old ones, so the entry loses {option}"))
+            .collect()
+    }
+
     /// Warnings about the defaults that replace what the old entry has.
     pub(super) fn lost_fields(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Vec<String> {
         if !cx.common.gives("options")

@@ -311,8 +311,11 @@ impl Resource for Mount {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        if !seen.file || self.ensure == Ensure::Absent || self.is_partial() {
+        if !seen.file || self.ensure == Ensure::Absent {
             return Vec::new();
+        }
+        if self.is_partial() {
+            return self.lost_safeguards(cx, host);
         }
         let mut warnings = self.lost_fields(cx, host);
         warnings.extend(self.left_unformatted(host));
