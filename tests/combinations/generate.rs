@@ -225,6 +225,9 @@ fn link(dice: &mut Dice) -> Value {
 
 /// Never `active`: swap belongs to the whole kernel. A machine in RAM can only remove an entry.
 fn swap(dice: &mut Dice) -> Value {
+    if dice.below(2) == 0 {
+        return json!({"name": "/srv/t/w", "ensure": "absent"});
+    }
     json!({
         "name": dice.pick(&["/srv/t/w", "/srv/t/d/w"]),
         "ensure": dice.ensure(),
