@@ -8,7 +8,7 @@ both=(--remount / --remount /firmware)
 site() {
     manifest <<EOF
 - file: [/etc/gate.conf: {ensure: present, content: $1}]
-- exec: [copy: {command: cp /etc/gate.conf /firmware/, refreshonly: true, subscribe: ["file#/etc/gate.conf"], undo: "true"}]
+- exec: [copy: {command: cp /etc/gate.conf /firmware/, refreshonly: true, subscribe: ["file#/etc/gate.conf"]}]
 EOF
 }
 holds() { [ "$(cat /etc/gate.conf /firmware/gate.conf)" = "$1$1" ] && is_protected; }
