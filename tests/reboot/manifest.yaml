@@ -45,6 +45,20 @@ ccm:
     - mount:
         - /srv/ram: {device: tmpfs, fstype: tmpfs, options: size=3m}
         - /srv/later: {ensure: present, device: tmpfs, fstype: tmpfs, options: size=2m}
+        - /srv/data:
+            device: /dev/nvme0n2
+            fstype: ext4
+            mkfs: true
+            control: {unless: "Environ.LACKS contains 'mkfs'"}
+    - swap:
+        - /swapfile: {size: 8M}
+        - /dev/nvme0n3: {priority: 5}
+    - file:
+        - /srv/data/kept:
+            ensure: present
+            content: data
+            control: {unless: "Environ.LACKS contains 'mkfs'"}
+        - /boot/cmdline.txt: {ensure: present, into: words, values: {sysctl.vm.dirty_ratio: 33}}
     - uci:
         - "system.@system[0].description":
             value: north

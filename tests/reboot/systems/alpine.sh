@@ -1,5 +1,5 @@
 # Alpine. The tarball needs the packages alpine-base and openssh.
-LACKS=uci
+LACKS='uci mkfs'
 PACKAGE=$(echo /reboot/packages/ccm-*.apk)
 is_ready() { rc-status --runlevel | grep default && ! pidof openrc; }
 has_package() { apk info --installed "$1"; }

@@ -16,6 +16,7 @@ prepare() {
     mv etc/init.d/S50beacon etc/init.d/K50beacon
     cat >etc/boot <<'EOF'
 mount -a
+swapon -a
 ln -s /run /var/run
 hostname -F /etc/hostname
 for file in /etc/sysctl.d/*.conf /etc/sysctl.conf; do [ ! -f "$file" ] || sysctl -p "$file"; done

@@ -8,7 +8,11 @@ log_in() { ssh -n -i key -o BatchMode=yes -o StrictHostKeyChecking=no "$1@127.0.
 
 # These units take long under emulation, and read none of the settings.
 prepare() {
-    for unit in serial-getty@ getty@ getty-static systemd-udev-trigger e2scrub_reap; do
+    for unit in serial-getty@ getty@ getty-static e2scrub_reap; do
         ln -s /dev/null "etc/systemd/system/$unit.service"
     done
+    # Mounts and swap wait for their devices.
+    mkdir etc/systemd/system/systemd-udev-trigger.service.d
+    printf '%s\n' '[Service]' 'ExecStart=' 'ExecStart=udevadm trigger --action=add --subsystem-match=block' \
+        >etc/systemd/system/systemd-udev-trigger.service.d/disks.conf
 }

@@ -5,3 +5,4 @@ PACKAGE=$(echo /reboot/packages/*_x86_64.$format)
 prepare() { sed -i '/^exit 0/i touch /tmp/booted' etc/rc.local; }
 is_ready() { test -e /tmp/booted; }
 has_package() { opkg status "$1" | grep ' installed' || apk info --installed "$1"; }
+protect_root() { mount -o remount,ro /; }

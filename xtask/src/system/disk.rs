@@ -32,10 +32,25 @@ impl Disk {
 
     /// The options of qemu. If qemu is killed, the disk has what the guest's kernel had sent to it.
     pub fn options(&self) -> [String; 4] {
-        let path = self.0.display().to_string().replace(',', ",,");
-        let drive = format!("file={path},format=raw,if=none,id=disk,cache=unsafe");
-        ["-drive", &drive, "-device", "nvme,serial=1,drive=disk"].map(String::from)
+        options(&self.0, "disk", "nvme,serial=1,drive=disk".into())
     }
+
+    /// The text of a file on the disk. The guest must have flushed it.
+    pub fn read(&self, path: &str) -> Result<String> {
+        let mut debugfs = Command::new("debugfs");
+        shell::output(
+            debugfs
+                .args(["-c", "-R", &format!("cat {path}")])
+                .arg(&self.0),
+        )
+    }
+}
+
+/// The options of qemu for a device whose drive is an image, and has this name.
+pub fn options(image: &Path, name: &str, device: String) -> [String; 4] {
+    let path = image.display().to_string().replace(',', ",,");
+    let drive = format!("file={path},format=raw,if=none,id={name},cache=unsafe");
+    ["-drive".into(), drive, "-device".into(), device]
 }
 
 impl Drop for Disk {

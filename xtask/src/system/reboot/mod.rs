@@ -1,8 +1,10 @@
 //! `cargo xtask reboot`: what ccm reports as done must be true after a boot.
 //!
-//! qemu boots each system twice from a disk, with Debian's kernel and the system's own init. The
-//! first boot applies a manifest with every type. In the second, the system's own tools confirm each
-//! setting. The manifest and the checks are in `tests/reboot`.
+//! qemu boots each system three times from a disk, with Debian's kernel and the system's own init.
+//! The first boot applies a manifest with every type. In the second, the system's own tools confirm
+//! each setting. The third has a read-only root. The manifests and the checks are in `tests/reboot`.
+
+mod disks;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,6 +13,7 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 
+use self::disks::Disks;
 use super::disk::{self, Disk};
 use super::inits::copy;
 use super::packages;
@@ -18,6 +21,9 @@ use super::vm::{self, Guest, PC};
 use crate::support::flags::choose;
 use crate::support::{machine, shell};
 use crate::{Outcome, dist};
+
+/// The file whose words the kernel gets, as from the firmware of a Raspberry Pi.
+const COMMAND_LINE: &str = "boot/cmdline.txt";
 
 /// A system under test. Its commands are in `tests/reboot/systems/NAME.sh`.
 struct System {
@@ -40,13 +46,16 @@ const SYSTEMS: &[System] = &[
         name: "debian",
         root: Root::Made(&[
             "--variant=apt",
-            "--include=systemd-sysv,udev,kmod,procps,cron,openssh-server",
+            "--include=systemd-sysv,udev,kmod,procps,cron,openssh-server,e2fsprogs",
         ]),
         service: ("systemd/etc/systemd", "etc"),
     },
     System {
         name: "busybox",
-        root: Root::Made(&["--variant=extract", "--include=busybox-static,dropbear-bin"]),
+        root: Root::Made(&[
+            "--variant=extract",
+            "--include=busybox-static,dropbear-bin,e2fsprogs",
+        ]),
         service: ("busybox/etc/init.d", "etc"),
     },
     System {
@@ -145,9 +154,23 @@ impl Rig {
     }
 
     fn test(&self, system: &System, tarball: &Path) -> Result<String> {
-        let disk = self.make_disk(system, tarball)?;
-        self.boot(system, "apply", &disk)?;
-        summary(&self.boot(system, "confirm", &disk)?)
+        let originals = Disks::originals(&self.folder, &self.guest())?;
+        let disks = originals.copy_to(self.folder.join(format!("{}-disks", system.name)))?;
+        let root = self.make_disk(system, tarball)?;
+        self.boot(system, "apply", &root, &disks)?;
+        let console = self.boot(system, "confirm", &root, &disks)?;
+        self.boot(system, "read_only", &root, &disks)?;
+        disks.check_used(&originals)?;
+        summary(&console)
+    }
+
+    fn guest(&self) -> Guest<'_> {
+        Guest {
+            machine: PC,
+            memory: "512",
+            kernel: &self.kernel,
+            initramfs: &self.initramfs,
+        }
     }
 
     fn make_disk(&self, system: &System, tarball: &Path) -> Result<Disk> {
@@ -160,24 +183,19 @@ impl Rig {
         let mut prepare = Command::new("sh");
         prepare.args(["-eu", "reboot/prepare.sh", system.name]);
         shell::output(prepare.arg(&self.kernel).current_dir(&root))?;
+        fs::write(root.join(COMMAND_LINE), format!("{}\n", Disk::WORDS))?;
         disk::add_libraries(&self.files.join("ccm"), &root)?;
         Disk::make(&root)
     }
 
     /// Boots for one step of `tests/reboot/test.sh`, and returns the console output.
-    fn boot(&self, system: &System, step: &str, disk: &Disk) -> Result<String> {
-        let guest = Guest {
-            machine: PC,
-            memory: "512",
-            kernel: &self.kernel,
-            initramfs: &self.initramfs,
-        };
-        let name = system.name;
+    fn boot(&self, system: &System, step: &str, root: &Disk, disks: &Disks) -> Result<String> {
+        let (name, line) = (system.name, root.read(COMMAND_LINE)?);
         let words = format!(
             "{} init=/reboot/init SYSTEM={name} STEP={step}",
-            Disk::WORDS
+            line.trim()
         );
-        let console = guest.boot(&words, &disk.options().each_ref().map(String::as_str))?;
+        let console = disks.boot(&self.guest(), root, &words)?;
         fs::write(self.folder.join(format!("{name}-{step}.log")), &console)?;
         let has_passed = console.contains("== done") && !console.contains("== FAILED");
         ensure!(has_passed, "the step {step} failed:\n{console}");
