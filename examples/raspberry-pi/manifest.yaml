@@ -1,24 +1,28 @@
 # A Raspberry Pi without a screen, which reads sensors: from a fresh Raspberry Pi OS to its own
 # name, buses and user, with few writes to the SD card.
 #
-#     ccm apply --noop --diff examples/raspberry-pi/manifest.yaml     shows what would change
-#     ccm apply examples/raspberry-pi/manifest.yaml                   does it, as root
+#     ccm apply --noop --diff examples/raspberry-pi     shows what would change
+#     ccm apply examples/raspberry-pi                   does it, as root
 #
-# Put your own key below first. The firmware reads config.txt at the next boot.
+# Put your own key below first. The firmware reads config.txt and cmdline.txt at the next boot.
+# Once the card is read-only, add --remount / --remount /boot/firmware.
 data:
   name: greenhouse
   zone: Europe/Berlin
   admin: ann
   keys:
     - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA replace-me
-  # Before Debian 12 it is /boot/config.txt.
-  config: /boot/firmware/config.txt
+  # Before Debian 12 it is /boot.
+  boot: /boot/firmware
+  swap: 256M
+  # With true, the card is read-only from the next boot on, and has no swap.
+  read_only: false
 
 ccm:
   resources:
     # Only these keys change. Comments, other overlays and other boards stay.
     - file:
-        - "{{ Data.config }}":
+        - "{{ Data.boot }}/config.txt":
             ensure: present
             into: ini
             backup: true
@@ -70,3 +74,21 @@ ccm:
     - service:
         - systemd-journald:
             subscribe: [file#/etc/systemd/journald.conf]
+
+    # The firmware gives the words of cmdline.txt to the kernel. All others keep their places.
+    - file:
+        - "{{ Data.boot }}/cmdline.txt":
+            ensure: present
+            into: words
+            values: { cgroup_enable: memory }
+
+    # A swap file would keep the root writable.
+    - swap:
+        - /swapfile:
+            size: "{{ Data.swap }}"
+            control: { unless: Data.read_only }
+
+    - apply:
+        - read-only.yaml:
+            data: { boot: "{{ Data.boot }}" }
+            control: { if: Data.read_only }

@@ -1,4 +1,4 @@
-# Applies examples/raspberry-pi to a machine with systemd and a config.txt.
+# Applies examples/raspberry-pi to a machine with systemd and a config.txt, with a read-only card. Then a copy of it gets swap instead.
 # Right: each program has its setting, the other lines stay, and a second run changes nothing.
 [ -e /usr/share/zoneinfo/UTC ] || need /usr/share/zoneinfo/UTC
 . /checkout/tests/cases/providers/lib.sh
@@ -11,7 +11,14 @@ systemctl start systemd-journald; journal=$(systemctl show -P MainPID systemd-jo
 mkdir -p /boot/firmware
 printf '%s\n' '# buses' '#dtparam=i2c_arm=on' '#dtparam=spi=on' '' dtparam=audio=on camera_auto_detect=1 dtoverlay=vc4-kms-v3d '' \
     '[cm4]' otg_mode=1 '' '[all]' '' '[pi4]' arm_boost=1 '' '[all]' dtoverlay=disable-bt | tee before >/boot/firmware/config.txt
-example=/checkout/examples/raspberry-pi/manifest.yaml
+line='console=serial0,115200 console=tty1 root=PARTUUID=0a-02 rootwait'
+echo "$line" >/boot/firmware/cmdline.txt
+printf '%s\n' 'PARTUUID=0a-01  /boot/firmware  vfat  defaults  0  2' 'PARTUUID=0a-02  /  ext4  defaults,noatime  0  1' >/etc/fstab
+example=/checkout/examples/raspberry-pi
+echo 'data: {read_only: true}' >read-only.yaml
+export CCM_HIERA_DATA=$PWD/read-only.yaml
+# Swap belongs to the kernel of the real machine, so the case must neither see nor change it.
+rm -f /sbin/swap{on,off}; : >swaps; [ ! -e /proc/swaps ] || inside mount --bind swaps /proc/swaps
 applies --noop --diff $example
 cmp before /boot/firmware/config.txt && grep -q '^ *+gpu_mem=16' out.txt || fail "the dry run is wrong"
 applies $example; stable $example
@@ -23,3 +30,11 @@ id -nG ann | grep -qw i2c && grep -q ssh-ed25519 ~ann/.ssh/authorized_keys || fa
 grep -rqx 'i2c.dev' /etc/modules* || fail "the module is not loaded at boot"
 grep -A1 -x '#Storage=auto' /etc/systemd/journald.conf | grep -qx Storage=volatile || fail "journald.conf"
 [ "$(systemctl show -P MainPID systemd-journald)" != "$journal" ] || fail "the journal was not restarted"
+[ "$(cat /boot/firmware/cmdline.txt)" = "$line cgroup_enable=memory" ] || fail "cmdline.txt"
+[ "$(findmnt -s -n -O ro -o SOURCE | xargs)" = 'PARTUUID=0a-01 PARTUUID=0a-02' ] || fail "fstab: $(cat /etc/fstab)"
+[ "$(findmnt -s -n -o FSTYPE /var/log)" = tmpfs ] || fail "the logs stay on the card"
+
+mkdir card /run/{upper,work}; inside mount -t overlay -o lowerdir=/,upperdir=/run/upper,workdir=/run/work overlay card
+echo 'data: {swap: 8M}' >swap.yaml
+applies --root card --hiera swap.yaml $example
+[ "$(blkid -p -o value -s TYPE /run/upper/swapfile) $(findmnt -F /run/upper/etc/fstab -n -t swap -o SOURCE)" = 'swap /swapfile' ] || fail "no swap"

@@ -1,0 +1,41 @@
+# Makes the SD card read-only from the next boot on, so that a power cut cannot damage it.
+data:
+  # The mount point of the partition with the firmware.
+  # @require
+  boot:
+
+ccm:
+  fail_on_error: true
+  resources:
+    # This service makes a swap file of its own at each boot.
+    - package:
+        - dphys-swapfile: { ensure: absent }
+
+    - swap:
+        - "*": { ensure: absent }
+
+    # What programs write there is lost at each boot.
+    - mount:
+        - "{{ Key }}":
+            each:
+              /tmp: "1777"
+              /var/tmp: "1777"
+              /var/log: "0755"
+              /var/lib/sudo: "0711"
+              /var/lib/systemd/timesync: "0755"
+              /var/lib/NetworkManager: "0700"
+            ensure: present
+            device: tmpfs
+            fstype: tmpfs
+            options: "mode={{ Item }},nosuid,nodev"
+
+        # Without a device, the entries keep the PARTUUID of this card.
+        - /: { ensure: present, options: "ro,noatime" }
+        - "{{ Data.boot }}": { ensure: present, options: ro }
+
+    # NetworkManager cannot write to /etc any more, and keeps the name servers in /run too.
+    - link:
+        - /etc/resolv.conf:
+            target: /run/NetworkManager/resolv.conf
+            force: true
+            control: { if: "fileExists('/run/NetworkManager/resolv.conf')" }
