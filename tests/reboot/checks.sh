@@ -1,4 +1,4 @@
-# For each type, and for `mkfs` and `words`, how the system's own tools confirm what manifest.yaml asks for.
+# For each type, and for `mkfs`, `priority` and `words`, how the system's own tools confirm what manifest.yaml asks for.
 is() { [ "$1" = "$2" ] || { echo "found '$1', wanted '$2'"; return 1; }; }
 
 # For Dropbear. A system with OpenSSH replaces these two.
@@ -18,9 +18,10 @@ check_mkfs() { mount | grep '^/dev/nvme0n2 on /srv/data type ext4 ' && is "$(cat
 check_module() { lsmod | grep '^dummy '; }
 check_mount() { mount | grep ' /srv/ram .*size=3072k' && df /srv/later | grep ' 2048 '; }
 check_package() { has_package ccm && /usr/bin/ccm --version; }
+check_priority() { grep '^/dev/nvme0n3 .*[[:space:]]5$' /proc/swaps; }
 check_scaffold() { is "$(cat /srv/made/greeting)" 'hello north'; }
 check_service() { grep -x beacon /proc/[0-9]*/comm 2>/dev/null | grep .; }
-check_swap() { grep '^/swapfile .*file' /proc/swaps && grep '^/dev/nvme0n3 .*[[:space:]]5$' /proc/swaps; }
+check_swap() { grep '^/swapfile .*file' /proc/swaps && grep '^/dev/nvme0n3 ' /proc/swaps; }
 check_sysctl() { is "$(sysctl -n vm.swappiness) $(sysctl -n net.ipv4.tcp_fin_timeout)" '17 23'; }
 check_timezone() { is "$(date +%z)" +0900; }
 check_uci() { is "$(uci get 'system.@system[0].description')" north; }

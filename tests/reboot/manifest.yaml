@@ -52,7 +52,11 @@ ccm:
             control: {unless: "Environ.LACKS contains 'mkfs'"}
     - swap:
         - /swapfile: {size: 8M}
-        - /dev/nvme0n3: {priority: 5}
+        - /dev/nvme0n3:
+            priority: 5
+            control: {unless: "Environ.LACKS contains 'priority'"}
+        - /dev/nvme0n3:
+            control: {if: "Environ.LACKS contains 'priority'"}
     - file:
         - /srv/data/kept:
             ensure: present

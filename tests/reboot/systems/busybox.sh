@@ -1,5 +1,5 @@
 # BusyBox and Dropbear. The boot script is a stand-in that reads the files that Buildroot reads.
-LACKS='package uci'
+LACKS='package priority uci'
 PACKAGE=/none.deb
 is_ready() { test -e /run/booted; }
 
@@ -11,12 +11,11 @@ prepare() {
     echo root:x:0: >etc/group
     (umask 077 && echo 'root:*:::::::' >etc/shadow)
     printf '%s\n' 'proc /proc proc defaults' 'sysfs /sys sysfs defaults' 'tmpfs /run tmpfs mode=755' 'tmpfs /var tmpfs mode=755' >etc/fstab
-    printf '::sysinit:%s\n' '/bin/sh /etc/boot' /etc/init.d/rcS >etc/inittab
+    printf '::sysinit:%s\n' '/bin/sh /etc/boot' '/sbin/swapon -a' /etc/init.d/rcS >etc/inittab
     # The service starts disabled.
     mv etc/init.d/S50beacon etc/init.d/K50beacon
     cat >etc/boot <<'EOF'
 mount -a
-swapon -a
 ln -s /run /var/run
 hostname -F /etc/hostname
 for file in /etc/sysctl.d/*.conf /etc/sysctl.conf; do [ ! -f "$file" ] || sysctl -p "$file"; done

@@ -109,7 +109,7 @@ fn require_unused(real: &str, host: &dyn Host) -> Result<()> {
 }
 
 /// Runs a program that only looks. `None` if the system has none that can run.
-fn ask(words: &[&str], host: &dyn Host) -> Option<Output> {
+pub(crate) fn ask(words: &[&str], host: &dyn Host) -> Option<Output> {
     let (program, arguments) = words.split_first()?;
     let command = Command {
         program: command::locate(program, host)?,

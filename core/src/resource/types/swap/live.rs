@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::system::command;
 use crate::resource::system::optional::{leads_somewhere, read_optional};
+use crate::resource::system::{command, disk};
 use crate::text::mount_table::unescaped;
 
 const SWAPS: &str = "/proc/swaps";
@@ -57,6 +57,16 @@ pub(super) fn require_support(host: &dyn Host) -> Result<()> {
         return Err(Error::invalid("this kernel has no support for swap"));
     }
     program("swapon", host).map(drop)
+}
+
+/// Whether swapon can set a priority. BusyBox is often built without that.
+pub(super) fn takes_priority(host: &dyn Host) -> Result<bool> {
+    let program = program("swapon", host)?;
+    if !host.is_same_inode(&program, "/bin/busybox") {
+        return Ok(true);
+    }
+    let help = disk::ask(&["swapon", "--help"], host).map(|it| [it.stdout, it.stderr].concat());
+    Ok(help.is_none_or(|it| String::from_utf8_lossy(&it).contains("-p ")))
 }
 
 /// Refuses to switch off swap whose pages have no other place: the kernel would kill programs.

@@ -78,8 +78,16 @@ impl Swap {
         if switches_off {
             live::require_room(&active, host)?;
         }
+        let mut priority = boot.priority.or_else(|| active.first()?.priority);
         if switches_on {
             live::require_support(host)?;
+            if priority.is_some() && !live::takes_priority(host)? {
+                if self.priority.is_some() {
+                    let text = "the swapon of this BusyBox cannot set a priority: leave it out";
+                    return Err(Error::invalid(text).about("priority"));
+                }
+                priority = None;
+            }
         }
         let state = State {
             path: space.path().map(String::from),
@@ -88,7 +96,7 @@ impl Swap {
             work,
             switches_off,
             switches_on,
-            priority: boot.priority.or_else(|| active.first()?.priority),
+            priority,
             active,
             edits_entries: !boot.edits.is_empty(),
             adds_service: is_wanted && boot::lacks_service(host)?,

@@ -114,7 +114,7 @@ pub(super) fn protect(path: &str, host: &mut dyn Host) -> Result<()> {
 pub(super) fn require_file_system(path: &str, is_for_now: bool, host: &dyn Host) -> Result<()> {
     let directory = directory(path, host)?;
     let volume = disks(host)?.volume(&directory)?;
-    let above = with_parents(&directory).filter(|it| !it.is_empty());
+    let above = with_parents(&directory).filter(|it| it.len() > 1);
     let point = find(above, |it| host.is_mount_point(it))?;
     let kind = match UNFIT.iter().find(|(magic, _)| *magic == volume.magic) {
         Some((_, name)) if is_for_now || *name != "overlay" => format!("of the type {name}"),
