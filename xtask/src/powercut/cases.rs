@@ -106,6 +106,18 @@ pub const CASES: &[Case] = &[
         ..FILE
     },
     Case {
+        name: "words",
+        before: &["echo root=/dev/a quiet >/srv/a"],
+        manifest: "file: {name: /srv/a, ensure: present, into: words, values: {quiet: null, ro: {}}}",
+        ..FILE
+    },
+    Case {
+        name: "owner-of-tree",
+        before: &["mkdir -p /srv/d/e; echo old >/srv/d/a; ln /srv/d/a /srv/d/e/b; ln -s a /srv/d/l"],
+        manifest: "file: {name: /srv/d, ensure: directory, recurse: true, owner: daemon, group: daemon}",
+        ..FILE
+    },
+    Case {
         name: "owner",
         before: &["echo old >/srv/a"],
         manifest: "file: {name: /srv/a, ensure: present, owner: daemon, group: daemon, mode: '0644'}",
@@ -218,6 +230,13 @@ pub const CASES: &[Case] = &[
         before: &["mkdir /srv/data; echo old >/srv/data/a; ln -s data/a /srv/a"],
         manifest: "file: {name: /srv/a, ensure: present, follow: true, content: new}",
         ..FILE
+    },
+    Case {
+        name: "link-for-directory",
+        of: Some("link"),
+        before: &["mkdir -p /srv/d/e; echo old >/srv/d/a; echo old >/srv/d/e/b"],
+        manifest: "link: {name: /srv/d, target: nowhere, remove_directory: true}",
+        ..CASE
     },
     Case {
         name: "link",

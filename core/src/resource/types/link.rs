@@ -300,9 +300,10 @@ impl Link {
         {
             return refuse(format!("ccm keeps its state in {state}"));
         }
-        let mounts = match host.is_mount_point(path)? {
-            true => [path.into()].into(),
-            false => host.survey(path, &Owners::default())?.mounts.first,
+        let mounts = if host.is_mount_point(path)? {
+            [path.into()].into()
+        } else {
+            host.survey(path, &Owners::default())?.mounts.first
         };
         if let Some(mount) = mounts.first() {
             let refusal = refuse(format!("{mount} is a mount point: unmount it first"));

@@ -124,6 +124,7 @@ impl Resource for Swap {
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         if is_file_name(&cx.common.name) {
             to.file(&*cx.common.name);
+            to.own(&cx.common.name, Some(&"root".into()), None);
         }
         if self.ensure != Ensure::Absent && host.stat_target(boot::SERVICE[1])?.is_some() {
             to.file(boot::SERVICE[0]);
