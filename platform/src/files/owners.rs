@@ -84,7 +84,24 @@ impl<'a> Differing<'a> {
         after: &dyn Fn(&Entry<'_>) -> Result<()>,
         sync: bool,
     ) -> Result<Sample> {
+        // Hard links are not trusted once only their directory has the new owner, as it may have
+        // after a power cut. So they are on the disk first.
+        if !self.links.is_empty() {
+            self.change_where(is_linked, after, sync)?;
+        }
+        self.change_where(|_| true, after, sync)
+    }
+
+    fn change_where(
+        &self,
+        is_due: fn(&FileStat) -> bool,
+        after: &dyn Fn(&Entry<'_>) -> Result<()>,
+        sync: bool,
+    ) -> Result<Sample> {
         let linked = self.each(&mut |entry| {
+            if !is_due(&entry.status) {
+                return Ok(());
+            }
             let Some(file) = entry.open(OFlag::O_PATH)? else {
                 return Ok(());
             };
