@@ -107,6 +107,7 @@ fn start(dice: &mut Dice) -> Vec<(&'static str, Entry)> {
         ("/sys/module/one", Entry::Directory),
     ]);
     start.retain(|_| dice.below(4) != 0);
+    start.extend(["/srv/o/a", "/srv/o/d/a", "/srv/t/k/a"].map(|it| (it, Entry::File("old\n"))));
     start
 }
 
@@ -172,7 +173,7 @@ fn exec(dice: &mut Dice) -> Value {
 fn file(dice: &mut Dice) -> Value {
     let (name, key, value) = (dice.file(), dice.pick(&KEYS), dice.pick(&["1", "2"]));
     let directory = dice.pick(&DIRECTORIES);
-    let mut file = match dice.below(12) {
+    let mut file = match dice.below(14) {
         0 | 1 => json!({"name": name, "content": dice.pick(&TEXTS), "parents": true}),
         2 => json!({"name": name, "mode": dice.pick(&["0644", "0600"])}),
         3 => json!({"name": dice.pick(&[name, directory]), "ensure": "absent", "force": true}),
@@ -181,6 +182,17 @@ fn file(dice: &mut Dice) -> Value {
         7 => json!({"name": "/srv/t/d/j", "into": "json", "values": {key: value}}),
         8 => json!({"name": name, "into": "block", "content": value, "alias": dice.label("b")}),
         9 => json!({"name": name, "source": "tree/a", "follow": true}),
+        12 => match dice.below(2) {
+            0 => json!({"name": "/srv/t/d/cmdline", "into": "words", "values": {key: value}}),
+            _ => {
+                json!({"name": "/srv/t/v", "into": "words", "variable": "V", "values": {key: value}})
+            }
+        },
+        // No other resource makes files there: these would get their owner only in the next run.
+        13 => json!({
+            "name": dice.pick(&["/srv/o", "/srv/o/d"]), "ensure": "directory",
+            "recurse": true, "owner": value,
+        }),
         _ => json!({
             "name": directory, "ensure": "directory", "parents": true,
             "source": "tree", "recurse": true, "purge": dice.below(4) != 0,
@@ -215,10 +227,11 @@ fn line(dice: &mut Dice) -> Value {
 
 fn link(dice: &mut Dice) -> Value {
     json!({
-        "name": dice.pick(&["/srv/t/b", "/srv/t/d/b", "/srv/t/d/e/b"]),
+        "name": dice.pick(&["/srv/t/b", "/srv/t/d/b", "/srv/t/d/e/b", "/srv/t/k"]),
         "target": dice.pick(&["/etc/os-release", "nowhere"]),
         "ensure": dice.ensure(),
         "force": true,
+        "remove_directory": true,
         "parents": true,
     })
 }

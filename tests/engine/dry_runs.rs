@@ -242,3 +242,22 @@ fn the_parents_of_a_link_are_there_for_later_files() {
     let (_, told) = case.run(mode, &mut machine()).unwrap();
     assert_eq!(told.lines, ["link#/d/l changed", "file#/d/a changed"]);
 }
+
+#[test]
+fn a_user_is_only_called_the_cause_of_a_home_directory() {
+    for (path, condition) in [
+        ("/opt/data/x", "once user#app is created"),
+        (
+            "/etc/other/x",
+            "if an earlier resource brings what it needs",
+        ),
+    ] {
+        let user = "    - user: {name: app, home: /opt/data}\n";
+        let file = format!("    - file: {{name: {path}, ensure: present}}\n");
+        let host = machine()
+            .with_file("/etc/passwd", "root:x:0:0::/root:\n")
+            .with_file("/etc/group", "root:x:0:\n");
+        let said = dry_run(&[user, &file].concat(), host);
+        assert!(said[1].ends_with(condition), "{said:?}");
+    }
+}

@@ -58,8 +58,8 @@ pub(super) fn check(target: &Target<'_>) -> Result<()> {
     let directory = target.open(OFlag::O_DIRECTORY);
     let directory = directory.map_err(|errno| fault("remove", target.path, errno))?;
     let scope = Scope::around(&target.directory, target.path)?;
-    // The directory is removed from within a temporary one.
-    scope.walk(&directory, target.path, MAX_DEPTH - 1, Pass::Check)
+    // The directory is removed from two levels below a temporary name.
+    scope.walk(&directory, target.path, MAX_DEPTH - 2, Pass::Check)
 }
 
 /// Whether a path is on another mount than its directory.

@@ -78,12 +78,14 @@ pub(super) fn directory_by_link(machine: &mut Linux, path: &str, to: &str) -> Re
     in_temporary(machine, path, |machine, target, temporary| {
         let (fail, name) = (|errno| fault("symlink", path, errno), "link");
         mkdirat(&temporary.file, TREE, Mode::S_IRWXU).map_err(fail)?;
-        symlinkat(to, &temporary.file, name).map_err(fail)?;
+        let tree = openat(&temporary.file, TREE, DIRECTORY, Mode::empty()).map_err(fail)?;
+        symlinkat(to, &tree, name).map_err(fail)?;
         if machine.sync {
+            target.flush_open(&tree)?;
             target.flush_open(&temporary.file)?;
         }
         let how = RenameFlags::EXCHANGE;
-        match renameat_with(&temporary.file, name, &target.directory, target.name, how) {
+        match renameat_with(&tree, name, &target.directory, target.name, how) {
             Ok(()) if machine.sync => target.flush(),
             Ok(()) => Ok(()),
             // Not all file systems can exchange names, and an overlay cannot move a lower directory.

@@ -352,6 +352,10 @@ impl Resource for User {
         text.into()
     }
 
+    fn creates<'a>(&'a self, _: &'a Common) -> Option<&'a str> {
+        self.home.as_deref()
+    }
+
     fn may_create(name: &str, missing: &str) -> bool {
         missing == name
             || missing.strip_prefix("user ") == Some(name)
