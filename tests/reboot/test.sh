@@ -42,7 +42,8 @@ refuse_used_disks() {
         done
     } >used.yaml
     exits 4 used.yaml
-    is "$(grep -c ' failed ' $said)" 14 || failed "a used disk is not refused"
+    refusals=14; ! lacks disks || refusals=7
+    is "$(grep -c ' failed .* is not blank' $said)" $refusals || failed "a used disk is not refused"
 }
 
 apply() {
