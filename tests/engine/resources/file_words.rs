@@ -51,6 +51,26 @@ fn quotes_are_read_as_by_the_kernel() {
 }
 
 #[test]
+fn single_quotes_keep_a_word_together_for_grub() {
+    let rows = [
+        ("GRUB_V=\"a='x y' b\"\n", "{a: null}", "GRUB_V=\"b\"\n"),
+        ("GRUB_V=\"'a=x y' b\"\n", "{a: null}", "GRUB_V=\"b\"\n"),
+        (
+            "GRUB_V=\"a='x y' b\"\n",
+            "{a: x y, b: 1}",
+            "GRUB_V=\"a='x y' b=1\"\n",
+        ),
+        ("GRUB_V=\"a='x y'\"\n", "{a: z}", "GRUB_V=\"a=\\\"z\\\"\"\n"),
+        (
+            "GRUB_V=\"a\"\n",
+            "{b: \"it's\", c: \"'d'\"}",
+            "GRUB_V=\"a b=it's c='d'\"\n",
+        ),
+    ];
+    check(GRUB, "words, variable: GRUB_V", &rows);
+}
+
+#[test]
 fn a_list_gives_all_words_of_a_key_in_their_order() {
     let rows = [
         ("c=1 x c=2\n", "{c: [2, 1]}", "c=2 x c=1\n"),

@@ -116,7 +116,10 @@ impl<'a> Holder<'a> {
                 Change::Unclear(at) => return Err(unclear(*at)),
             };
             let word = quoting::read(file, range.start).filter(|it| it.is_clear);
-            let pieces = word.ok_or_else(|| unclear(range.start))?.pieces;
+            let mut pieces = word.ok_or_else(|| unclear(range.start))?.pieces;
+            if name.starts_with("GRUB_") {
+                line::mark_quotes(&mut pieces);
+            }
             let keeps_old = refers_to(&pieces, name);
             chain.push((range, pieces));
             if !keeps_old {

@@ -30,6 +30,8 @@ pub(super) enum Piece<'a> {
     Expansion(&'a [u8]),
     /// A backslash and a line end, which a shell removes.
     Continuation,
+    /// A single quote that reaches the kernel as a double one.
+    Quote,
 }
 
 /// A word as the kernel reads it, without its quotes.
@@ -47,10 +49,10 @@ impl<'a> Line<'a> {
         for piece in pieces {
             let is_blank = match piece {
                 Piece::Byte(byte) => !is_quoted && matches!(byte, b' ' | b'\t'..=b'\r'),
-                Piece::Expansion(_) => false,
+                Piece::Expansion(_) | Piece::Quote => false,
                 Piece::Continuation => words.is_empty() || !gap.is_empty(),
             };
-            is_quoted ^= piece == Piece::Byte(b'"');
+            is_quoted ^= matches!(piece, Piece::Byte(b'"') | Piece::Quote);
             match words.last_mut() {
                 _ if is_blank => gap.push(piece),
                 Some(word) if gap.is_empty() => word.pieces.push(piece),
@@ -125,6 +127,29 @@ impl<'t> Parameter<'t> {
     }
 }
 
+/// Marks the single quotes that keep blanks in a word for GRUB, as in `acpi_osi='Windows 2009'`.
+pub(super) fn mark_quotes(pieces: &mut [Piece<'_>]) {
+    let (mut start, mut has_blank, mut is_quoted) = (None, false, false);
+    let mut may_open = true;
+    for at in 0..pieces.len() {
+        let piece = pieces[at];
+        match (piece, start) {
+            (Piece::Byte(b'"'), _) => (start, is_quoted) = (None, !is_quoted),
+            (Piece::Byte(b'\''), Some(first)) => {
+                if has_blank {
+                    (pieces[first], pieces[at]) = (Piece::Quote, Piece::Quote);
+                }
+                start = None;
+            }
+            (Piece::Byte(b'\''), None) if may_open && !is_quoted => {
+                (start, has_blank) = (Some(at), false);
+            }
+            _ => has_blank |= piece == Piece::Byte(b' '),
+        }
+        may_open = matches!(piece, Piece::Byte(b' ' | b'='));
+    }
+}
+
 /// The spelling in which names are compared: the kernel takes `-` for `_`.
 pub(super) fn key(name: &[u8]) -> String {
     String::from_utf8_lossy(name).replace('-', "_")
@@ -138,6 +163,7 @@ pub(super) fn literal(text: &[u8]) -> Vec<Piece<'static>> {
 pub(super) fn text(pieces: &[Piece<'_>]) -> Vec<u8> {
     let byte = |piece: &Piece<'_>| match piece {
         Piece::Byte(byte) => Some(*byte),
+        Piece::Quote => Some(b'"'),
         Piece::Expansion(_) => Some(0),
         Piece::Continuation => None,
     };

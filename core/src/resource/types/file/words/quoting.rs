@@ -124,6 +124,7 @@ pub(super) fn write(pieces: &[Piece<'_>], old: &[u8]) -> Vec<u8> {
                 word.extend([b'"', b'"', byte]);
             }
             Piece::Byte(byte) => word.push(byte),
+            Piece::Quote => word.push(b'\''),
             Piece::Expansion(code) => word.extend_from_slice(code),
             Piece::Continuation => {
                 word.extend_from_slice(b"\\\n");
