@@ -80,7 +80,8 @@ ccm:
         - "{{ Data.boot }}/cmdline.txt":
             ensure: present
             into: words
-            values: { cgroup_enable: memory }
+            # Reboot ten seconds after a crash of the kernel.
+            values: { panic: 10 }
 
     # A swap file would keep the root writable.
     - swap:

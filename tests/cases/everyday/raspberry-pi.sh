@@ -30,7 +30,7 @@ id -nG ann | grep -qw i2c && grep -q ssh-ed25519 ~ann/.ssh/authorized_keys || fa
 grep -rqx 'i2c.dev' /etc/modules* || fail "the module is not loaded at boot"
 grep -A1 -x '#Storage=auto' /etc/systemd/journald.conf | grep -qx Storage=volatile || fail "journald.conf"
 [ "$(systemctl show -P MainPID systemd-journald)" != "$journal" ] || fail "the journal was not restarted"
-[ "$(cat /boot/firmware/cmdline.txt)" = "$line cgroup_enable=memory" ] || fail "cmdline.txt"
+[ "$(cat /boot/firmware/cmdline.txt)" = "$line panic=10" ] || fail "cmdline.txt"
 [ "$(findmnt -s -n -O ro -o SOURCE | xargs)" = 'PARTUUID=0a-01 PARTUUID=0a-02' ] || fail "fstab: $(cat /etc/fstab)"
 [ "$(findmnt -s -n -o FSTYPE /var/log)" = tmpfs ] || fail "the logs stay on the card"
 
