@@ -129,6 +129,10 @@ impl Resource for Mount {
     type Action = State;
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        // /etc/fstab has `none` or `swap` for the mount point.
+        if &*read.fstype == "swap" && matches!(&*common.name, "none" | "swap") {
+            return Err(block.fault("fstype", NO_SWAP));
+        }
         require_path(common)?;
         if common.name.contains(['\n', '\r']) {
             return Err(common.name_fault("a mount point must be one line"));
@@ -319,6 +323,9 @@ impl Resource for Mount {
         }
         let mut warnings = self.lost_fields(cx, host);
         warnings.extend(self.left_unformatted(host));
+        if &*self.fstype == "swap" {
+            warnings.push("this is only the entry: the type `swap` also sets the swap up".into());
+        }
         warnings
     }
 
@@ -437,9 +444,11 @@ impl Mount {
     }
 }
 
+const NO_SWAP: &str = "swap cannot be mounted: use the type `swap`";
+
 #[cold]
 fn swap_fault() -> Error {
-    Error::invalid("swap cannot be mounted: use the type `swap`").about("fstype")
+    Error::invalid(NO_SWAP).about("fstype")
 }
 
 /// Makes a directory, or an empty file for the bind mount of a file.
