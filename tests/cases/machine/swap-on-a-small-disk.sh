@@ -17,3 +17,8 @@ for change in 'size: 9M, priority: 3' 'ensure: absent'; do
 done
 manifest <<<"- swap: [$PWD/card/other: {ensure: present, size: 1M}]"
 refuses 4 'tmpfs, which cannot hold swap'
+
+# The root of this copy cannot hold swap, but the disk that is mounted first may.
+manifest <<<$'- mount: [/srv/new: {device: /dev/sdz1, fstype: ext4}]\n- swap: [/srv/new/swap: {size: 1M}]'
+applies --noop m.yaml
+grep -q 'swap#.*once mount#/srv/new' out.txt || fail "the dry run says: $(grep swap# out.txt)"

@@ -124,9 +124,18 @@ pub(super) fn require_file_system(path: &str, is_for_now: bool, host: &dyn Host)
         }
         _ => return Ok(()),
     };
-    Err(Error::invalid(format!(
-        "{path} is on a file system {kind}, which cannot hold swap"
-    )))
+    let text = format!("{path} is on a file system {kind}, which cannot hold swap");
+    Err(of_file_system(text, path, &directory))
+}
+
+/// An error about the file system of the nearest `directory` above a path. If the parent of the
+/// path is missing, an earlier resource may still mount another one there.
+fn of_file_system(text: String, path: &str, directory: &str) -> Error {
+    let (error, parent) = (Error::invalid(text), path::parent(path));
+    if parent == directory {
+        return error;
+    }
+    error.with_missing(&parent)
 }
 
 /// Whether a new file fits beside the old one.
@@ -143,19 +152,12 @@ pub(super) fn fits_beside(path: &str, size: u64, host: &dyn Host) -> Result<bool
     if size <= most {
         return Ok(size <= free);
     }
-    let error = Error::invalid(format!(
+    let text = format!(
         "not enough space for {path}: it needs {} MiB, and {} MiB are free",
         size.div_ceil(1 << 20),
         most >> 20
-    ));
-    // An earlier resource may mount a disk there.
-    let parent = path::parent(path);
-    Err(if parent == directory {
-        error
-    } else {
-        error.with_missing(&parent)
-    }
-    .about("size"))
+    );
+    Err(of_file_system(text, path, &directory).about("size"))
 }
 
 /// Puts a swap file at a path, where there may be an older one that is not active.
