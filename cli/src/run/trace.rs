@@ -488,6 +488,10 @@ impl Processes for Traced<'_> {
         self.host.is_writable_for_now(point)
     }
 
+    fn keep_writable(&mut self, point: &str) {
+        self.host.keep_writable(point);
+    }
+
     fn expect_restart(&mut self) {
         self.host.expect_restart();
     }

@@ -604,6 +604,9 @@ pub trait Processes {
         false
     }
 
+    /// Lets the mount at a point stay writable after this run.
+    fn keep_writable(&mut self, _point: &str) {}
+
     /// Announces that the next command restarts the service that runs this process. The signal that
     /// follows then does not interrupt the run of an agent.
     fn expect_restart(&mut self) {}

@@ -79,6 +79,10 @@ impl Processes for Linux {
         remount::is_temporary(point)
     }
 
+    fn keep_writable(&mut self, point: &str) {
+        remount::keep(point);
+    }
+
     fn expect_restart(&mut self) {
         restart::note_order();
     }

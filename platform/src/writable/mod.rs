@@ -15,8 +15,8 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::time::Duration;
 
-use ccm_core::Result;
 use ccm_core::text::mount_table::Info;
+use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::libc::O_NOFOLLOW;
 use nix::mount::{MsFlags, mount};
@@ -93,7 +93,7 @@ impl Writable {
         } else {
             MsFlags::MS_BIND
         };
-        remount(&info, kind).map_err(|errno| fault("remount", &*info.entry.point, errno))?;
+        remount(&info, kind).map_err(|errno| remount_fault(&info, errno))?;
         self.changed.push(line);
         Ok(())
     }
@@ -124,18 +124,14 @@ impl Writable {
             }
             lines.extend(listed());
         }
-        let (mut result, mut left) = (Ok(()), String::new());
+        let (mut result, mut left) = (Ok(()), Vec::new());
         for line in BTreeSet::from_iter(lines) {
             if let Err(error) = protect(&line) {
                 result = result.and(Err(error));
-                left = left + &line + "\n";
+                left.push(line);
             }
         }
-        if let Some(mut list) = list {
-            let shortened = list.set_len(0);
-            let _a_second_remount_does_no_harm =
-                shortened.and_then(|()| list.write_all(left.as_bytes()));
-        }
+        list.iter().for_each(|it| rewrite(it, &left));
         result
     }
 }
@@ -157,13 +153,17 @@ fn protect(line: &str) -> Result<()> {
     if (before.number, &before.entry.point) != (now.number, &now.entry.point) {
         return Ok(());
     }
-    restore(&before, &now).map_err(|errno| {
-        let error = fault("remount", &*now.entry.point, errno);
-        match errno {
-            Errno::EBUSY => error.with_hint("a program has a file open for writing there"),
-            _ => error,
-        }
-    })
+    restore(&before, &now).map_err(|errno| remount_fault(&now, errno))
+}
+
+#[cold]
+fn remount_fault(info: &Info<'_>, errno: Errno) -> Error {
+    let error = fault("remount", &*info.entry.point, errno);
+    match errno {
+        Errno::EBUSY => error.with_hint("a program has a file open for writing there"),
+        Errno::EACCES => error.with_hint("its device may be write-protected"),
+        _ => error,
+    }
 }
 
 fn restore(before: &Info<'_>, now: &Info<'_>) -> nix::Result<()> {
@@ -241,6 +241,14 @@ fn line_above(mounts: &BTreeMap<String, String>, real: &Path) -> Option<String> 
 fn listed() -> Vec<String> {
     let text = list_path().and_then(|it| fs::read_to_string(it).ok());
     text.unwrap_or_default().lines().map(String::from).collect()
+}
+
+/// Replaces the lines of the shared list. If that fails, a mount is made read-only once more.
+fn rewrite(mut list: &File, lines: &[String]) {
+    let text: String = lines.iter().flat_map(|line| [line, "\n"]).collect();
+    let _written = list
+        .set_len(0)
+        .and_then(|()| list.write_all(text.as_bytes()));
 }
 
 fn list_path() -> Option<String> {

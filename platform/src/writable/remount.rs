@@ -13,7 +13,7 @@ use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access, geteuid};
 
-use super::{Writable, is_read_only, line_above, listed, mounts};
+use super::{Writable, is_read_only, line_above, listed, mounts, rewrite};
 use crate::os::errno::io_fault;
 use crate::state::place::{mark_remounted, nearest_existing};
 
@@ -65,17 +65,26 @@ pub fn check(path: &str) -> Result<()> {
 /// When the kernel refuses.
 pub fn before_change() -> Result<()> {
     let Remount { paths, writable } = &mut *state();
-    for real in paths.iter().filter_map(|it| fs::canonicalize(it).ok()) {
+    for path in paths {
         // If another process has made it writable, that one must not end this in the middle.
         let writable = writable.get_or_insert_with(Writable::join);
-        if is_protected(&real) {
-            let line = line_above(&mounts(), &real).ok_or_else(|| {
-                Error::invalid(format!("remounting {} needs /proc", real.display()))
-            })?;
-            writable.make(line)?;
-        }
+        writable.add_allowed(path)?;
     }
     Ok(())
+}
+
+impl Writable {
+    /// Makes the file system of a path of `--remount` writable, as it is mounted at this moment.
+    ///
+    /// # Errors
+    /// When the kernel refuses.
+    pub fn add_allowed(&mut self, path: &str) -> Result<()> {
+        let Some(real) = fs::canonicalize(path).ok().filter(|it| is_protected(it)) else {
+            return Ok(());
+        };
+        let line = line_above(&mounts(), &real);
+        self.make(line.ok_or_else(|| Error::invalid(format!("remounting {path} needs /proc")))?)
+    }
 }
 
 /// As [`before_change`], if a path cannot be written otherwise.
@@ -103,7 +112,21 @@ pub(crate) fn is_needed_for(path: &str) -> bool {
 pub(crate) fn is_temporary(point: &str) -> bool {
     let own = state().writable.as_ref().map(|it| it.changed.clone());
     let mut lines = own.into_iter().flatten().chain(listed());
-    lines.any(|line| Info::parse(&line).is_some_and(|it| it.entry.point == point))
+    lines.any(|line| is_at(&line, point))
+}
+
+/// Keeps [`end`] and [`repair`] from making the mount at a point read-only.
+pub(crate) fn keep(point: &str) {
+    let mut state = state();
+    let writable = state.writable.get_or_insert_with(Writable::join);
+    writable.changed.retain(|line| !is_at(line, point));
+    let mut others = listed();
+    others.retain(|line| !is_at(line, point));
+    writable.list.iter().for_each(|it| rewrite(it, &others));
+}
+
+fn is_at(line: &str, point: &str) -> bool {
+    Info::parse(line).is_some_and(|it| it.entry.point == point)
 }
 
 /// Makes the file systems read-only again. A later change makes them writable once more.

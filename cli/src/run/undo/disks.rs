@@ -1,8 +1,9 @@
 //! Makes the file systems writable that an undo or a confirmation writes to, and read-only again.
 
 use ccm_core::engine::undo::{Change, Stored};
+use ccm_platform::journal::Run;
 use ccm_platform::writable::Writable;
-use ccm_platform::{Linux, trusted};
+use ccm_platform::{Linux, root, trusted};
 
 use super::record::Record;
 use crate::console::logger::Console;
@@ -19,6 +20,11 @@ pub(crate) fn for_journals() -> Writable {
     let mut writable = Writable::begin();
     if let Some(state) = trusted::state() {
         let _the_write_reports_it = writable.add(&(state + "/journal"), &|| true, &Linux::new());
+    }
+    // With `--root`, only the file systems are remounted that the last run has named.
+    let last = root::is_entered().then(|| Record::read(Run::all().ok()?.pop()?).ok());
+    for path in last.flatten().iter().flat_map(Record::remounted) {
+        let _the_write_reports_it = writable.add_allowed(&path);
     }
     writable
 }
@@ -42,6 +48,7 @@ impl<'a> Disks<'a> {
     /// of a command are left to [`Disks::before_restore`].
     pub(super) fn for_undo(record: &Record, skips_mounts: bool, console: &'a Console) -> Self {
         let mut disks = Self::for_state(console);
+        disks.add_remounted(record);
         let changes = &record.changes.all;
         for change in changes.iter().filter(|_| skips_mounts) {
             if let (Some(point), Some(_)) =
@@ -50,9 +57,6 @@ impl<'a> Disks<'a> {
                 disks.writable.leave(point);
             }
         }
-        // The commands of the undo may write where those of the run have written.
-        let remounted = record.remounted();
-        disks.add(remounted.iter().map(|path| (&**path, None)), None);
         let is_service = |change: &Change| change.resource.starts_with("service#");
         let has_links = record.trial().is_some() || changes.iter().any(is_service);
         let is_command = |it: &Change| it.resource.starts_with("exec#") && it.action().is_some();
@@ -69,9 +73,19 @@ impl<'a> Disks<'a> {
 
     /// Makes the file of an entry writable, unless a step of the undo has done so.
     pub(super) fn before_restore(&mut self, at: usize, record: &Record) {
+        self.add_remounted(record);
         let entry = record.contents.entries().get(at);
         let path = entry.and_then(|it| Stored::new(it).text("path"));
         self.add(path.map(|path| (path, Some(at))).into_iter(), Some(record));
+    }
+
+    /// Adds the paths of `--remount`, which were writable for every step of the run.
+    fn add_remounted(&mut self, record: &Record) {
+        for path in record.remounted() {
+            if let Err(error) = self.writable.add_allowed(&path) {
+                problem::warn(self.console, &error.doing(MAKING_WRITABLE));
+            }
+        }
     }
 
     /// Adds paths, each with its entry in the journal if it has one.
@@ -87,7 +101,7 @@ impl<'a> Disks<'a> {
                     .is_some_and(|(at, it)| it.contents.is_as_before(at))
             };
             if let Err(error) = self.writable.add(path, &is_needed, &host) {
-                problem::warn(self.console, &error.doing("making a file system writable"));
+                problem::warn(self.console, &error.doing(MAKING_WRITABLE));
             }
         }
     }
@@ -101,5 +115,6 @@ impl Drop for Disks<'_> {
     }
 }
 
+const MAKING_WRITABLE: &str = "making a file system writable";
 /// Stands for the hook and the links of services.
 const ETC: &str = "/etc/init.d";

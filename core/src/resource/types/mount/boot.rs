@@ -23,6 +23,16 @@ pub(super) struct Boot<'a> {
     pub(super) edits: Edits<'a>,
 }
 
+impl Boot<'_> {
+    /// Whether the wanted entry asks to write to a mount that is writable only for this run.
+    pub(super) fn ends_protection(&self, point: &str, host: &dyn Host) -> bool {
+        let was_protected = self.old.as_ref().is_some_and(|old| old.has("ro"));
+        !self.wanted.has("ro")
+            && (was_protected || self.wanted.has("rw"))
+            && host.is_writable_for_now(point)
+    }
+}
+
 impl Mount {
     pub(super) fn entry(&self, path: &str) -> Entry {
         Entry {

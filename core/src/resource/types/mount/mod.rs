@@ -239,7 +239,8 @@ impl Resource for Mount {
                 let options = |entry| self.for_remount(entry, live, host).options;
                 let is_new = (boot.old.as_ref()).is_none_or(|old| options(old) != options(wanted));
                 let wanted = self.for_remount(wanted, live, host);
-                (is_new || live::flags_differ(&wanted, live)).then_some(Live::Remount)
+                (is_new || live::flags_differ(&wanted, live) || boot.ends_protection(&real, host))
+                    .then_some(Live::Remount)
             }
             (Ensure::Unmounted | Ensure::Absent, Some(_)) => Some(Live::Unmount),
             (Ensure::Unmounted | Ensure::Absent, None) | (Ensure::Present, _) => None,
@@ -280,6 +281,9 @@ impl Resource for Mount {
             Some(Live::Unmount) => command::run(&["umount", &real], host)?,
             None => {}
         }
+        if to.live == Some(Live::Remount) && boot.ends_protection(&real, host) {
+            host.keep_writable(&real);
+        }
         // The file comes last: a line that cannot be mounted would stop the next boot.
         let mut done = boot.edits.write(host)?;
         if to.live == Some(Live::Remount)
@@ -309,6 +313,9 @@ impl Resource for Mount {
         let point = live::mount_point(&cx.common.name, cx.known, host)?;
         let now = live::mounted_at(&point, cx.known, host)?;
         let boot = self.boot(cx, host)?;
+        let stays = change == Live::Remount && boot.ends_protection(&point, host);
+        let irreversible =
+            irreversible.or(stays.then_some("it stays writable until the next boot"));
         let mut undo = undo::plan(change, point, (boot.old, &boot.wanted), now);
         undo.irreversible = irreversible.or(undo.irreversible);
         Ok(undo)
