@@ -46,6 +46,8 @@ pub struct Unpacked {
     folder: PrivateFolder,
     directories: u32,
     manifest: Option<PathBuf>,
+    /// The manifest applies one above it, so no other takes its place.
+    is_final: bool,
 }
 
 impl Unpacked {
@@ -58,6 +60,7 @@ impl Unpacked {
             folder: PrivateFolder::new()?,
             directories: 0,
             manifest: None,
+            is_final: false,
         })
     }
 
@@ -108,19 +111,24 @@ impl Unpacked {
 
     /// Whether a manifest takes the place of the one found so far. `tar` packs a folder in any
     /// order, so a role can come before the site that applies it.
-    fn is_main(&self, manifest: &Path) -> bool {
+    fn is_main(&mut self, manifest: &Path) -> bool {
         let Some(earlier) = &self.manifest else {
             return true;
         };
-        let is_above = manifest.parent().is_some_and(|it| earlier.starts_with(it));
-        let is_small = |file: std::fs::Metadata| file.len() <= crate::source::LARGEST;
-        is_above
-            && manifest.metadata().is_ok_and(is_small)
-            && std::fs::read_to_string(manifest).is_ok_and(|text| may_have_children(&text))
+        let below = manifest
+            .parent()
+            .and_then(|it| earlier.strip_prefix(it).ok());
+        let Some(below) = below.filter(|_| !self.is_final && parent_text(manifest).is_some())
+        else {
+            return false;
+        };
+        let upwards = "../".repeat(below.iter().count().saturating_sub(1)) + "manifest.yaml";
+        self.is_final = parent_text(earlier).is_some_and(|text| text.contains(&upwards));
+        !self.is_final
     }
 
     /// The path of the first `manifest.yaml` in the order of the archive, or of one in a folder
-    /// above it that applies other manifests.
+    /// above it that applies other manifests and is not applied by it.
     #[must_use]
     pub fn manifest(&self) -> Option<&Path> {
         self.manifest.as_deref()
@@ -140,6 +148,13 @@ impl Unpacked {
 }
 
 /// No member becomes a link, so none can be written outside of the folder.
+/// The text of a manifest that applies others.
+fn parent_text(manifest: &Path) -> Option<String> {
+    let size = manifest.metadata().ok()?.len();
+    let text = (size <= crate::source::LARGEST).then(|| std::fs::read_to_string(manifest));
+    text?.ok().filter(|text| may_have_children(text))
+}
+
 impl Tree for Unpacked {
     fn member_name(&self, name: &[u8]) -> Result<String> {
         member_name(name)

@@ -28,6 +28,11 @@ refuses 1 'only signed bundles' --key key.pub site
 mkdir -p disk/etc disk/srv; applies --root disk site
 [ "$(cat disk/srv/purged/relay)" = mx ] || fail "the disk has not got the file"
 
+# The first manifest of a tarball applies the one above it.
+mkdir site/berlin; manifest site/berlin/manifest.yaml <<<$'- apply: [../manifest.yaml: {}]\n- file: [/srv/berlin: {ensure: present}]'
+tar -czf berlin.tgz -C site berlin relay manifest.yaml; applies berlin.tgz
+[ -e /srv/berlin ] || fail "only the base was applied"
+
 mkdir other; touch other/manifest.yml
 refuses 1 'the folder other has no manifest.yaml: rename other/manifest.yml' other
 manifest other/manifest.yaml <<<'- apply: [.: {}]'
