@@ -29,6 +29,8 @@ pub(crate) struct Traced<'a> {
     console: &'a Console,
     /// Programs whose place was logged. Each resource of a type looks for the same ones.
     found: RefCell<BTreeSet<String>>,
+    /// The secrets of [`Processes::hide_in_log`].
+    printed: RefCell<Secrets>,
 }
 
 impl<'a> Traced<'a> {
@@ -37,6 +39,7 @@ impl<'a> Traced<'a> {
             host,
             console,
             found: RefCell::default(),
+            printed: RefCell::default(),
         }
     }
 
@@ -114,6 +117,7 @@ fn command(
     console: &Console,
     level: Level,
     command: &Command,
+    printed: &Secrets,
     run: impl FnOnce(&Command) -> Result<Output>,
 ) -> Result<Output> {
     let private = console.private.secrets();
@@ -131,16 +135,17 @@ fn command(
         && command.uninterruptible
         && output.code != 0
     {
-        show_output(console, command, output);
+        show_output(console, command, printed, output);
     }
     result
 }
 
 /// Logs what a package manager has said. Errors only quote the part that names the reason.
-fn show_output(console: &Console, command: &Command, output: &Output) {
+fn show_output(console: &Console, command: &Command, printed: &Secrets, output: &Output) {
     for (name, stream) in [("stdout", &output.stdout), ("stderr", &output.stderr)] {
         let text = String::from_utf8_lossy(stream);
-        let text = hide(text.trim_end(), command, &console.private.secrets());
+        let text = printed.hide(text.trim_end());
+        let text = hide(&text, command, &console.private.secrets());
         console.diagnose(Level::Debug, "command output", &[(name, text)]);
     }
 }
@@ -449,15 +454,23 @@ impl Processes for Traced<'_> {
     }
 
     fn ask(&self, asked: &Command) -> Result<Output> {
-        command(self.console, Level::Debug, asked, |asked| {
-            self.host.ask(asked)
-        })
+        command(
+            self.console,
+            Level::Debug,
+            asked,
+            &self.printed.borrow(),
+            |asked| self.host.ask(asked),
+        )
     }
 
     fn run(&mut self, asked: &Command) -> Result<Output> {
-        command(self.console, Level::Info, asked, |asked| {
-            self.host.run(asked)
-        })
+        command(
+            self.console,
+            Level::Info,
+            asked,
+            self.printed.get_mut(),
+            |asked| self.host.run(asked),
+        )
     }
 
     fn set_hostname(&mut self, name: &str) -> bool {
@@ -494,6 +507,10 @@ impl Processes for Traced<'_> {
 
     fn expect_restart(&mut self) {
         self.host.expect_restart();
+    }
+
+    fn hide_in_log(&self, secrets: &Secrets) {
+        self.printed.replace(secrets.clone());
     }
 
     fn stop_requested(&self) -> Option<Stop> {

@@ -611,6 +611,10 @@ pub trait Processes {
     /// follows then does not interrupt the run of an agent.
     fn expect_restart(&mut self) {}
 
+    /// Announces secrets that the next commands may print. Their output is returned as it is,
+    /// since it is read to decide something, but a log must not have the secrets.
+    fn hide_in_log(&self, _secrets: &Secrets) {}
+
     /// The signal that asked this process to stop, if one has arrived.
     fn stop_requested(&self) -> Option<Stop>;
 }

@@ -18,7 +18,7 @@ install /dev/stdin mailer/DEBIAN/postinst <<'END'
 #!/bin/bash
 . /usr/share/debconf/confmodule
 for name in name tls ports mode secret; do db_get mailer/$name; printf %s "$RET" >/srv/$name; done
-[ ! -e /srv/broken ] || { echo "cannot use $RET" >&2; exit 1; }
+[ ! -e /srv/broken ] || { echo "cannot use $RET for $(cat /srv/name)" >&2; exit 1; }
 db_set mailer/secret ''
 END
 deb main mailer 1; deb main reader 1 'Depends: mailer'; publish main
@@ -44,8 +44,12 @@ grep -q 'mailer/name a  #b\\c -> other, mailer/secret, mailer/mode 25 -> 465' ou
 applies; got name other; got mode 465; got secret hunter3
 stable
 
-answers other hunter4 465; touch /srv/broken; refuses 4 'cannot use REDACTED'; hides
+answers other hunter4 465; touch /srv/broken; refuses 4 'cannot use REDACTED for other'; hides
 rm /srv/broken /srv/secret; applies; got secret hunter4
 
-answers other hunter4 26; refuses 4 'must be one of: 25, 465, 587'
+answers mailer hunter4 26; refuses 4 'the answer to mailer/mode must be one of: 25, 465, 587'
 answers other hunter4 587; touch /srv/deaf; refuses 4 'has not kept the answer to mailer/mode'
+
+# The first installation fails.
+quietly dpkg --purge reader mailer; rm /var/cache/debconf/*; touch /srv/broken
+answers other hunter5 25; refuses 4 'command output' --debug m.yaml; hides

@@ -9,7 +9,7 @@ use super::MANAGERS;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command;
-use crate::text::secret::{Secrets, hide_user_info};
+use crate::text::secret::hide_user_info;
 
 /// How a manager is told to give up on a silent mirror.
 #[derive(Debug)]
@@ -172,18 +172,6 @@ pub(super) fn says(output: &Output, texts: &[&str]) -> bool {
         let stream = String::from_utf8_lossy(stream);
         texts.iter().any(|text| stream.contains(text))
     })
-}
-
-/// Removes secrets from an output that has been read, before it is shown.
-pub(super) fn hide(output: &mut Output, secrets: &Secrets) {
-    if !secrets.is_empty() {
-        for stream in [&mut output.stdout, &mut output.stderr] {
-            *stream = secrets
-                .hide(&String::from_utf8_lossy(stream))
-                .as_bytes()
-                .into();
-        }
-    }
 }
 
 #[cold]

@@ -19,7 +19,8 @@ use super::preseed::Answers;
 use super::questions::{Question, Questions};
 use super::{call, database, names};
 use crate::error::{Error, Result};
-use crate::host::{Command, Host};
+use crate::host::{Command, Host, Output};
+use crate::resource::property::PropertyType;
 use crate::resource::system::command;
 use crate::resource::system::optional::{cached, exists};
 use crate::text::hex;
@@ -30,7 +31,7 @@ use crate::value::{NameMap, Text};
 #[derive(Clone, Copy)]
 pub(super) struct Debconf<'a> {
     name: &'a Text,
-    answers: &'a [(Text, Text)],
+    answers: &'a Answers,
     scope: Scope<'a>,
 }
 
@@ -42,22 +43,25 @@ pub(super) struct Mismatch {
     pub(super) values: Option<[String; 2]>,
 }
 
+/// The answers that the scripts of a transaction may print.
+pub(super) struct Given(Vec<Answers>);
+
 /// Sets the answers that a transaction needs: those of its own packages, and those of later
-/// resources, whose packages may come as dependencies. Returns the secrets among all answers.
+/// resources, whose packages may come as dependencies.
 pub(super) fn prepare(
     changes: &[Change],
     others: &[Declared],
     scope: Scope<'_>,
     host: &mut dyn Host,
-) -> Result<Secrets> {
+) -> Result<Given> {
     let own = changes.iter().map(|it| (&it.name, &it.wanted, true));
     let others = others.iter().map(|it| (&it.common.name, &it.wanted, false));
-    let mut secrets = Secrets::default();
+    let mut given = Given(Vec::new());
     for (name, wanted, is_own) in own.chain(others) {
         let Some(debconf) = Debconf::of(name, &wanted.answers, scope) else {
             continue;
         };
-        debconf.add_secrets(&mut secrets, host)?;
+        given.0.push(wanted.answers.clone());
         // If debconf comes with the package, the package is reconfigured afterwards.
         if host.find(SET_SELECTIONS).is_none() {
             continue;
@@ -76,13 +80,40 @@ pub(super) fn prepare(
             debconf.set(host)?;
         }
     }
-    Ok(secrets)
+    host.hide_in_log(&given.secrets(scope, host));
+    Ok(given)
+}
+
+impl Given {
+    /// Removes passwords from an output that has been read, before it is shown. The transaction may
+    /// have brought the templates that tell them from other answers.
+    pub(super) fn hide(&self, output: &mut Output, scope: Scope<'_>, host: &dyn Host) {
+        let secrets = self.secrets(scope, host);
+        if !secrets.is_empty() {
+            for stream in [&mut output.stdout, &mut output.stderr] {
+                let text = String::from_utf8_lossy(stream);
+                *stream = secrets.hide(&text).as_bytes().into();
+            }
+        }
+    }
+
+    fn secrets(&self, scope: Scope<'_>, host: &dyn Host) -> Secrets {
+        let mut secrets = Secrets::default();
+        for answers in &self.0 {
+            // Without the questions, all that was secret stays so.
+            if let Ok(questions) = cached(&scope.database(host).questions, || Questions::read(host))
+            {
+                answers.classify(questions);
+            }
+            answers.add_secrets(&mut secrets);
+        }
+        secrets
+    }
 }
 
 impl<'a> Debconf<'a> {
     /// `None` if there are no answers, or the manager has no use for them.
     pub(super) fn of(name: &'a Text, answers: &'a Answers, scope: Scope<'a>) -> Option<Self> {
-        let answers = &*answers.0;
         (scope.manager.has_debconf && !answers.is_empty()).then_some(Self {
             name,
             answers,
@@ -98,7 +129,8 @@ impl<'a> Debconf<'a> {
     ) -> Result<()> {
         let database = self.scope.database(host);
         let questions = cached(&database.questions, || Questions::read(host))?;
-        for (name, answer) in self.answers {
+        self.answers.classify(questions);
+        for (name, answer) in self.answers.iter() {
             let question = questions.get(name);
             let answer = match (question.map(|it| &*it.kind), &**answer) {
                 (Some("boolean"), "yes") => "true",
@@ -116,7 +148,7 @@ impl<'a> Debconf<'a> {
     pub(super) fn is_readable(self, host: &dyn Host) -> Result<bool> {
         let mut read = 0;
         self.each(host, &mut |_, _, _| read += 1)?;
-        Ok(read == self.answers.len())
+        Ok(read == self.answers.iter().len())
     }
 
     /// The answers with which the installed package is not configured.
@@ -186,7 +218,7 @@ impl<'a> Debconf<'a> {
         let program = command::locate("dpkg-reconfigure", host)
             .ok_or_else(|| Error::invalid("answers need the package debconf").about("answers"))?;
         let mut command = call::command(&[program, package.into()], host);
-        self.add_secrets(&mut command.secrets, host)?;
+        self.answers.add_secrets(&mut command.secrets);
         self.record(UNFINISHED, host)?;
         self.set(host)?;
         let mut result = self.run("reconfigure", command.clone(), host);
@@ -234,7 +266,7 @@ impl<'a> Debconf<'a> {
             if !input.is_empty() {
                 let mut command = call::command(&[program.into()], host);
                 command.input = input.into_bytes();
-                self.add_secrets(&mut command.secrets, host)?;
+                self.answers.add_secrets(&mut command.secrets);
                 self.run("set the answers of", command, host)?;
             }
         }
@@ -248,15 +280,6 @@ impl<'a> Debconf<'a> {
             return Err(call::failed(verb, self.name, &program, &output));
         }
         Ok(())
-    }
-
-    fn add_secrets(self, secrets: &mut Secrets, host: &dyn Host) -> Result<()> {
-        let add = &mut |_: &Text, answer: &str, question: Option<&Question>| {
-            if question.is_none_or(Question::is_secret) && answer.parse::<bool>().is_err() {
-                secrets.add_all(&[answer]);
-            }
-        };
-        self.each(host, add)
     }
 
     fn record_passwords(self, host: &mut dyn Host) -> Result<()> {

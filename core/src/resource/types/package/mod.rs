@@ -207,7 +207,7 @@ impl Resource for Package {
         if let Some(hold) = self.hold {
             to.flag(format!("`hold` of package {name}"), hold);
         }
-        for (question, answer) in self.answers.0.iter().filter(|_| !self.ensure.removes()) {
+        for (question, answer) in self.answers.iter().filter(|_| !self.ensure.removes()) {
             to.value(format!("the answer to {question}"), &**answer);
         }
     }
@@ -346,7 +346,7 @@ impl Resource for Package {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
-        let is_ignored = !self.answers.0.is_empty() && !cx.provider.has_debconf;
+        let is_ignored = !self.answers.is_empty() && !cx.provider.has_debconf;
         let warning = || {
             format!(
                 "answers are ignored: {} has no debconf",

@@ -2,8 +2,11 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use super::questions::Questions;
 use crate::error::Result;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
@@ -12,7 +15,35 @@ use crate::value::{NameMap, Text, Value};
 
 /// Questions of debconf, each with its answer as debconf spells it.
 #[derive(Clone, Debug, Default)]
-pub struct Answers(pub(super) Vec<(Text, Text)>);
+pub struct Answers(Arc<[Answer]>);
+
+#[derive(Debug)]
+struct Answer {
+    question: Text,
+    text: Text,
+    /// Whether debconf has said that it is not a password. All copies of a resource share this.
+    is_public: AtomicBool,
+}
+
+impl Answers {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Each question with its answer.
+    pub(super) fn iter(&self) -> impl ExactSizeIterator<Item = (&Text, &Text)> {
+        self.0.iter().map(|it| (&it.question, &it.text))
+    }
+
+    /// Notes which answers are not passwords. Until then, all are secrets.
+    pub(super) fn classify(&self, questions: &Questions) {
+        for answer in &*self.0 {
+            let question = questions.get(&answer.question);
+            let is_public = question.is_some_and(|it| !it.is_secret());
+            answer.is_public.store(is_public, Relaxed);
+        }
+    }
+}
 
 impl PropertyType for Answers {
     const SCHEMA: Schema = Schema::Map;
@@ -32,25 +63,33 @@ impl PropertyType for Answers {
                     return Err(value.fault(text).about(at.key));
                 }
                 if questions.insert(question.into(), ()).is_none() {
-                    all.push((question.into(), answer(question, &value)?));
+                    all.push(Answer {
+                        question: question.into(),
+                        text: answer(question, &value)?,
+                        is_public: AtomicBool::new(false),
+                    });
                 }
             }
         }
-        Ok(Self(all))
+        Ok(Self(all.into()))
     }
 
     fn show(&self, purpose: Purpose) -> Option<Value> {
         let shown =
-            |(question, answer): &(Text, Text)| Some((question.clone(), answer.show(purpose)?));
-        (!self.0.is_empty()).then(|| Value::Map(self.0.iter().filter_map(shown).collect()))
+            |(question, answer): (&Text, &Text)| Some((question.clone(), answer.show(purpose)?));
+        (!self.0.is_empty()).then(|| Value::Map(self.iter().filter_map(shown).collect()))
     }
 
-    /// Only the machine knows which of them are passwords.
     fn add_secrets(&self, secrets: &mut Secrets) {
-        let answers = self.0.iter().map(|(_, answer)| &**answer);
-        answers
-            .filter(|answer| answer.parse::<bool>().is_err())
-            .for_each(|answer| secrets.add_all(&[answer]));
+        let is_secret =
+            |it: &&Answer| !it.is_public.load(Relaxed) && it.text.parse::<bool>().is_err();
+        let texts: Vec<&str> = self
+            .0
+            .iter()
+            .filter(is_secret)
+            .map(|it| &*it.text)
+            .collect();
+        secrets.add_all(&texts);
     }
 
     fn missing() -> Option<Self> {

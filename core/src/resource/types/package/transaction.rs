@@ -44,7 +44,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     if !first.verb.installs() {
         replacement::download(changes, &transaction.others, scope, host)?;
     }
-    let secrets = debconf::prepare(changes, &transaction.others, scope, host)?;
+    let answers = debconf::prepare(changes, &transaction.others, scope, host)?;
     let mut reached = transaction.others.clone();
     let is_cheap = scope.database(host).is_cheap();
     reached.retain(|it| is_cheap && it.is_finished && guard::is_reached(it, scope, host));
@@ -52,7 +52,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     replacement::finish(&transaction.changes, scope, host);
     let held = transaction.hold_again(host);
     let mut output = output?;
-    call::hide(&mut output, &secrets);
+    answers.hide(&mut output, scope, host);
     if output.code != 0 {
         let names: Vec<&str> = changes.iter().map(|it| &*it.name).collect();
         let error = call::failed(

@@ -274,7 +274,7 @@ impl<'a> Upgrade<'a> {
             } else {
                 Vec::new()
             };
-            let secrets = debconf::prepare(&[], &others, scope, host)?;
+            let answers = debconf::prepare(&[], &others, scope, host)?;
             let line = [scope.manager.program(), &plan.line, scope.manager.options].join(" ");
             let mut output = call::run_after_repair(&call::words(&line, &[], ""), host)?;
             let is_lacking = lists::lacks_package(&output);
@@ -282,7 +282,7 @@ impl<'a> Upgrade<'a> {
                 is_renewed = true;
                 continue;
             }
-            call::hide(&mut output, &secrets);
+            answers.hide(&mut output, scope, host);
             if output.code != 0 {
                 let error = call::failed(self.verb(), self.name, &line, &output);
                 return Err(if is_lacking {
