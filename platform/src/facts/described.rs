@@ -19,7 +19,7 @@ pub const FACTS: &[(&str, &str)] = &[
     ("cpu.info[].flags", "instruction set extensions"),
     ("cpu.info[].microcode", "version of the microcode"),
     ("host.info.hostname", "name of the machine"),
-    ("host.info.fqdn", "full name of the machine, without asking a name server: the first name in the line of /etc/hosts that has `hostname`, as `hostname -f` finds it; else the name in /etc/hostname if that adds a domain; else `hostname`"),
+    ("host.info.fqdn", "full name of the machine, without asking a name server: the first name in the line of /etc/hosts that has `hostname`, as `hostname -f` finds it, but not `localhost`; else the name in /etc/hostname if that adds a domain; else `hostname`"),
     ("host.info.uptime", "seconds since the start of the kernel"),
     ("host.info.bootTime", "time of the start, in seconds since 1970"),
     ("host.info.procs", "number of processes"),

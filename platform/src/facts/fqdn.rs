@@ -22,11 +22,13 @@ pub(super) fn detect(roots: &Roots, host_name: &str) -> String {
         .unwrap_or_else(|| host_name.to_owned())
 }
 
-/// The first name in a line of /etc/hosts, if the line has the host name.
+/// The first name in a line of /etc/hosts, if the line has the host name. `localhost` is the name of
+/// every machine, so it does not count.
 fn canonical(line: &str, host_name: &str) -> Option<String> {
     let mut words = line.split('#').next()?.split_ascii_whitespace();
     let address = words.next()?;
-    let first = words.clone().next()?;
+    let is_own = |name: &&str| name.split('.').next() != Some("localhost");
+    let first = words.clone().next().filter(is_own)?;
     let is_named = words.any(|name| name.eq_ignore_ascii_case(host_name));
     (is_named && address.parse::<IpAddr>().is_ok()).then(|| first.to_owned())
 }
