@@ -13,6 +13,7 @@ data:
   ssh_root_login: true
 
   # If there are any, only these accounts and ssh_admin may log in.
+  # @validate type(value) == "array"
   ssh_users: []
 
   # Whether clients may forward ports and their agent. A jump host needs this.
@@ -23,6 +24,11 @@ ccm:
   # No later step may happen without the key.
   fail_on_error: true
   resources:
+    - apply:
+        name: entry.yaml
+        each: "{{ Data.ssh_users }}"
+        data: {ssh_entry: "{{ string(Item) }}"}
+
     - package: {name: openssh-server, ensure: present}
 
     # Has ssh-keygen refuse a key that is cut off.

@@ -5,9 +5,11 @@ data:
   upgrades_all: false
 
   # More sources to upgrade from, as `apt-cache policy` shows them: "origin=Example,codename=stable".
+  # @validate type(value) == "array"
   upgrades_origins: []
 
   # Packages to leave alone: regular expressions for the start of their names.
+  # @validate type(value) == "array"
   upgrades_exclude: []
 
   # The time of day for a reboot that an upgrade asks for, such as "03:30". Without it, the machine is never rebooted.
@@ -21,6 +23,11 @@ data:
 ccm:
   fail_on_error: true
   resources:
+    - apply:
+        name: entry.yaml
+        each: "{{ concat(Data.upgrades_origins, Data.upgrades_exclude) }}"
+        data: {upgrades_entry: "{{ string(Item) }}"}
+
     - package: {name: unattended-upgrades, ensure: present}
 
     # Later files win, and lists are joined: the origins of the distribution in 50unattended-upgrades stay.

@@ -34,6 +34,6 @@ applies; stable
 chooses 'routine urgent vendored'
 [ "$(setting Unattended-Upgrade::Automatic-Reboot-Time)" = 03:30 ] || fail "the time of the reboot is not in use"
 
-site upgrades "{upgrades_exclude: ['a\" \"b\" c']}"; refuses 4 'Syntax error'
+site upgrades "{upgrades_exclude: ['a\" \"b\" c']}"; refuses 4 'failed validation'
 site upgrades '{upgrades_reboot_at: "25:00"}'; refuses 4 'm.yaml:3'
 [ "$(setting Unattended-Upgrade::Mail)" = root ] || fail "a refused run has changed the settings"
