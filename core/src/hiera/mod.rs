@@ -296,6 +296,13 @@ impl Resolved {
         rules::failures(&self.rules, &self.data)
     }
 
+    /// Removes the keys that wait for a value: those that are null, or required and empty.
+    pub(crate) fn remove_unset(&mut self) {
+        let required = self.rules.iter().filter(|rule| rule.required);
+        let required = required.map(|rule| &*rule.path).collect();
+        self.data = rules::without_unset(&self.data, &[], &required);
+    }
+
     /// The parts of the key of a failure.
     pub(crate) fn path_of(&self, failure: &Failure) -> &[Text] {
         let first = self.rules.partition_point(|rule| rule.key < failure.key);

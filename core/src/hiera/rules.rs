@@ -4,6 +4,7 @@
 //! checks data against them.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -95,6 +96,21 @@ pub(super) fn failures(rules: &[Rule], data: &Map) -> Vec<Failure> {
         }
     }
     failures
+}
+
+/// The map at a path, without the values that are null, or empty text at a required path.
+pub(super) fn without_unset(map: &Map, above: &[Text], required: &BTreeSet<&[Text]>) -> Map {
+    let kept = |(key, value): (&Text, &Value)| {
+        let path = [above, core::slice::from_ref(key)].concat();
+        let value = match value {
+            Value::Null => return None,
+            Value::Text(text) if text.is_empty() && required.contains(&*path) => return None,
+            Value::Map(inner) => Value::Map(without_unset(inner, &path, required)),
+            other => other.clone(),
+        };
+        Some((key.clone(), value))
+    };
+    map.iter().filter_map(kept).collect()
 }
 
 impl Rule {

@@ -98,8 +98,12 @@ impl Manifest {
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
         let mut warnings = document.warnings;
-        let resolved = data(&document.yaml, inputs, lists)?;
+        let mut resolved = data(&document.yaml, inputs, lists)?;
         enforce(&resolved)?;
+        // Data that is missing counts as unknown there.
+        if target.as_ref().is_some_and(|it| it.has_unknown_data) {
+            resolved.remove_unset();
+        }
         warnings.extend(resolved.warnings);
         let world = World::new(
             inputs.facts.clone(),
