@@ -1,6 +1,6 @@
 # The example roles get lists with wrong entries, single values in place of lists, and entries with unusual characters.
 # Right: `ccm check` refuses the wrong ones, and the others reach apt as they are written.
-need apt-config
+need apt-get
 cp -r /checkout/examples/roles .
 site() { manifest <<<"- apply: [roles/$1: {data: {$1_$2}}]"; }
 wrong() { site "$1" "$2"; ends 1 ccm check m.yaml; grep -q "$3" out.txt || fail "$2: $(cat out.txt)"; }
