@@ -17,6 +17,7 @@
 #[allow(dead_code)]
 mod machine;
 mod mutate;
+mod remote;
 mod settings;
 mod targets;
 

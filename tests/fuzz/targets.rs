@@ -13,7 +13,7 @@ use ccm_core::value::{Map, Value, json, lookup};
 use ccm_core::{gotmpl, hiera, jet, manifest, yaml};
 use serde_json::Value as Json;
 
-use crate::settings;
+use crate::{remote, settings};
 
 pub struct Target {
     pub name: &'static str,
@@ -58,6 +58,22 @@ pub const TARGETS: &[Target] = &[
             "{\"", "[", "\\ud800", "1e", "-", "null", ":", ",", "\\u", "true",
         ],
         run: |text| drop(json::parse(text)),
+    },
+    Target {
+        name: "messages",
+        corpus: remote::conversations,
+        words: &[
+            "\nccm-ssh: ",
+            "header\n\x7fELF\x01\x01",
+            "\nccm-ssh: start\n",
+            "O\0\0\0\0\0\0\0\0\0\0\0\x05",
+            "\0",
+            "\x1b[31m",
+            "\"host\":",
+            "99999999999999999999",
+            "1:",
+        ],
+        run: remote::read,
     },
     Target {
         name: "into ini",

@@ -28,6 +28,7 @@ pub struct Mesh {
     record: Record,
     modules: NameMap<Module>,
     view: View,
+    logins: Logins,
     /// By module: the content of each fact, if it is the same on every machine.
     common: NameMap<Vec<Option<Text>>>,
 }
@@ -89,6 +90,7 @@ impl Mesh {
             record,
             modules: named,
             view,
+            logins: logins.clone(),
             common: NameMap::default(),
         };
         let mut faults = mesh.missing_modules(found);
@@ -99,6 +101,18 @@ impl Mesh {
         } else {
             Err(faults)
         }
+    }
+
+    /// The account that ssh logs in to on a machine, if the record has one.
+    #[must_use]
+    pub fn account(&self, node: &str) -> Option<Text> {
+        Some(self.logins.of(node).account).filter(|it| !it.is_empty())
+    }
+
+    /// The type and the base64 of the host key of a machine, if the record has one.
+    #[must_use]
+    pub fn host_key(&self, node: &str) -> Option<Text> {
+        Some(self.logins.of(node).host_key).filter(|it| !it.is_empty())
     }
 
     /// The record.

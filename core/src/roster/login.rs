@@ -11,7 +11,7 @@ use crate::value::{NameMap, Text};
 use crate::yaml::Node;
 
 /// The host keys and accounts of a mesh, by the name of a machine or route.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Logins(NameMap<Login>);
 
 /// The login of one machine. What the record does not give is empty.

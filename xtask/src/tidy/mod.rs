@@ -40,7 +40,7 @@ const CORE: &[&[&str]] = &[
     &["manifest"],
     &["resource"],
     &["engine"],
-    &["agent"],
+    &["agent", "remote"],
 ];
 
 const NATS: &[&[&str]] = &[

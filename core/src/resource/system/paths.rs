@@ -64,6 +64,12 @@ pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
                  give an address, or serve the folder as a tarball"
             )));
         }
+        if located.starts_with(address::NOT_SENT) {
+            return Err(Error::invalid(format!(
+                "{source} is relative, and only the manifest was sent: name it manifest.yaml and \
+                 give the folder"
+            )));
+        }
         return Ok(located.into());
     }
     Ok(address::local_path(source)?

@@ -103,6 +103,12 @@ impl Hook {
         })
     }
 
+    /// The path of the program that it runs.
+    #[must_use]
+    pub fn program(&self) -> &str {
+        &self.program
+    }
+
     /// Makes the next boot run `ccm undo --boot`.
     ///
     /// # Errors

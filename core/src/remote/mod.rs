@@ -1,0 +1,32 @@
+//! What the two sides of `--host` say to each other, without I/O.
+//!
+//! The sender starts [`COMMAND`] with ssh, and writes a script of one line to it. The script
+//! answers in lines, which a [`Greeting`] reads, and starts ccm on the target. From then on both
+//! sides send [`Message`]s. A [`Request`] is what that ccm is to do.
+//!
+//! The sender does not trust the target. Everything here that reads its bytes has a limit, and
+//! [`Lines`], [`printable`] and [`with_host`] prepare its output for a terminal or a program.
+
+mod greeting;
+mod message;
+mod output;
+mod processor;
+mod request;
+
+pub use greeting::{COMMAND, Greeting, Prompt, script, sudo_script};
+pub use message::{Input, Message, PIECE};
+pub use output::{Lines, printable, with_host};
+pub use processor::{ELF_HEADER, is_static, target_of};
+pub use request::{Given, Origin, Question, Request, Terminal};
+
+/// The version of the messages and of the script. Any change to them needs a new one.
+pub const VERSION: u64 = 1;
+
+/// What `ccm --remote-version` prints. Both sides must have the same.
+#[must_use]
+pub fn version() -> alloc::string::String {
+    alloc::format!("{} messages {VERSION}", env!("CARGO_PKG_VERSION"))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,68 @@
+//! Which build of ccm runs on a machine.
+
+/// The size of the header of a 32-bit program.
+pub const ELF_HEADER: usize = 52;
+
+/// Names of `uname -m` and of Rust, and the target for each. The last two have a second target that
+/// [`target_of`] chooses by a program of the machine.
+const TARGETS: [(&[&str], &str); 7] = [
+    (&["x86_64"], "x86_64-unknown-linux-musl"),
+    (&["aarch64"], "aarch64-unknown-linux-musl"),
+    (&["riscv64"], "riscv64gc-unknown-linux-musl"),
+    (&["i686", "x86"], "i686-unknown-linux-musl"),
+    (&["armv5tel", "armv5tejl", "armv6l"], ARMV5),
+    (&["armv7l", "armv8l", "arm"], ARMV7),
+    (&["mips", "mips64"], MIPS),
+];
+const ARMV5: &str = "armv5te-unknown-linux-musleabi";
+const ARMV7: &str = "armv7-unknown-linux-musleabihf";
+const MIPS: &str = "mips-unknown-linux-musl";
+const MIPSEL: &str = "mipsel-unknown-linux-musl";
+
+/// The target for a processor, given the first bytes of any program that runs on it. The result
+/// comes from a table, so a machine cannot choose a path with it.
+#[must_use]
+pub fn target_of(processor: &str, header: &[u8]) -> Option<&'static str> {
+    let (_, target) = TARGETS.iter().find(|row| row.0.contains(&processor))?;
+    let header = Some(header).filter(|it| it.starts_with(b"\x7fELF"));
+    match *target {
+        // Some processors of ARMv7 have no floating point. Byte 37 has `EF_ARM_ABI_FLOAT_HARD`.
+        ARMV7
+            if header
+                .and_then(|it| it.get(37))
+                .is_none_or(|it| it & 4 == 0) =>
+        {
+            Some(ARMV5)
+        }
+        MIPS if is_little_endian(header?) => Some(MIPSEL),
+        target => Some(target),
+    }
+}
+
+fn is_little_endian(header: &[u8]) -> bool {
+    header.get(5) == Some(&1)
+}
+
+/// Whether a program needs no loader, by its first few thousand bytes.
+#[must_use]
+pub fn is_static(program: &[u8]) -> bool {
+    const INTERPRETER: usize = 3;
+    let number = |at: usize, size: usize| {
+        let bytes = program.get(at..at.checked_add(size)?)?.iter();
+        let add = |sum: u64, byte: &u8| sum << 8 | u64::from(*byte);
+        usize::try_from(if is_little_endian(program) {
+            bytes.rev().fold(0, add)
+        } else {
+            bytes.fold(0, add)
+        })
+        .ok()
+    };
+    let (table, size, count) = match program.get(..5) {
+        Some(b"\x7fELF\x01") => (number(28, 4), number(42, 2), number(44, 2)),
+        Some(b"\x7fELF\x02") => (number(32, 8), number(54, 2), number(56, 2)),
+        _ => return false,
+    };
+    let kind = |index: usize| number(table?.checked_add(index * size?)?, 4);
+    let is_other = |index| kind(index).is_some_and(|kind| kind != INTERPRETER);
+    count.is_some_and(|count| (0..count).all(is_other))
+}

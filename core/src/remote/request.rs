@@ -1,0 +1,193 @@
+//! What the ccm of a target is to do. It stays in memory there, since it may hold secrets.
+//!
+//! It is written as a series of texts, each after its length and a colon.
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+/// A call of ccm, with what it would read on the sender's machine.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Request {
+    /// A random number. The journal of a trial has it, so that no other trial is confirmed.
+    pub id: u64,
+    /// The command line, without the name of the program.
+    pub words: Vec<String>,
+    /// The files of data, `.env` and standard input.
+    pub files: Vec<Given>,
+    /// Where the site has come from, if one is sent.
+    pub origin: Option<Origin>,
+    /// What the sender's streams can show.
+    pub terminal: Terminal,
+    /// Asks about a trial, in place of a command line.
+    pub question: Option<Question>,
+}
+
+/// A text that was read by the sender.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Given {
+    /// Its name in the command line.
+    pub name: String,
+    /// The text.
+    pub text: String,
+    /// Whether messages must not quote it.
+    pub is_private: bool,
+}
+
+/// The names of a site on the sender's machine.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Origin {
+    /// The file of the site that is applied.
+    pub file: String,
+    /// What comes before the path of a file in messages, such as `site/`.
+    pub shown: String,
+    /// What comes before the path of a file in the history, such as `ssh:/home/ann/site/`.
+    pub identity: String,
+    /// Whether the file has come without its folder.
+    pub is_alone: bool,
+}
+
+/// The streams of the sender.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Terminal {
+    /// The width of standard output, if it is a terminal.
+    pub columns: Option<u16>,
+    /// The width of standard error, if it is a terminal.
+    pub error_columns: Option<u16>,
+    /// Whether more than ASCII can be shown.
+    pub is_unicode: bool,
+    /// Whether standard output shows colours.
+    pub has_colours: bool,
+    /// Whether a line shows what is at work.
+    pub has_status: bool,
+}
+
+/// A question about the trial that an earlier request with the same id has started.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Question {
+    /// The number of the run.
+    pub trial: u64,
+    /// Whether to confirm it if it is open.
+    pub confirms: bool,
+}
+
+struct Writer(String);
+
+impl Writer {
+    fn text(&mut self, text: &str) {
+        self.0.extend([&*text.len().to_string(), ":", text]);
+    }
+
+    fn number(&mut self, number: impl Into<u64>) {
+        self.text(&number.into().to_string());
+    }
+}
+
+struct Reader<'a>(&'a str);
+
+impl Reader<'_> {
+    fn text(&mut self) -> Option<String> {
+        let (length, rest) = self.0.split_once(':')?;
+        let (text, rest) = rest.split_at_checked(usize::try_from(number(length)?).ok()?)?;
+        self.0 = rest;
+        Some(text.into())
+    }
+
+    fn number(&mut self) -> Option<u64> {
+        number(&self.text()?)
+    }
+
+    fn flag(&mut self) -> Option<bool> {
+        Some(self.number()? != 0)
+    }
+
+    fn columns(&mut self) -> Option<Option<u16>> {
+        Some(u16::try_from(self.number()?).ok().filter(|it| *it > 0))
+    }
+}
+
+fn number(text: &str) -> Option<u64> {
+    text.parse().ok()
+}
+
+impl Request {
+    /// The text of the request.
+    #[must_use]
+    pub fn encode(&self) -> String {
+        let mut out = Writer(String::new());
+        out.number(self.id);
+        out.number(self.words.len() as u64);
+        self.words.iter().for_each(|word| out.text(word));
+        out.number(self.files.len() as u64);
+        for file in &self.files {
+            out.text(&file.name);
+            out.text(&file.text);
+            out.number(file.is_private);
+        }
+        out.number(self.origin.is_some());
+        if let Some(origin) = &self.origin {
+            out.text(&origin.file);
+            out.text(&origin.shown);
+            out.text(&origin.identity);
+            out.number(origin.is_alone);
+        }
+        let terminal = self.terminal;
+        out.number(terminal.columns.unwrap_or(0));
+        out.number(terminal.error_columns.unwrap_or(0));
+        out.number(terminal.is_unicode);
+        out.number(terminal.has_colours);
+        out.number(terminal.has_status);
+        out.number(self.question.is_some());
+        if let Some(question) = self.question {
+            out.number(question.trial);
+            out.number(question.confirms);
+        }
+        out.0
+    }
+
+    /// Reads the text of a request; `None` if it is not one.
+    #[must_use]
+    pub fn decode(text: &str) -> Option<Self> {
+        let mut from = Reader(text);
+        let mut request = Self {
+            id: from.number()?,
+            ..Self::default()
+        };
+        for _ in 0..from.number()? {
+            request.words.push(from.text()?);
+        }
+        for _ in 0..from.number()? {
+            request.files.push(Given {
+                name: from.text()?,
+                text: from.text()?,
+                is_private: from.flag()?,
+            });
+        }
+        if from.flag()? {
+            request.origin = Some(Origin {
+                file: from.text()?,
+                shown: from.text()?,
+                identity: from.text()?,
+                is_alone: from.flag()?,
+            });
+        }
+        request.terminal = Terminal {
+            columns: from.columns()?,
+            error_columns: from.columns()?,
+            is_unicode: from.flag()?,
+            has_colours: from.flag()?,
+            has_status: from.flag()?,
+        };
+        if from.flag()? {
+            request.question = Some(Question {
+                trial: from.number()?,
+                confirms: from.flag()?,
+            });
+        }
+        from.0.is_empty().then_some(request)
+    }
+}

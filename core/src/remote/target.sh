@@ -1,0 +1,76 @@
+# Finds or receives ccm on a target, and starts it. `$version` is set before.
+# It is sent as one line without the comments, so each command ends with a semicolon.
+# shellcheck shell=dash disable=SC2154
+exec 2>/dev/null;
+say() { echo; echo "ccm-ssh: $*"; };
+need() { for program; do command -v "$program" >/dev/null || { say missing "$program"; exit; }; done; };
+is_same_version() { [ "$("$1" --remote-version </dev/null)" = "$version" ]; };
+is_own_folder() { [ -d "$1" ] && [ ! -L "$1" ] && [ -O "$1" ]; };
+is_intact() { sum=$(sha256sum <"$1"); [ "${sum%% *}" = "$digest" ]; };
+start() { say start; exec "$1" --receive; };
+need head uname id;
+uid=$(id -u);
+
+# The folders for ccm: those in RAM that allow programs, and last /tmp on a disk.
+tmp=disk shm=no run=no user=no folders='';
+[ ! -r /proc/mounts ] || while read -r _ point type options _; do
+    case $type,$options, in *,noexec,* | *,ro,*) kind=no;; tmpfs,* | ramfs,*) kind=ram;; *) kind=disk;; esac;
+    case $point in /tmp) tmp=$kind;; /dev/shm) shm=$kind;; /run) run=$kind;; "/run/user/$uid") user=$kind;; esac;
+done </proc/mounts;
+[ "$tmp" != ram ] || folders="/tmp/ccm-$uid";
+[ "$shm" != ram ] || folders="$folders /dev/shm/ccm-$uid";
+[ "$run" != ram ] || folders="$folders /run/ccm-$uid";
+[ "$user" != ram ] || folders="$folders /run/user/$uid/ccm-$uid";
+[ "$tmp" != disk ] || folders="$folders /tmp/ccm-$uid";
+
+say system "$(uname -sm)";
+[ ! -r /proc/meminfo ] || while read -r name amount _; do
+    case $name in MemAvailable:) say memory "$amount"; break;; Buffers:) break;; esac;
+done </proc/meminfo;
+own=$(command -v ccm) && is_same_version "$own" && say own;
+for folder in $folders; do
+    is_own_folder "$folder" || continue;
+    for file in "$folder"/*/ccm; do [ ! -f "$file" ] || { file=${file%/ccm}; say has "${file##*/}"; }; done;
+done;
+say header;
+head -c 52 /bin/sh;
+say choose;
+
+# `read` takes no byte after its line, so messages for ccm may follow `own` and `run` at once.
+while read -r choice digest size; do
+    [ "$choice" != own ] || start "$own";
+    if [ "$choice" = run ]; then
+        for folder in $folders; do
+            file=$folder/$digest/ccm;
+            is_own_folder "$folder" && [ -O "$file" ] && [ -x "$file" ] || continue;
+            # A router needs a second for the digest, so it is only computed if the file may have changed.
+            [ "$file.verified" -nt "$file" ] || { is_intact "$file" && { echo >"$file.verified"; true; }; } || { rm -f "$file"; continue; };
+            start "$file";
+        done;
+        say gone;
+        exit;
+    fi;
+    need mkdir chmod mv rm cat gunzip sha256sum;
+    for folder in $folders; do
+        is_own_folder "$folder" || continue;
+        for old in "$folder"/*; do
+            case ${old##*/} in "$digest") ;; new.*) kill -0 "${old##*.}" || rm -f "$old";; *) rm -rf "$old";; esac;
+        done;
+    done;
+    for folder in $folders; do
+        mkdir -m 700 "$folder";
+        if [ -e "$folder" ] || [ -L "$folder" ] && ! is_own_folder "$folder"; then say foreign "$folder"; continue; fi;
+        new=$folder/new.$$ file=$folder/$digest/ccm;
+        chmod 700 "$folder" || continue;
+        trap 'rm -f "$new"; exit' HUP PIPE TERM;
+        # `head` may read ahead, so the sender waits for the next line after these bytes.
+        say send;
+        head -c "$size" | { gunzip >"$new" || cat >/dev/null; };
+        if ! is_intact "$new"; then say full "$folder";
+        elif ! { chmod 700 "$new" && is_same_version "$new"; }; then say unfit "$folder";
+        elif mkdir -p "${file%/ccm}" && mv -f "$new" "$file"; then trap - HUP PIPE TERM; start "$file";
+        else say full "$folder"; fi;
+        rm -f "$new";
+    done;
+    say nowhere;
+done
