@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use argh::{CommandInfoWithArgs, FlagInfo, PositionalInfo};
+use argh::{CommandInfoWithArgs, FlagInfo, FlagInfoKind, Optionality, PositionalInfo};
 
 /// A command: its flags, its arguments, and the commands below it.
 pub(crate) type Command = CommandInfoWithArgs;
@@ -10,6 +10,35 @@ pub(crate) type Command = CommandInfoWithArgs;
 pub(crate) type Flag = FlagInfo<'static>;
 /// An argument that is not a flag.
 pub(crate) type Argument = PositionalInfo<'static>;
+
+/// A flag with a value.
+pub(crate) const fn option(
+    long: &'static str,
+    short: Option<char>,
+    arg_name: &'static str,
+    description: &'static str,
+) -> Flag {
+    Flag {
+        kind: FlagInfoKind::Option { arg_name },
+        optionality: Optionality::Optional,
+        long,
+        short,
+        description,
+        hidden: false,
+    }
+}
+
+/// A flag without a value.
+pub(crate) const fn switch(long: &'static str, description: &'static str) -> Flag {
+    Flag {
+        long,
+        description,
+        optionality: Optionality::Optional,
+        kind: FlagInfoKind::Switch,
+        short: None,
+        hidden: false,
+    }
+}
 
 /// Reads a number, for `#[argh(from_str_fn(whole_number))]`.
 pub(crate) fn whole_number<N: FromStr>(text: &str) -> Result<N, String> {

@@ -3,7 +3,7 @@
 //! [`args`] reads the command line into a struct of [`command`], whose method `run` carries it out
 //! and returns an exit code. [`syntax`] describes all commands; [`help`] makes usage, manual page
 //! and completions of that. [`run`] loads and applies a manifest, for commands and the [`agent`].
-//! [`console`] writes the two streams, and [`fault`] shows panics.
+//! [`remote`] runs a command on other machines. [`console`] writes the two streams, and [`fault`] shows panics.
 //! Nothing here decides about a machine: `ccm_core` does.
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
@@ -15,10 +15,14 @@ mod exit;
 mod fault;
 mod flag;
 mod help;
+mod remote;
 mod run;
 mod syntax;
 
+use std::ffi::OsString;
 use std::process::ExitCode;
+
+use ccm_platform::remote::received;
 
 use crate::args::Request;
 use crate::console::logger::{Console, Verbosity};
@@ -32,9 +36,13 @@ fn open_streams() {
 
 fn main() -> ExitCode {
     fault::explain_panics();
-    if ccm_platform::root::serve_as_first_process() || run::boot::serve() {
+    if ccm_platform::root::serve_as_first_process()
+        || run::boot::serve()
+        || ccm_platform::remote::serve()
+    {
         return ExitCode::SUCCESS;
     }
+    received::read();
     let mut console = Console::new(Verbosity::default());
     let code = serve(&mut console);
     run::remount::end(&console);
@@ -47,7 +55,20 @@ fn main() -> ExitCode {
 
 /// One call, from its words to its exit code.
 fn serve(console: &mut Console) -> u8 {
-    match args::parse(std::env::args_os().skip(1)) {
+    let words: Vec<OsString> = match received::request() {
+        Some(request) => match request.question {
+            Some(question) => {
+                return command::confirm::answer(question, request.id, console)
+                    .unwrap_or_else(|error| problem::show(console, &error));
+            }
+            None => request.words.iter().map(Into::into).collect(),
+        },
+        None => std::env::args_os().skip(1).collect(),
+    };
+    match args::parse(words.into_iter()) {
+        Request::Send(call) => call
+            .run(console)
+            .unwrap_or_else(|error| problem::show(console, &error)),
         Request::Run(ccm) => {
             console.verbosity = ccm.verbosity();
             ccm.run(console)

@@ -20,6 +20,7 @@ pub(crate) static CCM: LazyLock<Command> = LazyLock::new(|| {
         ensure.command.positionals = &[];
         ensure.command.commands = ensure::types();
     }
+    crate::remote::flags::add_to(&mut ccm);
     ccm
 });
 

@@ -19,6 +19,7 @@
 //! - [`journal`] saves what a run replaces; [`watcher`] waits for the confirmation of a trial.
 //! - [`detached`] starts a process that outlives this one. [`login`] finds the ssh login of this
 //!   process. [`writable`] remounts read-only file systems.
+//! - [`remote`] has both sides of `--host`.
 //! - `open` opens files that another user may have put there.
 //!
 //! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
@@ -45,6 +46,7 @@ mod net;
 mod open;
 mod os;
 mod process;
+pub mod remote;
 pub mod root;
 pub mod source;
 pub mod state;

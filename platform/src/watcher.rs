@@ -24,6 +24,7 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::journal::{self, Run, State};
 use crate::os::errno::io_fault;
+use crate::remote::{boot_copy, received};
 use crate::state::place::is_lost_at_boot;
 use crate::{Linux, lock, process, trusted};
 
@@ -232,8 +233,11 @@ pub fn paths_for_boot() -> Result<(String, String)> {
     let (Some(state), true) = (trusted::state(), geteuid().is_root()) else {
         return Err(Error::invalid("only root can add a service to the boot"));
     };
-    let program =
+    let mut program =
         program().ok_or_else(|| Error::invalid("without /proc, ccm cannot find itself"))?;
+    if received::request().is_some() && is_lost_at_boot(&program) == Some(true) {
+        program = boot_copy::plan(&state)?;
+    }
     for path in [&program, &state] {
         if is_lost_at_boot(path) == Some(true) {
             return Err(Error::invalid(format!("{path} is in RAM or in /tmp")));

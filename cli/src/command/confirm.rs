@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use argh::{ArgsInfo, FromArgs};
+use ccm_core::remote::{Message, Question};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
@@ -78,6 +79,31 @@ impl Confirm {
              confirm over a new one ({advice}), or use --force"
         )))
     }
+}
+
+/// Tells the sender of `--host` how the trial of its request stands, and confirms it if asked.
+pub(crate) fn answer(question: Question, request: u64, console: &Console) -> Result<u8> {
+    super::history::catch_up(console);
+    let number = question.trial;
+    let is_asked = |record: &Record| record.header("request") == request.to_string();
+    let read = || Record::read(Run::find(number)?).ok().filter(is_asked);
+    let open = undo::open_trial().filter(|run| run.number == number);
+    if let Some(run) = open.filter(|_| question.confirms && read().is_some()) {
+        Confirm { force: false }.require_new_login(run)?;
+        undo::confirm(number, console)?;
+    }
+    let record = read();
+    let reason = record
+        .iter()
+        .flat_map(|it| [it.reason_text()].into_iter().chain(it.failures()));
+    let reason = reason.collect::<Vec<_>>().join("; ");
+    console.out.send(match record.map(|it| it.run.state) {
+        None => Message::Unknown,
+        Some(State::Kept) => Message::Kept,
+        Some(State::Undone) => Message::Undone(reason.as_bytes()),
+        Some(_) => return Ok(exit::SUCCESS),
+    });
+    Ok(exit::SUCCESS)
 }
 
 /// The kernel rounds the start of a process down to this unit.

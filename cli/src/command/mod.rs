@@ -10,12 +10,12 @@ pub(crate) mod agent;
 mod apply;
 mod bundle;
 mod check;
-mod confirm;
+pub(crate) mod confirm;
 pub(crate) mod ensure;
 mod facts;
 mod hiera;
 mod history;
-mod mesh;
+pub(crate) mod mesh;
 #[cfg(feature = "nats")]
 mod registration;
 mod session;
@@ -88,15 +88,7 @@ impl Command {
 impl Ccm {
     /// The lowest levels that the two logs show.
     pub(crate) fn verbosity(&self) -> Verbosity {
-        let level = match (self.debug, self.info) {
-            (true, _) => Level::Debug,
-            (false, true) => Level::Info,
-            (false, false) => return Verbosity::default(),
-        };
-        Verbosity {
-            user: level,
-            diagnostic: level,
-        }
+        Verbosity::of(self.debug, self.info)
     }
 
     /// Runs the command and returns its exit code.

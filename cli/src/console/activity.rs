@@ -104,7 +104,7 @@ const BRIEF: Duration = Duration::from_secs(1);
 const QUIET: Duration = Duration::from_secs(10);
 
 /// `1.5 MB of 12.0 MB`.
-struct Amount(Progress);
+pub(crate) struct Amount(pub(crate) Progress);
 
 impl std::fmt::Display for Amount {
     #[allow(clippy::cast_precision_loss, reason = "one digit is shown")]
@@ -131,7 +131,7 @@ pub(super) fn follow(console: Console, host: &Linux) {
 }
 
 /// [`QUIET`], or the time in `CCM_NOTICE_AFTER`.
-fn quiet(console: &Console) -> Duration {
+pub(crate) fn quiet(console: &Console) -> Duration {
     let variable = environment::CCM_NOTICE_AFTER;
     let Some(text) = variable.value() else {
         return QUIET;

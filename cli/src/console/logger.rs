@@ -19,10 +19,11 @@ use ccm_core::agent::config::LogFormat;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::text::time::{Timestamp, duration};
 use ccm_core::value::json;
+use ccm_platform::remote::received;
 use ccm_platform::{Linux, environment};
 
 use super::activity::{self, Activity, Work};
-use super::output::Output;
+use super::output::{Output, for_sender};
 use super::private::Private;
 use super::screen;
 
@@ -81,6 +82,21 @@ pub(crate) struct Verbosity {
     pub(crate) diagnostic: Level,
 }
 
+impl Verbosity {
+    /// The levels for `--debug` and `--info`.
+    pub(crate) fn of(debug: bool, info: bool) -> Self {
+        let level = match (debug, info) {
+            (true, _) => Level::Debug,
+            (false, true) => Level::Info,
+            (false, false) => return Self::default(),
+        };
+        Self {
+            user: level,
+            diagnostic: level,
+        }
+    }
+}
+
 impl Default for Verbosity {
     fn default() -> Self {
         Self {
@@ -119,7 +135,7 @@ pub(crate) struct Console {
     pub(crate) verbosity: Verbosity,
     pub(crate) activity: Rc<Activity>,
     pub(crate) private: Rc<Private>,
-    colours: bool,
+    pub(crate) colours: bool,
     format: Cell<Format>,
     /// There is only one log, on standard error: that of the agent.
     only_log: Option<LogFormat>,
@@ -132,7 +148,10 @@ impl Console {
     pub(crate) fn new(verbosity: Verbosity) -> Self {
         let out = Rc::new(Output::new());
         let no_colour = environment::NO_COLOR.value().is_some() || screen::is_serial();
-        let colours = out.is_terminal() && !out.is_dumb() && !no_colour;
+        let colours = match received::request() {
+            Some(request) => request.terminal.has_colours,
+            None => out.is_terminal() && !out.is_dumb() && !no_colour,
+        };
         Self {
             out,
             verbosity,
@@ -177,7 +196,8 @@ impl Console {
 
     /// Writes lines of the report, made to fit. The first `painted` bytes get a colour.
     pub(crate) fn report(&self, text: &str, indent: usize, (colour, painted): (u8, usize)) {
-        let text = self.out.screen.wrap(&hide_credentials(text), indent);
+        let text = for_sender(text);
+        let text = self.out.screen.wrap(&hide_credentials(&text), indent);
         match text.split_at_checked(painted) {
             Some((start, rest)) if self.colours && painted > 0 => {
                 self.out

@@ -2,12 +2,18 @@
 //!
 //! The work does not wait for the output. If a reader is slow or gone, or the disk is full, the run
 //! goes on and text is kept until it can be written. If text is lost, the exit code is not 0.
+//!
+//! On the target of `--host`, all three are messages on standard output, made for the sender's
+//! terminal.
 
+use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
 use std::io::{ErrorKind, IsTerminal};
 use std::time::Instant;
 
+use ccm_core::remote::{Message, Request};
 use ccm_core::text::secret::hide_credentials;
+use ccm_platform::remote::received;
 use ccm_platform::stream::Stream;
 use ccm_platform::{Linux, environment};
 
@@ -34,6 +40,38 @@ pub(crate) struct Output {
 
 impl Output {
     pub(crate) fn new() -> Self {
+        let own = Self::of_this_process();
+        let Some(Request { terminal, .. }) = received::request() else {
+            return own;
+        };
+        let screen = |columns: Option<u16>| Screen {
+            columns: columns.map_or(usize::MAX, Into::into),
+            is_unicode: terminal.is_unicode,
+        };
+        Self {
+            screen: screen(terminal.columns),
+            error_screen: terminal.error_columns.map(|it| screen(Some(it))),
+            is_terminal: terminal.columns.is_some(),
+            is_dumb: !terminal.has_status,
+            ..own
+        }
+    }
+
+    /// Sends a message to the sender of `--host`. Returns whether there is one.
+    pub(crate) fn send(&self, message: Message<'_>) -> bool {
+        if received::request().is_none() {
+            return false;
+        }
+        let mut bytes = Vec::new();
+        message.write(&mut bytes);
+        self.stdout.add(&bytes, self.patience.get());
+        if self.is_terminal || !matches!(message, Message::Output(_)) {
+            self.flush();
+        }
+        true
+    }
+
+    fn of_this_process() -> Self {
         let (stdout, stderr) = (Stream::output(), Stream::error());
         let is_terminal = std::io::stdout().is_terminal();
         Self {
@@ -81,6 +119,9 @@ impl Output {
     pub(crate) fn status(&self, text: &str) {
         const NO_WRAP: &str = "\x1b[?7l";
         const WRAP: &str = "\x1b[?7h";
+        if self.has_status_line() && self.send(Message::Status(hide_credentials(text).as_bytes())) {
+            return;
+        }
         // Text that waits for its reader comes first.
         let is_free = self.has_status_line() && self.stderr.is_idle();
         let Some(screen) = self.error_screen.filter(|_| is_free) else {
@@ -89,14 +130,15 @@ impl Output {
         let mut line = format!("{CLEAR}{NO_WRAP}");
         escape(&mut line, &screen.plain(&hide_credentials(text)), " ");
         self.has_status.set(true);
-        self.stderr.add(&(line + WRAP), self.patience.get());
+        self.stderr
+            .add((line + WRAP).as_bytes(), self.patience.get());
         self.stderr.flush();
     }
 
     /// Removes the status line.
     fn clear_status(&self) {
         if self.has_status.take() {
-            self.stderr.add(CLEAR, self.patience.get());
+            self.stderr.add(CLEAR.as_bytes(), self.patience.get());
             self.stderr.flush();
         }
     }
@@ -113,8 +155,11 @@ impl Output {
 
     /// Writes text to standard output, as it is.
     pub(crate) fn text(&self, text: &str) {
+        if self.send(Message::Output(for_sender(text).as_bytes())) {
+            return;
+        }
         self.clear_status();
-        self.stdout.add(text, self.patience.get());
+        self.stdout.add(text.as_bytes(), self.patience.get());
         if self.is_terminal {
             self.flush();
         }
@@ -123,10 +168,13 @@ impl Output {
     /// Writes text to standard error, without the passwords of addresses. What is in the buffer of
     /// standard output is written before, if its reader allows it.
     pub(crate) fn error(&self, text: &str) {
+        let text = hide_credentials(text);
+        if self.send(Message::Errors(for_sender(&text).as_bytes())) {
+            return;
+        }
         self.clear_status();
         self.flush();
-        self.stderr
-            .add(&hide_credentials(text), self.patience.get());
+        self.stderr.add(text.as_bytes(), self.patience.get());
         self.stderr.flush();
     }
 
@@ -162,6 +210,16 @@ impl Output {
         self.stdout.write(None);
         self.stderr.write(None);
         !self.stdout.lost.get()
+    }
+}
+
+/// A text with the sender's names for the files of its site.
+pub(super) fn for_sender(text: &str) -> Cow<'_, str> {
+    match received::site() {
+        Some((folder, origin)) if text.contains(folder) => {
+            text.replace(&format!("{folder}/"), &origin.shown).into()
+        }
+        _ => text.into(),
     }
 }
 
@@ -214,7 +272,7 @@ impl Channel {
     }
 
     /// Adds text. If too much is pending, this waits for the reader first.
-    fn add(&self, text: &str, patience: Patience) {
+    fn add(&self, text: &[u8], patience: Patience) {
         let pending = || self.pending.borrow().len();
         if pending() > patience.pending {
             self.write(patience.deadline);
@@ -223,7 +281,7 @@ impl Channel {
         if self.has_given_up.get() {
             return self.lost.set(true);
         }
-        self.pending.borrow_mut().extend_from_slice(text.as_bytes());
+        self.pending.borrow_mut().extend_from_slice(text);
         if pending() > COLLECTED {
             self.flush();
         }

@@ -14,6 +14,7 @@ use ccm_core::span::Site;
 use ccm_core::text::secret::{REDACTED, hide_credentials};
 
 use super::logger::{Console, Level, escape};
+use super::output::for_sender;
 use super::private::Private;
 use super::screen::{Screen, fitting, width};
 use crate::exit;
@@ -99,7 +100,7 @@ const WIDTH: usize = 160;
 
 /// Adds the line of a site, with marks below the wrong word. On a screen, both are made to fit.
 pub(crate) fn snippet(text: &mut String, site: &Site, private: &Private, screen: Option<Screen>) {
-    let place = format!("  {site}");
+    let place = for_sender(&format!("  {site}")).into_owned();
     if site.source.is_private() {
         return text.push_str(&format!("{place} |  (not shown: this data is private)\n"));
     }

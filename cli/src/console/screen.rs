@@ -11,7 +11,7 @@ use super::logger::escape;
 pub(crate) struct Screen {
     /// How many columns a line may have. A file or pipe has no limit.
     pub(crate) columns: usize,
-    is_unicode: bool,
+    pub(crate) is_unicode: bool,
 }
 
 impl Screen {

@@ -107,6 +107,10 @@ const FILES: &[(&str, &str)] = &[
         "what the agent got from servers, for a start without a network",
     ),
     (
+        "/var/lib/ccm/ccm-for-boot",
+        "while a trial of `--host` is open: the ccm with which the next boot undoes it",
+    ),
+    (
         "/var/lib/ccm/marked-packages",
         "the packages that dnf was told to keep; without it, dnf is told again",
     ),
@@ -155,6 +159,10 @@ const FILES: &[(&str, &str)] = &[
         "/etc/ccm-undo/",
         "while a trial is open: the old `/etc/fstab` for the next boot, and the old ccm if the trial \
          replaces it",
+    ),
+    (
+        "/tmp/ccm-UID/",
+        "the ccm that `--host` has sent; in `/dev/shm` or `/run` if `/tmp` is not RAM, is full or allows no programs",
     ),
     (
         "/run/ccm-writable",

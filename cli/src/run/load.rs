@@ -5,10 +5,11 @@ use std::time::Instant;
 
 use ccm_core::engine::Loaded;
 use ccm_core::span::Source;
-use ccm_core::text::address::{has_scheme, is_remote};
+use ccm_core::text::address::{NOT_SENT, has_scheme, is_remote};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Kept;
+use ccm_platform::remote::received;
 use ccm_platform::unpack::Unpacked;
 use ccm_platform::{Linux, root, source};
 
@@ -44,13 +45,13 @@ impl Loader {
         directory: &str,
         name: &str,
     ) -> Result<Loaded> {
-        let reference = if directory.is_empty() || has_scheme(name) {
-            name.to_string()
-        } else {
-            path::resolve(directory, name)
-        };
         // Only the manifest of the command line has no directory above it.
         let is_named = directory.is_empty();
+        let reference = match received::site() {
+            Some((folder, origin)) if is_named => format!("{folder}/{}", origin.file),
+            _ if is_named || has_scheme(name) => name.to_string(),
+            _ => path::resolve(directory, name),
+        };
         // A folder and its manifest have the same identity.
         let reference = if is_named {
             root::outside(|| source::manifest_of(&reference))?
@@ -76,12 +77,13 @@ impl Loader {
         } else {
             source::load
         };
-        let loaded = read(console, &reference, || load(host, &reference, &trust))?;
-        let identity = if has_scheme(&reference) {
+        let mut loaded = read(console, &reference, || load(host, &reference, &trust))?;
+        let mut identity = if has_scheme(&reference) {
             reference
         } else {
             root::outside(|| absolute(&reference))?
         };
+        let in_tarball = rename_if_sent(&mut loaded, &mut identity) || in_tarball;
         if let Some(seal) = &loaded.seal {
             self.guard.check_machine(seal)?;
             self.guard.admit(&identity, &seal.name, seal.version)?;
@@ -132,6 +134,25 @@ impl Loader {
             ..loaded
         })
     }
+}
+
+/// Gives a manifest that `--host` has sent the names that it has on the sender's machine, since its
+/// folder here differs from run to run. Returns whether it has come with its folder.
+fn rename_if_sent(loaded: &mut source::Loaded, identity: &mut String) -> bool {
+    let Some((folder, origin)) = received::site() else {
+        return false;
+    };
+    // With `--root`, a mount point comes before the folder.
+    let inside = |path: &str| Some(path.split_once(folder)?.1.strip_prefix('/')?.to_owned());
+    let Some((name, file)) = inside(&loaded.name).zip(inside(identity)) else {
+        return false;
+    };
+    loaded.name = [&*origin.shown, &name].concat();
+    *identity = [&*origin.identity, &file].concat();
+    if origin.is_alone && loaded.unpacked.is_none() {
+        loaded.folder = NOT_SENT.into();
+    }
+    !origin.is_alone
 }
 
 /// Reads a source. The log says so, and shows how long it takes to download one.

@@ -1,16 +1,16 @@
 //! Creating bundles and keys. The same folder, version and key give the same bytes.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{File, OpenOptions};
 use std::io::{BufWriter, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::{Error, Result};
 use sha2::{Digest, Sha256};
 
-use super::ignore::{self, Ignored};
 use super::index::{Entry, Index, MANIFEST};
+use super::members::members;
 use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, header, verify};
 use crate::Linux;
 use crate::open::open_regular;
@@ -103,68 +103,13 @@ fn next_version(machine: &Linux, output: &str, key: &SecretKey) -> Result<u64> {
 
 /// The files to pack, in the order of the index.
 fn files(machine: &Linux, new: &NewBundle<'_>) -> Result<Vec<Entry>> {
-    let ignored = match machine.read(&format!("{}/{}", new.folder, ignore::FILE), PATTERNS) {
-        Ok(text) => Ignored::parse(&String::from_utf8_lossy(&text))?,
-        Err(error) if is_missing(&error) => Ignored::default(),
-        Err(error) => return Err(error),
-    };
+    let mut files = Vec::new();
     // Both are often in the folder itself.
     let own = [new.output, new.key_file];
-    let own = own.map(|path| fs::metadata(path).ok().map(|meta| (meta.dev(), meta.ino())));
-    let mut collecting = Collecting {
-        ignored,
-        own,
-        files: Vec::new(),
-    };
-    collecting.folder(new.folder, "")?;
-    let mut files = collecting.files;
-    files.sort_by(|one, other| {
-        (one.path != MANIFEST, &one.path).cmp(&(other.path != MANIFEST, &other.path))
-    });
-    Ok(files)
-}
-
-/// Maximum size of a `.ccmignore` in bytes.
-const PATTERNS: u64 = 64 << 10;
-
-struct Collecting {
-    ignored: Ignored,
-    /// Device and inode of the output and of the secret key.
-    own: [Option<(u64, u64)>; 2],
-    files: Vec<Entry>,
-}
-
-impl Collecting {
-    /// Adds the files in a folder and below. `path` is that of the folder in the bundle.
-    fn folder(&mut self, folder: &str, path: &str) -> Result<()> {
-        let fail = |error: std::io::Error| io_fault("read", folder, &error);
-        for entry in fs::read_dir(folder).map_err(fail)? {
-            let entry = entry.map_err(fail)?;
-            let name = entry.file_name();
-            let name = name
-                .to_str()
-                .ok_or_else(|| Error::invalid(format!("{name:?} in {folder} is not UTF-8")))?;
-            let (from, path) = (format!("{folder}/{name}"), format!("{path}{name}"));
-            let meta = entry
-                .metadata()
-                .map_err(|error| io_fault("stat", &*from, &error))?;
-            if self.ignored.contains(&path, meta.is_dir())
-                || self.own.contains(&Some((meta.dev(), meta.ino())))
-            {
-                continue;
-            }
-            if meta.is_dir() {
-                self.folder(&from, &format!("{path}/"))?;
-                continue;
-            }
-            if !meta.is_file() {
-                return Err(Error::invalid(format!(
-                    "{from} is not a regular file and cannot be in a bundle: list it in {} to leave it out",
-                    ignore::FILE
-                )));
-            }
-            let (size, digest) = copy(&from, &mut std::io::sink())?;
-            self.files.push(Entry {
+    members(machine, new.folder, &own, &mut |from, path, meta| {
+        if !meta.is_dir() {
+            let (size, digest) = copy(from, &mut std::io::sink())?;
+            files.push(Entry {
                 digest,
                 size,
                 executable: meta.permissions().mode() & 0o111 != 0,
@@ -172,7 +117,11 @@ impl Collecting {
             });
         }
         Ok(())
-    }
+    })?;
+    files.sort_by(|one, other| {
+        (one.path != MANIFEST, &one.path).cmp(&(other.path != MANIFEST, &other.path))
+    });
+    Ok(files)
 }
 
 /// Copies a file. Returns its size and SHA-256.

@@ -9,6 +9,7 @@
 mod create;
 mod ignore;
 mod index;
+mod members;
 mod minisign;
 mod single;
 
@@ -26,6 +27,8 @@ use crate::unpack::Unpacked;
 use crate::{Linux, read_up_to, trusted};
 
 pub use self::create::{NewBundle, create, generate};
+#[cfg(feature = "ssh")]
+pub(crate) use self::members::members;
 pub use self::minisign::{KeyId, PublicKey, SecretKey};
 pub use self::single::{for_machine, of_manifest, unverified_manifest};
 

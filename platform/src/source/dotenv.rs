@@ -6,6 +6,7 @@
 
 use ccm_core::{Error, Result};
 
+use crate::remote::received;
 use crate::trusted;
 
 /// The content of a `.env` file.
@@ -27,10 +28,21 @@ const LARGEST: u64 = 1 << 20;
 /// If the file cannot be read, is not a regular file, or is larger than 1 MiB.
 pub fn read_here() -> Result<Dotenv> {
     let mut ignored = Vec::new();
-    let bytes = trusted::read_here(".env", LARGEST, &mut ignored)?.unwrap_or_default();
-    let mut found = parse(".env", &String::from_utf8_lossy(&bytes));
+    let mut found = parse(".env", &text_here(&mut ignored)?.unwrap_or_default());
     found.warnings.extend(ignored.iter().map(Error::to_string));
     Ok(found)
+}
+
+/// The text of the file that [`read_here`] reads. With `--host` it is the sender's.
+///
+/// # Errors
+/// As [`read_here`].
+pub fn text_here(warnings: &mut Vec<Error>) -> Result<Option<String>> {
+    if received::request().is_some() {
+        return Ok(received::file(".env").map(|file| file.text.clone()));
+    }
+    let bytes = trusted::read_here(".env", LARGEST, warnings)?;
+    Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()))
 }
 
 fn parse(path: &str, text: &str) -> Dotenv {

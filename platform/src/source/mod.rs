@@ -13,10 +13,12 @@ use ccm_core::text::secret::Secrets;
 #[cfg(feature = "nats")]
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
+use nix::errno::Errno;
 
 use crate::bundle::{self, Seal, Trust};
-use crate::os::errno::is_missing;
+use crate::os::errno::{fault, is_missing};
 use crate::os::netlink;
+use crate::remote::received;
 use crate::unpack::{BLOCK, Compression, Limits, Unpacked, unpack};
 use crate::{Linux, read_up_to, root, trusted};
 
@@ -168,7 +170,26 @@ pub fn verify(machine: &Linux, source: &str, trust: &Trust) -> Result<Seal> {
 /// # Errors
 /// If it cannot be read, is too large or is not UTF-8.
 pub fn load_data(machine: &Linux, source: &str) -> Result<Loaded> {
+    if received::request().is_some() && !ccm_core::text::address::is_remote(source) {
+        return sent(source).ok_or_else(|| fault("open", source, Errno::ENOENT));
+    }
     plain(&mut Input::open(machine, source)?, Vec::new())
+}
+
+/// Data that the sender of `--host` has read.
+fn sent(name: &str) -> Option<Loaded> {
+    Some(Loaded {
+        folder: folder(name),
+        name: name.to_owned(),
+        text: received::file(name)?.text.clone(),
+        ..Loaded::default()
+    })
+}
+
+/// The bytes of a source.
+#[cfg(feature = "ssh")]
+pub(crate) fn open<'a>(machine: &'a Linux, source: &str) -> Result<impl Read + use<'a>> {
+    Input::open(machine, source)
 }
 
 /// As [`load_data`]; `None` if it is a file of this machine that does not exist.
@@ -189,6 +210,9 @@ pub fn load_data_if_exists(machine: &Linux, source: &str) -> Result<Option<Loade
 /// # Errors
 /// If a trusted file cannot be read, is too large or is not UTF-8.
 pub fn load_data_here(name: &str, warnings: &mut Vec<Error>) -> Result<Option<Loaded>> {
+    if received::request().is_some() {
+        return Ok(sent(name));
+    }
     let Some(bytes) = trusted::read_here(name, LARGEST, warnings)? else {
         return Ok(None);
     };

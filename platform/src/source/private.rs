@@ -4,10 +4,15 @@ use std::os::unix::fs::MetadataExt;
 
 use ccm_core::span::Source;
 
+use crate::remote::received;
+
 /// Whether data is private: anything but a regular file that everyone may read. Secrets also come
 /// through pipes and from servers.
 #[must_use]
 pub fn is_private(name: &str) -> bool {
+    if received::request().is_some() {
+        return received::file(name).is_none_or(|file| file.is_private);
+    }
     !std::fs::metadata(name).is_ok_and(|file| file.is_file() && file.mode() & 0o004 != 0)
 }
 

@@ -50,6 +50,22 @@ impl PrivateFolder {
         Err(first_error.unwrap_or_else(|| Error::invalid("no place for a temporary folder")))
     }
 
+    /// Creates a folder in the first place for temporary files that has room for so many bytes.
+    pub(crate) fn with_room(bytes: u64) -> Result<Self> {
+        let usual = places().take_while(|place| place != "/var/tmp");
+        let mut parents = usual.filter_map(|place| safe_directory(&place).ok());
+        let create = |parent: PathBuf| {
+            remove_abandoned_in(&parent);
+            has_room(&parent, bytes).then(|| Self::create_in(&parent).ok())?
+        };
+        parents.find_map(create).ok_or_else(|| {
+            let size = bytes.div_ceil(1024);
+            Error::invalid(format!(
+                "neither /tmp, /run nor /dev/shm has room for the site ({size} KiB)"
+            ))
+        })
+    }
+
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }
@@ -104,6 +120,12 @@ pub fn remove_abandoned() {
     if let Some(parent) = places().find_map(|place| safe_directory(&place).ok()) {
         remove_abandoned_in(&parent);
     }
+}
+
+/// Whether the file system of a path has this many free bytes, or does not count them.
+pub(crate) fn has_room(path: &Path, bytes: u64) -> bool {
+    rustix::fs::statvfs(path)
+        .is_ok_and(|it| it.f_blocks == 0 || it.f_bavail.saturating_mul(it.f_frsize) >= bytes)
 }
 
 fn remove_abandoned_in(parent: &Path) {

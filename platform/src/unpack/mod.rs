@@ -37,7 +37,7 @@ pub use member::Limits;
 pub(crate) use tarball::BLOCK;
 
 pub use folder::remove_abandoned;
-pub(crate) use folder::{PrivateFolder, discard};
+pub(crate) use folder::{PrivateFolder, discard, has_room};
 use member::{Link, Tree, member_name};
 
 /// The files of a tarball or bundle. Dropping this value removes them.

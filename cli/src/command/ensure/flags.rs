@@ -10,7 +10,7 @@ use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 
 use super::exclusive;
-use crate::flag::{Argument, Command, Flag, whole_number};
+use crate::flag::{Argument, Command, Flag, option, switch, whole_number};
 
 /// The flags of the properties that all types have.
 pub(crate) fn common_flags() -> &'static [Flag] {
@@ -52,31 +52,6 @@ fn argument(name: &'static str, optionality: Optionality, description: &'static 
         description,
         optionality,
         hidden: false,
-    }
-}
-
-fn option(
-    long: &'static str,
-    short: Option<char>,
-    arg_name: &'static str,
-    description: &'static str,
-) -> Flag {
-    Flag {
-        kind: FlagInfoKind::Option { arg_name },
-        optionality: Optionality::Optional,
-        long,
-        short,
-        description,
-        hidden: false,
-    }
-}
-
-fn switch(long: &'static str, description: &'static str) -> Flag {
-    Flag {
-        long,
-        description,
-        optionality: Optionality::Optional,
-        ..Flag::default()
     }
 }
 

@@ -372,7 +372,8 @@ fn manifest(resources: Vec<(&str, Value)>) -> Result<String> {
 /// Bytes that `--content-file` may have.
 const LARGEST: u64 = 64 << 20;
 
-fn text(file: &str, files: &impl Files) -> Result<String> {
+/// The text of `--content-file`.
+pub(crate) fn text(file: &str, files: &impl Files) -> Result<String> {
     let bytes = files.read(file, LARGEST)?;
     String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{file} is not UTF-8: give it as --source")))

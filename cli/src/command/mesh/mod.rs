@@ -1,11 +1,15 @@
 //! `ccm mesh`: composes the manifests of the machines of a network from one record.
 
 mod checks;
+#[cfg(any(feature = "nats", feature = "ssh"))]
+mod choice;
 mod files;
 #[cfg(feature = "nats")]
 mod plan;
 #[cfg(feature = "nats")]
 mod publish;
+#[cfg(feature = "ssh")]
+pub(crate) mod push;
 #[cfg(feature = "nats")]
 mod stages;
 #[cfg(feature = "nats")]

@@ -3,13 +3,13 @@
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::agent::fleet;
 use ccm_core::roster::{Mesh, Record};
-use ccm_core::text::nearest::hint;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{SecretKey, key_text};
 
 use super::checks;
+use super::choice::selected;
 use super::files::MeshFiles;
 use super::plan::{self, Item, Publisher};
 use super::stages::Stages;
@@ -93,7 +93,7 @@ impl Publish {
         let Some(mesh) = files.read(host, console)? else {
             return Ok(exit::FAILURE);
         };
-        let nodes = self.selected(mesh.record())?;
+        let nodes = selected(&self.only, mesh.record())?;
         if self.prune && mesh.record().machines.is_empty() {
             return Err(Error::invalid(format!(
                 "{} has no machines: --prune would remove all manifests",
@@ -126,22 +126,6 @@ impl Publish {
             return Ok(());
         };
         Err(Error::invalid(problem))
-    }
-
-    /// The machines to publish for, in the order of their names.
-    fn selected<'m>(&self, record: &'m Record) -> Result<Vec<&'m str>> {
-        let mut named = NameMap::default();
-        for name in self.only.iter().flat_map(|names| names.split(',')) {
-            let name = name.trim();
-            if record.machine(name).is_none() {
-                let near = hint(name, record.names());
-                let text = format!("--only: the record has no machine {name:?}{near}");
-                return Err(Error::invalid(text));
-            }
-            named.insert(name.into(), ());
-        }
-        let is_selected = |name: &&str| named.is_empty() || named.get(name).is_some();
-        Ok(record.names().filter(is_selected).collect())
     }
 
     /// Refuses to give a signed fleet manifests that it will not accept or not even see.

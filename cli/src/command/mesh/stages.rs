@@ -12,6 +12,7 @@ use ccm_core::agent::standing::{Standing, Verdict};
 use ccm_core::{Error, Result};
 use ccm_platform::fleet::Reports;
 
+use super::choice::Size;
 use super::plan::{Item, Publisher};
 use super::status::{duration_of, no_reports};
 use crate::console::logger::{Console, Level};
@@ -23,13 +24,6 @@ pub(super) struct Stages {
     wait: Duration,
     pause: Duration,
     max_failed: usize,
-}
-
-/// The size of a batch.
-#[derive(Clone, Copy)]
-enum Size {
-    Machines(usize),
-    Percent(usize),
 }
 
 /// The machines whose outcome is known.
@@ -246,42 +240,5 @@ impl<'a> Tally<'a> {
             Some(version) => format!("resume with --counter {}", version.saturating_add(1)),
         };
         format!("an agent does not repeat what it has undone: change the manifest, or {retry}")
-    }
-}
-
-impl Size {
-    fn parse(text: &str) -> Result<Self> {
-        let size = match text.strip_suffix('%') {
-            Some(percent) => percent.parse().map(Self::Percent),
-            None => text.parse().map(Self::Machines),
-        };
-        match size {
-            Ok(size @ (Self::Machines(1..) | Self::Percent(1..=100))) => Ok(size),
-            _ => Err(Error::invalid(format!(
-                "--batch {text}: expected a number of machines such as 10, or 1% to 100%"
-            ))),
-        }
-    }
-
-    /// The number of machines in a batch. A share is rounded down, but is at least one machine.
-    fn of(self, machines: usize) -> usize {
-        match self {
-            Self::Machines(count) => count,
-            Self::Percent(percent) => (machines.saturating_mul(percent) / 100).max(1),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_share_is_rounded_down_to_at_least_one_machine() {
-        let of = |text, machines| Size::parse(text).unwrap().of(machines);
-        assert_eq!([of("1%", 1099), of("1%", 3), of("7", 3)], [10, 1, 7]);
-        for wrong in ["0", "0%", "101%", "-1", "%", "1.5%", ""] {
-            assert!(Size::parse(wrong).is_err(), "{wrong}");
-        }
     }
 }

@@ -11,6 +11,7 @@ use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, remove_leftovers};
+use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{Verdict, Watcher};
 
 use super::disks::{self, Disks};
@@ -305,7 +306,11 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
             (Verdict::Killed, None) => Reason::Aborted,
             (Verdict::Stopped, _) => Reason::WatcherStopped,
             (Verdict::Undoing, _) => break,
-            _ => return Ok(()),
+            _ => {
+                // An older ccm that has ended the trial does not know of the copy.
+                boot_copy::remove();
+                return Ok(());
+            }
         };
         if let Some(run) = Run::find(number).filter(|run| run.state.is_open()) {
             reject(run, &reason)?;
@@ -319,7 +324,7 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
     } else {
         Occasion::Watched
     };
-    take_back(number, occasion, console).map(drop)
+    take_back(number, occasion, console).map(|_| boot_copy::remove())
 }
 
 fn is_stopped(host: &Linux) -> bool {

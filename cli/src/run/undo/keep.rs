@@ -6,10 +6,12 @@ use std::time::Duration;
 use ccm_core::engine::undo::{EndedRun, Ending, Hook, Policy, Reason};
 use ccm_core::engine::{self, Event, Mode, Note, Observer, Plan, Session, Summary};
 use ccm_core::host::Processes;
+use ccm_core::remote::Message;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
 use ccm_platform::lock::RunLock;
+use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{self, Progress, Watcher};
 
 use super::back::{self, Occasion};
@@ -201,6 +203,9 @@ impl Setup<'_> {
         };
         reject(run, &reason)?;
         self.undone = Some(run.number);
+        console
+            .out
+            .send(Message::Undone(reason.as_str().as_bytes()));
         // The claim of the writer holds the watcher back, which knows no private values.
         let result = back::take_back_claimed(run.number, Occasion::AtOnce, console);
         drop(writer);
@@ -243,6 +248,9 @@ impl Setup<'_> {
         run.turn(State::Trial)?;
         fault::set_outlook(Outlook::Unconfirmed(run.number));
         self.trial = Some(run.number);
+        if self.console.out.send(Message::Open(run.number)) {
+            return Ok(());
+        }
         let (number, time) = (run.number, shown(time));
         let text = format!(
             "Run {number} is undone in {time}, unless `ccm confirm` keeps it. Over ssh, that needs a new login."
@@ -295,7 +303,11 @@ impl Trial {
         let mut progress = Progress::begin(self.time)?;
         Watcher::start(&["undo", "--watch", &number.to_string()], true, host)?;
         let hook = self.hook.as_ref().map_err(Error::invalid);
-        if let Err(error) = hook.and_then(|hook| hook.install(host)) {
+        let install = |hook: &Hook| {
+            boot_copy::write_if_it_is(hook.program())?;
+            hook.install(host)
+        };
+        if let Err(error) = hook.and_then(install) {
             remove_hook(&self.console);
             if !self.is_risky {
                 return Err(error);
@@ -311,6 +323,7 @@ impl Trial {
             }));
         }
         Memo::set(None);
+        self.console.out.send(Message::Trial(number));
         Ok(progress)
     }
 }

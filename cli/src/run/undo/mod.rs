@@ -30,6 +30,7 @@ use ccm_core::engine::undo::{Hook, Policy, Reason};
 use ccm_core::host::{Accounts, Attributes, Content, Files};
 use ccm_core::text::time::duration;
 use ccm_platform::journal::{Run, State};
+use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::Watcher;
 use ccm_platform::{Linux, lock};
 
@@ -147,9 +148,11 @@ pub(crate) fn root_has_trial() -> bool {
 }
 
 fn remove_hook(console: &Console) {
-    let _disks = Hook::exists(&Linux::new()).then(|| disks::Disks::for_hook(console));
-    if let Err(error) = Hook::remove(&mut Linux::new()) {
-        problem::warn(console, &error.doing("removing the service ccm-undo"));
+    let has_files = Hook::exists(&Linux::new()) || boot_copy::exists();
+    let _disks = has_files.then(|| disks::Disks::for_hook(console));
+    match Hook::remove(&mut Linux::new()) {
+        Ok(()) => boot_copy::remove(),
+        Err(error) => problem::warn(console, &error.doing("removing the service ccm-undo")),
     }
 }
 

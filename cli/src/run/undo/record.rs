@@ -11,6 +11,7 @@ use ccm_core::value::{Map, Value};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Contents, Run, State};
 use ccm_platform::login::Login;
+use ccm_platform::remote::received;
 use ccm_platform::writable::remount;
 
 use super::Wish;
@@ -61,6 +62,9 @@ pub(super) fn header(manifest: &str, policy: Policy, wish: Wish) -> Value {
         header.insert("trial", u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
         let connection = Login::own().map(|it| it.connection);
         header.insert("connection", connection.unwrap_or_default());
+        if let Some(request) = received::request() {
+            header.insert("request", request.id.to_string());
+        }
     }
     header.into()
 }

@@ -1,0 +1,344 @@
+//! One connection to a target: logs in, becomes root, and chooses or sends the ccm that starts.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use ccm_core::remote::{self, Greeting, PIECE, Prompt};
+use ccm_platform::Progress;
+use ccm_platform::remote::{Binaries, Binary, Link};
+
+use super::machines::Sender;
+use super::ssh::Destination;
+use super::visit::Event;
+use crate::console::activity::Amount;
+use crate::console::logger::shown;
+
+/// Why a connection has ended without a result.
+pub(super) enum Fault {
+    /// It was never made, or has broken.
+    Broken(String),
+    /// The target cannot run ccm, or does not speak as ccm does.
+    Refused(String),
+    /// The copy of ccm on the target is damaged or gone. The next login sends another one.
+    Gone,
+    /// The target does not know the call or the trial.
+    Unknown,
+    /// The user has asked to stop.
+    Stopped,
+}
+
+impl Fault {
+    pub(super) fn text(&self) -> &str {
+        match self {
+            Self::Broken(text) | Self::Refused(text) => text,
+            Self::Gone => "its copy of ccm was removed before it could run",
+            Self::Unknown => "it does not know the run, perhaps after a reboot",
+            Self::Stopped => "ccm was interrupted",
+        }
+    }
+}
+
+/// Tells the user of a long wait.
+pub(super) struct Notices<'a> {
+    sender: &'a Sender,
+    pub(super) tell: &'a dyn Fn(Event),
+    what: String,
+    pub(super) progress: Option<Progress>,
+    began: Instant,
+    /// After what time the next notice and the next status line are due.
+    due: (Duration, Duration),
+}
+
+const SECOND: Duration = Duration::from_secs(1);
+
+impl<'a> Notices<'a> {
+    pub(super) fn new(sender: &'a Sender, tell: &'a dyn Fn(Event)) -> Self {
+        Self {
+            sender,
+            tell,
+            what: "logging in".into(),
+            progress: None,
+            began: Instant::now(),
+            due: (sender.settings.quiet, SECOND),
+        }
+    }
+
+    /// Begins a wait, which is reported after this many times the usual time.
+    pub(super) fn begin(&mut self, what: &str, factor: u32) {
+        what.clone_into(&mut self.what);
+        (self.began, self.progress) = (Instant::now(), None);
+        self.due = (self.sender.settings.quiet.saturating_mul(factor), SECOND);
+    }
+
+    pub(super) fn tick(&mut self, link: Option<&Link>) {
+        let time = self.began.elapsed();
+        // Without progress there is no status line: ssh may be asking on the terminal.
+        let has_status = self.sender.request.terminal.has_status && self.progress.is_some();
+        if time < if has_status { self.due.1 } else { self.due.0 } {
+            return;
+        }
+        let amount = self.progress.map(|it| format!("{}, ", Amount(it)));
+        let seconds = shown(Duration::from_secs(time.as_secs()));
+        let text = format!("{}: {}{seconds}", self.what, amount.unwrap_or_default());
+        self.due = (time + time.clamp(SECOND, 300 * SECOND), time + SECOND);
+        (self.tell)(match link.and_then(Link::complaint) {
+            _ if has_status => Event::Status(text),
+            Some(said) => Event::Waiting(format!("still {text}; ssh says: {said}")),
+            None => Event::Waiting(format!("still {text}")),
+        });
+    }
+}
+
+/// What a connection is for.
+#[derive(Clone, Copy)]
+pub(super) struct Attempt<'a> {
+    pub(super) to: &'a Destination,
+    /// The time for connecting. A connection with one shares nothing with another.
+    pub(super) limit: Option<Duration>,
+    /// Whether a signal does not end it, since it has to pass the signal on.
+    pub(super) outlives_signal: bool,
+}
+
+/// A connection on which ccm is started.
+pub(super) struct Login<'a> {
+    pub(super) link: Link,
+    sender: &'a Sender,
+    attempt: Attempt<'a>,
+    /// `None` as soon as ccm has started.
+    greeting: Option<Greeting>,
+}
+
+/// With less free RAM, `ccm-mini` is the first choice.
+const SHORT_OF_RAM: u64 = 32 << 20;
+/// The RAM that a run needs besides the program.
+const FOR_THE_RUN: u64 = 3 << 20;
+/// The number of folders that the script tries.
+const FOLDERS: usize = 4;
+
+impl<'a> Login<'a> {
+    /// Logs in, up to the point from which messages may be sent.
+    pub(super) fn open(
+        (name, attempt): (&str, Attempt<'a>),
+        uses_copy: bool,
+        sender: &'a Sender,
+        notices: &mut Notices<'_>,
+    ) -> Result<Self, Fault> {
+        let limit = attempt.limit.map(|it| it.as_secs());
+        let link = Link::open(&sender.settings.ssh.words(attempt.to, limit));
+        let mut login = Self {
+            link: link.map_err(|error| Fault::Refused(error.to_string()))?,
+            sender,
+            attempt,
+            greeting: Some(Greeting::default()),
+        };
+        if sender.settings.sudo {
+            login.become_root(name, notices)?;
+        }
+        login.write(&remote::script());
+        match login.prompt(notices)? {
+            Prompt::Choose => login.choose(uses_copy, notices)?,
+            other => return Err(unexpected(other)),
+        }
+        Ok(login)
+    }
+
+    fn write(&mut self, text: &str) {
+        self.link.output().extend(text.as_bytes());
+    }
+
+    fn become_root(&mut self, name: &str, notices: &mut Notices<'_>) -> Result<(), Fault> {
+        self.write(&remote::sudo_script());
+        let mut prompt = self.prompt(notices)?;
+        if prompt == Prompt::Password {
+            let none = "sudo needs a password, and none was typed on a terminal";
+            let password = self.sender.password(name);
+            let password = password.ok_or_else(|| Fault::Refused(none.into()))?;
+            self.link.output().extend(password.iter().chain(b"\n"));
+            prompt = self.prompt(notices)?;
+        }
+        match prompt {
+            Prompt::Root => Ok(()),
+            Prompt::Password => Err(Fault::Refused("sudo has refused the password".into())),
+            other => Err(unexpected(other)),
+        }
+    }
+
+    fn choose(&mut self, uses_copy: bool, notices: &mut Notices<'_>) -> Result<(), Fault> {
+        let greeting = self.greeting.get_or_insert_default();
+        if greeting.has_own {
+            self.write("own\n");
+            return Ok(());
+        }
+        let mut builds = builds(greeting, &self.sender.settings.binaries)?;
+        for build in builds
+            .iter()
+            .filter(|_| uses_copy && !greeting.digests.is_empty())
+        {
+            let digest = build.digest().map_err(Fault::Refused)?;
+            if greeting.digests.iter().any(|it| it == digest) {
+                self.link.output().extend(format!("run {digest}\n").bytes());
+                return Ok(());
+            }
+        }
+        let memory = greeting.memory.unwrap_or(u64::MAX);
+        builds.retain(|build| build.size + FOR_THE_RUN <= memory);
+        if builds.is_empty() {
+            let free = memory >> 20;
+            return Err(Fault::Refused(format!(
+                "it has only {free} MiB of free RAM, which is too little for ccm"
+            )));
+        }
+        for build in &builds {
+            if self.upload(build, notices)? {
+                return Ok(());
+            }
+        }
+        let refusals = self.greeting.take().unwrap_or_default().refusals;
+        Err(Fault::Refused(if refusals.is_empty() {
+            "it has no folder for ccm: /tmp, /dev/shm and /run are noexec or cannot be written"
+                .into()
+        } else {
+            format!("it has no folder for ccm: {}", refusals.join("; "))
+        }))
+    }
+
+    /// Sends a build to one folder after the other. Returns whether it has started.
+    fn upload(&mut self, build: &Binary, notices: &mut Notices<'_>) -> Result<bool, Fault> {
+        let bytes = build.compressed().map_err(Fault::Refused)?;
+        let digest = build.digest().map_err(Fault::Refused)?;
+        self.write(&format!("load {digest} {}\n", bytes.len()));
+        for _ in 0..=FOLDERS {
+            match self.prompt(notices)? {
+                Prompt::Send => notices.begin("sending ccm", 1),
+                Prompt::Nowhere => return Ok(false),
+                Prompt::Start => {
+                    self.greeting = None;
+                    return Ok(true);
+                }
+                other => return Err(unexpected(other)),
+            }
+            for (sent, piece) in (0..).step_by(PIECE).zip(bytes.chunks(PIECE)) {
+                notices.progress = Some(Progress {
+                    received: sent,
+                    size: Some(bytes.len() as u64),
+                });
+                while !self.link.has_room() {
+                    self.wait(None, notices)?;
+                }
+                self.link.output().extend_from_slice(piece);
+            }
+        }
+        Err(unexpected(Prompt::Send))
+    }
+
+    fn prompt(&mut self, notices: &mut Notices<'_>) -> Result<Prompt, Fault> {
+        loop {
+            match self.read_prompt()? {
+                Some(prompt) => return Ok(prompt),
+                None => self.wait(None, notices)?,
+            }
+        }
+    }
+
+    fn read_prompt(&mut self) -> Result<Option<Prompt>, Fault> {
+        let greeting = self.greeting.get_or_insert_default();
+        let prompt = greeting.read(self.link.input());
+        prompt.map_err(|error| Fault::Refused(error.to_string()))
+    }
+
+    /// Whether ccm has started, so that the input has messages.
+    pub(super) fn has_started(&mut self) -> Result<bool, Fault> {
+        if self.greeting.is_some() {
+            match self.read_prompt()? {
+                Some(Prompt::Start) => self.greeting = None,
+                Some(other) => return Err(unexpected(other)),
+                None => {}
+            }
+        }
+        Ok(self.greeting.is_none())
+    }
+
+    /// From now on a signal is passed on, and does not end the connection.
+    pub(super) fn outlive_signal(&mut self) {
+        self.attempt.outlives_signal = true;
+    }
+
+    /// Sends and receives for a moment. Call it after all input was read. `silence` is how long the
+    /// target may be silent, if it sends heartbeats.
+    pub(super) fn wait(
+        &mut self,
+        silence: Option<Duration>,
+        notices: &mut Notices<'_>,
+    ) -> Result<(), Fault> {
+        let is_stopped = self.sender.signals() > 0 && !self.attempt.outlives_signal;
+        if is_stopped || self.sender.gives_up() {
+            return Err(Fault::Stopped);
+        }
+        if self.link.is_closed() {
+            return Err(self.why_closed());
+        }
+        notices.tick(Some(&self.link));
+        self.link.exchange();
+        // ssh may ask the user for a passphrase, or about a host key.
+        let for_login = SECOND
+            * if self.attempt.limit.is_some() {
+                30
+            } else {
+                300
+            };
+        let limit = silence.unwrap_or(for_login);
+        if self.link.silence() > limit {
+            return Err(Fault::Broken(format!("no answer for {}", shown(limit))));
+        }
+        Ok(())
+    }
+
+    fn why_closed(&mut self) -> Fault {
+        self.link.close();
+        let complaint = self.link.complaint();
+        match self.greeting.take().unwrap_or_default() {
+            Greeting {
+                through: Some(program),
+                other,
+                ..
+            } if !other.is_empty() => Fault::Refused(format!("{program} has refused: {other}")),
+            Greeting { system, other, .. } if system.is_empty() && !other.is_empty() => {
+                Fault::Refused(complaint.unwrap_or(format!("its login has ended with: {other}")))
+            }
+            _ => Fault::Broken(complaint.unwrap_or("the connection was closed".into())),
+        }
+    }
+}
+
+fn unexpected(prompt: Prompt) -> Fault {
+    match prompt {
+        Prompt::Gone => Fault::Gone,
+        Prompt::Missing(program) => Fault::Refused(format!("it has no {program} in its PATH")),
+        _ => Fault::Refused("it does not answer as the script of ccm does".into()),
+    }
+}
+
+/// The builds that run on a machine, the best first.
+fn builds(greeting: &Greeting, binaries: &Binaries) -> Result<Vec<Arc<Binary>>, Fault> {
+    let system = &greeting.system;
+    let processor = system.strip_prefix("Linux ");
+    let Some(target) = processor.and_then(|it| remote::target_of(it, &greeting.header)) else {
+        return Err(Fault::Refused(format!(
+            "no build of ccm is known for its system and processor, {system}: install ccm {} there",
+            env!("CARGO_PKG_VERSION")
+        )));
+    };
+    let mut builds = binaries.of(target);
+    if builds.is_empty() {
+        return Err(Fault::Refused(format!(
+            "{} has no {}: build it with `cargo xtask dist --target {target}`, and name its folder \
+             with --binaries",
+            binaries.folder,
+            Binaries::name("ccm", target)
+        )));
+    }
+    if greeting.memory.is_some_and(|free| free < SHORT_OF_RAM) {
+        builds.reverse();
+    }
+    Ok(builds)
+}

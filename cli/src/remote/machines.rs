@@ -1,0 +1,278 @@
+//! Visits the machines of a call, several at a time, and finds its exit code.
+//!
+//! Each visit has a thread. Only the first thread writes to the console and reads signals.
+
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering::SeqCst};
+use std::sync::mpsc::{RecvTimeoutError, sync_channel};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use argh::FromArgValue;
+use ccm_core::engine::Summary;
+use ccm_core::host::{Processes, Stop};
+use ccm_core::remote::{Origin, Request};
+use ccm_core::{Error, Result};
+use ccm_platform::remote::{self, Binaries, Site, Terminal};
+use ccm_platform::{Linux, environment};
+
+use super::Call;
+use super::show::Display;
+use super::ssh::{Destination, Ssh};
+use super::visit::{self, Event, Outcome, State};
+use crate::console::activity;
+use crate::console::logger::{Console, Format};
+use crate::exit;
+use crate::flag::whole_number;
+use crate::run::undo::Time;
+
+/// A machine, and what it gets besides the request.
+pub(crate) struct Machine<'a> {
+    /// Its name in the output.
+    pub(crate) name: String,
+    pub(crate) destination: Destination,
+    pub(crate) site: Option<&'a Site>,
+    pub(crate) origin: Option<Origin>,
+}
+
+/// The flags that the sender acts on.
+#[allow(clippy::struct_excessive_bools, reason = "flags of a command line")]
+pub(crate) struct Settings {
+    pub(super) ssh: Ssh,
+    pub(super) sudo: bool,
+    pub(super) binaries: Binaries,
+    pub(super) confirm_at: Option<Destination>,
+    /// The time of a trial.
+    pub(super) trial: Option<Duration>,
+    /// How long a wait may take before a notice.
+    pub(super) quiet: Duration,
+    pub(super) jobs: usize,
+    /// How many machines a batch has, and how many may fail before the next one.
+    pub(crate) batches: Option<(usize, usize)>,
+    /// Whether each line names its machine, and a table ends the output.
+    pub(super) has_table: bool,
+    /// Whether the exit code of a target says that something has changed.
+    pub(super) knows_changes: bool,
+    pub(super) is_json: bool,
+    pub(super) is_dry: bool,
+    is_detailed: bool,
+}
+
+impl Settings {
+    /// Takes the flags of the sender from a call.
+    pub(crate) fn take(call: &mut Call, has_table: bool, console: &Console) -> Result<Self> {
+        let time = call.value("--confirm-within").map(Time::from_arg_value);
+        let trial = time.transpose().map_err(Error::invalid)?.map(|it| it.0);
+        let confirm_at = call.take("--confirm-at").pop();
+        if confirm_at.is_some() && (trial.is_none() || has_table) {
+            let text = "--confirm-at needs --confirm-within, and only one --host";
+            return Err(Error::invalid(text));
+        }
+        let jobs = match call.take("--jobs").pop().map(|it| whole_number(&it)) {
+            None => 10,
+            Some(Ok(jobs @ 1..)) => jobs,
+            Some(_) => return Err(Error::invalid("--jobs must be a whole number, at least 1")),
+        };
+        let folder = call.take("--binaries").pop();
+        let folder = folder.or_else(|| environment::CCM_BINARIES.value());
+        Ok(Self {
+            ssh: Ssh::new(call.take("--ssh").pop())?,
+            sudo: !call.take("--sudo").is_empty(),
+            binaries: Binaries::new(folder.unwrap_or_else(|| BINARIES.into())),
+            confirm_at: (confirm_at.map(|it| Destination::new("--confirm-at", it))).transpose()?,
+            trial,
+            quiet: activity::quiet(console),
+            jobs,
+            batches: None,
+            has_table,
+            knows_changes: false,
+            is_json: call.value("--format").map(Format::from_arg_value) == Some(Ok(Format::Json)),
+            is_dry: call.has("--noop"),
+            is_detailed: call.has("--detailed-exitcodes"),
+        })
+    }
+}
+
+const BINARIES: &str = "/usr/share/ccm/binaries";
+/// How long the runs may take to end after a second signal.
+const LAST_WAIT: Duration = Duration::from_secs(5);
+
+/// What all visits share.
+pub(super) struct Sender {
+    pub(super) settings: Settings,
+    pub(super) request: Request,
+    /// How many signals have asked this process to stop.
+    signals: AtomicU32,
+    is_interrupt: AtomicBool,
+    gives_up: AtomicBool,
+    password: Mutex<Password>,
+}
+
+struct Password {
+    terminal: Option<Terminal>,
+    /// The answer of the user, who is asked only once.
+    typed: Option<Option<Vec<u8>>>,
+}
+
+impl Sender {
+    pub(super) fn signals(&self) -> u32 {
+        self.signals.load(SeqCst)
+    }
+
+    /// Whether the first signal was INT.
+    pub(super) fn is_interrupt(&self) -> bool {
+        self.is_interrupt.load(SeqCst)
+    }
+
+    /// Whether the user does not wait for the end of the runs any more.
+    pub(super) fn gives_up(&self) -> bool {
+        self.gives_up.load(SeqCst)
+    }
+
+    /// The password for sudo; `None` if the user cannot be asked.
+    pub(super) fn password(&self, machine: &str) -> Option<Vec<u8>> {
+        let mut password = self.password.lock().unwrap_or_else(PoisonError::into_inner);
+        let Password { terminal, typed } = &mut *password;
+        let others = if self.settings.has_table {
+            " and the other machines"
+        } else {
+            ""
+        };
+        let prompt = format!("Password for sudo on {machine}{others}: ");
+        let ask = || {
+            terminal
+                .as_ref()?
+                .ask_secret(&prompt, &|| self.signals() > 0)
+        };
+        typed.get_or_insert_with(ask).clone()
+    }
+
+    /// Tells the visits of signals. `second` is when the second one has come.
+    fn note_signals(&self, host: &Linux, second: &mut Option<Instant>) {
+        let count = remote::signals(host);
+        let is_interrupt = host.stop_requested() == Some(Stop::Interrupt);
+        self.is_interrupt.store(is_interrupt, SeqCst);
+        self.signals.store(count, SeqCst);
+        let is_late = count > 1 && second.get_or_insert_with(Instant::now).elapsed() > LAST_WAIT;
+        self.gives_up.store(is_late || count > 2, SeqCst);
+    }
+}
+
+/// Visits all machines, and returns the exit code of the call.
+pub(crate) fn run(
+    machines: &[Machine<'_>],
+    request: &Request,
+    settings: Settings,
+    console: &Console,
+) -> Result<u8> {
+    let mut host = Linux::new();
+    host.watch_signals()?;
+    console.out.heed(&host);
+    if settings.trial.is_some() {
+        host.ignore_hangups();
+    }
+    let display = Display::new(machines, &settings, console);
+    let mut sender = Sender {
+        settings,
+        request: request.clone(),
+        signals: AtomicU32::new(0),
+        is_interrupt: AtomicBool::new(false),
+        gives_up: AtomicBool::new(false),
+        password: Mutex::new(Password {
+            terminal: Terminal::open(),
+            typed: None,
+        }),
+    };
+    sender.request.terminal = display.terminal();
+    let (size, max_failed) = sender.settings.batches.unwrap_or((usize::MAX, 0));
+    let (mut outcomes, mut failed) = (Vec::new(), 0);
+    for batch in machines.chunks(size) {
+        if failed > max_failed || host.stop_requested().is_some() {
+            break;
+        }
+        let ended = visit_all(batch, &sender, &host, &display)?;
+        failed += ended.iter().filter(|it| it.has_failed()).count();
+        outcomes.extend(ended);
+    }
+    outcomes.resize(machines.len(), Outcome::NOT_RUN);
+    display.table(machines, &outcomes);
+    Ok(match (host.stop_requested(), &*outcomes) {
+        (stop @ Some(_), _) => Summary::default().exit_code(false, stop),
+        (None, [only]) if !sender.settings.has_table => only.code,
+        (None, all) => exit_code(all, sender.settings.is_detailed),
+    })
+}
+
+fn visit_all(
+    machines: &[Machine<'_>],
+    sender: &Sender,
+    host: &Linux,
+    display: &Display<'_>,
+) -> Result<Vec<Outcome>> {
+    // A visit waits while the queue is full, so no target can fill the memory.
+    let (events, queue) = sync_channel(4);
+    let next = AtomicUsize::new(0);
+    let mut outcomes = vec![Outcome::NOT_RUN; machines.len()];
+    std::thread::scope(|scope| {
+        for job in 0..sender.settings.jobs.min(machines.len()) {
+            let (events, next) = (events.clone(), &next);
+            let started = std::thread::Builder::new().spawn_scoped(scope, move || {
+                while sender.signals() == 0
+                    && let at = next.fetch_add(1, SeqCst)
+                    && let Some(machine) = machines.get(at)
+                {
+                    let tell = |event| drop(events.send((at, event)));
+                    tell(Event::End(visit::run(machine, sender, &tell)));
+                }
+            });
+            if let (0, Err(error)) = (job, started) {
+                return Err(Error::invalid(format!("cannot start a thread: {error}")));
+            }
+        }
+        drop(events);
+        // The time of the login is enough for this.
+        if let Some(own) = sender.settings.binaries.own() {
+            let _a_visit_reports_it = own.digest();
+        }
+        let mut second_signal = None;
+        loop {
+            sender.note_signals(host, &mut second_signal);
+            match queue.recv_timeout(Duration::from_millis(50)) {
+                Ok((at, Event::End(outcome))) => outcomes[at] = outcome,
+                // The user is typing the password.
+                Ok((_, Event::Waiting(_))) if sender.password.try_lock().is_err() => {}
+                Ok((at, event)) => display.event(&machines[at].name, event),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return Ok(()),
+            }
+        }
+    })?;
+    Ok(outcomes)
+}
+
+/// The exit code for several machines.
+fn exit_code(outcomes: &[Outcome], is_detailed: bool) -> u8 {
+    let has_run = |it: &Outcome| it.code != exit::FAILURE;
+    if !outcomes.iter().any(has_run) {
+        return exit::FAILURE;
+    }
+    let has_changed = |it: &Outcome| it.state != State::Undone && matches!(it.code, 2 | 6);
+    let changed = is_detailed && outcomes.iter().any(has_changed);
+    4 * u8::from(outcomes.iter().any(Outcome::has_failed)) + 2 * u8::from(changed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_machine_that_fails_makes_the_call_fail() {
+        let code = |codes: &[u8], is_detailed| {
+            let state = State::Ended;
+            let outcomes: Vec<_> = codes.iter().map(|&code| Outcome { code, state }).collect();
+            exit_code(&outcomes, is_detailed)
+        };
+        assert_eq!([code(&[0, 2], false), code(&[0, 2], true)], [0, 2]);
+        assert_eq!([code(&[1, 2], false), code(&[1, 2], true)], [4, 6]);
+        assert_eq!([code(&[1, 1], true), code(&[0, 137], true)], [1, 4]);
+    }
+}

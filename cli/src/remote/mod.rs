@@ -1,0 +1,102 @@
+//! `--host`: runs a command on other machines, over ssh.
+//!
+//! [`flags`] adds the flags to the commands. `job` reads what is sent, `machines` gives each machine
+//! a `visit`, and `show` prints what comes back. A visit has one or more connections: `ssh` has
+//! their command line, and `login` starts ccm on the target.
+//!
+//! On the target the command runs as usual, except that [`crate::console::output`] sends messages,
+//! and that its files come from [`ccm_platform::remote::received`].
+
+pub(crate) mod flags;
+#[cfg(feature = "ssh")]
+pub(crate) mod job;
+#[cfg(feature = "ssh")]
+mod login;
+#[cfg(feature = "ssh")]
+pub(crate) mod machines;
+#[cfg(feature = "ssh")]
+mod show;
+#[cfg(feature = "ssh")]
+pub(crate) mod ssh;
+#[cfg(feature = "ssh")]
+mod visit;
+
+use ccm_core::{Error, Result};
+
+use crate::console::logger::Console;
+use crate::flag::Flag;
+
+/// A command line that is for other machines.
+#[cfg_attr(not(feature = "ssh"), expect(dead_code))]
+pub(crate) struct Call {
+    /// The names of the commands, such as `ensure` and `file`.
+    pub(crate) command: Vec<&'static str>,
+    /// The flags with their values. A switch has an empty one.
+    pub(crate) flags: Vec<(&'static Flag, String)>,
+    pub(crate) arguments: Vec<String>,
+}
+
+#[cfg(not(feature = "ssh"))]
+impl Call {
+    pub(crate) fn run(self, _: &mut Console) -> Result<u8> {
+        Err(Error::invalid(
+            "this edition of ccm has no network: it can be the target of --host, and the whole \
+             ccm must send",
+        ))
+    }
+}
+
+#[cfg(feature = "ssh")]
+impl Call {
+    /// Runs the call on its machines, and returns its exit code.
+    pub(crate) fn run(mut self, console: &mut Console) -> Result<u8> {
+        use crate::console::logger::Verbosity;
+        console.verbosity = Verbosity::of(self.has("--debug"), self.has("--info"));
+        if self.command[0] == "mesh" {
+            return crate::command::mesh::push::run(self, console);
+        }
+        let hosts = self.take("--host");
+        if hosts.is_empty() {
+            let mut given = flags::FLAGS.iter().filter(|flag| self.has(flag.long));
+            let flag = given.next().map_or("", |flag| flag.long);
+            return Err(Error::invalid(format!("{flag} needs --host")));
+        }
+        let mut known = ccm_core::value::NameMap::default();
+        let mut destinations = Vec::new();
+        for host in hosts {
+            if known.get(&host).is_some() {
+                return Err(Error::invalid(format!("--host {host} is given twice")));
+            }
+            known.insert(host.as_str().into(), ());
+            destinations.push(ssh::Destination::new("--host", host)?);
+        }
+        let mut settings = machines::Settings::take(&mut self, destinations.len() > 1, console)?;
+        let host = ccm_platform::Linux::new();
+        let (mut request, left_out) = job::request(&mut self, &mut settings, &host, console)?;
+        let (site, origin) = job::site(&self, &left_out, &host)?.unzip();
+        request.origin = origin;
+        let machines = destinations.into_iter().map(|to| machines::Machine {
+            name: to.text.clone(),
+            destination: to,
+            site: site.as_ref(),
+            origin: request.origin.clone(),
+        });
+        let machines: Vec<_> = machines.collect();
+        machines::run(&machines, &request, settings, console)
+    }
+
+    pub(crate) fn has(&self, long: &str) -> bool {
+        self.value(long).is_some()
+    }
+
+    pub(crate) fn value(&self, long: &str) -> Option<&str> {
+        let found = self.flags.iter().find(|(flag, _)| flag.long == long);
+        found.map(|(_, value)| &**value)
+    }
+
+    /// Removes a flag that is for this machine, and returns its values.
+    pub(crate) fn take(&mut self, long: &str) -> Vec<String> {
+        let taken = self.flags.extract_if(.., |(flag, _)| flag.long == long);
+        taken.map(|(_, value)| value).collect()
+    }
+}

@@ -1,0 +1,497 @@
+//! All that happens on one machine: the call, new connections if one breaks, and the confirmation
+//! of a trial.
+
+use std::time::{Duration, Instant};
+
+use ccm_core::remote::{Lines, Message, Question, Request, VERSION};
+use ccm_core::text::address::NOT_SENT;
+use ccm_platform::Progress;
+
+use super::login::{Attempt, Fault, Login, Notices};
+use super::machines::{Machine, Sender};
+use super::ssh::Destination;
+use crate::console::logger::shown;
+use crate::exit;
+
+/// What a visit reports. Any of its text may come from the target.
+pub(super) enum Event {
+    /// Whole lines of standard output.
+    Output(Vec<u8>),
+    /// Whole lines of standard error.
+    Errors(Vec<u8>),
+    Status(String),
+    /// A line for standard output.
+    Result(String),
+    /// A notice about a long wait.
+    Waiting(String),
+    Warning(String),
+    Error(String),
+    End(Outcome),
+}
+
+/// How a visit has ended.
+#[derive(Clone, Copy)]
+pub(super) struct Outcome {
+    pub(super) state: State,
+    pub(super) code: u8,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum State {
+    NotRun,
+    NotReached,
+    /// The call has ended with its exit code.
+    Ended,
+    /// Its trial was confirmed.
+    Kept,
+    Undone,
+    Unknown,
+}
+
+impl Outcome {
+    pub(super) const NOT_RUN: Self = Self {
+        state: State::NotRun,
+        code: exit::FAILURE,
+    };
+
+    pub(super) fn has_failed(&self) -> bool {
+        !matches!(self.code, 0 | 2)
+    }
+}
+
+/// What a connection sends.
+#[derive(Clone, Copy)]
+enum Errand {
+    Call,
+    /// Asks for the rest of the call.
+    Resume,
+    Ask(Question),
+}
+
+/// What the target has said of a trial.
+#[derive(Default)]
+struct Trial {
+    number: Option<u64>,
+    is_open: bool,
+    /// `Ok` if it is kept, or else why it was undone.
+    verdict: Option<Result<(), String>>,
+}
+
+struct Visit<'a> {
+    machine: &'a Machine<'a>,
+    sender: &'a Sender,
+    notices: Notices<'a>,
+    id: u64,
+    /// Whether all of the call was sent, so that it may run.
+    is_sent: bool,
+    /// How many numbered messages of the call have arrived.
+    seen: u64,
+    /// Whether the ccm of the target has answered on the latest connection.
+    is_connected: bool,
+    output: Lines,
+    errors: Lines,
+    /// The latest errors of a question about the trial. They are shown only at the end.
+    held: Vec<u8>,
+    /// Whether the output names a file that was not sent.
+    lacks_files: bool,
+    trial: Trial,
+}
+
+const SECOND: Duration = Duration::from_secs(1);
+/// How long a machine is waited for after its connection has broken.
+const AFTER_BREAK: Duration = Duration::from_secs(30);
+/// How long it is waited for after the time of a trial, since it may reboot.
+const AFTER_TRIAL: Duration = Duration::from_secs(90);
+/// How often a connection may break during one call.
+const BREAKS: usize = 10;
+/// The memory for lines without an end, for all visits together.
+const OPEN_LINES: usize = 8 << 20;
+
+/// Visits a machine.
+pub(super) fn run(machine: &Machine<'_>, sender: &Sender, tell: &dyn Fn(Event)) -> Outcome {
+    let settings = &sender.settings;
+    let visits = if settings.has_table { settings.jobs } else { 1 };
+    let longest = (OPEN_LINES / visits).max(128 << 10);
+    let mut visit = Visit {
+        machine,
+        sender,
+        notices: Notices::new(sender, tell),
+        id: ccm_platform::random_number(),
+        is_sent: false,
+        seen: 0,
+        is_connected: false,
+        output: Lines::new(longest),
+        errors: Lines::new(longest),
+        held: Vec::new(),
+        lacks_files: false,
+        trial: Trial::default(),
+    };
+    visit.run()
+}
+
+impl<'a> Visit<'a> {
+    fn tell(&self, event: Event) {
+        (self.notices.tell)(event);
+    }
+
+    fn fail(&self, state: State, code: u8, text: String) -> Outcome {
+        self.tell(Event::Error(text));
+        Outcome { state, code }
+    }
+
+    fn run(&mut self) -> Outcome {
+        let first = Attempt {
+            to: &self.machine.destination,
+            limit: None,
+            outlives_signal: false,
+        };
+        let (result, is_back) = match self.talk(first, Errand::Call) {
+            Err(Fault::Broken(reason)) if self.is_sent => self.resume(reason),
+            result => (result, false),
+        };
+        let (output, errors) = (self.output.finish(), self.errors.finish());
+        self.tell(Event::Output(output));
+        self.tell(Event::Errors(errors));
+        match (result, self.trial.number) {
+            (Ok(code), Some(number)) if self.trial.is_open => self.settle(number, code, is_back),
+            (Ok(code), _) => self.ended(code),
+            (Err(Fault::Unknown), Some(number)) => self.settle(number, 4, true),
+            (Err(fault), _) if self.is_sent => self.unknown(fault.text()),
+            (Err(Fault::Stopped), _) => Outcome::NOT_RUN,
+            (Err(Fault::Broken(reason)), _) => {
+                let text = format!("not reached, and nothing was run: {reason}");
+                self.fail(State::NotReached, exit::FAILURE, text)
+            }
+            (Err(fault), _) => self.fail(State::NotRun, exit::FAILURE, fault.text().into()),
+        }
+    }
+
+    fn ended(&self, code: u8) -> Outcome {
+        let outcome = Outcome {
+            state: State::Ended,
+            code,
+        };
+        if self.lacks_files && outcome.has_failed() {
+            let text = "only the manifest was sent: to send the files beside it, name it \
+                        manifest.yaml and give the folder";
+            self.tell(Event::Error(text.into()));
+        }
+        match self.trial.verdict {
+            Some(Err(_)) if matches!(code, 4 | 6) => Outcome {
+                state: State::Undone,
+                code: 4,
+            },
+            _ => outcome,
+        }
+    }
+
+    fn unknown(&self, reason: &str) -> Outcome {
+        let mut text = format!("the result is not known: {reason}");
+        if let Some(number) = self.trial.number {
+            text += &format!("; run {number} undoes itself unless it was confirmed");
+        }
+        self.fail(State::Unknown, 4, text)
+    }
+
+    /// A new connection that shares nothing with an open one.
+    fn anew(&self, to: &'a Destination, outlives_signal: bool) -> Attempt<'a> {
+        let time = self.sender.settings.trial.unwrap_or(Duration::MAX);
+        Attempt {
+            to,
+            limit: Some((time / 4).clamp(2 * SECOND, 10 * SECOND)),
+            outlives_signal,
+        }
+    }
+
+    /// Waits before another attempt, longer each time, since servers ban those who often fail.
+    fn back_off(&mut self, attempt: u32, is_stopped: &dyn Fn() -> bool) {
+        let time = self.sender.settings.trial.unwrap_or(Duration::MAX);
+        let longest = (time / 6).clamp(SECOND, 10 * SECOND);
+        self.pause(
+            (SECOND * (1 << attempt.min(5)) / 2).min(longest),
+            is_stopped,
+        );
+    }
+
+    fn pause(&mut self, time: Duration, is_stopped: &dyn Fn() -> bool) {
+        let began = Instant::now();
+        while began.elapsed() < time && !is_stopped() {
+            self.notices.tick(None);
+            std::thread::sleep(SECOND / 20);
+        }
+    }
+
+    /// Asks for the rest of the call over new connections. Also returns whether it has come from
+    /// the old destination.
+    fn resume(&mut self, mut reason: String) -> (Result<u8, Fault>, bool) {
+        let (sender, own) = (self.sender, &self.machine.destination);
+        let trial = sender.settings.trial;
+        let patience = trial.map_or(AFTER_BREAK, |time| time.saturating_add(AFTER_TRIAL));
+        'breaks: for _ in 0..BREAKS {
+            let text = format!("the connection is broken, and the run goes on there: {reason}");
+            self.tell(Event::Warning(text));
+            self.notices.begin("waiting for the machine", 1);
+            let began = Instant::now();
+            for attempt in 0.. {
+                let moved = sender.settings.confirm_at.as_ref();
+                let moved = moved.filter(|_| attempt % 2 == 0);
+                match self.talk(self.anew(moved.unwrap_or(own), true), Errand::Resume) {
+                    Err(Fault::Broken(again)) if self.is_connected => {
+                        reason = again;
+                        continue 'breaks;
+                    }
+                    // Another machine may have that address.
+                    Err(Fault::Unknown) if moved.is_some() => {}
+                    Err(Fault::Broken(_) | Fault::Refused(_)) if began.elapsed() < patience => {}
+                    result => return (result, moved.is_none()),
+                }
+                self.back_off(attempt, &|| sender.gives_up());
+            }
+        }
+        (Err(Fault::Broken(reason)), false)
+    }
+
+    /// Confirms a trial if it is open, and finds out what has become of it. With `is_back`, the old
+    /// destination has answered since the change.
+    fn settle(&mut self, number: u64, code: u8, is_back: bool) -> Outcome {
+        let (sender, own) = (self.sender, &self.machine.destination);
+        let (time, began) = (sender.settings.trial.unwrap_or_default(), Instant::now());
+        let (is_open, is_stopped) = (self.trial.is_open, || sender.signals() > 0);
+        self.trial.verdict = None;
+        if is_open {
+            let text = format!(
+                "Run {number} is undone in {}, unless a new login",
+                shown(time)
+            );
+            self.tell(Event::Result(text + " confirms it."));
+            self.notices.begin("trying to confirm", 1);
+            // A login proves nothing until the services have reloaded.
+            self.pause((time / 4).min(5 * SECOND), &is_stopped);
+        }
+        let mut first_reason = None;
+        for attempt in 0.. {
+            // After the undo, the machine is where it was before.
+            let may_be_back = is_back || began.elapsed() > time;
+            let moved = sender.settings.confirm_at.as_ref();
+            let mut question = Question::default();
+            question.trial = number;
+            question.confirms = is_open && !(moved.is_some() && may_be_back && attempt % 2 == 1);
+            let to = moved.filter(|_| question.confirms).unwrap_or(own);
+            self.held.clear();
+            let result = self.talk(self.anew(to, false), Errand::Ask(question));
+            if let Some(verdict) = self.trial.verdict.take() {
+                return self.conclude(number, code, verdict, first_reason);
+            }
+            let said = String::from_utf8_lossy(&self.held);
+            let said = said.trim().trim_start_matches("ccm: error: ");
+            let reason = result.as_ref().err().map_or(said, Fault::text).to_owned();
+            let is_lost = matches!(result, Err(Fault::Unknown)) && std::ptr::eq(to, own);
+            if is_stopped() || is_lost || began.elapsed() > time.saturating_add(AFTER_TRIAL) {
+                let is_silent = reason.is_empty();
+                return self.unknown(if is_silent {
+                    "it is not settled"
+                } else {
+                    &reason
+                });
+            }
+            if question.confirms && !reason.is_empty() {
+                first_reason.get_or_insert(reason);
+            }
+            self.back_off(attempt, &is_stopped);
+        }
+        Outcome::NOT_RUN
+    }
+
+    fn conclude(
+        &mut self,
+        number: u64,
+        code: u8,
+        verdict: Result<(), String>,
+        obstacle: Option<String>,
+    ) -> Outcome {
+        let held = std::mem::take(&mut self.held);
+        self.tell(Event::Errors(held));
+        let Err(reason) = verdict else {
+            self.tell(Event::Result(format!("Run {number} is kept.")));
+            let state = State::Kept;
+            return Outcome { state, code };
+        };
+        let obstacle = obstacle.map(|text| format!("; a new login has failed: {text}"));
+        let obstacle = obstacle.unwrap_or_default();
+        let text = format!("run {number} was undone: {reason}{obstacle}");
+        self.fail(State::Undone, 4, text)
+    }
+
+    /// One login, or a second one if the copy of ccm on the target is gone. Returns the exit code.
+    fn talk(&mut self, attempt: Attempt<'a>, errand: Errand) -> Result<u8, Fault> {
+        match self.talk_once(attempt, errand, true) {
+            Err(Fault::Gone) => {
+                self.is_sent &= !matches!(errand, Errand::Call);
+                self.talk_once(attempt, errand, false)
+            }
+            result => result,
+        }
+    }
+
+    fn talk_once(
+        &mut self,
+        attempt: Attempt<'a>,
+        errand: Errand,
+        uses_copy: bool,
+    ) -> Result<u8, Fault> {
+        self.is_connected = false;
+        let name = &*self.machine.name;
+        let mut login = Login::open((name, attempt), uses_copy, self.sender, &mut self.notices)?;
+        self.begin(errand, login.link.output());
+        let is_call = matches!(errand, Errand::Call);
+        let site = self.machine.site.filter(|_| is_call);
+        let mut stream = site.map(|site| site.stream());
+        let mut is_sending = !matches!(errand, Errand::Resume);
+        if is_call {
+            self.notices.begin("sending the site", 1);
+        }
+        let (mut has_greeted, mut signals) = (false, 0);
+        loop {
+            while login.has_started()?
+                && let Some(message) = (login.link.input().message()).map_err(refused)?
+            {
+                if let Some(code) = self.take(message, errand, &mut has_greeted)? {
+                    Message::Done.write(login.link.output());
+                    login.link.close();
+                    return Ok(code);
+                }
+            }
+            while is_sending && login.link.has_room() && self.sender.signals() == 0 {
+                let next = stream.as_mut().map(|it| it.next(login.link.output()));
+                is_sending = next.transpose().map_err(refused)? == Some(true);
+                self.notices.progress = site.zip(stream.as_ref()).map(|(site, stream)| Progress {
+                    received: stream.sent,
+                    size: Some(site.size),
+                });
+                if !is_sending {
+                    Message::Run.write(login.link.output());
+                    login.outlive_signal();
+                }
+                if !is_sending && is_call {
+                    self.is_sent = true;
+                    self.notices.begin(RUNNING.0, RUNNING.1);
+                }
+            }
+            while !is_sending && signals < self.sender.signals().into() {
+                signals += 1;
+                let stop = if self.sender.is_interrupt() {
+                    Message::Interrupt(signals)
+                } else {
+                    Message::Terminate(signals)
+                };
+                stop.write(login.link.output());
+            }
+            let silence = has_greeted.then(|| self.longest_silence(is_sending));
+            login.wait(silence, &mut self.notices)?;
+        }
+    }
+
+    /// The silence after which a connection counts as broken. A trial must have time left.
+    fn longest_silence(&self, is_sending: bool) -> Duration {
+        match self.sender.settings.trial {
+            _ if is_sending => 60 * SECOND,
+            Some(time) => (time / 6).clamp(2 * SECOND, 15 * SECOND),
+            None => 15 * SECOND,
+        }
+    }
+
+    /// Writes the messages that come before the site.
+    fn begin(&self, errand: Errand, out: &mut Vec<u8>) {
+        Message::Hello(VERSION).write(out);
+        let mut request = Request::default();
+        match errand {
+            Errand::Resume => {
+                Message::Resume(self.id).write(out);
+                return Message::Seen(self.seen).write(out);
+            }
+            Errand::Ask(question) => {
+                Message::Begin(ccm_platform::random_number()).write(out);
+                Message::Patience(5).write(out);
+                request.question = Some(question);
+            }
+            Errand::Call => {
+                Message::Begin(self.id).write(out);
+                let time = self.sender.settings.trial.unwrap_or_default();
+                Message::Patience(time.saturating_add(2 * AFTER_TRIAL).as_secs()).write(out);
+                request = self.sender.request.clone();
+                request.origin.clone_from(&self.machine.origin);
+                if let Some(site) = self.machine.site {
+                    Message::Site(site.size).write(out);
+                }
+            }
+        }
+        request.id = self.id;
+        Message::Request(request.encode().as_bytes()).write(out);
+    }
+
+    /// Acts on a message of the target. Returns the exit code at the end.
+    fn take(
+        &mut self,
+        message: Message<'_>,
+        errand: Errand,
+        has_greeted: &mut bool,
+    ) -> Result<Option<u8>, Fault> {
+        let is_question = matches!(errand, Errand::Ask(_));
+        let was_greeted = std::mem::replace(has_greeted, true);
+        let mut count = 1;
+        match message {
+            Message::Hello(VERSION) if !was_greeted => return Ok(None),
+            _ if !was_greeted => return Err(refused("its ccm has another version")),
+            Message::Unknown => return Err(Fault::Unknown),
+            Message::End(code) => return Ok(Some(u8::try_from(code).unwrap_or(4))),
+            Message::Alive => count = 0,
+            Message::Errors(bytes) if is_question => bytes.clone_into(&mut self.held),
+            Message::Output(_) | Message::Status(_) if is_question => {}
+            Message::Output(bytes) => {
+                let lines = self.output.add(bytes);
+                self.show(lines, Event::Output);
+            }
+            Message::Errors(bytes) => {
+                let lines = self.errors.add(bytes);
+                self.show(lines, Event::Errors);
+            }
+            Message::Status(bytes) if self.sender.request.terminal.has_status => {
+                self.notices.begin(RUNNING.0, RUNNING.1);
+                self.tell(Event::Status(String::from_utf8_lossy(bytes).into_owned()));
+            }
+            Message::Skipped(lost) => {
+                count = lost;
+                self.tell(Event::Warning("a part of the output is lost".into()));
+            }
+            Message::Trial(number) => self.trial.number = Some(number),
+            Message::Open(number) if self.sender.settings.trial.is_some() => {
+                (self.trial.number, self.trial.is_open) = (Some(number), true);
+            }
+            Message::Kept => self.trial.verdict = Some(Ok(())),
+            Message::Undone(reason) => {
+                self.trial.verdict = Some(Err(String::from_utf8_lossy(reason).into_owned()));
+            }
+            _ => return Err(refused("it has sent a message that was not expected")),
+        }
+        if !std::mem::replace(&mut self.is_connected, true) && matches!(errand, Errand::Resume) {
+            self.notices.begin(RUNNING.0, RUNNING.1);
+        }
+        self.seen = self.seen.saturating_add(count);
+        Ok(None)
+    }
+
+    fn show(&mut self, lines: Vec<u8>, event: fn(Vec<u8>) -> Event) {
+        if !lines.is_empty() {
+            self.lacks_files |= String::from_utf8_lossy(&lines).contains(&NOT_SENT[1..]);
+            self.notices.begin(RUNNING.0, RUNNING.1);
+            self.tell(event(lines));
+        }
+    }
+}
+
+/// The wait for a run without output. The target has a notice of its own, which comes first.
+const RUNNING: (&str, u32) = ("waiting for the run", 3);
+
+fn refused(reason: impl ToString) -> Fault {
+    Fault::Refused(reason.to_string())
+}

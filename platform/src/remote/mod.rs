@@ -1,0 +1,29 @@
+//! Both sides of `--host`. [`ccm_core::remote`] has what they say to each other.
+//!
+//! On the target, `serve` takes a call and its site, and `relay` runs it in a second process, which
+//! finds its request in [`received`]. A trial needs a [`boot_copy`].
+//! The sender has a [`Link`] for each connection, reads a
+//! [`Site`], and finds the programs to send in [`Binaries`].
+
+#[cfg(feature = "ssh")]
+mod binaries;
+pub mod boot_copy;
+#[cfg(feature = "ssh")]
+mod link;
+mod pipe;
+pub mod received;
+mod relay;
+mod serve;
+#[cfg(feature = "ssh")]
+mod site;
+#[cfg(feature = "ssh")]
+mod terminal;
+
+#[cfg(feature = "ssh")]
+pub use self::{
+    binaries::{Binaries, Binary},
+    link::{HostKeys, Link, signals},
+    site::{Site, SiteStream},
+    terminal::Terminal,
+};
+pub use serve::serve;

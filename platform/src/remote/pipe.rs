@@ -1,0 +1,110 @@
+//! A connection that never blocks, so that two sides that both write cannot wait for each other.
+
+use std::fs::File;
+use std::io::{ErrorKind, Read, Write};
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
+use std::time::Instant;
+
+use ccm_core::remote::{Input, Message, PIECE};
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::poll::{PollFd, PollFlags, poll};
+
+/// A descriptor to read and one to write, with their buffers.
+pub(super) struct Pipe {
+    /// `None` after its end.
+    reader: Option<File>,
+    /// `None` if nothing can be written. The output is dropped then.
+    writer: Option<File>,
+    pub(super) input: Input,
+    pub(super) output: Vec<u8>,
+    /// When bytes were last read or written.
+    pub(super) moved: Instant,
+}
+
+/// The longest wait in milliseconds. Callers look at their deadlines and signals after it.
+const TICK: u16 = 100;
+
+impl Pipe {
+    pub(super) fn new(reader: Option<OwnedFd>, writer: Option<OwnedFd>) -> Self {
+        let open = |end: OwnedFd| {
+            let flags = fcntl(&end, FcntlArg::F_SETFL(OFlag::O_NONBLOCK));
+            flags.ok().map(|_| File::from(end))
+        };
+        Self {
+            reader: reader.and_then(open),
+            writer: writer.and_then(open),
+            input: Input::default(),
+            output: Vec::new(),
+            moved: Instant::now(),
+        }
+    }
+
+    /// A pipe of copies of two descriptors, which may be the same socket.
+    pub(super) fn of(reader: BorrowedFd<'_>, writer: BorrowedFd<'_>) -> Self {
+        let [reader, writer] = [reader, writer].map(|end| end.try_clone_to_owned().ok());
+        Self::new(reader, writer)
+    }
+
+    pub(super) fn send(&mut self, message: Message<'_>) {
+        message.write(&mut self.output);
+    }
+
+    /// Whether so little waits to be written that more may be added.
+    pub(super) fn has_room(&self) -> bool {
+        self.output.len() < PIECE
+    }
+
+    /// Whether no more bytes will arrive.
+    pub(super) fn is_closed(&self) -> bool {
+        self.reader.is_none()
+    }
+
+    /// Shows the other side that nothing more is sent.
+    #[cfg(feature = "ssh")]
+    pub(super) fn close_writer(&mut self) {
+        self.writer = None;
+    }
+
+    /// Reads and writes what is possible now.
+    pub(super) fn transfer(&mut self) {
+        let may_pass = |error: &std::io::Error| {
+            matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::Interrupted)
+        };
+        match &mut self.writer {
+            _ if self.output.is_empty() => {}
+            None => self.output.clear(),
+            Some(writer) => match writer.write(&self.output) {
+                Ok(count) => {
+                    self.output.drain(..count);
+                    self.moved = Instant::now();
+                }
+                Err(error) if may_pass(&error) => {}
+                Err(_) => self.writer = None,
+            },
+        }
+        if let Some(reader) = self.reader.as_mut().filter(|_| self.input.has_room()) {
+            let mut bytes = [0; PIECE];
+            match reader.read(&mut bytes) {
+                Err(error) if may_pass(&error) => {}
+                Ok(0) | Err(_) => self.reader = None,
+                Ok(count) => {
+                    self.input.add(&bytes[..count]);
+                    self.moved = Instant::now();
+                }
+            }
+        }
+    }
+}
+
+/// Waits a moment until one of the pipes can read or write, and does that.
+pub(super) fn exchange(pipes: &mut [&mut Pipe]) {
+    let mut watched = Vec::new();
+    for pipe in &*pipes {
+        let reader = pipe.reader.as_ref().filter(|_| pipe.input.has_room());
+        let writer = pipe.writer.as_ref().filter(|_| !pipe.output.is_empty());
+        watched.extend(reader.map(|it| PollFd::new(it.as_fd(), PollFlags::POLLIN)));
+        watched.extend(writer.map(|it| PollFd::new(it.as_fd(), PollFlags::POLLOUT)));
+    }
+    let _each_pipe_is_tried = poll(&mut watched, TICK);
+    pipes.iter_mut().for_each(|pipe| pipe.transfer());
+}

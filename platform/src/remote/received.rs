@@ -1,0 +1,52 @@
+//! The request of a sender, in the process that carries it out.
+//!
+//! Standard input is a file in memory with the request, so that it is in no command line, and so
+//! that `--root`, which starts this program again, can read it twice.
+
+use std::fs::File;
+use std::io::{Read, Seek};
+use std::os::fd::AsFd;
+use std::sync::OnceLock;
+
+use ccm_core::remote::{Given, Origin, Request};
+
+/// The first argument of such a process. The folder of the site follows it.
+pub(super) const FLAG: &str = "--received";
+
+static RECEIVED: OnceLock<(Request, String)> = OnceLock::new();
+
+/// Reads the request, if this process was started for one. Call it before anything is written.
+pub fn read() {
+    let mut arguments = std::env::args_os().skip(1);
+    if arguments.next().is_none_or(|first| first != FLAG) {
+        return;
+    }
+    let folder = arguments.next().unwrap_or_default();
+    let mut text = String::new();
+    let input = std::io::stdin().as_fd().try_clone_to_owned();
+    let read = input.map(File::from).and_then(|mut file| {
+        file.rewind()?;
+        file.read_to_string(&mut text)
+    });
+    if let Some(request) = read.ok().and_then(|_| Request::decode(&text)) {
+        RECEIVED.get_or_init(|| (request, folder.to_string_lossy().into_owned()));
+    }
+}
+
+/// The request; `None` for a call on this machine.
+#[must_use]
+pub fn request() -> Option<&'static Request> {
+    Some(&RECEIVED.get()?.0)
+}
+
+/// The folder of the site that was sent, and its names on the sender's machine.
+#[must_use]
+pub fn site() -> Option<(&'static str, &'static Origin)> {
+    let (request, folder) = RECEIVED.get()?;
+    Some((folder, request.origin.as_ref()?))
+}
+
+/// A file that the sender has read.
+pub(crate) fn file(name: &str) -> Option<&'static Given> {
+    request()?.files.iter().find(|file| file.name == name)
+}

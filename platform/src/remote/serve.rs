@@ -1,0 +1,188 @@
+//! `ccm --receive`: takes a call and its site from standard input, or connects a new login with a
+//! call that has lost its own.
+
+use std::fs::{DirBuilder, File, OpenOptions, Permissions};
+use std::io::Write;
+use std::os::fd::AsFd;
+use std::os::linux::net::SocketAddrExt;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::os::unix::net::{SocketAddr, UnixListener, UnixStream};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use ccm_core::remote::{Message, VERSION};
+use ccm_core::{Error, Result};
+use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::sys::socket::{getsockopt, sockopt::PeerCredentials};
+
+use super::pipe::{Pipe, exchange};
+use super::relay::{self, HEARTBEAT};
+use crate::os::errno::{fault, io_fault};
+use crate::os::signals::Signals;
+use crate::unpack::PrivateFolder;
+
+/// How long the sender may be silent before the call has started.
+const PATIENCE: Duration = Duration::from_secs(300);
+
+/// A call that has arrived.
+pub(super) struct Call {
+    /// Where a new login asks for the call. It has no path, and ends with this process.
+    pub(super) listener: UnixListener,
+    /// The request, in memory.
+    pub(super) request: File,
+    pub(super) site: Option<PrivateFolder>,
+    /// How long the result is kept for a new login.
+    pub(super) patience: Duration,
+    /// The file of the site that is being written, and its name.
+    file: Option<(File, String)>,
+}
+
+/// Does the work of `ccm --receive`, if this process was started as that. Returns whether it was.
+#[must_use]
+pub fn serve() -> bool {
+    if std::env::args_os()
+        .nth(1)
+        .is_none_or(|it| it != "--receive")
+    {
+        return false;
+    }
+    let mut link = Pipe::of(std::io::stdin().as_fd(), std::io::stdout().as_fd());
+    link.send(Message::Hello(VERSION));
+    if let Err(error) = receive(&mut link) {
+        link.send(Message::Errors(format!("ccm: error: {error}\n").as_bytes()));
+        link.send(Message::End(1));
+    }
+    while !link.output.is_empty() && link.moved.elapsed() < PATIENCE {
+        exchange(&mut [&mut link]);
+    }
+    true
+}
+
+fn receive(link: &mut Pipe) -> Result<()> {
+    let signals = Signals::watch()?;
+    signals.ignore_hangups();
+    let (mut call, mut beat) = (None, Instant::now());
+    loop {
+        while let Some(message) = link.input.message()? {
+            match (message, &mut call) {
+                (Message::Hello(VERSION), None) => {}
+                (Message::Begin(id), None) => call = Some(Call::new(id)?),
+                (Message::Resume(id), None) => return resume(id, link),
+                (Message::Run, Some(call)) => {
+                    call.file = None;
+                    return relay::run(call, link, &signals);
+                }
+                (message, Some(call)) => call.add(message)?,
+                (_, None) => return Err(unexpected()),
+            }
+        }
+        let moved = link.moved;
+        if link.is_closed() || signals.stop().is_some() || moved.elapsed() > PATIENCE {
+            return Ok(());
+        }
+        exchange(&mut [link]);
+        // A slow upload is not a broken connection.
+        if link.moved != moved && beat.elapsed() > HEARTBEAT {
+            link.send(Message::Alive);
+            beat = Instant::now();
+        }
+    }
+}
+
+fn unexpected() -> Error {
+    Error::invalid("the sender has another version of the messages")
+}
+
+fn address(id: u64) -> std::io::Result<SocketAddr> {
+    SocketAddr::from_abstract_name(format!("ccm-call-{id}"))
+}
+
+/// A socket as a pipe, if this user is on its other side. Anybody can connect, or take a name.
+pub(super) fn with_own_user(socket: &UnixStream) -> Option<Pipe> {
+    let other = getsockopt(socket, PeerCredentials).ok()?;
+    let is_own = other.uid() == nix::unistd::geteuid().as_raw();
+    is_own.then(|| Pipe::of(socket.as_fd(), socket.as_fd()))
+}
+
+/// Passes bytes between a new login and the process of a call.
+fn resume(id: u64, link: &mut Pipe) -> Result<()> {
+    let socket = address(id).and_then(|it| UnixStream::connect_addr(&it));
+    let Some(mut call) = socket.ok().as_ref().and_then(with_own_user) else {
+        link.send(Message::Unknown);
+        return Ok(());
+    };
+    loop {
+        call.output.extend_from_slice(link.input.rest());
+        if link.has_room() || call.is_closed() {
+            link.output.extend_from_slice(call.input.rest());
+        }
+        if call.is_closed() || link.is_closed() || link.moved.elapsed() > PATIENCE {
+            call.transfer();
+            return Ok(());
+        }
+        exchange(&mut [link, &mut call]);
+    }
+}
+
+impl Call {
+    fn new(id: u64) -> Result<Self> {
+        let listener = address(id).and_then(|it| UnixListener::bind_addr(&it));
+        let listener = listener.and_then(|it| it.set_nonblocking(true).map(|()| it));
+        let request = memfd_create(c"ccm-request", MFdFlags::MFD_CLOEXEC)
+            .map_err(|errno| fault("create", "a file in memory", errno))?;
+        Ok(Self {
+            listener: listener.map_err(|error| io_fault("create", "a socket", &error))?,
+            request: request.into(),
+            site: None,
+            patience: PATIENCE,
+            file: None,
+        })
+    }
+
+    fn add(&mut self, message: Message<'_>) -> Result<()> {
+        let (name, written) = match (message, &mut self.file) {
+            (Message::Patience(seconds), _) => {
+                self.patience = Duration::from_secs(seconds);
+                return Ok(());
+            }
+            (Message::Site(size), _) => {
+                self.site = Some(PrivateFolder::with_room(size)?);
+                return Ok(());
+            }
+            (Message::Request(bytes), _) => ("the request", self.request.write_all(bytes)),
+            (Message::Content(bytes), Some((file, name))) => (&**name, file.write_all(bytes)),
+            (Message::Folder(mode, name), _) => {
+                let (name, path) = self.place(name)?;
+                let made = DirBuilder::new().mode(0o700).create(&path);
+                let mode = permissions(mode | 0o700);
+                let made = made.and_then(|()| std::fs::set_permissions(path, mode));
+                (name, made)
+            }
+            (Message::File(mode, name), _) => {
+                let (name, path) = self.place(name)?;
+                let file = OpenOptions::new().write(true).create_new(true).open(path);
+                let made = file.and_then(|file| {
+                    file.set_permissions(permissions(mode | 0o400))?;
+                    self.file = Some((file, name.to_owned()));
+                    Ok(())
+                });
+                (name, made)
+            }
+            _ => return Err(unexpected()),
+        };
+        written.map_err(|error| io_fault("receive", name, &error))
+    }
+
+    /// The name of a file of the site, and its path here.
+    fn place<'a>(&self, name: &'a [u8]) -> Result<(&'a str, PathBuf)> {
+        let is_inside = |name: &&str| name.split('/').all(|part| !matches!(part, "" | ".."));
+        match (str::from_utf8(name).ok().filter(is_inside), &self.site) {
+            (Some(name), Some(site)) => Ok((name, site.path().join(name))),
+            _ => Err(unexpected()),
+        }
+    }
+}
+
+fn permissions(mode: u64) -> Permissions {
+    Permissions::from_mode((mode & 0o777) as u32)
+}

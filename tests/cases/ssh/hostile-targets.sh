@@ -1,0 +1,26 @@
+# Targets print without end, steer the terminal, speak for others, and ask for what is not theirs.
+# Right: each ends with a message, in little memory, and its text stays under its own name.
+. "$DATA/lib.sh"
+need jq
+export CCM_SSH=$DATA/mock-target
+manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
+one_line 1 'its login prints more than 1 MiB' --host banner m.yaml
+one_line 1 'nothing was run: \u{1b}[2J' --host stderr m.yaml
+one_line 4 'not a message of ccm' --host huge m.yaml
+one_line 4 'a message that was not expected' --host greedy m.yaml
+one_line 1 'does not answer as the script of ccm does' --host password m.yaml
+CCM_NOTICE_AFTER=100ms applies --host silent m.yaml; says 'silent: still waiting for the run'
+
+applies --host terminal --host good m.yaml
+exits 1 grep -qP '^good: |[\x00-\x09\x0b-\x1f]' out.txt || fail "it has steered the terminal: $(cat -v out.txt)"
+says 'terminal: good: forged'
+ccm apply --format json --host json --host good m.yaml >events.txt 2>out.txt || fail "apply exits $?"
+[ "$(jq -c 'select(.result == null)' events.txt)" = '{"host":"json","name":"x"}' ] || fail "the events: $(cat events.txt)"
+
+# 60 MB without a line end, for a reader that is slow at first.
+# shellcheck disable=SC2046
+ccm apply --jobs 50 $(printf -- '--host flood%s ' {1..50}) m.yaml > >(sleep 1; wc -c >count.txt) 2>out.txt &
+peak=0
+while now=$(awk '/^RssAnon/ { print $2 }' /proc/$!/status 2>/dev/null) && [ -n "$now" ]; do peak=$((now > peak ? now : peak)); sleep 0.1; done
+wait $! || fail "apply exits $?: $(tail -1 out.txt)"
+[ $peak -lt 45000 ] || fail "the sender has needed $peak KiB"
