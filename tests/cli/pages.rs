@@ -17,6 +17,7 @@
 
 use std::fs;
 use std::io::Read;
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
@@ -102,6 +103,12 @@ fn an_undo_does_what_its_page_says() {
 
 #[test]
 #[ignore = "needs mounts"]
+fn a_call_over_ssh_does_what_its_page_says() {
+    follow("docs/ssh.md");
+}
+
+#[test]
+#[ignore = "needs mounts"]
 fn a_rescue_does_what_its_page_says() {
     follow("docs/rescue.md");
 }
@@ -120,6 +127,16 @@ fn follow(page: &str) {
             // A trial needs an init system for its hook, but never calls it.
             fs::copy("/bin/false", machine.0.path("bin/systemctl")).unwrap();
             machine.leave_network();
+        }
+        if page == "docs/ssh.md" {
+            // Every target is this machine. tests/cases/ssh has real servers.
+            let ssh = machine.0.path("bin/ssh");
+            fs::write(
+                &ssh,
+                "#!/bin/sh\nfor last; do :; done\nexec sh -c \"$last\"\n",
+            )
+            .unwrap();
+            fs::set_permissions(ssh, fs::Permissions::from_mode(0o755)).unwrap();
         }
         seen = run(page, &text, &machine);
         if is_true(&seen) {
@@ -190,7 +207,8 @@ fn timeless(text: &str) -> Vec<String> {
             _ => word,
         });
         let line = words.collect::<Vec<_>>().join(" ");
-        let is_summary = ["Done: ", "Dry run: ", "Failed: "].map(|it| line.starts_with(it));
+        // With several machines, a line starts with a name.
+        let is_summary = ["Done: ", "Dry run: ", "Failed: "].map(|it| line.contains(it));
         match line.rsplit_once(" in ") {
             Some((before, _)) if is_summary.contains(&true) => before.to_owned(),
             _ => line,
