@@ -161,8 +161,8 @@ const FILES: &[(&str, &str)] = &[
          replaces it",
     ),
     (
-        "/tmp/ccm-UID/",
-        "the ccm that `--host` has sent; in `/dev/shm` or `/run` if `/tmp` is not RAM, is full or allows no programs",
+        "/tmp/ccm-*/",
+        "the ccm that `--host` has sent, with the number of the user in the name; in `/dev/shm` or `/run` if `/tmp` is not RAM, is full or allows no programs",
     ),
     (
         "/run/ccm-writable",
