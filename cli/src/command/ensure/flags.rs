@@ -134,7 +134,7 @@ fn more(kind: &str) -> Vec<Flag> {
         "file" => {
             let owner = "owner and group (default: those of the caller)";
             let content = "a file that contains the content, a template";
-            let values = "the keys for --into ini or json, such as '{all: {gpu_mem: 32}}'";
+            let values = "the keys for --into ini, json or words, such as '{all: {gpu_mem: 32}}'";
             let stream = "the stream of the service registry (REGISTRATION)";
             vec![
                 option("--owner", None, "USER:GROUP", owner),
