@@ -244,11 +244,21 @@ fn the_parents_of_a_link_are_there_for_later_files() {
 }
 
 #[test]
+fn an_unrelated_package_is_not_called_the_cause() {
+    let package = "    - package: {name: jq, ensure: present}\n";
+    let said = dry_run(&[package, CONFIGURATION].concat(), debian());
+    assert_eq!(
+        said[1],
+        "Would have created the file, if package#jq brings what it needs"
+    );
+}
+
+#[test]
 fn a_user_is_only_called_the_cause_of_a_home_directory() {
     for (path, condition) in [
         ("/opt/data/x", "once user#app is created"),
         (
-            "/etc/other/x",
+            "/srv/other/x",
             "if an earlier resource brings what it needs",
         ),
     ] {

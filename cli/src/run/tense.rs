@@ -36,7 +36,8 @@ fn infinitive(past: &str) -> String {
     [stem, if has_e { "e" } else { "" }].concat()
 }
 
-const IRREGULAR: [(&str, &str); 6] = [
+const IRREGULAR: [(&str, &str); 7] = [
+    ("format", "formatted"),
     ("hold", "held"),
     ("make", "made"),
     ("run", "ran"),
@@ -51,7 +52,7 @@ mod tests {
 
     #[test]
     fn the_verbs_of_dry_runs_convert_in_both_directions() {
-        let verbs = "change create disable download enable execute extract hold install load make \
+        let verbs = "change create disable download enable execute extract format hold install load make \
                      mask mount purge release reload remove replace restart set start stop update upgrade";
         for verb in verbs.split(' ') {
             let message = format!("Would have {} the file", past(verb));

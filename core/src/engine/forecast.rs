@@ -81,7 +81,7 @@ impl Forecast {
             title: event.title(),
             path: resource.and_then(|it| it.creates()).map(Into::into),
             is_guess: !is_parent && (event.kind.may_create)(&event.name, ANY_PATH),
-            is_waiting: is_parent || would.contains(", once ") || would.ends_with(UNKNOWN),
+            is_waiting: is_parent || would.contains(", once ") || would.ends_with(BRINGS),
         });
     }
 
@@ -98,7 +98,8 @@ impl Forecast {
         }
         Some(match creator(&self.expected, error.missing()?, is_local)? {
             Creator::One(Change { kind, title, .. }) => format!("once {title} {}", kind.done),
-            Creator::Unknown => UNKNOWN.into(),
+            Creator::Possibly(Change { title, .. }) => format!("if {title} {BRINGS}"),
+            Creator::Unknown => format!("if an earlier resource {BRINGS}"),
         })
     }
 
@@ -118,7 +119,7 @@ impl Forecast {
     pub(super) fn blame(&self, error: Error) -> Error {
         let missing = error.missing().filter(|it| !it.starts_with(REMOVAL_OF));
         match missing.and_then(|missing| creator(&self.failed, missing, false)) {
-            Some(Creator::One(Change { title, .. })) => {
+            Some(Creator::One(Change { title, .. }) | Creator::Possibly(Change { title, .. })) => {
                 error.doing(format!("after {title} failed"))
             }
             Some(Creator::Unknown) => error.doing("after several packages failed"),
@@ -130,6 +131,8 @@ impl Forecast {
 /// What may create something that is missing.
 enum Creator<'a> {
     One(&'a Change),
+    /// The only package or command so far, although nothing points to it.
+    Possibly(&'a Change),
     /// One of several packages or commands.
     Unknown,
 }
@@ -143,7 +146,18 @@ fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<C
     let may_create = |change: &&Change| {
         change.path.as_deref() == Some(missing) || (change.kind.may_create)(&change.name, missing)
     };
-    let reaches = |change: &&Change| !is_local || !change.kind.is_of_the_system;
+    // A user brings only a home directory, which may be anywhere, and keys for Dropbear.
+    let is_user = |change: &Change| change.kind.name == "user";
+    let has_home = |change: &Change| {
+        let home = change.path.as_deref().unwrap_or("/home");
+        let is_in = |path: &str, directory: &str| with_parents(path).any(|it| it == directory);
+        is_user(change) && (is_in(missing, home) || is_in(home, missing))
+    };
+    let is_setting = missing.starts_with("/etc/") && !missing.starts_with("/etc/dropbear");
+    let reaches = |change: &&Change| {
+        (!is_local || !change.kind.is_of_the_system)
+            && (!is_setting || !is_user(change) || has_home(change))
+    };
     let all = changes.iter().rev().filter(reaches).filter(may_create);
     let latest = all.clone().next()?;
     let is_exact = |it: &&Change| it.path.as_deref().unwrap_or(&it.name) == missing;
@@ -157,15 +171,11 @@ fn creator<'a>(changes: &'a [Change], missing: &str, is_local: bool) -> Option<C
         .or_else(|| all.clone().find(|it| !it.is_guess && !it.is_waiting))
         // `nginx-light` for /etc/nginx.
         .or_else(|| similar(|name| name.split('-').next().unwrap_or(name)));
-    // A user brings only a home directory.
-    let is_plausible = |change: &Change| {
-        let home = change.path.as_deref().unwrap_or("/home");
-        let is_in = |path: &str, directory: &str| with_parents(path).any(|it| it == directory);
-        change.kind.name != "user" || is_in(missing, home) || is_in(home, missing)
-    };
     Some(match (known, guesses.next(), guesses.next()) {
-        (None, Some(change), None) if !is_plausible(change) => Creator::Unknown,
-        (Some(change), ..) | (None, Some(change), None) => Creator::One(change),
+        (Some(change), ..) => Creator::One(change),
+        (None, Some(change), None) if has_home(change) => Creator::One(change),
+        (None, Some(change), None) if is_user(change) => Creator::Unknown,
+        (None, Some(change), None) => Creator::Possibly(change),
         (None, Some(_), Some(_)) => Creator::Unknown,
         (None, None, _) => Creator::One(latest),
     })
@@ -182,5 +192,5 @@ fn has_word(text: &str, name: &str) -> bool {
 
 /// A path that no resource has by its name.
 const ANY_PATH: &str = "/\0";
-/// The condition of a change for [`Creator::Unknown`].
-const UNKNOWN: &str = "if an earlier resource brings what it needs";
+/// The end of a condition that is not certain.
+const BRINGS: &str = "brings what it needs";

@@ -52,11 +52,12 @@ pub(super) fn file(text: &[u8], old: &[u8]) -> Vec<u8> {
 }
 
 /// Options, or the parts of their names after the last `_`, that hold no secret.
-const PUBLIC_OPTIONS: &str = "band channel country dest device dns domain dport encryption family \
-    forward fstype hostname htmode ifname input interface ip ip6assign label leasetime limit mac \
-    macaddr metric mode mtu name network output port Port ports proto size src ssid start target \
-    timezone type vlan zonename";
-const SWITCHES: &str = "0 1 on off true false yes no auto";
+const PUBLIC_OPTIONS: &str = "band channel country dest device dhcpv4 dhcpv6 dns domain dport \
+    encryption family flags forward fstype hostname htmode hwmode ifname input interface ip \
+    ip6assign ip6class ip6hint label leasetime limit mac macaddr metric mode mtu name ndp network \
+    output port Port ports proto ra reqaddress reqprefix size src ssid start target timezone \
+    txpower type vlan zonename";
+const SWITCHES: &str = "0 1 on off true false yes no auto none enabled disabled";
 
 #[cfg(test)]
 mod tests {

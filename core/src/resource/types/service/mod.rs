@@ -95,6 +95,9 @@ properties! {
     /// a run with services that has changed one. `enable: true` adds missing links and removes none.
     /// With it, an unmet `Condition…=` of the unit is a warning, and without it an error.
     ///
+    /// A static unit has no links, so `enable: false` fails: disable its timer, or mask it. A unit that
+    /// only wraps others, such as Debian's `postfix`, stays active when they die: add a health check.
+    ///
     /// OpenRC enables a service in the runlevels from which ccm has disabled it, or else in `default`.
     /// Alpine's own services, such as `syslog`, get the runlevel that its installer gives them.
     ///

@@ -123,7 +123,8 @@ pub(super) fn observe(
     };
     if boots.answer == Answer::Always && wanted.enable == Some(false) && wanted.mask != Some(true) {
         return Err(Error::invalid(format!(
-            "service {name} is {} and cannot be disabled: leave `enable` out",
+            "service {name} is {} and cannot be disabled: disable the timer or socket that starts \
+             it, or write `mask: true`",
             boots.word
         ))
         .about("enable"));
