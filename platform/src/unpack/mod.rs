@@ -118,8 +118,11 @@ impl Unpacked {
         let below = manifest
             .parent()
             .and_then(|it| earlier.strip_prefix(it).ok());
-        let Some(below) = below.filter(|_| !self.is_final && parent_text(manifest).is_some())
-        else {
+        let names_it = |below: &&Path| {
+            let folder = below.iter().next().unwrap_or_default().to_string_lossy();
+            parent_text(manifest).is_some_and(|text| text.contains(&*folder))
+        };
+        let Some(below) = below.filter(|_| !self.is_final).filter(names_it) else {
             return false;
         };
         let upwards = "../".repeat(below.iter().count().saturating_sub(1)) + "manifest.yaml";

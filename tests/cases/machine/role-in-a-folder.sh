@@ -46,3 +46,8 @@ manifest <<'EOF'
 EOF
 applies --noop m.yaml; applies
 [ -e /srv/late ] || fail "the role was not applied"
+
+# A manifest that is packed first on purpose, and that the site does not name.
+mkdir site/rescue; manifest site/rescue/manifest.yaml <<<'- file: [/srv/rescued: {ensure: present}]'
+tar -czf rescue.tgz -C site rescue relay manifest.yaml; applies rescue.tgz
+[ -e /srv/rescued ] || fail "the site has taken the place of the first manifest"
