@@ -154,6 +154,24 @@ fn a_command_or_guard_that_needs_a_shell_is_a_mistake_and_a_warning() {
 }
 
 #[test]
+fn a_command_with_an_open_quote_is_a_mistake() {
+    let exec = |lines: &str| site("", &[&format!("exec:\n      name: a\n      {lines}")]);
+    for provider in ["posix", "shell"] {
+        let folder = exec(&format!(
+            "provider: {provider}\n      unless: grep '### a' b"
+        ));
+        assert_eq!(mistakes(&folder, &[]), [""; 0]);
+        let folder = exec(&format!(
+            "provider: {provider}\n      unless: grep 'a # b' c"
+        ));
+        assert!(mistake(&folder).contains("starts a comment"));
+    }
+    assert!(mistake(&exec("command: echo it's")).contains("unterminated"));
+    let folder = exec("provider: shell\n      command: \"true # it's\" # why");
+    assert_eq!(mistakes(&folder, &[]), [""; 0]);
+}
+
+#[test]
 fn a_check_that_needs_a_shell_is_a_mistake() {
     for property in ["validate: 'a % && b'", "health_checks: [{command: a | b}]"] {
         let file = format!("file: {{name: /a, ensure: present, {property}}}");

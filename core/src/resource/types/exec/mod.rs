@@ -140,10 +140,13 @@ impl Resource for Exec {
 
     /// A run only warns, since the program may accept the operator as an argument.
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
-        let mut warnings = env
-            .is_for_target()
-            .then(|| self.shell_warnings(common, operators::mistake));
-        match warnings.as_mut().and_then(Iterator::next) {
+        if !env.is_for_target() {
+            return Ok(());
+        }
+        for (property, line) in self.lines(common) {
+            read::require_closed_quotes(property, line, common)?;
+        }
+        match self.shell_warnings(common, operators::mistake).next() {
             Some((property, text)) => Err(Error::invalid(text)
                 .about(property)
                 .with_hint("if it is meant as an argument, put it in single quotes")),
@@ -256,12 +259,8 @@ impl Resource for Exec {
 }
 
 impl Exec {
-    /// What `judge` says about the command, the guards and `undo`, each with its property.
-    fn shell_warnings<'a>(
-        &'a self,
-        common: &'a Common,
-        judge: fn(&str) -> Option<String>,
-    ) -> impl Iterator<Item = (&'static str, String)> + 'a {
+    /// The command, the guards and `undo`, each with its property.
+    fn lines<'a>(&'a self, common: &'a Common) -> impl Iterator<Item = (&'static str, &'a str)> {
         let own = if common.gives("command") {
             "command"
         } else {
@@ -273,9 +272,19 @@ impl Exec {
             ("unless", self.unless.as_deref()),
             ("undo", self.undo.as_deref()),
         ];
+        let lines = lines.into_iter();
+        lines.filter_map(|(property, line)| Some((property, line?)))
+    }
+
+    /// What `judge` says about each of the [`Exec::lines`] that no shell reads.
+    fn shell_warnings<'a>(
+        &'a self,
+        common: &'a Common,
+        judge: fn(&str) -> Option<String>,
+    ) -> impl Iterator<Item = (&'static str, String)> + 'a {
         let has_shell = common.provider.as_deref() == Some("shell");
-        let lines = lines.into_iter().filter(move |_| !has_shell);
-        lines.filter_map(move |(property, line)| Some((property, judge(line?)?)))
+        let lines = self.lines(common).filter(move |_| !has_shell);
+        lines.filter_map(move |(property, line)| Some((property, judge(line)?)))
     }
 
     /// The exit codes that count as success.

@@ -19,6 +19,29 @@ use crate::text::pattern::Pattern;
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Text, Value};
 
+/// Refuses a line with an open quote. A shell has more syntax than ccm reads, so its lines are only
+/// refused if YAML has taken their rest for a comment.
+pub(super) fn require_closed_quotes(
+    property: &'static str,
+    line: &str,
+    common: &Common,
+) -> Result<()> {
+    let Err(error) = super::words::split(line) else {
+        return Ok(());
+    };
+    let site = common.place(property);
+    let rest = site.source.text().get(site.span.end as usize..);
+    let is_cut = site.span.of(site.source.text()) == line
+        && rest.is_some_and(|it| it.trim_start_matches([' ', '\t']).starts_with('#'));
+    match (is_cut, common.provider.as_deref()) {
+        (true, _) => Err(error
+            .about(property)
+            .with_hint("in YAML a # after a blank starts a comment: put the whole text in quotes")),
+        (false, Some("shell")) => Ok(()),
+        (false, _) => Err(error.about(property)),
+    }
+}
+
 pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common) -> Result<()> {
     // With `command`, the name is only a label, and `don't forget` is a valid one. The provider
     // `shell` does not split the line.
