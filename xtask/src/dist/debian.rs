@@ -5,20 +5,27 @@ use std::process::Command;
 use anyhow::Result;
 use md5::{Digest, Md5};
 
-use super::archive::{Entry, gzip};
+use super::archive::{Entry, Style, ar, gzip, tar};
 use super::{AUTHORS, Release, hex, release};
 use crate::support::shell;
 
-/// What lintian reports although it is intended.
-const OVERRIDES: &str = "\
+/// What lintian reports about a package of ccm itself, although it is intended.
+pub const OVERRIDES: &str = "\
 # ccm runs on systems whose libraries are missing or broken.
 statically-linked-binary
+# ccm reads the status file to learn about all packages at once.
+uses-dpkg-database-directly
 # An agent that cannot be restarted must not fail the upgrade that may repair it.
 maintainer-script-ignores-errors
 ";
 
 /// The files of a package with this name, from those that all formats have.
-pub fn files(mut entries: Vec<Entry>, name: &str, release: &Release) -> Result<Vec<Entry>> {
+pub fn files(
+    mut entries: Vec<Entry>,
+    name: &str,
+    overrides: &str,
+    release: &Release,
+) -> Result<Vec<Entry>> {
     let documents = format!("usr/share/doc/{name}/");
     for entry in &mut entries {
         if entry.path.ends_with("/copyright") {
@@ -33,8 +40,18 @@ pub fn files(mut entries: Vec<Entry>, name: &str, release: &Release) -> Result<V
         entries.push(Entry::new(&path, 0o644, gzip(text.as_bytes())));
     }
     let path = format!("usr/share/lintian/overrides/{name}");
-    entries.push(Entry::new(&path, 0o644, OVERRIDES));
+    entries.push(Entry::new(&path, 0o644, overrides));
     Ok(entries)
+}
+
+/// A package, from its control files and the compressed tarball of its files.
+pub fn package(control: &[Entry], data: Vec<u8>, time: u64) -> Result<Vec<u8>> {
+    let members = [
+        ("debian-binary", b"2.0\n".to_vec()),
+        ("control.tar.gz", gzip(&tar(control, time, Style::Dotted)?)),
+        ("data.tar.gz", data),
+    ];
+    Ok(ar(&members, time))
 }
 
 /// The checksums that `dpkg --verify` compares.

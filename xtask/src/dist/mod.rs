@@ -5,6 +5,7 @@
 //! archives have the time of the commit and no owner.
 
 pub mod archive;
+pub mod binaries;
 mod build;
 mod debian;
 mod package;
@@ -74,6 +75,13 @@ pub struct Release {
     pub extras: Vec<archive::Entry>,
 }
 
+impl Release {
+    /// The name of a binary. `ccm apply --host` looks for it.
+    pub fn file_name(&self, edition: &Edition, target: &Target) -> String {
+        format!("{}-{}-{}", edition.name, self.version, target.triple)
+    }
+}
+
 #[derive(argh::FromArgs)]
 pub struct Flags {
     #[argh(option)]
@@ -109,8 +117,7 @@ pub fn run(flags: Flags) -> Outcome {
     for target in targets {
         for edition in &editions {
             let binary = fs::read(build(target, edition)?)?;
-            let name = format!("{}-{}-{}", edition.name, release.version, target.triple);
-            let path = out.join(name);
+            let path = out.join(release.file_name(edition, target));
             write(&path, &binary, 0o755)?;
             let package = Package {
                 release: &release,
@@ -128,6 +135,7 @@ pub fn run(flags: Flags) -> Outcome {
             sizes.insert((edition.name.to_owned(), target.triple.to_owned()), size);
         }
     }
+    binaries::pack(&release, &out, &out)?;
     let materials = out.join(format!("ccm-{}.cdx.json", release.version));
     write(&materials, sbom::cyclonedx(&release)?.as_bytes(), 0o644)?;
     let notes = release::notes(&release.version)?;

@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::Result;
 use sha2::{Digest, Sha256};
 
-use super::archive::{Entry, Style, ar, gzip, tar};
+use super::archive::{Entry, Style, gzip, tar};
 use super::service::{APK, DPKG, OPENRC, OPKG, PROCD, SYSTEMD, Service};
 use super::{Edition, Release, Target, WHOLE, debian, hex, write};
 use crate::Outcome;
@@ -93,10 +93,7 @@ impl Package<'_> {
 
     /// A tarball with one directory, for machines without a package manager.
     fn tarball(&self) -> Result<Vec<u8>> {
-        let top = format!(
-            "{}-{}-{}",
-            self.edition.name, self.release.version, self.target.triple
-        );
+        let top = self.release.file_name(self.edition, self.target);
         let mut entries = self.entries();
         for entry in &mut entries {
             let name = match &*entry.path {
@@ -118,7 +115,12 @@ impl Package<'_> {
     }
 
     fn deb(&self) -> Result<Vec<u8>> {
-        let entries = debian::files(self.entries(), self.edition.name, self.release)?;
+        let entries = debian::files(
+            self.entries(),
+            self.edition.name,
+            debian::OVERRIDES,
+            self.release,
+        )?;
         let sums = debian::md5sums(entries.iter().chain(&SYSTEMD.files()));
         let data = self.data(entries, &SYSTEMD, Style::Dotted)?;
         let fields = format!(
@@ -137,12 +139,7 @@ impl Package<'_> {
         let mut control = SYSTEMD.scripts(DPKG);
         control.push(Entry::new("md5sums", 0o644, sums));
         control.push(Entry::new("control", 0o644, fields));
-        let members = [
-            ("debian-binary", b"2.0\n".to_vec()),
-            ("control.tar.gz", self.packed(&control, Style::Dotted)?),
-            ("data.tar.gz", data.bytes),
-        ];
-        Ok(ar(&members, self.release.time))
+        debian::package(&control, data.bytes, self.release.time)
     }
 
     /// Like Debian's package, but a tarball instead of an ar archive.
@@ -200,7 +197,7 @@ impl Package<'_> {
 }
 
 /// The installed size in KiB.
-fn installed(entries: &[Entry]) -> usize {
+pub fn installed(entries: &[Entry]) -> usize {
     entries
         .iter()
         .map(|entry| entry.data.len().div_ceil(1024))

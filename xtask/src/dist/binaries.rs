@@ -1,0 +1,80 @@
+//! The binaries of all targets in one tarball and one Debian package, for `ccm apply --host`.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::Result;
+
+use super::archive::{Entry, Style, gzip, tar};
+use super::package::installed;
+use super::{EDITIONS, Release, debian, targets, write};
+use crate::Outcome;
+
+const NAME: &str = "ccm-binaries";
+/// Where ccm looks without `--binaries`.
+const FOLDER: &str = "usr/share/ccm/binaries";
+
+/// What lintian reports although it is intended.
+const OVERRIDES: &str = "\
+# The binaries are data here: ccm sends them to other machines.
+arch-dependent-file-in-usr-share
+arch-independent-package-contains-binary-or-object
+statically-linked-binary
+# ccm reads the status file to learn about all packages at once.
+uses-dpkg-database-directly
+";
+
+/// Packs the binaries of this version that the folder `from` has.
+pub fn pack(release: &Release, from: &Path, out: &Path) -> Outcome {
+    let version = &release.version;
+    let top = format!("{NAME}-{version}");
+    let licence = |path: &str| {
+        let mut extras = release.extras.iter();
+        let found = extras.find(|entry| entry.path.ends_with("/copyright"));
+        found.map(|entry| Entry::new(path, entry.mode, entry.data.clone()))
+    };
+    let mut entries = read(release, from, &top)?;
+    entries.extend(licence(&format!("{top}/LICENSE")));
+    let tarball = gzip(&tar(&entries, release.time, Style::Plain)?);
+    write(&out.join(format!("{top}.tar.gz")), &tarball, 0o644)?;
+
+    let mut entries = read(release, from, FOLDER)?;
+    entries.extend(licence("usr/share/doc/ccm/copyright"));
+    let path = out.join(format!("{NAME}_{version}_all.deb"));
+    write(&path, &deb(release, entries)?, 0o644)
+}
+
+/// The binaries in the folder `from`, as files of the folder `to`.
+fn read(release: &Release, from: &Path, to: &str) -> Result<Vec<Entry>> {
+    let mut entries = Vec::new();
+    for target in targets(&[])? {
+        for edition in EDITIONS {
+            let name = release.file_name(edition, target);
+            if from.join(&name).exists() {
+                let binary = fs::read(from.join(&name))?;
+                entries.push(Entry::new(&format!("{to}/{name}"), 0o755, binary));
+            }
+        }
+    }
+    Ok(entries)
+}
+
+fn deb(release: &Release, entries: Vec<Entry>) -> Result<Vec<u8>> {
+    let entries = debian::files(entries, NAME, OVERRIDES, release)?;
+    let fields = format!(
+        "Package: {NAME}\nVersion: {}\nArchitecture: all\nMaintainer: {}\nInstalled-Size: {}\n\
+         Enhances: ccm\nSection: admin\nPriority: optional\n\
+         Description: Builds of ccm for other processors\n \
+         With --host, ccm sends one of them to a machine that has no ccm, and runs it\n \
+         there. They are only used by a ccm of the same version.\n",
+        release.version,
+        release.maintainer,
+        installed(&entries),
+    );
+    let control = [
+        Entry::new("md5sums", 0o644, debian::md5sums(entries.iter())),
+        Entry::new("control", 0o644, fields),
+    ];
+    let data = gzip(&tar(&entries, release.time, Style::Dotted)?);
+    debian::package(&control, data, release.time)
+}
