@@ -125,6 +125,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("wget", ForCases("wget")),
     ("chronyd", ForSlowCases("chrony")),
     ("cryptsetup", ForSlowCases("cryptsetup-bin")),
+    ("doas", ForSlowCases("opendoas")),
     ("mkfs.btrfs", ForSlowCases("btrfs-progs")),
     ("mkfs.vfat", ForSlowCases("dosfstools")),
     ("mkfs.xfs", ForSlowCases("xfsprogs")),
@@ -132,7 +133,9 @@ const NEEDS: &[(&str, Source)] = &[
         "postfix",
         ForSlowCases("postfix libsasl2-modules ca-certificates"),
     ),
+    ("qemu-arm-static", ForSlowCases("qemu-user-static")),
     ("sfdisk", ForSlowCases("fdisk")),
+    ("tcsh", ForSlowCases("tcsh")),
     ("unattended-upgrade", ForSlowCases("unattended-upgrades")),
     ("apk", ByHand("build it from the source of apk-tools")),
     (
