@@ -48,6 +48,16 @@ pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
     follow(runner.arg("-f").args([files, ccm, folder]), true)
 }
 
+/// Runs a script as a case, with 15 minutes, and shows its output. It finds `files` at `/files`.
+pub fn show(script: &Path, ccm: &Path, files: &Path) -> Outcome {
+    if !left_out::can_run(&script.display().to_string(), NEEDS) {
+        return Ok(());
+    }
+    let mut runner = runner(&[script.to_owned()], true)?;
+    runner.env("CASE_SECONDS", "900").args(["-v", "-f"]);
+    follow(runner.args([files, ccm, script]), true)
+}
+
 /// The folders that only `--system` runs.
 const SLOW: [&str; 5] = ["cluster", "roles", "roll-out", "upgrade", "whole-machine"];
 

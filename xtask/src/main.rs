@@ -37,9 +37,10 @@ const USAGE: &str = "usage: cargo xtask TASK
   cases [--ccm BIN] [-v] [--system] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
   compat                   the Rust interface of the libraries, against that of the last release
-  bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN]]
+  bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN] | --ssh [--ccm BIN]]
                            time and memory; instructions of each language; a search for quadratic code;
-                           downloads, and servers that fail; a whole machine, beside a shell script
+                           downloads, and servers that fail; a whole machine, beside a shell script;
+                           --host, beside plain logins
   compare [--ccm BIN] [--reference BIN]
                            the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
   dist [--target T]… [--edition E]… [--record]
@@ -63,6 +64,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            trials that cut a virtual machine off, with Debian's network managers and firewalls
   rescue [--only TRIAL]… [--ccm BIN]
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM
+  ssh [--only processors|openwrt|alpine]… [--ccm BIN] [--binaries DIR] [--openwrt TAR] [--alpine TAR]
+                           --host to emulated ARM and MIPS, and trials over it on real systems
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
@@ -115,6 +118,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "lockouts" => system::lockouts::run(flags::read(rest)?),
         "tidy" => flags::none(rest).and_then(|()| tidy::run()),
         bench::MEASURE => bench::measure_child(rest),
+        bench::ssh::DELAY => bench::ssh::delay(rest),
         "packages" => system::packages::run(flags::read(rest)?),
         "powercut" => powercut::run(flags::read(rest)?),
         "pictures" => docs::pictures::run(flags::read(rest)?),
@@ -123,6 +127,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "release" => dist::release::run(flags::read(rest)?),
         "rescue" => system::rescue::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
+        "ssh" => system::ssh::run(flags::read(rest)?),
         "test" => test::run(flags::read(rest)?),
         "vectors" => vectors::run(flags::read(rest)?),
         "scenarios" => scenarios::run(flags::read(rest)?),

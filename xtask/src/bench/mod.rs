@@ -11,6 +11,7 @@ pub mod linear;
 mod network;
 mod packages;
 pub mod site;
+pub mod ssh;
 mod undo;
 
 use std::fs;
@@ -55,18 +56,28 @@ pub struct Flags {
     faults: bool,
     #[argh(switch)]
     site: bool,
+    #[argh(switch)]
+    ssh: bool,
 }
 
 pub fn run(flags: Flags) -> Outcome {
     ensure!(flags.network || !flags.faults, "--faults needs --network");
     let ccm = || flags.ccm.map_or_else(release, Ok);
-    match (flags.count, flags.linear, flags.network, flags.site) {
-        (false, false, false, false) => beside_floor(ccm()?),
-        (true, false, false, false) => count(),
-        (false, true, false, false) => linear::run(),
-        (false, false, true, false) => network::run(&ccm()?, flags.faults),
-        (false, false, false, true) => site::run(ccm()?),
-        _ => bail!("--count, --linear, --network and --site cannot be used together"),
+    let kinds = [
+        flags.count,
+        flags.linear,
+        flags.network,
+        flags.site,
+        flags.ssh,
+    ];
+    match kinds {
+        [false, false, false, false, false] => beside_floor(ccm()?),
+        [true, false, false, false, false] => count(),
+        [false, true, false, false, false] => linear::run(),
+        [false, false, true, false, false] => network::run(&ccm()?, flags.faults),
+        [false, false, false, true, false] => site::run(ccm()?),
+        [false, false, false, false, true] => ssh::run(&ccm()?),
+        _ => bail!("--count, --linear, --network, --site and --ssh cannot be used together"),
     }
 }
 

@@ -109,6 +109,14 @@ pub struct Login {
     pub key: PathBuf,
 }
 
+impl Login {
+    /// A configuration with which ssh logs in as [`Lan::ssh`] does.
+    pub fn ssh_config(&self) -> String {
+        let (key, options) = (self.key.display(), SSH_OPTIONS.join("\n"));
+        format!("User root\nIdentityFile \"{key}\"\n{options}\n")
+    }
+}
+
 /// Makes a private key, unless the file exists. Returns the public key.
 pub fn make_key(path: &Path) -> Result<String> {
     if !path.exists() {
@@ -193,6 +201,11 @@ pub struct Process(Child);
 impl Process {
     pub fn start(command: &mut Command) -> Result<Self> {
         Ok(Self(command.spawn()?))
+    }
+
+    /// The exit code, once it has one.
+    pub fn code(&mut self) -> Option<i32> {
+        self.0.try_wait().ok()??.code()
     }
 }
 

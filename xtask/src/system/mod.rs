@@ -9,5 +9,6 @@ pub mod lockouts;
 pub mod packages;
 pub mod reboot;
 pub mod rescue;
+pub mod ssh;
 pub mod tree;
 pub mod vm;

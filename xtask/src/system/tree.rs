@@ -63,6 +63,11 @@ impl Tree {
         copy(from, &to)
     }
 
+    /// Removes the file at a relative path.
+    pub fn remove(&self, path: &str) -> Outcome {
+        Ok(fs::remove_file(self.root.join(path))?)
+    }
+
     /// Switches the machine on for the first time, and waits for the end of its boot.
     pub fn boot(self) -> Result<Pc> {
         let lan = Lan::new(3)?;

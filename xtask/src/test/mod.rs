@@ -14,7 +14,7 @@ use crate::bench::linear;
 use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::left_out;
-use crate::system::{initramfs, inits, lockouts, packages, reboot, rescue, vm};
+use crate::system::{initramfs, inits, lockouts, packages, reboot, rescue, ssh, vm};
 use crate::{Outcome, cases, compat, powercut, scenarios};
 
 #[derive(argh::FromArgs)]
@@ -56,6 +56,7 @@ const SYSTEM: &[Part] = &[
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
+    ("ssh", &["overlay", ZIG], || ssh::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
 ];

@@ -1,13 +1,13 @@
 //! `cargo xtask fleet --far`: the time of `ccm mesh status` for a large fleet on a distant server.
 
 use std::io::{self, Read, Write};
-use std::net::{Shutdown, TcpListener, TcpStream};
+use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
-use anyhow::ensure;
+use anyhow::{Result, ensure};
 
 use super::operator::Operator;
 use super::site::Site;
@@ -23,18 +23,8 @@ pub fn run(ccm: &Path) -> Outcome {
     operator.publish(&mut site)?;
     store_reports(&site)?;
 
-    let listener = TcpListener::bind("127.0.0.1:0")?;
-    let context = format!(r#"{{"url": "nats://{}"}}"#, listener.local_addr()?);
+    let context = format!(r#"{{"url": "nats://{}"}}"#, distant(site.server.port)?);
     fs::write(site.folder.join("nats/context/CCM.json"), context)?;
-    let port = site.server.port;
-    thread::spawn(move || -> io::Result<()> {
-        for client in listener.incoming() {
-            let (near, far) = (client?, TcpStream::connect(("127.0.0.1", port))?);
-            forward_late(near.try_clone()?, far.try_clone()?)?;
-            forward_late(far, near)?;
-        }
-        Ok(())
-    });
 
     let began = Instant::now();
     let status = operator.status()?;
@@ -66,6 +56,21 @@ fn store_reports(site: &Site) -> Outcome {
     // The command counts from 1.
     publish("m0", 1)?;
     publish("m{{Count}}", MACHINES - 1)
+}
+
+/// An address that leads to a port of the loopback address, with the round trip as its delay.
+pub fn distant(port: u16) -> Result<SocketAddr> {
+    let listener = TcpListener::bind("127.0.0.1:0")?;
+    let address = listener.local_addr()?;
+    thread::spawn(move || -> io::Result<()> {
+        for client in listener.incoming() {
+            let (near, far) = (client?, TcpStream::connect(("127.0.0.1", port))?);
+            forward_late(near.try_clone()?, far.try_clone()?)?;
+            forward_late(far, near)?;
+        }
+        Ok(())
+    });
+    Ok(address)
 }
 
 /// Copies bytes with half of the round trip as their delay, and at any rate.

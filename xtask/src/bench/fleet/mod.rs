@@ -4,7 +4,7 @@
 //! `ccm mesh status` takes, and how far a bad revision gets. For the switches, see [`far`], [`faults`]
 //! and [`idle`].
 
-mod far;
+pub mod far;
 mod faults;
 mod idle;
 mod operator;
