@@ -116,7 +116,12 @@ fn a_directory_a_source_and_a_program_may_come_from_an_earlier_resource() {
         ),
     ] {
         let said = dry_run(&[&*first, &*second].concat(), machine());
-        assert!(said[1].contains(", once "), "{said:?}");
+        let condition = if first.contains("exec") {
+            ", if exec#"
+        } else {
+            ", once "
+        };
+        assert!(said[1].contains(condition), "{said:?}");
         let said = dry_run(&second, machine());
         assert!(!said[0].starts_with("Would"), "{said:?}");
     }

@@ -323,7 +323,7 @@ pub const KEYS: &[Key] = &[
     },
     Key {
         name: "remount",
-        default: "none",
+        default: "[]",
         about: "read-only file systems that are made writable for changes and for the cache, such as `[/]`",
         read: |config, key, node| {
             for item in node.items().unwrap_or(core::slice::from_ref(node)) {
