@@ -306,13 +306,20 @@ pub fn hide_user_info(text: &str) -> Cow<'_, str> {
     if !text.contains(':') {
         return text.into();
     }
-    for (at, scheme) in text.match_indices("://") {
-        let start = at + scheme.len();
-        let length = text.get(start..).map_or(0, user_info);
-        if length > 0 && start >= done {
-            shown.push_str(text.get(done..start).unwrap_or(""));
-            shown.push_str(REDACTED);
-            done = start + length;
+    let mut end = 0;
+    for word in text.split_inclusive(|it: char| it.is_whitespace() || "\"'<>`".contains(it)) {
+        let start = end;
+        end += word.len();
+        // The password may contain `/` and `@`, so everything up to the last `@` is hidden.
+        let Some(last) = word.rfind('@') else {
+            continue;
+        };
+        let mut addresses = word[..last]
+            .match_indices("://")
+            .map(|it| it.0 + it.1.len());
+        if let Some(at) = addresses.find(|&at| at < last && has_user_info(&word[at..])) {
+            shown.extend([&text[done..start + at], REDACTED]);
+            done = start + last;
         }
     }
     if done == 0 {
@@ -322,24 +329,14 @@ pub fn hide_user_info(text: &str) -> Cow<'_, str> {
     shown.into()
 }
 
-/// The length of the user info at the beginning of an address without its scheme.
-fn user_info(address: &str) -> usize {
-    let blank = |letter: char| letter.is_whitespace() || "\"'<>`".contains(letter);
-    let word = address.split(blank).next().unwrap_or("");
-    let host = word.split(['/', '?', '#']).next().unwrap_or("");
-    if host.contains('@') {
-        // The password may contain `/` and `@`, so everything up to the last `@` is hidden.
-        return word.rfind('@').unwrap_or(0);
-    }
+/// Whether an address without its scheme begins with user info, given that it has an `@`.
+fn has_user_info(address: &str) -> bool {
+    let host = address.split(['/', '?', '#']).next().unwrap_or("");
     // `user:pa/ss@host`: what looks like a port is the beginning of a password with a slash in it.
     let port = host.split_once(':').map_or("", |(_, port)| port);
     let is_port = port.bytes().all(|digit| digit.is_ascii_digit());
-    let has_hash = !port.is_empty() && word[host.len()..].starts_with('#');
-    if (is_port && !has_hash) || host.starts_with('[') {
-        0
-    } else {
-        word.rfind('@').unwrap_or(0)
-    }
+    let has_hash = !port.is_empty() && address[host.len()..].starts_with('#');
+    host.contains('@') || ((!is_port || has_hash) && !host.starts_with('['))
 }
 
 #[cfg(test)]
@@ -428,5 +425,13 @@ mod tests {
             hide_credentials("get 'http://h/a?private_token=T&ref=main&sig=S' why?token=1"),
             "get 'http://h/a?private_token=REDACTED&ref=main&sig=REDACTED' why?token=1"
         );
+    }
+
+    #[test]
+    fn a_word_of_many_addresses_is_searched_once() {
+        let many = "a://h/".repeat(300_000);
+        let text = alloc::format!("{many}a://u:p@h a://@h a://h/@x a://u@h");
+        let shown = alloc::format!("{many}a://REDACTED@h a://@h a://h/@x a://REDACTED@h");
+        assert!(hide_user_info(&text) == shown);
     }
 }
