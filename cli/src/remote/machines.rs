@@ -39,6 +39,8 @@ pub(crate) struct Machine<'a> {
 pub(crate) struct Settings {
     pub(super) ssh: Ssh,
     pub(super) sudo: bool,
+    /// Whether the call itself must not use a shared connection.
+    pub(super) needs_new_login: bool,
     pub(super) binaries: Binaries,
     pub(super) confirm_at: Option<Destination>,
     /// The time of a trial.
@@ -77,6 +79,7 @@ impl Settings {
         Ok(Self {
             ssh: Ssh::new(call.take("--ssh").pop())?,
             sudo: !call.take("--sudo").is_empty(),
+            needs_new_login: call.command == ["confirm"] && !call.has("--force"),
             binaries: Binaries::new(folder.unwrap_or_else(|| BINARIES.into())),
             confirm_at: (confirm_at.map(|it| Destination::new("--confirm-at", it))).transpose()?,
             trial,

@@ -22,7 +22,8 @@ impl Destination {
         let is_word = |part: &str| !part.is_empty() && !part.starts_with('-');
         if !text.chars().all(is_plain) || !rest.split('@').all(is_word) {
             return Err(Error::invalid(format!(
-                "{flag} cannot be {text:?}: it must be [USER@]NAME or ssh://[USER@]NAME:PORT"
+                "{flag} cannot be {text:?}: it must be NAME, USER@NAME, or an address such as \
+                 ssh://NAME:PORT"
             )));
         }
         let options = Vec::new();
@@ -43,12 +44,9 @@ impl Destination {
             "CheckHostIP=no",
         ];
         let options = options.into_iter().flat_map(|option| ["-o", option]);
-        // A shared connection has checked another key.
-        self.options = options.chain(UNSHARED).map(Into::into).collect();
+        self.options = options.map(Into::into).collect();
     }
 }
-
-const UNSHARED: [&str; 2] = ["-S", "none"];
 
 /// The command of `--ssh`, as words.
 pub(super) struct Ssh(Vec<String>);
@@ -67,17 +65,21 @@ impl Ssh {
     pub(super) fn words(&self, to: &Destination, limit: Option<u64>) -> Vec<String> {
         let mut options = to.options.clone();
         if let Some(seconds) = limit {
-            options.extend(UNSHARED.map(Into::into));
             options.extend(["-o".into(), format!("ConnectTimeout={seconds}")]);
         }
         let mut words = self.0.clone();
-        let mut at = words.len();
-        // ssh takes the first value of an option. Any other program gets its own words first.
+        // ssh takes the first value of `-o`, and the last of `-T` and `-S`. Any other program gets
+        // its own words first.
         if path::name(&words[0]) == "ssh" {
-            options.push("-T".into());
-            at = 1;
+            words.splice(1..1, options);
+            words.push("-T".into());
+        } else {
+            words.extend(options);
         }
-        words.splice(at..at, options);
+        // A shared connection may have checked another host key.
+        if limit.is_some() || !to.options.is_empty() {
+            words.extend(["-S".into(), "none".into()]);
+        }
         words.extend([to.text.clone(), COMMAND.into()]);
         words
     }
@@ -99,12 +101,12 @@ mod tests {
     }
 
     #[test]
-    fn our_options_come_before_those_of_ssh_and_after_the_words_of_another_program() {
+    fn our_options_win_over_those_of_ssh_and_come_after_the_words_of_another_program() {
         let to = Destination::new("--host", "gate".into()).unwrap();
         let words = |line: &str, limit| Ssh::new(Some(line.into())).unwrap().words(&to, limit);
-        let new = ["ssh", "-S", "none", "-o", "ConnectTimeout=3", "-T"];
-        let rest = ["-i", "a b", "gate", COMMAND];
-        assert_eq!(words("ssh -i 'a b'", Some(3)), [&new[..], &rest].concat());
+        let new = ["ssh", "-o", "ConnectTimeout=3", "-S", "a b"];
+        let rest = ["-T", "-S", "none", "gate", COMMAND];
+        assert_eq!(words("ssh -S 'a b'", Some(3)), [&new[..], &rest].concat());
         assert_eq!(words("via x", None), ["via", "x", "gate", COMMAND]);
     }
 }

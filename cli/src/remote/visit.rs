@@ -140,11 +140,10 @@ impl<'a> Visit<'a> {
     }
 
     fn run(&mut self) -> Outcome {
-        let first = Attempt {
-            to: &self.machine.destination,
-            limit: None,
-            outlives_signal: false,
-        };
+        let mut first = self.anew(&self.machine.destination, false);
+        if !self.sender.settings.needs_new_login {
+            first.limit = None;
+        }
         let (result, is_back) = match self.talk(first, Errand::Call) {
             Err(Fault::Broken(reason)) if self.is_sent => self.resume(reason),
             result => (result, false),
