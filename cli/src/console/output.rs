@@ -168,8 +168,12 @@ impl Output {
     /// Writes text to standard error, without the passwords of addresses. What is in the buffer of
     /// standard output is written before, if its reader allows it.
     pub(crate) fn error(&self, text: &str) {
-        let text = hide_credentials(text);
-        if self.send(Message::Errors(for_sender(&text).as_bytes())) {
+        self.error_as_it_is(&hide_credentials(text));
+    }
+
+    /// As [`Output::error`], for text whose passwords are already hidden.
+    pub(crate) fn error_as_it_is(&self, text: &str) {
+        if self.send(Message::Errors(for_sender(text).as_bytes())) {
             return;
         }
         self.clear_status();

@@ -1,6 +1,7 @@
 //! Shows what the visits report. All of their text may come from a hostile target.
 
 use ccm_core::remote::{Terminal, printable, with_host};
+use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json;
 
 use super::machines::{Machine, Settings};
@@ -92,21 +93,24 @@ impl<'a> Display<'a> {
     }
 
     fn error(&self, name: &str, line: &str) {
-        let out = &self.console.out;
-        out.error(&self.named(name, &printable(line, false), out.error_screen));
+        // Hiding can lengthen a line, so it comes before the line is made to fit.
+        let (out, line) = (&self.console.out, printable(line, false));
+        out.error_as_it_is(&self.named(name, &hide_credentials(&line), out.error_screen));
     }
 
     fn message(&self, name: &str, level: &str, text: &str) {
-        if self.names.is_some() {
-            let mut line = format!("ccm: {level}: {}", printable(text, false));
-            if let Some(mut screen) = self.console.out.error_screen {
-                screen.columns = self.room(screen);
-                line = screen.wrap(&line, 2);
-            }
-            return line.lines().for_each(|line| self.error(name, line));
+        let (out, text) = (&self.console.out, printable(&hide_credentials(text), false));
+        let mut lines = match self.names {
+            Some(_) => format!("ccm: {level}: {text}"),
+            None => format!("ccm: {level}: {name}: {text}"),
+        };
+        if let Some(mut screen) = out.error_screen {
+            screen.columns = self.room(screen);
+            lines = screen.wrap(&lines, 2);
         }
-        let line = format!("ccm: {level}: {name}: {}\n", printable(text, false));
-        self.console.out.message(&line);
+        for line in lines.lines() {
+            out.error_as_it_is(&self.named(name, line, out.error_screen));
+        }
     }
 
     /// A line after the name of its machine. A terminal never breaks it, since the rest could look

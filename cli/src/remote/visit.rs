@@ -106,12 +106,14 @@ const AFTER_TRIAL: Duration = Duration::from_secs(90);
 const BREAKS: usize = 10;
 /// The memory for lines without an end, for all visits together.
 const OPEN_LINES: usize = 8 << 20;
+/// A longer line is broken. Showing one takes many times its size, if it must be escaped.
+const LONGEST_LINE: usize = 1 << 20;
 
 /// Visits a machine.
 pub(super) fn run(machine: &Machine<'_>, sender: &Sender, tell: &dyn Fn(Event)) -> Outcome {
     let settings = &sender.settings;
     let visits = if settings.has_table { settings.jobs } else { 1 };
-    let longest = (OPEN_LINES / visits).max(128 << 10);
+    let longest = (OPEN_LINES / visits).clamp(128 << 10, LONGEST_LINE);
     let mut visit = Visit {
         machine,
         sender,

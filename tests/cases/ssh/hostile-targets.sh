@@ -1,7 +1,7 @@
 # Targets print without end, steer the terminal, speak for others, and ask for what is not theirs.
 # Right: each ends with a message, in little memory, and its text stays under its own name.
 . "$DATA/lib.sh"
-need jq
+need jq script
 export CCM_SSH=$DATA/mock-target
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
 one_line 1 'its login prints more than 1 MiB' --host banner m.yaml
@@ -16,6 +16,12 @@ exits 1 grep -qP '^good: |[\x00-\x09\x0b-\x1f]' out.txt || fail "it has steered 
 says 'terminal: good: forged'
 ccm apply --format json --host json --host good m.yaml >events.txt 2>out.txt || fail "apply exits $?"
 [ "$(jq -c 'select(.result == null)' events.txt)" = '{"host":"json","name":"x"}' ] || fail "the events: $(cat events.txt)"
+ends 0 timeout 60 ccm apply --host addresses m.yaml
+
+# A terminal would break a longer line, and its rest would have no name.
+mkdir /dev/pts; mount -t devpts -o newinstance,ptmxmode=666 none /dev/pts; ln -s pts/ptmx /dev/ptmx
+ends 0 env COLUMNS=60 script -qec 'ccm apply --host growing --host good m.yaml' /dev/null; says forged
+[ "$(wc -L <out.txt)" -lt 60 ] || fail "a line is too long: $(cat out.txt)"
 
 # 60 MB without a line end, for a reader that is slow at first.
 # shellcheck disable=SC2046

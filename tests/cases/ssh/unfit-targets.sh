@@ -3,7 +3,8 @@
 . "$DATA/lib.sh"
 target gate 2201
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
-one_line 1 'Connection refused' --host ssh://127.0.0.1:2209 m.yaml
+one_line 1 'Connection refused' --host ssh://ann@127.0.0.1:2209 m.yaml; says 'ssh://ann@127.0.0.1:2209: not reached'
+one_line 1 'it must be NAME, USER@NAME, or an address such as ssh://NAME:PORT' --host gate,nas m.yaml
 one_line 1 'Permission denied' --host nobody@gate m.yaml
 one_line 1 'it has no sudo or doas' --host gate --sudo --ssh "$DATA/as-nobody" m.yaml
 # BusyBox would use its own uname.
