@@ -3,8 +3,8 @@
 //! [`args`] reads the command line into a struct of [`command`], whose method `run` carries it out
 //! and returns an exit code. [`syntax`] describes all commands; [`help`] makes usage, manual page
 //! and completions of that. [`run`] loads and applies a manifest, for commands and the [`agent`].
-//! [`remote`] runs a command on other machines. [`console`] writes the two streams, and [`fault`] shows panics.
-//! Nothing here decides about a machine: `ccm_core` does.
+//! [`remote`] runs a command on other machines. [`console`] writes the two streams, and [`fault`]
+//! shows panics. Nothing here decides about a machine: `ccm_core` does.
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
 mod agent;

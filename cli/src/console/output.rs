@@ -12,6 +12,8 @@ use std::io::{ErrorKind, IsTerminal};
 use std::time::Instant;
 
 use ccm_core::remote::{Message, Request};
+use ccm_core::text::address::NOT_SENT;
+use ccm_core::text::path;
 use ccm_core::text::secret::hide_credentials;
 use ccm_platform::remote::received;
 use ccm_platform::stream::Stream;
@@ -217,14 +219,18 @@ impl Output {
     }
 }
 
-/// A text with the sender's names for the files of its site.
+/// A text with the sender's names for the files of its site, and for those beside it.
 pub(super) fn for_sender(text: &str) -> Cow<'_, str> {
-    match received::site() {
-        Some((folder, origin)) if text.contains(folder) => {
-            text.replace(&format!("{folder}/"), &origin.shown).into()
-        }
-        _ => text.into(),
+    let Some((folder, origin)) = received::site() else {
+        return text.into();
+    };
+    let top = folder.strip_suffix(&origin.folder()).unwrap_or(folder);
+    if !text.contains(top) {
+        return text.into();
     }
+    let text = text.replace(&format!("{folder}/"), &origin.shown);
+    let text = text.replace(folder, &path::clean(&origin.shown));
+    text.replace(top, NOT_SENT).into()
 }
 
 /// Goes to the beginning of the line and clears it.

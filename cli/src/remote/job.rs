@@ -166,8 +166,9 @@ pub(super) fn site(call: &Call, data: &[String], host: &Linux) -> Result<Option<
     } else {
         // Its error is the usual one for a manifest that is missing.
         Site::of_file(host, &manifest, name)?;
-        let own = format!("{folder}/.env");
-        let left_out = data.iter().map(String::as_str).chain([".env", &*own]);
+        let own = [".env", ".hiera"].map(|name| format!("{folder}/{name}"));
+        let left_out = data.iter().chain(&own).map(String::as_str);
+        let left_out = left_out.chain([".env", ".hiera"]);
         Site::of_folder(host, &folder, &left_out.collect::<Vec<_>>())?
     };
     Ok(Some((site, origin)))

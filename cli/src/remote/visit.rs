@@ -173,8 +173,12 @@ impl<'a> Visit<'a> {
             code,
         };
         if self.lacks_files && outcome.has_failed() {
-            let text = "only the manifest was sent: to send the files beside it, name it \
-                        manifest.yaml and give the folder";
+            let text = if self.machine.origin.as_ref().is_some_and(|it| it.is_alone) {
+                "only the manifest was sent: to send the files beside it, name it manifest.yaml \
+                 and give the folder"
+            } else {
+                "a path leads out of the folder that was sent: give a folder that holds all files"
+            };
             self.tell(Event::Error(text.into()));
         }
         match self.trial.verdict {

@@ -150,7 +150,7 @@ fn rename_if_sent(loaded: &mut source::Loaded, identity: &mut String) -> bool {
     loaded.name = [&*origin.shown, &name].concat();
     *identity = [&*origin.identity, &file].concat();
     if origin.is_alone && loaded.unpacked.is_none() {
-        loaded.folder = NOT_SENT.into();
+        loaded.folder = [NOT_SENT, &origin.folder()].concat();
     }
     !origin.is_alone
 }

@@ -5,6 +5,8 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use crate::text::path;
+
 /// A call of ccm, with what it would read on the sender's machine.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -47,6 +49,19 @@ pub struct Origin {
     pub identity: String,
     /// Whether the file has come without its folder.
     pub is_alone: bool,
+}
+
+impl Origin {
+    /// The absolute path of the site's folder on the sender's machine. It is empty for the root
+    /// directory, and for a manifest that has no folder.
+    ///
+    /// The target keeps the site at this path below a private folder. Otherwise `../role` would be
+    /// in its /tmp, where any user can put files.
+    #[must_use]
+    pub fn folder(&self) -> String {
+        let folder = self.identity.strip_prefix("ssh:").unwrap_or_default();
+        path::join(&["/", folder]).trim_end_matches('/').into()
+    }
 }
 
 /// The streams of the sender.

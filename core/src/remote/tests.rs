@@ -156,3 +156,18 @@ fn an_event_cannot_name_another_host() {
         assert_eq!(with_host(forged, "one"), None, "{forged}");
     }
 }
+
+#[test]
+fn the_folder_of_a_site_is_absolute_and_clean() {
+    let folder = |identity: &str| {
+        let identity = identity.into();
+        let origin = Origin {
+            identity,
+            ..Origin::default()
+        };
+        origin.folder()
+    };
+    assert_eq!(folder("ssh:/home/ann/site/"), "/home/ann/site");
+    assert_eq!(folder("ssh:/a/../../b/"), "/b");
+    assert_eq!([folder("ssh:/"), folder("ssh:"), folder("")], ["", "", ""]);
+}

@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 /// and those of the working directory must not be taken for them.
 pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 
-/// The directory of a manifest that `--host` has sent without its folder.
+/// What comes before a path of the sender's machine that `--host` has not sent.
 pub const NOT_SENT: &str = "/ccm-not-sent";
 
 /// The scheme of an address as it is written; `None` for a path.

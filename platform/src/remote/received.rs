@@ -22,15 +22,18 @@ pub fn read() {
         return;
     }
     let folder = arguments.next().unwrap_or_default();
-    let mut text = String::new();
     let input = std::io::stdin().as_fd().try_clone_to_owned();
-    let read = input.map(File::from).and_then(|mut file| {
-        file.rewind()?;
-        file.read_to_string(&mut text)
-    });
-    if let Some(request) = read.ok().and_then(|_| Request::decode(&text)) {
+    if let Some(request) = input.ok().and_then(|it| decode(&it.into())) {
         RECEIVED.get_or_init(|| (request, folder.to_string_lossy().into_owned()));
     }
+}
+
+/// The request that a file holds.
+pub(super) fn decode(mut file: &File) -> Option<Request> {
+    let mut text = String::new();
+    file.rewind().ok()?;
+    file.read_to_string(&mut text).ok()?;
+    Request::decode(&text)
 }
 
 /// The request; `None` for a call on this machine.

@@ -94,7 +94,7 @@ impl Run {
     fn start(call: &Call) -> std::io::Result<Self> {
         let mut command = this_program();
         command.arg(FLAG).process_group(0);
-        command.args(call.site.as_ref().map(|site| site.path()));
+        command.args(&call.folder);
         // The sender's values count.
         command.env_remove(CCM_HIERA_DATA.name);
         command.env_remove(CCM_SESSION_STORE.name);

@@ -16,6 +16,7 @@ use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::sys::socket::{getsockopt, sockopt::PeerCredentials};
 
 use super::pipe::{Pipe, exchange};
+use super::received;
 use super::relay::{self, HEARTBEAT};
 use crate::os::errno::{fault, io_fault};
 use crate::os::signals::Signals;
@@ -31,6 +32,8 @@ pub(super) struct Call {
     /// The request, in memory.
     pub(super) request: File,
     pub(super) site: Option<PrivateFolder>,
+    /// The folder of the site, below `site`. It is made for the first file.
+    pub(super) folder: Option<PathBuf>,
     /// How long the result is kept for a new login.
     pub(super) patience: Duration,
     /// The file of the site that is being written, and its name.
@@ -134,6 +137,7 @@ impl Call {
             listener: listener.map_err(|error| io_fault("create", "a socket", &error))?,
             request: request.into(),
             site: None,
+            folder: None,
             patience: PATIENCE,
             file: None,
         })
@@ -174,12 +178,28 @@ impl Call {
     }
 
     /// The name of a file of the site, and its path here.
-    fn place<'a>(&self, name: &'a [u8]) -> Result<(&'a str, PathBuf)> {
+    fn place<'a>(&mut self, name: &'a [u8]) -> Result<(&'a str, PathBuf)> {
+        if self.folder.is_none() {
+            self.folder = Some(self.make_folder()?);
+        }
         let is_inside = |name: &&str| name.split('/').all(|part| !matches!(part, "" | ".."));
-        match (str::from_utf8(name).ok().filter(is_inside), &self.site) {
-            (Some(name), Some(site)) => Ok((name, site.path().join(name))),
+        match (str::from_utf8(name).ok().filter(is_inside), &self.folder) {
+            (Some(name), Some(folder)) => Ok((name, folder.join(name))),
             _ => Err(unexpected()),
         }
+    }
+
+    fn make_folder(&self) -> Result<PathBuf> {
+        let origin = received::decode(&self.request).and_then(|it| it.origin);
+        let (site, origin) = self.site.as_ref().zip(origin).ok_or_else(unexpected)?;
+        let mut folder = site.path().as_os_str().to_owned();
+        folder.push(origin.folder());
+        let made = DirBuilder::new()
+            .mode(0o700)
+            .recursive(true)
+            .create(&folder);
+        made.map_err(|error| io_fault("receive", "the site", &error))?;
+        Ok(folder.into())
     }
 }
 

@@ -3,7 +3,7 @@
 . "$DATA/lib.sh"
 target gate 2201; installed
 mkdir -p site/tree site/.git; cd site || exit
-echo s3cret >tree/key; chmod 600 tree/key; echo notes.txt >.ccmignore; touch notes.txt .git/HEAD
+echo s3cret >tree/key; chmod 600 tree/key; echo notes.txt >.ccmignore; touch notes.txt .git/HEAD .hiera
 (umask 077; echo 'WORD=fr0m-env' >.env; echo 'data: {psk: fr0m-data}' >data.yaml)
 manifest manifest.yaml <<'END'
 - file:
