@@ -187,7 +187,7 @@ impl Output {
     /// Writes a message for people to standard error. On a terminal its lines are made to fit.
     pub(crate) fn message(&self, text: &str) {
         match self.error_screen {
-            Some(screen) => self.error(&screen.wrap(&hide_credentials(text), 2)),
+            Some(screen) => self.error(&screen.wrap(&hide_credentials(&for_sender(text)), 2)),
             None => self.error(text),
         }
     }
@@ -229,8 +229,15 @@ pub(super) fn for_sender(text: &str) -> Cow<'_, str> {
         return text.into();
     }
     let text = text.replace(&format!("{folder}/"), &origin.shown);
-    let text = text.replace(folder, &path::clean(&origin.shown));
-    text.replace(top, NOT_SENT).into()
+    let mut parts = text.split(folder);
+    let mut shown = parts.next().unwrap_or_default().to_owned();
+    let name = path::clean(&origin.shown);
+    for rest in parts {
+        // `site-common` is not `site`.
+        let goes_on = rest.starts_with(|it: char| it.is_alphanumeric() || "-_.".contains(it));
+        shown.extend([if goes_on { folder } else { &name }, rest]);
+    }
+    shown.replace(top, NOT_SENT).into()
 }
 
 /// Goes to the beginning of the line and clears it.

@@ -12,6 +12,8 @@ for resource in 'apply: [../role.yaml: {}]' 'file: [/srv/a: {ensure: present, so
     refuses 4 'only the manifest was sent' --host gate site/alone.yaml
     on gate test ! -e /srv/a || fail "a file of the target was used for: $resource"
 done
+manifest site/manifest.yaml <<<'- file: [/srv/a: {ensure: present, source: ../site-common/a}]'
+refuses 4 ' /ccm-not-sent/case/site-common/a' --host gate site/
 manifest site/manifest.yaml <<<'- file: [/srv/a: {ensure: present, source: ../site/own}]'
 applies --host gate site
 [ "$(on gate cat /srv/a)" = own ] || fail "the target has: $(on gate cat /srv/a)"
