@@ -33,7 +33,7 @@ if command -v ansible-playbook >/dev/null; then
     mkdir -p /dev/shm
     ANSIBLE_PIPELINING=1 timed ansible ansible-playbook -i near, -e ansible_python_interpreter=/usr/bin/python3 play.yaml
     says 'changed=0'
-    row "$(ansible-playbook --version | head -1)" ansible login
+    row "$(ansible-playbook --version 2>/dev/null | head -1)" ansible login
 fi
 stable --host near site
 
