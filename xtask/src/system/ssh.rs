@@ -149,7 +149,11 @@ impl<'a> Laptop<'a> {
 
     fn comes_back(&self, lockout: &str) -> Outcome {
         let mut trial = self.apply(lockout, &["--confirm-within", "60s"])?;
-        self.ends(&mut trial, 4, "was undone: it was not confirmed within 60s")?;
+        self.ends(
+            &mut trial,
+            4,
+            "was undone: it was not confirmed within 1m0s",
+        )?;
         ensure!(self.pc.can_log_in(), "still locked out");
         Ok(())
     }
