@@ -19,6 +19,7 @@ while read -r -u 3 host processor triple; do
     [ ! -L /opt/box/sh ] || cp --remove-destination /bin/dash /opt/box/sh
     binary=/usr/share/ccm/binaries/ccm-$(ccm --version)-$triple
     [ -e "$binary" ] || binary=${binary/\/ccm-/\/ccm-mini-}
+    [ -e "$binary" ] || fail "the package has no build for $triple"
     echo "$processor $(command -v "qemu-$host-static") $binary" >/opt/processor
     ln -sf /run/uname /opt/box/uname; usermod -s "$DATA/emulated-login" root
 
