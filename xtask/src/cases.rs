@@ -58,8 +58,23 @@ pub fn show(script: &Path, ccm: &Path, files: &Path) -> Outcome {
     follow(runner.args([files, ccm, script]), true)
 }
 
-/// The folders that only `--system` runs.
-const SLOW: [&str; 5] = ["cluster", "roles", "roll-out", "upgrade", "whole-machine"];
+/// The folders and cases that only `--system` runs.
+const SLOW: &[&str] = &[
+    "cluster",
+    "roles",
+    "roll-out",
+    "upgrade",
+    "whole-machine",
+    // Each of these waits for about half a minute or more.
+    "network/change-while-the-uplink-is-lost.sh",
+    "openwrt/boot-that-never-ends.sh",
+    "openwrt/slow-boot-after-a-trial.sh",
+    "restart/on-trial-under-runit.sh",
+    "restart/operator-stops-under-runit.sh",
+    "restart/operator-stops-under-systemd.sh",
+    "safety/firewalls-of-several-programs.sh",
+    "safety/traffic-is-taken-over.sh",
+];
 
 /// The scripts that the flags choose.
 fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
@@ -102,7 +117,7 @@ fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
     }
     let mut runner = Command::new(shell::root().join("tests/cases/run"));
     runner.env("PATH", std::env::join_paths(path)?);
-    runner.args(["-j", "3"]);
+    runner.args(["-j", "4"]);
     for package in needs::missing_packages(&text) {
         runner.args(["-i", package]);
     }
