@@ -74,6 +74,7 @@ const SLOW: &[&str] = &[
     "restart/operator-stops-under-systemd.sh",
     "safety/firewalls-of-several-programs.sh",
     "safety/traffic-is-taken-over.sh",
+    "undo/locked-out.sh",
 ];
 
 /// The scripts that the flags choose.
