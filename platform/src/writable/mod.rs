@@ -4,7 +4,7 @@
 //! list of the mounts in the run directory, and a lock on it. The last one makes them read-only
 //! again, also those of a process that was killed.
 //!
-//! An undo decides by itself what it needs. A run only changes what [`remount`] allows.
+//! An undo decides by itself what it needs. A run only changes what [`mod@remount`] allows.
 
 pub mod remount;
 
