@@ -346,12 +346,18 @@ pub struct Progress {
     /// The time of the trial, and when it has last started again.
     time: (Duration, Duration),
     pub(crate) was_overdue: bool,
-    /// The path of this program, and what to do before it is lost.
-    rescue: Option<(String, Box<Rescue>)>,
+    /// The path of this program, until [`RESCUE`] was called.
+    rescue: Option<String>,
 }
 
 /// Gets the bytes of this program.
 type Rescue = dyn FnOnce(&[u8]);
+
+thread_local! {
+    /// What to do before this program is lost. As a member, it would keep [`Progress`] from being
+    /// `Send` and `Sync`.
+    static RESCUE: RefCell<Option<Box<Rescue>>> = const { RefCell::new(None) };
+}
 
 impl Progress {
     /// Begins the reports of a trial. Call it before the watcher starts.
@@ -380,7 +386,8 @@ impl Progress {
     /// Calls a function before the run changes the file of this program, or as soon as a command has
     /// replaced it.
     pub fn before_program_changes(&mut self, rescue: Box<Rescue>) {
-        self.rescue = program().map(|path| (path, rescue));
+        self.rescue = program();
+        RESCUE.set(Some(rescue));
     }
 
     pub(crate) fn before_change(&mut self, real_path: &str) {
@@ -388,7 +395,8 @@ impl Progress {
     }
 
     fn rescue_if(&mut self, is_lost: &dyn Fn(&str) -> bool) {
-        if let Some((_, rescue)) = self.rescue.take_if(|(own, _)| is_lost(own))
+        if self.rescue.take_if(|own| is_lost(own)).is_some()
+            && let Some(rescue) = RESCUE.take()
             && let Ok(program) = std::fs::read("/proc/self/exe")
         {
             rescue(&program);
