@@ -81,7 +81,7 @@ impl Confirm {
     }
 }
 
-/// Tells the sender of `--host` how the trial of its request stands, and confirms it if asked.
+/// Reports the state of a trial to the sender of `--host`, and confirms the trial if asked.
 pub(crate) fn answer(question: Question, request: u64, console: &Console) -> Result<u8> {
     super::history::catch_up(console);
     let number = question.trial;

@@ -29,7 +29,7 @@ pub(crate) fn request(
         refuse_local_paths(call)?;
         more = read_files(call, &mut request.files, host, console)?;
         let has_result = !call.has("--render") && !call.has("--monitor-only") && !is_api(call);
-        // The table tells the machines that have changed from the others.
+        // The table shows which machines have changed.
         settings.knows_changes = has_result && settings.has_table;
         more.extend(
             settings

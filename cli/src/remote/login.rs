@@ -38,7 +38,7 @@ impl Fault {
     }
 }
 
-/// Tells the user of a long wait.
+/// The notices about a long wait.
 pub(super) struct Notices<'a> {
     sender: &'a Sender,
     pub(super) tell: &'a dyn Fn(Event),

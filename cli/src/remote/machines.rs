@@ -149,7 +149,7 @@ impl Sender {
         typed.get_or_insert_with(ask).clone()
     }
 
-    /// Tells the visits of signals. `second` is when the second one has come.
+    /// Passes signals on to the visits. `second` is the time of the second signal.
     fn note_signals(&self, host: &Linux, second: &mut Option<Instant>) {
         let count = remote::signals(host);
         let is_interrupt = host.stop_requested() == Some(Stop::Interrupt);

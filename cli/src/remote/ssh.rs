@@ -5,7 +5,7 @@ use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_platform::environment::CCM_SSH;
 
-/// A machine, as ssh is told of it.
+/// The destination and options that ssh gets for a machine.
 pub(crate) struct Destination {
     /// `[USER@]NAME`, or an address with `ssh://`.
     pub(crate) text: String,

@@ -11,7 +11,7 @@ use crate::host::{Command, Host, Output};
 use crate::resource::system::command;
 use crate::text::secret::hide_user_info;
 
-/// How a manager is told to give up on a silent mirror.
+/// A manager's time limit for a mirror that does not answer.
 #[derive(Debug)]
 pub(super) struct Patience {
     /// The options for `<attempts>` of `<seconds>` each.

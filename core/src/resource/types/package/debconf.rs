@@ -112,7 +112,7 @@ impl Given {
 }
 
 impl<'a> Debconf<'a> {
-    /// `None` if there are no answers, or the manager has no use for them.
+    /// `None` if there are no answers, or the manager does not use debconf.
     pub(super) fn of(name: &'a Text, answers: &'a Answers, scope: Scope<'a>) -> Option<Self> {
         (scope.manager.has_debconf && !answers.is_empty()).then_some(Self {
             name,

@@ -69,7 +69,7 @@ fn swap_entry(line: &[u8]) -> Option<Entry> {
     Entry::parse(&lines::text(line)).filter(|entry| entry.fstype == "swap")
 }
 
-/// Plans the edits for a swap. `header` is the one that it has now.
+/// Plans the edits for a swap. `header` is its current header.
 pub(super) fn plan<'a>(
     wanted: Wanted<'a>,
     (space, header): (&Space, Option<Header>),
