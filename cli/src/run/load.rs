@@ -65,12 +65,9 @@ impl Loader {
         };
         let in_bundle = self.sealed.borrow().iter().any(below);
         let folder = |tree: &Unpacked| tree.folder().to_string_lossy().into_owned();
-        let in_tarball = self.kept.borrow().iter().any(below)
-            || self
-                .unpacked
-                .borrow()
-                .iter()
-                .any(|tree| below(&folder(tree)));
+        let outer = (self.unpacked.borrow().iter().map(folder))
+            .chain(self.kept.borrow().clone())
+            .find(below);
         let trust = self.guard.trust(in_bundle);
         let load = if is_named {
             source::load_named
@@ -83,7 +80,7 @@ impl Loader {
         } else {
             root::outside(|| absolute(&reference))?
         };
-        let in_tarball = rename_if_sent(&mut loaded, &mut identity) || in_tarball;
+        let sent = rename_if_sent(&mut loaded, &mut identity);
         if let Some(seal) = &loaded.seal {
             self.guard.check_machine(seal)?;
             self.guard.admit(&identity, &seal.name, seal.version)?;
@@ -95,12 +92,16 @@ impl Loader {
             let folders = loaded.unpacked.iter().map(folder);
             self.sealed.borrow_mut().extend(folders);
         }
-        let unpacked = in_tarball || loaded.unpacked.is_some();
+        let top = loaded.unpacked.as_ref().map(folder).or(outer).or(sent);
         self.unpacked.borrow_mut().extend(loaded.unpacked);
         Ok(Loaded {
             source: Source::new(loaded.name, loaded.text),
-            directory: loaded.folder,
-            unpacked,
+            unpacked: top.is_some(),
+            directory: match top {
+                // The form that tells the engine how far a relative path may lead up.
+                Some(top) => path::clean(&loaded.folder).replacen(&top, &format!("{top}/./"), 1),
+                None => loaded.folder,
+            },
             identity,
             digest: loaded.digest,
         })
@@ -114,7 +115,7 @@ impl Loader {
         kept: &Kept,
         identity: &str,
     ) -> Result<Loaded> {
-        self.kept.replace(Some(kept.folder.clone()));
+        self.kept.replace(Some(path::clean(&kept.folder)));
         if let Some(seal) = &kept.seal {
             let keys = self.guard.trust(false).keys(host)?;
             if !keys.iter().any(|key| key.id.to_string() == seal.key) {
@@ -137,22 +138,20 @@ impl Loader {
 }
 
 /// Gives a manifest that `--host` has sent the names that it has on the sender's machine, since its
-/// folder here differs from run to run. Returns whether it has come with its folder.
-fn rename_if_sent(loaded: &mut source::Loaded, identity: &mut String) -> bool {
-    let Some((folder, origin)) = received::site() else {
-        return false;
-    };
+/// folder here differs from run to run. If it has come with its folder, returns the place that
+/// stands for the sender's root directory.
+fn rename_if_sent(loaded: &mut source::Loaded, identity: &mut String) -> Option<String> {
+    let (folder, origin) = received::site()?;
     // With `--root`, a mount point comes before the folder.
     let inside = |path: &str| Some(path.split_once(folder)?.1.strip_prefix('/')?.to_owned());
-    let Some((name, file)) = inside(&loaded.name).zip(inside(identity)) else {
-        return false;
-    };
+    let (name, file) = inside(&loaded.name).zip(inside(identity))?;
     loaded.name = [&*origin.shown, &name].concat();
     *identity = [&*origin.identity, &file].concat();
     if origin.is_alone && loaded.unpacked.is_none() {
         loaded.folder = [NOT_SENT, &origin.folder()].concat();
     }
-    !origin.is_alone
+    let top = folder.strip_suffix(&origin.folder()).unwrap_or(folder);
+    (!origin.is_alone).then(|| top.to_owned())
 }
 
 /// Reads a source. The log says so, and shows how long it takes to download one.

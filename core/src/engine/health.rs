@@ -126,8 +126,7 @@ fn probe(
     let command = match wanted {
         Probe::Nagios { command } => command,
         Probe::Goss { rules } => {
-            let directory = env.world().directory();
-            return goss::check(&goss::resolve(rules, env)?, directory, host);
+            return goss::check(&goss::resolve(rules, env)?, env.world().folder(), host);
         }
     };
     let mut words = exec::words::split(command)?.into_iter();

@@ -127,7 +127,8 @@ impl<'a> Stage<'a> {
 pub struct Loaded {
     /// The text, with the name that errors show.
     pub source: Source,
-    /// The directory for relative paths in it.
+    /// The directory for relative paths in it. If it is unpacked, a `/./` may end the top of the
+    /// archive, as in `/tmp/top/./web`. A relative path that leads above it is an error.
     pub directory: String,
     /// The directory came out of a tarball or bundle.
     pub unpacked: bool,

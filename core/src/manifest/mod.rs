@@ -31,7 +31,6 @@ use crate::jet::Delimiters;
 use crate::names::Fuel;
 use crate::render::{Env, Target, World};
 use crate::span::Source;
-use crate::text::path;
 use crate::value::{Map, Value};
 use crate::yaml;
 
@@ -177,7 +176,7 @@ fn printed(
     if at_home.is_some() {
         env.require_machine(file)?;
     }
-    let path = at_home.unwrap_or_else(|| path::join(&[inputs.directory, file]));
+    let path = at_home.map_or_else(|| env.world().folder().find_below(file), Ok)?;
     let bytes = inputs.host.read(&path, JET_FILE)?;
     let text = String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{path} is not UTF-8 text")))?;

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::{Document, Item, Resources};
 use crate::host::{FileKind, Files};
+use crate::text::folder::Folder;
 use crate::text::path;
 use crate::yaml::Node;
 
@@ -19,10 +20,10 @@ pub(super) struct Reads(BTreeSet<Vec<String>>);
 
 impl Reads {
     /// Searches a manifest, and the templates in its directory that it names.
-    pub(super) fn of(document: &Document, directory: &str, files: &dyn Files) -> Self {
+    pub(super) fn of(document: &Document, folder: &Folder, files: &dyn Files) -> Self {
         let mut search = Search {
             reads: Self::default(),
-            directory,
+            folder,
             files,
             seen: BTreeSet::new(),
             waiting: Vec::new(),
@@ -67,7 +68,7 @@ enum Code {
 
 struct Search<'a> {
     reads: Reads,
-    directory: &'a str,
+    folder: &'a Folder,
     files: &'a dyn Files,
     seen: BTreeSet<(String, Code)>,
     /// Files and directories of templates that are yet to be searched.
@@ -84,9 +85,10 @@ impl Search<'_> {
         }
         match &document.resources {
             Resources::Inline(items) => items.list.iter().for_each(|item| self.item(item)),
-            Resources::Jet { file, .. } => {
-                self.follow(path::join(&[self.directory, file]), Code::Resources);
-            }
+            Resources::Jet { file, .. } => match self.folder.find_below(file) {
+                Ok(path) => self.follow(path, Code::Resources),
+                Err(_) => self.reads.add_all(),
+            },
         }
     }
 
@@ -128,7 +130,7 @@ impl Search<'_> {
         if name.starts_with(['/', '~']) {
             return self.reads.add_all();
         }
-        self.follow(path::resolve(self.directory, name), code);
+        self.follow(self.folder.locate(name), code);
     }
 
     fn follow(&mut self, path: String, code: Code) {

@@ -10,6 +10,7 @@ use super::reads::Reads;
 use crate::error::Error;
 use crate::host::Files;
 use crate::span::Site;
+use crate::text::folder::Folder;
 use crate::text::nearest::nearest;
 use crate::value::Map;
 use crate::yaml::Node;
@@ -32,7 +33,7 @@ impl Given<'_> {
     pub(crate) fn unknown_keys(
         &self,
         child: &Document,
-        directory: &str,
+        folder: &Folder,
         files: &dyn Files,
     ) -> Vec<Error> {
         let root = child.yaml.root();
@@ -46,7 +47,7 @@ impl Given<'_> {
             .chain(root.get("data"));
         let mut comparison = Comparison {
             given: self,
-            reads: Reads::of(child, directory, files),
+            reads: Reads::of(child, folder, files),
             path: Vec::new(),
             warnings: Vec::new(),
         };

@@ -55,8 +55,8 @@ impl Origin {
     /// The absolute path of the site's folder on the sender's machine. It is empty for the root
     /// directory, and for a manifest that has no folder.
     ///
-    /// The target keeps the site at this path below a private folder. Otherwise `../role` would be
-    /// in its /tmp, where any user can put files.
+    /// The target keeps the site at this path below a private folder. So `../site/file` is found,
+    /// and an error can name `../role` as the sender knows it.
     #[must_use]
     pub fn folder(&self) -> String {
         let folder = self.identity.strip_prefix("ssh:").unwrap_or_default();

@@ -160,7 +160,7 @@ impl Env<'_> {
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
     pub(super) fn read(&self, path: &str, fuel: &Fuel) -> Result<String> {
-        let full = self.locate(path);
+        let full = self.find(path)?;
         self.require_readable(&full)?;
         self.read_located(&full, fuel)
     }

@@ -45,6 +45,7 @@ use crate::expr::Program;
 use crate::host::{Accounts, Clock, Files, Host, Network};
 use crate::names::{Fuel, Scope};
 use crate::span::{Source, Span};
+use crate::text::folder::Folder;
 use crate::text::path;
 use crate::value::show::{append_bounded, reserve};
 use crate::value::{Map, Shape, Value};
@@ -73,7 +74,7 @@ pub struct World {
     variables: [(&'static str, Value); 3],
     /// Which of these were not given. They are null in paths.
     absent: [bool; 3],
-    directory: String,
+    folder: Folder,
     unpacked: bool,
     /// The last path that was looked for in the directory.
     located: RefCell<String>,
@@ -138,7 +139,7 @@ impl World {
         Self {
             variables: [("Facts", facts), ("Data", data), ("Environ", environ)],
             absent,
-            directory: String::new(),
+            folder: Folder::default(),
             unpacked: false,
             located: RefCell::default(),
             missing,
@@ -162,13 +163,17 @@ impl World {
     /// Sets the directory for relative paths in `file()` and `template()`.
     #[must_use]
     pub fn in_directory(mut self, directory: impl Into<String>) -> Self {
-        self.directory = directory.into();
+        self.folder = Folder::new(&directory.into(), self.unpacked);
         self
     }
 
-    /// Sets whether the directory came out of a tarball or bundle.
+    /// Sets whether the directory came out of a tarball or bundle. If it has a `/./`, no relative
+    /// path may lead above that place.
     #[must_use]
     pub fn with_unpacked(mut self, unpacked: bool) -> Self {
+        if unpacked != self.unpacked {
+            self.folder = Folder::new(self.folder.path(), unpacked);
+        }
         self.unpacked = unpacked;
         self
     }
@@ -184,10 +189,12 @@ impl World {
     #[must_use]
     pub fn with_data(&self, data: Value) -> Self {
         let [facts, _, environ] = self.roots().map(|(_, value)| value.clone());
-        Self::of(facts, data, environ, self.missing)
-            .in_directory(self.directory.clone())
-            .with_unpacked(self.unpacked)
-            .for_target(self.target.clone())
+        Self {
+            folder: self.folder.clone(),
+            unpacked: self.unpacked,
+            target: self.target.clone(),
+            ..Self::of(facts, data, environ, self.missing)
+        }
     }
 
     /// A copy that is used to find the paths of resources before their turn. Content stays as it is
@@ -224,12 +231,16 @@ impl World {
     /// The directory for relative paths.
     #[must_use]
     pub fn directory(&self) -> &str {
-        &self.directory
+        self.folder.path()
+    }
+
+    pub(crate) fn folder(&self) -> &Folder {
+        &self.folder
     }
 
     /// The path of a file that is given relative to the directory.
     pub(crate) fn locate(&self, path: &str) -> String {
-        let full = path::resolve(&self.directory, path);
+        let full = self.folder.locate(path);
         if !path::is_absolute(path) {
             self.located.borrow_mut().clone_from(&full);
             if let Some(target) = &self.target {
@@ -248,7 +259,7 @@ impl World {
     /// The directory, if it came out of a tarball or bundle. Commands run in it then.
     #[must_use]
     pub fn unpacked(&self) -> Option<&str> {
-        self.unpacked.then_some(&*self.directory)
+        self.unpacked.then_some(self.folder.path())
     }
 
     /// The variables of expressions and templates: `Facts`, `Data` and `Environ`.
@@ -328,11 +339,19 @@ impl<'a> Env<'a> {
     }
 
     /// The full path of a file: `~` is a home directory, and a relative path starts at the
-    /// directory of the manifest.
+    /// directory of the manifest. One that leads out of its archive names no file.
     #[must_use]
     pub fn locate(&self, path: &str) -> String {
         self.at_home(path)
             .unwrap_or_else(|| self.world.locate(path))
+    }
+
+    /// As [`Env::locate`], but a path that leads out of the archive is an error.
+    pub(crate) fn find(&self, path: &str) -> Result<String> {
+        if !path.starts_with(['/', '~']) && path.contains("..") {
+            self.world.folder.find(path)?;
+        }
+        Ok(self.locate(path))
     }
 
     /// Provides only `lookup`, and no clock.

@@ -7,7 +7,8 @@
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
 //! - [`mount_table`], [`netlink`], [`os_release`] and [`shell`]: formats of the system, without I/O
 //! - [`passwd`] reads the files of users and groups
-//! - [`path`] cleans and joins paths; [`address`] tells them from addresses
+//! - [`path`] cleans and joins paths; [`address`] tells them from addresses; `folder` keeps those
+//!   of a manifest in its archive
 //! - [`printed`] makes the output of a program readable
 //! - [`region`] edits a marked region of a file
 //! - [`secret`] removes secrets from text before it is shown
@@ -29,6 +30,7 @@ pub mod diff;
 pub mod escape;
 pub(crate) mod escaping;
 pub mod float;
+pub(crate) mod folder;
 pub mod glob;
 pub(crate) mod kernel_parameter;
 pub(crate) mod lines;

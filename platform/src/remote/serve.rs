@@ -192,14 +192,7 @@ impl Call {
     fn make_folder(&self) -> Result<PathBuf> {
         let origin = received::decode(&self.request).and_then(|it| it.origin);
         let (site, origin) = self.site.as_ref().zip(origin).ok_or_else(unexpected)?;
-        let mut folder = site.path().as_os_str().to_owned();
-        folder.push(origin.folder());
-        let made = DirBuilder::new()
-            .mode(0o700)
-            .recursive(true)
-            .create(&folder);
-        made.map_err(|error| io_fault("receive", "the site", &error))?;
-        Ok(folder.into())
+        site.create_deep(&origin.folder())
     }
 }
 

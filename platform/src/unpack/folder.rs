@@ -70,10 +70,15 @@ impl PrivateFolder {
         &self.path
     }
 
-    /// Moves the folder to a path of the same file system where nothing is. It is not removed any
-    /// more.
-    pub(crate) fn move_to(&self, path: &Path) -> std::io::Result<()> {
-        fs::rename(&self.path, path)
+    /// Creates the place for the files of a manifest, and `below` in it. Commands run there, and
+    /// ccm cannot see the paths that they open. So it lies deep enough that `sh ../x` or
+    /// `sh ../../x` does not reach /tmp, where any user can put files.
+    pub(crate) fn create_deep(&self, below: &str) -> Result<PathBuf> {
+        let mut path = self.path.join("_/_/_/_/_/_/_/_").into_os_string();
+        path.push(below);
+        let made = DirBuilder::new().mode(0o700).recursive(true).create(&path);
+        made.map_err(|error| io_fault("create a folder in", self.path.to_string_lossy(), &error))?;
+        Ok(path.into())
     }
 
     fn create_in(parent: &Path) -> Result<Self> {

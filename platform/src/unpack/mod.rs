@@ -43,7 +43,9 @@ use member::{Link, Tree, member_name};
 /// The files of a tarball or bundle. Dropping this value removes them.
 #[derive(Debug)]
 pub struct Unpacked {
-    folder: PrivateFolder,
+    folder: PathBuf,
+    /// Holds `folder`.
+    _private: PrivateFolder,
     directories: u32,
     manifest: Option<PathBuf>,
     /// The manifest applies one above it, so no other takes its place.
@@ -56,8 +58,10 @@ impl Unpacked {
     /// # Errors
     /// If no folder can be created.
     pub(crate) fn empty() -> Result<Self> {
+        let private = PrivateFolder::new()?;
         Ok(Self {
-            folder: PrivateFolder::new()?,
+            folder: private.create_deep("")?,
+            _private: private,
             directories: 0,
             manifest: None,
             is_final: false,
@@ -66,7 +70,7 @@ impl Unpacked {
 
     /// Creates a directory, and its parents where they are missing.
     fn directory(&mut self, name: &str) -> Result<()> {
-        let path = self.folder.path().join(name);
+        let path = self.folder.join(name);
         if path.is_dir() {
             return Ok(());
         }
@@ -90,7 +94,7 @@ impl Unpacked {
         if let Some((parent, _)) = name.rsplit_once('/') {
             self.directory(parent)?;
         }
-        let path = self.folder.path().join(name);
+        let path = self.folder.join(name);
         let fail = |error: std::io::Error| io_fault("write", name, &error);
         let mut file = OpenOptions::new()
             .write(true)
@@ -140,17 +144,16 @@ impl Unpacked {
     /// Moves the files to a path of the same file system where nothing is. They are not removed any
     /// more.
     pub(crate) fn move_to(&self, path: &Path) -> std::io::Result<()> {
-        self.folder.move_to(path)
+        std::fs::rename(&self.folder, path)
     }
 
     /// The path of the folder.
     #[must_use]
     pub fn folder(&self) -> &Path {
-        self.folder.path()
+        &self.folder
     }
 }
 
-/// No member becomes a link, so none can be written outside of the folder.
 /// The text of a manifest that applies others.
 fn parent_text(manifest: &Path) -> Option<String> {
     let size = manifest.metadata().ok()?.len();
@@ -158,6 +161,7 @@ fn parent_text(manifest: &Path) -> Option<String> {
     text?.ok().filter(|text| may_have_children(text))
 }
 
+/// No member becomes a link, so none can be written outside of the folder.
 impl Tree for Unpacked {
     fn member_name(&self, name: &[u8]) -> Result<String> {
         member_name(name)

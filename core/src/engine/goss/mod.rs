@@ -13,6 +13,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::render::Env;
 use crate::span::Source;
+use crate::text::folder::Folder;
 use crate::text::nearest::hint;
 use crate::text::{glob, path};
 use crate::value::{Map, Text, Value};
@@ -46,14 +47,17 @@ pub(super) fn resolve(rules: &Value, env: &Env<'_>) -> Result<Value> {
     })
 }
 
-/// Checks rules. Files that they name are relative to a directory. Returns the status, and a
+/// Checks rules. Files that they name are relative to a folder. Returns the status, and a
 /// summary with the rules that do not hold.
 ///
 /// # Errors
 /// If a rule is not valid or cannot be checked on this machine.
-pub(super) fn check(rules: &Value, directory: &str, host: &dyn Host) -> Result<(Health, String)> {
-    let mut report = Report::default();
-    report.add(rules, directory, host)?;
+pub(super) fn check(rules: &Value, folder: &Folder, host: &dyn Host) -> Result<(Health, String)> {
+    let mut report = Report {
+        folder: folder.clone(),
+        ..Report::default()
+    };
+    report.add(rules, folder.path(), host)?;
     Ok(report.finish())
 }
 
@@ -143,6 +147,8 @@ struct Report {
     failures: Vec<String>,
     /// Files of rules that are being read.
     levels: usize,
+    /// The folder of the manifest.
+    folder: Folder,
 }
 
 impl Report {
@@ -177,7 +183,8 @@ impl Report {
             if matches!(properties.get("skip"), Some(Value::Bool(true))) {
                 continue;
             }
-            let pattern = path::resolve(directory, subject(name, "file", properties));
+            let written = subject(name, "file", properties);
+            let pattern = self.folder.find_from(directory, written)?;
             let inner = path::parent(&pattern);
             for file in matching(&pattern, host)? {
                 let text = String::from_utf8_lossy(&host.read(&file, LARGEST)?).into_owned();

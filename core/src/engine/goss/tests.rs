@@ -36,7 +36,11 @@ fn machine() -> Memory {
 
 /// The status and the summary, or the error.
 fn checked(rules: &str) -> Result<(Health, String)> {
-    check(&json::parse(rules).unwrap(), "/srv", &machine())
+    check(
+        &json::parse(rules).unwrap(),
+        &Folder::new("/srv", false),
+        &machine(),
+    )
 }
 
 #[test]
@@ -156,7 +160,11 @@ fn what_a_machine_cannot_see_is_not_taken_as_absent() {
         r#"{"addr": {"tcp://x:23": {"reachable": false}}}"#,
         r#"{"dns": {"x": {"resolvable": false}}}"#,
     ] {
-        let result = check(&json::parse(rules).unwrap(), "/", &bare);
+        let result = check(
+            &json::parse(rules).unwrap(),
+            &Folder::new("/", false),
+            &bare,
+        );
         assert!(result.is_err(), "{rules}: {result:?}");
     }
 }

@@ -169,7 +169,7 @@ impl<T: TextValue> PropertyType for LocalPath<T> {
         Ok(LocalPath(if near.is_empty() {
             near
         } else {
-            env.locate(&near).into()
+            env.find(&near)?.into()
         }))
     }
     fn show(&self, _: Purpose) -> Option<Value> {

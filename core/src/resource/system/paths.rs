@@ -57,7 +57,7 @@ fn awaited_user(path: &str) -> Option<&str> {
 /// A source as the host needs it: the path of a local one, or the address of a remote one.
 pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
     if !source.is_empty() && !address::has_scheme(source) {
-        let located = env.locate(source);
+        let located = env.find(source)?;
         if located.starts_with(address::NO_DIRECTORY) {
             return Err(Error::invalid(format!(
                 "{source} is relative, and the manifest came from a server without its files: \

@@ -52,12 +52,15 @@ impl Block<'_> {
         let env = &self.reading.env;
         let is_beside = !has_scheme(source) && !source.starts_with(['/', '~']);
         let is_removed = self.node("ensure").and_then(Node::text) == Some("absent");
-        match env.files().filter(|_| is_beside && !is_removed) {
-            Some(files) if files.stat_target(&env.locate(source))?.is_none() => {
-                Err(self.fault("source", format!("source {source} does not exist")))
-            }
-            _ => Ok(()),
-        }
+        let Some(files) = env.files().filter(|_| is_beside && !is_removed) else {
+            return Ok(());
+        };
+        let fault = match env.find(source) {
+            Ok(path) if files.stat_target(&path)?.is_some() => return Ok(()),
+            Ok(_) => format!("source {source} does not exist"),
+            Err(error) => format!("source {error}"),
+        };
+        Err(self.fault("source", fault))
     }
 
     /// The keys and items of `each`; `None` if it is omitted. A map is ordered by key.

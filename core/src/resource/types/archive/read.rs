@@ -128,7 +128,7 @@ impl PropertyType for Location {
         Ok(if has_scheme(&self.0) || self.0.is_empty() {
             self.clone()
         } else {
-            Self(env.locate(&self.0).into())
+            Self(env.find(&self.0)?.into())
         })
     }
     fn show(&self, purpose: Purpose) -> Option<Value> {

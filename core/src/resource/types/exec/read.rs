@@ -14,6 +14,7 @@ use crate::resource::property::read::Input;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Path, PropertyType, Purpose, Schema, TextValue, ready};
 use crate::resource::system::words;
+use crate::text::folder::Folder;
 use crate::text::path;
 use crate::text::pattern::Pattern;
 use crate::text::secret::{REDACTED, Secrets};
@@ -88,35 +89,41 @@ impl<T: TextValue> PropertyType for CommandLine<T> {
 #[derive(Clone, Debug)]
 pub struct Directory<T> {
     written: Option<Path<T>>,
-    folder: String,
+    folder: Folder,
     /// Whether the manifest came in a tarball or bundle.
     is_unpacked: bool,
 }
 
 impl Directory<Text> {
     /// The directory in which a command line runs; `None` for `/`.
-    pub(super) fn path(&self, line: &str, in_folder: bool, host: &dyn Host) -> Option<String> {
-        let written = self.written.as_deref();
-        if in_folder || self.is_unpacked || self.needs_folder(line, host) {
-            Some(path::resolve(&self.folder, written.unwrap_or(".")))
-        } else {
-            written.map(Into::into)
+    ///
+    /// # Errors
+    /// If it or the program leads out of the archive of the manifest.
+    pub(super) fn path(
+        &self,
+        line: &str,
+        in_folder: bool,
+        host: &dyn Host,
+    ) -> Result<Option<String>> {
+        let (written, program) = (self.written.as_deref(), program_path(line));
+        if !(in_folder || self.is_unpacked || self.needs_folder(program, host)) {
+            return Ok(written.map(Into::into));
         }
+        let directory = self
+            .folder
+            .find(written.unwrap_or("."))
+            .map_err(|it| it.about("cwd"))?;
+        self.folder.find_from(&directory, program)?;
+        Ok(Some(directory))
     }
 
     /// The folder of a manifest that came in a tarball or bundle.
     pub(super) fn unpacked_folder(&self) -> Option<&str> {
-        self.is_unpacked.then_some(&self.folder)
+        self.is_unpacked.then_some(self.folder.path())
     }
 
     /// Whether the directory or the program is a relative path that exists only in the folder.
-    fn needs_folder(&self, line: &str, host: &dyn Host) -> bool {
-        let first = line
-            .split([' ', '\t', '\n', ';'])
-            .next()
-            .unwrap_or("")
-            .trim_matches(['"', '\'']);
-        let program = if first.contains('/') { first } else { "." };
+    fn needs_folder(&self, program: &str, host: &dyn Host) -> bool {
         let (usual, needed) = match self.written.as_deref() {
             Some(written) => (
                 ".",
@@ -138,8 +145,19 @@ impl Directory<Text> {
             )
         };
         let is_relative = needed != "." && !path::is_absolute(&needed);
-        is_relative && !self.folder.is_empty() && !is_in(usual) && is_in(&self.folder)
+        let folder = self.folder.path();
+        is_relative && !folder.is_empty() && !is_in(usual) && is_in(folder)
     }
+}
+
+/// The first word of a command line if it is a path, and otherwise `.`.
+fn program_path(line: &str) -> &str {
+    let first = line
+        .split([' ', '\t', '\n', ';'])
+        .next()
+        .unwrap_or("")
+        .trim_matches(['"', '\'']);
+    if first.contains('/') { first } else { "." }
 }
 
 impl<T: TextValue> PropertyType for Directory<T> {
@@ -149,21 +167,21 @@ impl<T: TextValue> PropertyType for Directory<T> {
     fn read(at: &Input<'_>) -> Result<Self> {
         Ok(Self {
             written: Option::read(at)?,
-            folder: String::new(),
+            folder: Folder::default(),
             is_unpacked: false,
         })
     }
     fn missing() -> Option<Self> {
         Some(Self {
             written: None,
-            folder: String::new(),
+            folder: Folder::default(),
             is_unpacked: false,
         })
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Directory<Text>> {
         Ok(Directory {
             written: self.written.resolve(key, env)?,
-            folder: env.world().directory().into(),
+            folder: env.world().folder().clone(),
             is_unpacked: env.world().unpacked().is_some(),
         })
     }

@@ -1,0 +1,120 @@
+//! Finds the files that a manifest names by a relative path.
+//!
+//! A manifest from a tarball, a bundle or a server lies in a temporary place. What is beside that
+//! place has not come with the manifest, and any user may have put it there. So a relative path
+//! must stay in what has come. Archives hold no links, so the text of a path decides.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::address::{NO_DIRECTORY, NOT_SENT};
+use super::path;
+use crate::error::{Error, Result};
+
+/// Ends the top of an archive in the directory of a manifest, as in `/tmp/top/./web`.
+const END_OF_TOP: &str = "/./";
+
+/// What comes before a path that leads out, so that it names no file.
+const OUTSIDE: &str = "/ccm-outside-of-the-archive";
+
+/// The directory of a manifest, and how far a relative path may lead up from it.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Folder {
+    path: String,
+    /// The directory that relative paths must stay in. It is empty for a local manifest.
+    top: String,
+}
+
+impl Folder {
+    pub(crate) fn new(directory: &str, is_unpacked: bool) -> Self {
+        if is_unpacked && let Some((top, _)) = directory.split_once(END_OF_TOP) {
+            return Self {
+                path: path::clean(directory),
+                top: path::clean(top),
+            };
+        }
+        let mut stand_ins = [NO_DIRECTORY, NOT_SENT].into_iter();
+        let top = stand_ins.find(|top| is_in(directory, top));
+        Self {
+            path: directory.into(),
+            top: top.unwrap_or_default().into(),
+        }
+    }
+
+    pub(crate) fn path(&self) -> &str {
+        &self.path
+    }
+
+    /// The full path of a file.
+    ///
+    /// # Errors
+    /// If a relative path leads out.
+    pub(crate) fn find(&self, name: &str) -> Result<String> {
+        self.find_from(&self.path, name)
+    }
+
+    /// As [`Folder::find`], for a path that starts at another directory. From one that the manifest
+    /// has named outside of its archive, a path may lead anywhere.
+    pub(crate) fn find_from(&self, directory: &str, name: &str) -> Result<String> {
+        let full = path::resolve(directory, name);
+        let is_bound = !self.top.is_empty() && !path::is_absolute(name);
+        if is_bound && is_in(directory, &self.top) && !is_in(&full, &self.top) {
+            return Err(Error::invalid(format!(
+                "{name} leads out of the files that came with the manifest: put it into the same \
+                 tarball or bundle, or give an absolute path"
+            )));
+        }
+        Ok(full)
+    }
+
+    /// As [`Folder::find`], but an absolute path starts at the folder too.
+    pub(crate) fn find_below(&self, name: &str) -> Result<String> {
+        if self.path.is_empty() {
+            return self.find(name);
+        }
+        self.find(name.trim_start_matches('/'))
+    }
+
+    /// As [`Folder::find`], but a path that leads out becomes one that does not exist.
+    pub(crate) fn locate(&self, name: &str) -> String {
+        self.find(name)
+            .unwrap_or_else(|_| [OUTSIDE, &path::join(&["/", name])].concat())
+    }
+}
+
+fn is_in(path: &str, directory: &str) -> bool {
+    path.strip_prefix(directory)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_relative_path_stays_in_its_archive() {
+        let folder = Folder::new("/tmp/top/./web", true);
+        assert_eq!(folder.find("../role").unwrap(), "/tmp/top/role");
+        assert_eq!(folder.find("..").unwrap(), "/tmp/top");
+        assert_eq!(folder.find("/etc/../x").unwrap(), "/x");
+        assert_eq!(folder.find_from("/etc/a", "../x").unwrap(), "/etc/x");
+        for name in ["../..", "a/../../../x", "../../top2/x"] {
+            assert!(folder.find(name).is_err(), "{name}");
+        }
+        assert!(folder.find_below("/../../x").is_err());
+        assert_eq!(folder.locate("../../x"), "/ccm-outside-of-the-archive/x");
+    }
+
+    #[test]
+    fn a_manifest_that_came_alone_reaches_no_file() {
+        for directory in [NO_DIRECTORY, NOT_SENT] {
+            assert!(Folder::new(directory, false).find("../../tmp/x").is_err());
+        }
+    }
+
+    #[test]
+    fn a_local_manifest_reaches_any_file() {
+        let folder = Folder::new("/srv/./site", false);
+        assert_eq!(folder.find("../../etc/x").unwrap(), "/etc/x");
+    }
+}
