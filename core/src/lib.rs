@@ -50,7 +50,7 @@
 //! 9. [`manifest`]: a document as ordered, still untyped resources
 //! 10. [`resource`]: one module a type: properties, decide, providers
 //! 11. [`engine`]: plan, steps, session, events, summary
-//! 12. [`agent`], [`remote`]: when the agent applies which manifest; the messages of `--host`
+//! 12. [`agent`], `remote`: when the agent applies which manifest; the messages of `--host`
 //!
 //! The crate is `no_std`. It never prints, never reads a clock, a file or the environment, and no
 //! input makes it panic.
@@ -88,6 +88,7 @@ pub mod resource;
 pub mod engine;
 
 pub mod agent;
+#[doc(hidden)]
 pub mod remote;
 
 pub use error::{Error, Result};

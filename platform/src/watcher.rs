@@ -143,6 +143,7 @@ impl Watcher {
 
     /// Waits for the end of a run that is not a trial. Signals do not end the wait: one that is
     /// meant for the run reaches it by itself.
+    #[doc(hidden)]
     pub fn await_end(&self, number: u64, machine: &Linux) -> Verdict {
         if let Some(run) = Run::find(number) {
             run.await_release();
@@ -160,6 +161,7 @@ impl Watcher {
     /// When the open trial has made its last change, as the time since the boot. `None` for a trial
     /// of ccm 0.2.0.
     #[must_use]
+    #[doc(hidden)]
     pub fn last_change() -> Option<Duration> {
         let (seconds, millis) = Report::read().changed;
         let millis = u64::try_from(i64::from(seconds) * 1000 + i64::from(millis)).ok()?;
@@ -168,6 +170,7 @@ impl Watcher {
 
     /// Ends the command of a run that has just died, for a process that is faster than its watcher.
     /// Without a watcher the report may be old, and its numbers those of other processes.
+    #[doc(hidden)]
     pub fn end_command_of(run: Run, machine: &Linux) {
         if run.has_died() && Self::runs() {
             Report::read().end_command(machine);
@@ -385,6 +388,7 @@ impl Progress {
 
     /// Calls a function before the run changes the file of this program, or as soon as a command has
     /// replaced it.
+    #[doc(hidden)]
     pub fn before_program_changes(&mut self, rescue: Box<Rescue>) {
         self.rescue = program();
         RESCUE.set(Some(rescue));

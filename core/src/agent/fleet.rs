@@ -128,6 +128,7 @@ pub fn printable(text: &str) -> String {
 
 /// A text without the codes that set colours on a terminal, such as `ESC[1;31m`.
 #[must_use]
+#[doc(hidden)]
 pub fn without_colours(text: &str) -> String {
     const START: &str = "\u{1b}[";
     let mut parts = text.split(START);

@@ -16,11 +16,13 @@ pub mod backoff;
 pub mod config;
 pub mod fleet;
 mod requests;
+#[doc(hidden)]
 pub mod restart;
 mod source;
 pub mod standing;
 #[cfg(test)]
 mod tests;
+#[doc(hidden)]
 pub mod trial;
 
 use alloc::vec::Vec;

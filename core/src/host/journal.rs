@@ -47,6 +47,7 @@ pub trait Rollback {
 /// Whether a path holds state of ccm, which a journal does not save. An undo never lowers the
 /// version of a bundle, for example. `directories` are the state directories, and `exists` says
 /// whether something is at the path.
+#[doc(hidden)]
 pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
     const IN_RAM: [&str; 4] = [
         "/var/run/ccm-boot",

@@ -134,6 +134,7 @@ impl Manifest {
 
 /// Whether a text is a manifest with an `apply`, or with a template that can print one.
 #[must_use]
+#[doc(hidden)]
 pub fn may_have_children(text: &str) -> bool {
     let document = Document::read(&Source::anonymous(text), Unknown::Warn);
     document.is_ok_and(|document| match document.resources {

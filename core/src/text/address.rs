@@ -13,6 +13,7 @@ use crate::error::{Error, Result};
 pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 
 /// What comes before a path of the sender's machine that `--host` has not sent.
+#[doc(hidden)]
 pub const NOT_SENT: &str = "/ccm-not-sent";
 
 /// The scheme of an address as it is written; `None` for a path.

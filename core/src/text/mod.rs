@@ -5,7 +5,7 @@
 //!   reference
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
-//! - [`mount_table`], [`netlink`], [`os_release`] and [`shell`]: formats of the system, without I/O
+//! - [`mount_table`], `netlink`, [`os_release`] and [`shell`]: formats of the system, without I/O
 //! - [`passwd`] reads the files of users and groups
 //! - [`path`] cleans and joins paths; [`address`] tells them from addresses; `folder` keeps those
 //!   of a manifest in its archive
@@ -37,6 +37,7 @@ pub(crate) mod lines;
 pub mod literal;
 pub mod mount_table;
 pub mod nearest;
+#[doc(hidden)]
 pub mod netlink;
 pub(crate) mod operators;
 pub mod os_release;

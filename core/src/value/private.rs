@@ -10,6 +10,7 @@ use crate::text::secret::{REDACTED, Secrets};
 
 impl Secrets {
     /// Adds the texts and numbers of private data. Its keys are not secrets.
+    #[doc(hidden)]
     pub fn add_value(&mut self, value: &Value) {
         let mut texts = Vec::new();
         collect(value, &mut texts);
@@ -18,6 +19,7 @@ impl Secrets {
 
     /// Adds a value of a key-value bucket. If it is JSON, templates take it apart, so the values
     /// in it are added too.
+    #[doc(hidden)]
     pub fn add_stored(&mut self, bytes: &[u8]) {
         let text = String::from_utf8_lossy(bytes);
         let parts = json::parse(&text).unwrap_or_default();

@@ -96,6 +96,10 @@ impl<'a> Library<'a> {
             if member["visibility"] != "public" && member["visibility"] != "default" {
                 continue;
             }
+            // Such an item is public only for the other packages of the workspace.
+            if member["attrs"].to_string().contains("doc(hidden)") {
+                continue;
+            }
             if let Some(export) = member.pointer("/inner/use") {
                 let target = self.item(&export["id"]);
                 if export["is_glob"] == true {

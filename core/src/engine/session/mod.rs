@@ -109,6 +109,7 @@ impl Session {
     /// Keeps them in this directory, which is in RAM, as long as that of
     /// [`Session::with_pending_refreshes`] is read-only.
     #[must_use]
+    #[doc(hidden)]
     pub fn with_spare_directory(mut self, directory: &str) -> Self {
         self.pending.keep_spare_in(directory);
         self

@@ -35,9 +35,12 @@ use crate::value::{NameMap, Value};
 
 pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
+#[doc(hidden)]
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 pub use files::{back_up, difference, size};
+#[doc(hidden)]
 pub use reason::Reason;
+#[doc(hidden)]
 pub use steps::{Undone, reboot};
 
 /// What a run with a journal does about failures and about changes that cannot be undone.
@@ -176,12 +179,14 @@ impl Changes {
     }
 
     /// As [`Changes::undo`], for a machine that restores its own files.
+    #[doc(hidden)]
     pub fn undo_on(&self, machine: &mut dyn Rollback) -> Vec<Error> {
         steps::take(self, None, machine).errors
     }
 
     /// As [`Changes::undo`], with more about the result. The network is put back if the run
     /// `is_on_trial`: it was never kept, and its kernel still runs.
+    #[doc(hidden)]
     pub fn take_back(
         &self,
         is_on_trial: bool,

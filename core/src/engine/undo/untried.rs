@@ -8,6 +8,7 @@ const ONLY_FILES: [&str; 5] = ["archive", "file", "line", "link", "scaffold"];
 impl Changes {
     /// The warning for a trial that has changed files, and has refreshed and started nothing.
     #[must_use]
+    #[doc(hidden)]
     pub fn untried(&self) -> Option<&'static str> {
         let changes = self.all.iter().filter(|it| !it.is_cancelled);
         if changes.clone().any(|it| it.acts) {

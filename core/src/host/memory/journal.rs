@@ -109,6 +109,7 @@ impl Version {
 
 impl Memory {
     /// From now on, saves what a run changes. As on a real machine, that needs the state directory.
+    #[doc(hidden)]
     pub fn keep_journal(&mut self) {
         self.place_directory(STATE);
         self.writer = Some(Rc::default());
@@ -116,6 +117,7 @@ impl Memory {
 
     /// Ends [`Memory::keep_journal`], and returns the entries. [`Rollback::restore`] takes their
     /// numbers until the next call.
+    #[doc(hidden)]
     pub fn end_journal(&mut self) -> Vec<Value> {
         let saved = self.writer.take().map(|writer| writer.saved.take());
         self.saved = saved.unwrap_or_default();

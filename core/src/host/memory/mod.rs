@@ -175,6 +175,7 @@ impl Memory {
     }
 
     /// Removes a file, a symlink or an empty directory, for the effect of a command.
+    #[doc(hidden)]
     pub fn take_away(&mut self, path: &str) {
         self.entries.remove(path);
     }
@@ -327,6 +328,7 @@ impl Memory {
 
     /// Every path with its kind, content, owner, group and mode, to compare machines.
     #[must_use]
+    #[doc(hidden)]
     pub fn snapshot(&self) -> BTreeMap<String, String> {
         let describe = |entry: &Entry| {
             let what = match &entry.what {

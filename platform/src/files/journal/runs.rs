@@ -197,6 +197,7 @@ impl Run {
 
     /// Whether the process of the run has ended before the run.
     #[must_use]
+    #[doc(hidden)]
     pub fn has_died(self) -> bool {
         self.state == State::Running && !self.is_claimed() && Self::find(self.number) == Some(self)
     }

@@ -42,6 +42,7 @@ pub struct Report {
 
 /// A copy of all reports, which [`Buckets::update`] keeps up to date.
 #[derive(Default)]
+#[doc(hidden)]
 pub struct Reports {
     /// The content of each report, and when the server has stored it.
     stored: NameMap<(Option<Vec<u8>>, Timestamp)>,
@@ -256,6 +257,7 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers, it refuses, or the bucket does not exist.
+    #[doc(hidden)]
     pub fn update(&self, reports: &mut Reports) -> Result<()> {
         let bucket = &self.reports;
         let (stream, filter) = (format!("KV_{bucket}"), format!("$KV.{bucket}.>"));

@@ -105,6 +105,7 @@ impl Hook {
 
     /// The path of the program that it runs.
     #[must_use]
+    #[doc(hidden)]
     pub fn program(&self) -> &str {
         &self.program
     }
@@ -130,18 +131,21 @@ impl Hook {
     ///
     /// # Errors
     /// When a file cannot be written. The hook then stays as it is.
+    #[doc(hidden)]
     pub fn use_copy(&self, program: &[u8], host: &mut dyn Host) -> Result<()> {
         keep(SPARE, Content::Bytes(program), 0o700, host)?;
         self.add(SPARE, host)
     }
 
     /// Has the boot go on with the files that `ccm undo --boot` has restored at these paths.
+    #[doc(hidden)]
     pub fn load<'a>(mut paths: impl Iterator<Item = &'a str>, host: &mut dyn Host) {
         fstab::load(paths.any(|it| it.ends_with("/fstab")), host);
     }
 
     /// Whether the machine has a hook. Every user can see that.
     #[must_use]
+    #[doc(hidden)]
     pub fn exists(host: &dyn Host) -> bool {
         let is_there = |path: &&str| matches!(is_visible(path, host), Ok(true));
         [UNIT, SCRIPT, RUNIT_FOLDER].iter().any(is_there)

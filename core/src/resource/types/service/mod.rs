@@ -28,6 +28,7 @@ use crate::value::Text;
 
 mod action;
 mod all;
+#[doc(hidden)]
 pub mod boot;
 mod check;
 mod delta;

@@ -37,6 +37,7 @@ pub(crate) use declared::Declared;
 pub use options::Options;
 use path::{Path, is_line, is_name};
 use purge::Purge;
+#[doc(hidden)]
 pub use status::look;
 
 properties! {
