@@ -14,6 +14,11 @@ for resource in 'apply: [../role.yaml: {}]' 'file: [/srv/a: {ensure: present, so
 done
 manifest site/manifest.yaml <<<'- file: [/srv/a: {ensure: present, source: ../site-common/a}]'
 refuses 4 ' /ccm-not-sent/case/site-common/a' --host gate site/
+manifest site/manifest.yaml <<<'- apply: [../../../../../../../../../../../../../tmp/role.yaml: {}]'; cp site/manifest.yaml site/alone.yaml
+on gate mkdir -p /srv/disk/etc
+for call in site site/alone.yaml '--root /srv/disk site'; do
+    refuses 4 'leads out of the files that came with the manifest' --host gate $call
+done
 manifest site/manifest.yaml <<<'- file: [/srv/a: {ensure: present, source: ../site/own}]'
 applies --host gate site
 [ "$(on gate cat /srv/a)" = own ] || fail "the target has: $(on gate cat /srv/a)"
