@@ -83,15 +83,8 @@ pub(crate) fn put_at(
     let existing = existing.unwrap_or_default();
     let mut file = Vec::with_capacity(existing.len() + content.len() + 2 * marks.end.len() + 8);
     let newline = newline(existing);
-    let start = start(existing).filter(|_| region.position == Position::Start);
     let found = marks.find(existing)?;
-    let anchor = anchor.filter(|_| found.is_none());
-    let start = match anchor.and_then(|anchor| anchor.offset(existing)) {
-        Some(at) => self::start(existing)
-            .map(|first| at.max(first))
-            .filter(|at| *at < existing.len()),
-        None => start,
-    };
+    let start = place(existing, region, anchor.filter(|_| found.is_none()));
     match (found, start) {
         // A region above `#!` keeps the script from running: it is moved below that line.
         (Some(found), Some(_))
@@ -124,6 +117,19 @@ pub(crate) fn put_at(
         }
     }
     Ok(file)
+}
+
+/// The offset for a new region; `None` if it is appended.
+pub(crate) fn place(file: &[u8], region: &Region<'_>, anchor: Option<Anchor<'_>>) -> Option<usize> {
+    match anchor.and_then(|anchor| anchor.offset(file)) {
+        Some(at) => Some(at.max(start(file)?)).filter(|at| *at < file.len()),
+        None => start(file).filter(|_| region.position == Position::Start),
+    }
+}
+
+/// The lines that begin and end a region; `None` if its id or its comment is not valid.
+pub(crate) fn marks(region: &Region<'_>) -> Option<[String; 2]> {
+    Marks::of(region).ok().map(|marks| [marks.begin, marks.end])
 }
 
 /// Removes the region.
@@ -175,10 +181,8 @@ impl Anchor<'_> {
         for line in lines(file) {
             let text = super::lines::text(&file[line.clone()]);
             let start = open.unwrap_or(line.start);
-            if text.contains(" BEGIN ccm ") {
-                open = Some(start);
-            } else if text.contains(" END ccm ") {
-                open = None;
+            if let Some(is_begin) = has_mark(&file[line.clone()]) {
+                open = is_begin.then_some(start);
             }
             is_found |= pattern.is_match(&text);
             if is_found && is_before {
@@ -296,7 +300,20 @@ pub(crate) fn begins(comment: &[u8]) -> Option<bool> {
     }
 }
 
-fn trimmed(line: &[u8]) -> &[u8] {
+/// As [`begins`], for a line with any kind of comment.
+pub(crate) fn has_mark(line: &[u8]) -> Option<bool> {
+    let has = |mark: &[u8]| {
+        line.windows(mark.len())
+            .any(|it| it[0] == b' ' && it == mark)
+    };
+    if has(b" BEGIN ccm ") {
+        return Some(true);
+    }
+    has(b" END ccm ").then_some(false)
+}
+
+/// A line as it is compared with a mark.
+pub(crate) fn trimmed(line: &[u8]) -> &[u8] {
     let blank = |byte: &u8| matches!(byte, b' ' | b'\t' | b'\r' | b'\n');
     let Some(first) = line.iter().position(|byte| !blank(byte)) else {
         return &[];

@@ -4,15 +4,16 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::shared::SharedFile;
 use super::values::Setting;
-use super::{Action, Bytes, Change, Ensure, File, State, block, settings};
+use super::{Action, Bytes, Change, Ensure, File, State, place, settings};
 use crate::host::Host;
-use crate::resource::Deltas;
+use crate::resource::{Context, Deltas};
 
 /// Lists the differences. The content is only named: `--diff` shows it.
 pub(super) fn list(
     wanted: &File,
-    path: &str,
+    cx: &Context<'_, File>,
     seen: &State,
     action: &Action,
     host: &dyn Host,
@@ -35,7 +36,7 @@ pub(super) fn list(
     }
     if seen.content == Bytes::Other {
         match (&wanted.values, wanted.into) {
-            (Some(values), _) => keys(wanted, &values.0, path, host, deltas),
+            (Some(values), _) => keys(wanted, &values.0, cx, host, deltas),
             (None, Some(_)) => deltas.name("block"),
             (None, None) => deltas.name("content"),
         }
@@ -64,12 +65,20 @@ pub(super) fn list(
 }
 
 /// Names the keys that differ, by trying each one alone. Their values may be secrets.
-fn keys(wanted: &File, values: &Setting, path: &str, host: &dyn Host, deltas: &mut Deltas) {
-    let (Some(keys), Ok(old)) = (single_keys(values), host.read(path, block::LIMIT)) else {
+fn keys(
+    wanted: &File,
+    values: &Setting,
+    cx: &Context<'_, File>,
+    host: &dyn Host,
+    deltas: &mut Deltas,
+) {
+    let found = place::followed(wanted, cx.common, host)
+        .and_then(|it| Ok((SharedFile::at(&it.name, cx.known, host)?, it)));
+    let (Some(keys), Ok((file, common))) = (single_keys(values), found) else {
         return deltas.name("values");
     };
     for key in keys {
-        if settings::put(wanted, &key.alone, path, Some(&old)).is_ok_and(|new| new != old) {
+        if settings::differs(wanted, &key.alone, &common.name, &file).unwrap_or(false) {
             let removes = key.is_null || wanted.ensure == Ensure::Absent;
             deltas.act(if removes { "remove" } else { "set" }, &key.name);
         }
@@ -112,5 +121,5 @@ fn single_keys(values: &Setting) -> Option<Vec<SingleKey>> {
     Some(keys)
 }
 
-/// Each key costs a pass over the file.
+/// Each key is an edit of its own.
 const MAX_KEYS: usize = 32;

@@ -2,17 +2,15 @@
 
 use alloc::format;
 
-use super::block::{self, After};
 use super::{
-    Action, Bytes, Ensure, File, Source, State, attributes_differ, caused_by, difference, number,
-    owners, tree,
+    Action, Bytes, Ensure, File, Source, State, attributes_differ, block, caused_by, difference,
+    number, owners, tree,
 };
 use crate::error::{Cause, Error, Result};
 use crate::host::{FileKind, Files, Host, Stat, Survey};
-use crate::resource::Common;
 use crate::resource::property::RawText;
-use crate::resource::system::managed::Managed;
 use crate::resource::system::optional::unless_refused;
+use crate::resource::{Common, Known};
 
 /// Reads the state of the path.
 ///
@@ -23,10 +21,10 @@ use crate::resource::system::optional::unless_refused;
 pub(super) fn observe(
     wanted: &File,
     common: &Common,
-    managed: &Managed,
+    known: &Known,
     host: &dyn Host,
 ) -> Result<State> {
-    let path = &*common.name;
+    let (path, managed) = (&*common.name, &*known.managed);
     let found = match host.stat(path) {
         // Nothing can be below a file.
         Err(error) if wanted.ensure == Ensure::Absent && caused_by(&error, Cause::NotDirectory) => {
@@ -55,12 +53,12 @@ pub(super) fn observe(
     };
     if wanted.ensure == Ensure::Absent {
         if wanted.part.is_some() {
-            state.content = compare(wanted, common, &state, host)?;
+            state.content = compare(wanted, common, &state, known, host)?;
         }
         return Ok(state);
     }
     refuse_kind(wanted, path, &state)?;
-    state.content = compare(wanted, common, &state, host)?;
+    state.content = compare(wanted, common, &state, known, host)?;
     state.ids = (
         number(wanted.owner.as_deref(), |name| host.user(name))?,
         number(wanted.group.as_deref(), |name| host.group(name))?,
@@ -114,10 +112,16 @@ fn refuse_kind(wanted: &File, path: &str, seen: &State) -> Result<()> {
 }
 
 /// Compares the content. Most differences show in the size, without reading.
-fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Result<Bytes> {
+fn compare(
+    wanted: &File,
+    common: &Common,
+    seen: &State,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<Bytes> {
     let path = &*common.name;
     if wanted.part.is_some() {
-        return compare_block(wanted, common, seen, host);
+        return compare_block(wanted, common, seen, known, host);
     }
     let Some(met) = seen.met() else {
         return Ok(Bytes::Unmanaged);
@@ -165,15 +169,17 @@ fn compare(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Res
     Ok(if same { Bytes::Same } else { Bytes::Other })
 }
 
-fn compare_block(wanted: &File, common: &Common, seen: &State, host: &dyn Host) -> Result<Bytes> {
+fn compare_block(
+    wanted: &File,
+    common: &Common,
+    seen: &State,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<Bytes> {
     match &seen.found {
         Some(found) if matches!(found.kind, FileKind::Regular | FileKind::Symlink) => {
-            let after = block::after(wanted, common, Some(found), host)?;
-            Ok(if after == After::Same {
-                Bytes::Same
-            } else {
-                Bytes::Other
-            })
+            let differs = block::differs(wanted, common, found, known, host)?;
+            Ok(if differs { Bytes::Other } else { Bytes::Same })
         }
         _ => Ok(Bytes::Unmanaged),
     }

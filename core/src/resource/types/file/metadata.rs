@@ -5,16 +5,17 @@ use alloc::string::{String, ToString};
 
 use sha2::{Digest, Sha256};
 
-use super::{Bytes, Ensure, File, State};
+use super::shared::SharedFile;
+use super::{Bytes, Ensure, File, State, place};
 use crate::host::{FileKind, Host};
 use crate::resource::property::RawText;
-use crate::resource::{Details, member};
+use crate::resource::{Context, Details, member};
 use crate::text::hex;
-use crate::value::Text;
 
 /// The `metadata` of an event. Reads the whole file for its checksum, unless its content has just
 /// been compared.
-pub(super) fn of(wanted: &File, path: &Text, seen: &State, host: &dyn Host) -> Details {
+pub(super) fn of(wanted: &File, cx: &Context<'_, File>, seen: &State, host: &dyn Host) -> Details {
+    let path = &cx.common.name;
     let name = |known: Option<String>, id: u32| known.unwrap_or_else(|| id.to_string());
     let met = seen.met();
     let checksum = met
@@ -26,6 +27,11 @@ pub(super) fn of(wanted: &File, path: &Text, seen: &State, host: &dyn Host) -> D
                     && wanted.ensure == Ensure::Present =>
             {
                 Some(hex(&Sha256::digest(content.as_bytes())))
+            }
+            _ if wanted.part.is_some() && seen.content != Bytes::Unmanaged => {
+                let file = place::followed(wanted, cx.common, host)
+                    .and_then(|it| SharedFile::at(&it.name, cx.known, host));
+                file.ok().map(|it| it.checksum())
             }
             _ => host.digest(path).ok(),
         });

@@ -13,6 +13,7 @@
 //! - `backup` keeps the old content. `wants` tells other resources what this one enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
 //!   and `ini`, `json` and `words` are the editors of the formats.
+//! - `shared` keeps such a file for all its resources, with an `index` for each format.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -39,6 +40,7 @@ pub(crate) mod backup;
 mod block;
 mod decide;
 mod delta;
+mod index;
 mod ini;
 mod json;
 mod keep;
@@ -48,6 +50,7 @@ mod owners;
 mod place;
 mod read;
 mod settings;
+mod shared;
 mod source;
 mod state;
 mod tree;
@@ -316,7 +319,7 @@ impl Resource for File {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let common = place::followed(self, cx.common, host)?;
         block::claim(self, &common, &cx.known.managed)?;
-        look::observe(self, &common, &cx.known.managed, host)
+        look::observe(self, &common, cx.known, host)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -328,7 +331,7 @@ impl Resource for File {
             return owners::cautions(&seen.owners);
         }
         // A file that cannot be read fails the resource when it is written.
-        settings::cautions(self, cx.common, seen, host).unwrap_or_default()
+        settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default()
     }
 
     fn carry_out(
@@ -402,7 +405,7 @@ impl Resource for File {
         host: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        delta::list(self, &cx.common.name, seen, action, host, deltas);
+        delta::list(self, cx, seen, action, host, deltas);
     }
 
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
@@ -432,7 +435,7 @@ impl Resource for File {
     }
 
     fn details(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Details {
-        metadata::of(self, &cx.common.name, seen, host)
+        metadata::of(self, cx, seen, host)
     }
 }
 

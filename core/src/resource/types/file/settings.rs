@@ -4,16 +4,19 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::index::{Index, Splice};
+use super::shared::SharedFile;
 use super::values::{Setting, unreadable};
 use super::{
     Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, ini, json, place, words,
 };
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Common;
+use crate::resource::{Common, Known};
 use crate::text::lines;
 use crate::value::Text;
 
@@ -44,11 +47,14 @@ pub(super) fn cautions(
     wanted: &File,
     common: &Common,
     seen: &State,
+    known: &Known,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
     let (Some(values), Some(part @ (Part::Ini | Part::Words))) = (&wanted.values, wanted.part)
     else {
-        return Ok(block::caution(wanted, common, host).into_iter().collect());
+        return Ok(block::caution(wanted, common, known, host)
+            .into_iter()
+            .collect());
     };
     let removes = |(_, it): &(Text, Setting)| matches!(it, Setting::Null);
     let may_remove = wanted.ensure == Ensure::Absent || values.0.members()?.iter().any(removes);
@@ -56,21 +62,24 @@ pub(super) fn cautions(
         return Ok(Vec::new());
     }
     let path = &*place::followed(wanted, common, host)?.name.clone();
-    let old = seen
-        .found
-        .as_ref()
-        .map(|_| host.read_unfollowed(path, block::LIMIT));
-    let old = old.transpose()?.unwrap_or_default();
-    let (old, edit) = (
-        lines::split_mark(&old).1,
-        Edit::of(wanted, &values.0, path)?,
-    );
+    let file = match seen.found {
+        Some(_) => SharedFile::at(path, known, host)?,
+        None => Rc::default(),
+    };
+    let (old, edit) = (file.text(), Edit::of(wanted, &values.0, path)?);
+    let index = index(wanted, edit, &file);
     if part == Part::Words {
-        let mut warnings = words::warnings(old, edit)?;
+        let mut warnings = match index {
+            Some(index) => words::excerpt::warnings(&index, edit),
+            None => words::warnings(old, edit)?,
+        };
         warnings.extend(words::overridden(edit, host));
         return Ok(warnings);
     }
-    Ok(ini::warnings(old, edit))
+    Ok(match index {
+        Some(index) => ini::excerpt::warnings(old, &index, edit),
+        None => ini::warnings(old, edit),
+    })
 }
 
 /// Refuses to create a file that would do harm with only these keys.
@@ -127,6 +136,58 @@ pub(super) fn put(
         )));
     }
     Ok([mark, &new].concat())
+}
+
+/// Whether [`put`] would change a file.
+pub(super) fn differs(
+    wanted: &File,
+    values: &Setting,
+    path: &str,
+    file: &SharedFile,
+) -> Result<bool> {
+    Ok(match splices(wanted, values, path, file)? {
+        Some(splices) => !splices.is_empty(),
+        None => put(wanted, values, path, Some(file.bytes()))? != file.bytes(),
+    })
+}
+
+/// The changes that [`put`] makes; `None` if only the whole file can tell.
+pub(super) fn splices(
+    wanted: &File,
+    values: &Setting,
+    path: &str,
+    file: &SharedFile,
+) -> Result<Option<Vec<Splice>>> {
+    let (edit, text) = (Edit::of(wanted, values, path)?, file.text());
+    let Some(index) = index(wanted, edit, file) else {
+        return Ok(None);
+    };
+    match wanted.part {
+        Some(Part::Json) => {
+            let splices = json::splices(text, Some(&index), edit);
+            // Values that read back from an empty object do so from any other.
+            let reads_back = splices.is_empty() || put(wanted, values, path, None).is_ok();
+            Ok(reads_back.then_some(splices))
+        }
+        Some(Part::Words) => Ok(words::excerpt::splices(text, &index, edit)),
+        Some(Part::Ini | Part::Block) | None => ini::excerpt::splices(text, &index, edit),
+    }
+}
+
+fn index(wanted: &File, edit: Edit<'_>, file: &SharedFile) -> Option<Rc<Index>> {
+    file.index(&index_name(wanted, edit.path), &|text| match wanted.part {
+        _ if text.contains(&0) => None,
+        Some(Part::Json) => json::places::index(text),
+        Some(Part::Words) => words::excerpt::index(text, edit),
+        Some(Part::Ini | Part::Block) | None => ini::excerpt::index(text, edit.path),
+    })
+}
+
+/// The name of the index for a resource. The path decides the dialect.
+pub(super) fn index_name(wanted: &File, path: &str) -> String {
+    let part = wanted.part.map_or("", Part::word);
+    let variable = wanted.variable.as_deref().unwrap_or_default();
+    [part, "\0", variable, "\0", path, "\0"].concat()
 }
 
 /// What a dry run says if keys of an existing file change.

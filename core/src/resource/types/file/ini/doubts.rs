@@ -106,16 +106,6 @@ impl Editor<'_> {
         })
     }
 
-    /// The first word of an entry, if a blank may separate it from a value, as in `Port 22` and
-    /// `SetEnv A=1`. The keys of Samba have blanks too: `log file = a`.
-    pub(super) fn spaced_key<'l>(&self, line: &'l [u8], section: &Section<'_>) -> Option<&'l [u8]> {
-        let parts = Parts::of(line, separator(line), false);
-        let has_no_sign = |at| section.name.is_empty() && at == parts.key.end;
-        let key = &line[parts.key.clone()];
-        let end = key.iter().position(u8::is_ascii_whitespace)?;
-        parts.separator.is_none_or(has_no_sign).then(|| &key[..end])
-    }
-
     /// Refuses a key that the file has with a blank before its value, or that would be added below
     /// a `Match` of sshd.
     fn require_ini(&self, section: &Section<'_>) -> Result<()> {
@@ -147,13 +137,8 @@ impl Editor<'_> {
 
     /// Refuses what the program would ignore, once the changes of all sections are known.
     pub(super) fn require_effect(&mut self, sections: &NameMap<Section<'_>>) -> Result<()> {
-        use Program::{NetworkManager, Other, Php, Systemd};
-        // An application in PHP reads its own files with their sections.
-        let is_php_ini = path::name(self.path).starts_with("php")
-            || ["/conf.d/", "/php.d/", "/mods-available/"]
-                .iter()
-                .any(|it| self.path.contains(it));
-        if self.dialect.program == Php && is_php_ini {
+        use Program::{NetworkManager, Other, Systemd};
+        if is_php_ini(self.path, self.dialect) {
             self.require_last(sections)
         } else if matches!(self.dialect.program, NetworkManager | Other | Systemd) {
             self.require_same_case(sections)
@@ -164,21 +149,20 @@ impl Editor<'_> {
 
     /// PHP ignores sections, and takes the last line of a key.
     fn require_last(&self, sections: &NameMap<Section<'_>>) -> Result<()> {
-        let is_special = |name: &[u8]| {
-            let name = name.to_ascii_uppercase();
-            name.starts_with(b"PATH=") || name.starts_with(b"HOST=")
-        };
         // The last line of each key that stays, and the header above it.
         let (mut last, mut title) = (NameMap::<(usize, &[u8])>::default(), &b""[..]);
         for (at, item) in self.items.iter().enumerate() {
             let stays = self.replaced[at].as_ref().is_none_or(|it| !it.is_empty());
             if item.kind == Kind::Header {
                 title = header(item.line).unwrap_or_default();
-            } else if item.kind == Kind::Entry && stays && !is_special(title) {
+            } else if item.kind == Kind::Entry && stays && !is_php_special(title) {
                 last.insert(self.key_name(item.line).into(), (at, title));
             }
         }
-        for (_, section) in sections.iter().filter(|(it, _)| !is_special(it.as_bytes())) {
+        for (_, section) in sections
+            .iter()
+            .filter(|(it, _)| !is_php_special(it.as_bytes()))
+        {
             let end = section.ranges.last().map_or(usize::MAX, |(_, end)| *end);
             for key in &section.keys {
                 let Some(&(at, title)) = last.get(&key.name) else {
@@ -241,6 +225,29 @@ impl Editor<'_> {
         }
         Ok(())
     }
+}
+
+/// The first word of an entry, if a blank may separate it from a value, as in `Port 22` and, outside
+/// of sections, `SetEnv A=1`. The keys of Samba have blanks too: `log file = a`.
+pub(super) fn spaced_key(line: &[u8], is_at_top: bool) -> Option<&[u8]> {
+    let parts = Parts::of(line, separator(line), false);
+    let has_no_sign = |at| is_at_top && at == parts.key.end;
+    let key = &line[parts.key.clone()];
+    let end = key.iter().position(u8::is_ascii_whitespace)?;
+    parts.separator.is_none_or(has_no_sign).then(|| &key[..end])
+}
+
+/// Whether PHP itself reads a file. An application in PHP reads its own files with their sections.
+pub(super) fn is_php_ini(file: &str, dialect: Dialect) -> bool {
+    let folders = ["/conf.d/", "/php.d/", "/mods-available/"];
+    dialect.program == Program::Php
+        && (path::name(file).starts_with("php") || folders.iter().any(|it| file.contains(it)))
+}
+
+/// Whether a section is one of those that PHP does not ignore.
+pub(super) fn is_php_special(name: &[u8]) -> bool {
+    let name = name.to_ascii_uppercase();
+    name.starts_with(b"PATH=") || name.starts_with(b"HOST=")
 }
 
 /// The end of a warning that starts with "the value of KEY".

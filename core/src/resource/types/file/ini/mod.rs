@@ -3,6 +3,7 @@
 //! `read` splits the file into items, and `wanted` has the keys to set. This module finds the items
 //! of each key, and notes for each item what replaces it and what is inserted before it.
 //! `quoting` spells the values, and `doubts` and `records` refuse what would have no effect.
+//! `excerpt` chooses the items that matter in a file that many resources share.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -25,6 +26,7 @@ use crate::value::NameMap;
 mod dialect;
 mod doubts;
 mod empty;
+pub(super) mod excerpt;
 mod quoting;
 mod read;
 mod records;
@@ -39,52 +41,19 @@ pub(super) use wanted::check;
 /// # Errors
 /// The file cannot be parsed, or it is not clear which of its lines is meant.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
-    Ok(changed(file, edit)?.0)
+    doubts::require_lines(edit.path)?;
+    let dialect = Dialect::of(edit.path);
+    let items = read::items(edit.path, file, dialect)?;
+    let editor = Editor::of(&items, edit, dialect)?;
+    Ok(editor.write(line_end(file).as_bytes()).0)
 }
 
 /// Warnings about what [`put`] writes, and about keys that it does not remove.
 pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Vec<String> {
-    changed(file, edit).map_or(Vec::new(), |(_, warnings)| warnings)
-}
-
-fn changed(file: &[u8], edit: Edit<'_>) -> Result<(Vec<u8>, Vec<String>)> {
-    doubts::require_lines(edit.path)?;
     let dialect = Dialect::of(edit.path);
-    let items = read::items(edit.path, file, dialect)?;
-    let flags = Flags::of(&items, edit, dialect);
-    for (name, setting) in edit.members {
-        if is_empty_map(setting) && flags.is_flag(name) {
-            wanted::check_key(name, setting)?;
-        }
-    }
-    let mut editor = Editor {
-        path: edit.path,
-        removes: edit.removes,
-        items: &items,
-        dialect,
-        evidence: Evidence::of(&items),
-        model: Style::of_last(&items).unwrap_or_default(),
-        is_dense: is_dense(&items),
-        replaced: vec![None; items.len()],
-        inserted: vec![Vec::new(); items.len() + 1],
-        warnings: Vec::new(),
-    };
-    let mut sections = wanted::sections(edit, dialect, &|name| flags.is_flag(name));
-    editor.find(&mut sections);
-    for section in sections.values_mut() {
-        for key in &mut section.keys {
-            key.syntax = Syntax::of(dialect.program, section.name, &key.name, &editor.evidence);
-        }
-        editor.require_clear(section)?;
-        editor.change_section(section);
-    }
-    editor.require_effect(&sections)?;
-    editor.leave_blocks();
-    // New sections come last, after the new keys of the last section.
-    for section in sections.values_mut().iter() {
-        editor.add_section(section);
-    }
-    Ok((editor.write(line_end(file).as_bytes()), editor.warnings))
+    let warnings = read::items(edit.path, file, dialect)
+        .and_then(|items| Ok(Editor::of(&items, edit, dialect)?.warnings));
+    warnings.unwrap_or_default()
 }
 
 struct Editor<'a> {
@@ -106,6 +75,44 @@ struct Editor<'a> {
 }
 
 impl<'a> Editor<'a> {
+    /// Notes the changes that give the items the values.
+    fn of(items: &'a [Item<'a>], edit: Edit<'a>, dialect: Dialect) -> Result<Self> {
+        let flags = Flags::of(items, edit, dialect);
+        for (name, setting) in edit.members {
+            if is_empty_map(setting) && flags.is_flag(name) {
+                wanted::check_key(name, setting)?;
+            }
+        }
+        let mut editor = Self {
+            path: edit.path,
+            removes: edit.removes,
+            items,
+            dialect,
+            evidence: Evidence::of(items),
+            model: Style::of_last(items).unwrap_or_default(),
+            is_dense: is_dense(items),
+            replaced: vec![None; items.len()],
+            inserted: vec![Vec::new(); items.len() + 1],
+            warnings: Vec::new(),
+        };
+        let mut sections = wanted::sections(edit, dialect, &|name| flags.is_flag(name));
+        editor.find(&mut sections);
+        for section in sections.values_mut() {
+            for key in &mut section.keys {
+                key.syntax = Syntax::of(dialect.program, section.name, &key.name, &editor.evidence);
+            }
+            editor.require_clear(section)?;
+            editor.change_section(section);
+        }
+        editor.require_effect(&sections)?;
+        editor.leave_blocks();
+        // New sections come last, after the new keys of the last section.
+        for section in sections.values_mut().iter() {
+            editor.add_section(section);
+        }
+        Ok(editor)
+    }
+
     /// Notes where the file has the wanted sections and keys, and removes unwanted sections.
     fn find(&mut self, sections: &mut NameMap<Section<'_>>) {
         let mut start = 0_usize;
@@ -149,7 +156,7 @@ impl<'a> Editor<'a> {
         let line = self.items[at].line;
         if let Some((key, separator)) = self.key_of(line, section) {
             section.keys[key].found.push((at, separator));
-        } else if let Some(word) = self.spaced_key(line, section)
+        } else if let Some(word) = doubts::spaced_key(line, section.name.is_empty())
             && let Some(key) = section.indices.get(&self.dialect.key(word))
         {
             section.keys[*key].spaced.get_or_insert(at);
@@ -164,13 +171,7 @@ impl<'a> Editor<'a> {
 
     /// The index of the wanted key that a line has, and the offset of the separator after it.
     fn key_of(&self, line: &[u8], section: &Section<'_>) -> Option<(usize, Option<usize>)> {
-        let [equals, colon] = separators(line);
-        let is_sign = |at: &usize| matches!(line.get(*at), Some(b'=' | b','));
-        let after_name = end_of_name(line).map(|end| Some(end).filter(is_sign));
-        let mut all = after_name
-            .into_iter()
-            .chain([equals.or(colon), colon.or(equals)]);
-        all.find_map(|separator| {
+        key_ends(line).find_map(|separator| {
             let name = &line[Parts::of(line, separator, false).key];
             let index = |name| section.indices.get(&self.dialect.key(name));
             let variable =
@@ -421,9 +422,10 @@ impl<'a> Editor<'a> {
         end.extend_from_slice(&[b"[", section.name.as_bytes(), b"]\n", &lines].concat());
     }
 
-    /// The new file. A new line ends as the line above it does.
-    fn write(&self, mut line_end: &'a [u8]) -> Vec<u8> {
-        let mut file = Vec::new();
+    /// The new file, and the offset in it after each item and the new lines that follow it. A new
+    /// line ends as the line above it does.
+    fn write(&self, mut line_end: &'a [u8]) -> (Vec<u8>, Vec<usize>) {
+        let (mut file, mut ends) = (Vec::new(), Vec::new());
         for (at, inserted) in self.inserted.iter().enumerate() {
             let is_open = file.last().is_some_and(|last| *last != b'\n');
             if !inserted.is_empty() {
@@ -439,6 +441,7 @@ impl<'a> Editor<'a> {
                 // A file without a final line end stays so.
                 file.truncate(file.len() - if is_open { line_end.len() } else { 0 });
             }
+            ends.extend((at > 0).then_some(file.len()));
             let Some(Item { whole, .. }) = self.items.get(at) else {
                 break;
             };
@@ -452,8 +455,18 @@ impl<'a> Editor<'a> {
                 Some(line) => file.extend_from_slice(&[line, own_end].concat()),
             }
         }
-        file
+        (file, ends)
     }
+}
+
+/// The offsets of the separators at which the key of a line may end, the most specific first.
+fn key_ends(line: &[u8]) -> impl Iterator<Item = Option<usize>> {
+    let [equals, colon] = separators(line);
+    let is_sign = |at: &usize| matches!(line.get(*at), Some(b'=' | b','));
+    let after_name = end_of_name(line).map(|end| Some(end).filter(is_sign));
+    after_name
+        .into_iter()
+        .chain([equals.or(colon), colon.or(equals)])
 }
 
 /// Whether the sections of a file follow each other without an empty line.

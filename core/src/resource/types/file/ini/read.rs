@@ -39,6 +39,36 @@ pub(super) struct Parts {
     pub(super) value: Range<usize>,
 }
 
+impl<'a> Item<'a> {
+    /// An item that [`items`] has found before.
+    pub(super) fn of(whole: &'a [u8]) -> Self {
+        let first = lines::split(whole).next().unwrap_or_default();
+        let line = lines::content(first);
+        let kind = match line.trim_ascii().first() {
+            None => Kind::Blank,
+            Some(b'[') if header(line).is_some() => Kind::Header,
+            Some(b'#' | b';' | b'!' | b'[') => Kind::Comment,
+            Some(_) => Kind::Entry,
+        };
+        Self {
+            whole,
+            line,
+            kind,
+            is_continued: first.len() < whole.len(),
+        }
+    }
+
+    /// Whether an entry opens a quote or a bracket that a change in any later line could close.
+    pub(super) fn is_unclosed(&self, dialect: Dialect) -> bool {
+        let is_open = |(from, opening, end): (usize, &[u8], u8)| {
+            first_unescaped(&self.line[from..], &[end, opening[0]]).is_none()
+        };
+        self.kind == Kind::Entry
+            && opening(self.line, dialect).is_some_and(is_open)
+            && enclosed_length(self.line, self.whole.trim_ascii_end(), dialect).is_none()
+    }
+}
+
 /// Splits a file.
 ///
 /// # Errors
@@ -108,9 +138,9 @@ pub(super) fn items<'a>(path: &str, file: &'a [u8], dialect: Dialect) -> Result<
     Ok(items)
 }
 
-/// The length of an entry up to the quote or bracket that closes its value, which may be in a later
-/// line. `text` starts with the entry. A value that is followed by more than a comment has none.
-fn enclosed_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<usize> {
+/// The quote or bracket that starts the value of an entry: the offset after it, its text, and the
+/// byte that closes it.
+fn opening(line: &[u8], dialect: Dialect) -> Option<(usize, &'static [u8], u8)> {
     use Program::{Other, Php, PhpFpm, Shell};
     if !matches!(dialect.program, Other | Php | PhpFpm | Shell) {
         return None;
@@ -124,7 +154,14 @@ fn enclosed_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<usize> 
         [b'[', ..] => (b"[", b']'),
         _ => return None,
     };
-    let from = value.start + opening.len();
+    Some((value.start + opening.len(), opening, end))
+}
+
+/// The length of an entry up to the quote or bracket that closes its value, which may be in a later
+/// line. `text` starts with the entry. A value that is followed by more than a comment has none.
+fn enclosed_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<usize> {
+    use Program::{Php, PhpFpm, Shell};
+    let (from, opening, end) = opening(line, dialect)?;
     // The search ends at the next opening too, so that no part of the file is read again and again.
     let at = from + first_unescaped(&text[from..], &[end, opening[0]])?;
     let after = lines::split(text.get(at + opening.len()..)?).next();

@@ -127,12 +127,16 @@ impl<'a> Key<'a> {
     /// other: `extension=gd`, `Environment=A=1`.
     pub(super) fn added(&self, dialect: Dialect) -> Option<&'a str> {
         let value = (*self.values.first().filter(|_| !self.is_whole)?)?;
-        let adds_up = match &*self.name {
-            "Environment" | "gpio" | "dtparam" => value.contains('='),
-            "extension" | "zend_extension" => dialect.program == Program::Php,
-            _ => false,
-        };
-        adds_up.then_some(value)
+        adds_up(&self.name, value, dialect).then_some(value)
+    }
+}
+
+/// Whether a value of a key adds to its other lines.
+pub(super) fn adds_up(key: &str, value: &str, dialect: Dialect) -> bool {
+    match key {
+        "Environment" | "gpio" | "dtparam" => value.contains('='),
+        "extension" | "zend_extension" => dialect.program == Program::Php,
+        _ => false,
     }
 }
 

@@ -203,6 +203,22 @@ impl<'a> Holder<'a> {
         self.new_start.is_none() && self.lines.first().is_some_and(drops)
     }
 
+    /// The place of the words, and the quote of the shell around them, if they are all in one line
+    /// that [`Holder::to_bytes`] would spell as it is.
+    pub(super) fn only_line(&self) -> Option<(Range<usize>, Option<u8>)> {
+        let ([line], None) = (&self.lines[..], &self.new_start) else {
+            return None;
+        };
+        let Range { start, end } = line.range;
+        match &self.file[start..end] {
+            _ if !self.is_shell => Some((start..end, None)),
+            old @ [quote @ (b'"' | b'\''), ..] if quoting::write(&line.pieces(), old) == old => {
+                Some((start + 1..end - 1, Some(*quote)))
+            }
+            _ => None,
+        }
+    }
+
     /// The file with the lines that have changed.
     pub(super) fn to_bytes(&self) -> Vec<u8> {
         let (mut new, mut at) = (Vec::new(), 0);

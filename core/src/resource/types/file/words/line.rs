@@ -18,7 +18,7 @@ pub(super) struct Line<'a> {
 /// A word with its quotes. It has no pieces once it is removed.
 pub(super) struct Word<'a> {
     /// The blanks before it.
-    gap: Vec<Piece<'a>>,
+    pub(super) gap: Vec<Piece<'a>>,
     pub(super) pieces: Vec<Piece<'a>>,
 }
 

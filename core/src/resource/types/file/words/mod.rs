@@ -3,6 +3,7 @@
 //! - `line` splits words as the kernel does.
 //! - `holder` finds the lines or assignments of a file that have the words.
 //! - `script` and `quoting` read a file of the shell, for `variable`.
+//! - `excerpt` chooses the words that matter in a file that many resources share.
 
 use alloc::format;
 use alloc::string::String;
@@ -15,6 +16,7 @@ use crate::host::Files;
 use crate::text::path;
 use crate::value::{NameMap, Text, Value};
 
+pub(super) mod excerpt;
 mod holder;
 mod line;
 mod quoting;
@@ -173,9 +175,14 @@ fn spell(name: &str, value: Option<&str>, old: Option<&Found>) -> Vec<u8> {
 
 /// Warnings about what may not have the intended effect.
 pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Result<Vec<String>> {
-    let (holder, path) = (Holder::of(file, edit)?, edit.path);
-    let mut warnings = Vec::new();
-    if holder.has_ignored_lines {
+    let holder = Holder::of(file, edit)?;
+    let has_hidden = !holder.hidden.is_empty();
+    Ok(warnings_for(edit, holder.has_ignored_lines, has_hidden))
+}
+
+fn warnings_for(edit: Edit<'_>, has_ignored_lines: bool, has_hidden: bool) -> Vec<String> {
+    let (path, mut warnings) = (edit.path, Vec::new());
+    if has_ignored_lines {
         warnings.push(format!(
             "{path} has several lines: only the first one is changed, since a Raspberry Pi reads \
              no other"
@@ -183,7 +190,7 @@ pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Result<Vec<String>> {
     }
     for (name, setting) in edit.members.iter().filter(|_| !edit.removes) {
         match setting {
-            Setting::Null if !holder.hidden.is_empty() => warnings.push(format!(
+            Setting::Null if has_hidden => warnings.push(format!(
                 "{name} is only removed from the text in {path}: a variable or command there may \
                  still add it"
             )),
@@ -195,7 +202,7 @@ pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Result<Vec<String>> {
             _ => {}
         }
     }
-    Ok(warnings)
+    warnings
 }
 
 /// A warning if a drop-in of GRUB replaces the variable, as those of cloud images do.

@@ -65,11 +65,11 @@ pub(super) struct Spelled<'v> {
 /// What the text of a file shows about its syntax.
 pub(super) struct Evidence {
     /// It starts with `#!`, or exports a variable.
-    is_script: bool,
+    pub(super) is_script: bool,
     /// It has no sections, and no blanks before an `=`.
-    is_variables: bool,
+    pub(super) is_variables: bool,
     /// One of its values has quotes.
-    has_quotes: bool,
+    pub(super) has_quotes: bool,
 }
 
 impl Evidence {

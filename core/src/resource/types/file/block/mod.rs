@@ -6,16 +6,19 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::shared::SharedFile;
 use super::{Ensure, File, Part, Position, settings};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Stat};
-use crate::resource::Common;
 use crate::resource::system::managed::Managed;
 use crate::resource::system::real_path;
 use crate::resource::system::validate::Validate;
+use crate::resource::{Common, Known};
 use crate::text::lines;
 use crate::text::region::{self, Anchor, Region, Rest};
 use crate::text::ssh_config::{self, Blocks, Reader};
+
+mod excerpt;
 
 /// Maximum size of a file with a region.
 pub(super) const LIMIT: u64 = 16 << 20;
@@ -53,30 +56,54 @@ pub(super) fn marks(wanted: &File, common: &Common) -> String {
     format!("{}\n{comment}\n{id}", common.name)
 }
 
-/// Compares the file with the wanted region. `found` is what is at the path.
+/// Whether a file lacks the wanted region or keys. `found` is what is at the path.
 ///
 /// # Errors
 /// The path is a symlink, whose target could be a file of somebody else; the file cannot be read,
 /// or its marks are damaged.
+pub(super) fn differs(
+    wanted: &File,
+    common: &Common,
+    found: &Stat,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<bool> {
+    refuse_link(wanted, &common.name, found, host)?;
+    let file = SharedFile::at(&common.name, known, host)?;
+    if let Some(values) = &wanted.values {
+        return settings::differs(wanted, &values.0, &common.name, &file);
+    }
+    Ok(match excerpt::splices(wanted, common, &file, false) {
+        Some(splices) => !splices.is_empty(),
+        None => changed(wanted, common, Some(file.bytes()))? != After::Same,
+    })
+}
+
+/// As [`differs`], with the new content.
 pub(super) fn after(
     wanted: &File,
     common: &Common,
     found: Option<&Stat>,
     host: &dyn Host,
 ) -> Result<After> {
-    let path = &*common.name;
-    match found {
-        None => changed(wanted, common, None),
-        Some(found) if found.kind == FileKind::Symlink => {
-            let target = real_path::of(path, host)?;
-            let part = wanted.part.unwrap_or(Part::Block).word();
-            Err(Error::invalid(format!(
-                "{path} is a symlink to {target}, and into: {part} does not follow \
-                 symlinks: set follow: true, or manage {target} itself"
-            )))
-        }
-        Some(_) => changed(wanted, common, Some(&host.read_unfollowed(path, LIMIT)?)),
+    let Some(found) = found else {
+        return changed(wanted, common, None);
+    };
+    refuse_link(wanted, &common.name, found, host)?;
+    let before = host.read_unfollowed(&common.name, LIMIT)?;
+    changed(wanted, common, Some(&before))
+}
+
+fn refuse_link(wanted: &File, path: &str, found: &Stat, host: &dyn Host) -> Result<()> {
+    if found.kind != FileKind::Symlink {
+        return Ok(());
     }
+    let target = real_path::of(path, host)?;
+    let part = wanted.part.unwrap_or(Part::Block).word();
+    Err(Error::invalid(format!(
+        "{path} is a symlink to {target}, and into: {part} does not follow symlinks: set follow: \
+         true, or manage {target} itself"
+    )))
 }
 
 /// Puts the wanted region or keys into the content of a file, or removes them.
@@ -93,13 +120,10 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
             });
         }
         (Ensure::Present | Ensure::Directory, _, None) => {
-            let content = wanted.content.as_ref().map_or("", |content| &*content.0);
-            let after = wanted.after.as_ref().map(|it| Anchor::After(&it.0));
-            let anchor = after.or(wanted.before.as_ref().map(|it| Anchor::Before(&it.0)));
             let old = before.unwrap_or_default();
-            let anchor = anchor.filter(|it| it.offset(old).is_some());
+            let anchor = anchor_of(wanted).filter(|it| it.offset(old).is_some());
             let anchor = anchor.or_else(|| above_match(wanted, &common.name, old));
-            region::put_at(before, &region, anchor, content.as_bytes())?
+            region::put_at(before, &region, anchor, content_of(wanted).as_bytes())?
         }
     };
     Ok(if before == Some(&after) {
@@ -107,6 +131,15 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
     } else {
         After::Bytes(after)
     })
+}
+
+fn content_of(wanted: &File) -> &str {
+    wanted.content.as_ref().map_or("", |content| &*content.0)
+}
+
+fn anchor_of(wanted: &File) -> Option<Anchor<'_>> {
+    let after = wanted.after.as_ref().map(|it| Anchor::After(&it.0));
+    after.or(wanted.before.as_ref().map(|it| Anchor::Before(&it.0)))
 }
 
 /// The place for general settings of OpenSSH, which would hold only for some users at the end.
@@ -120,7 +153,12 @@ fn above_match(wanted: &File, path: &str, file: &[u8]) -> Option<Anchor<'static>
 }
 
 /// A warning if general settings of OpenSSH are in a conditional block. A region is not moved.
-pub(super) fn caution(wanted: &File, common: &Common, host: &dyn Host) -> Option<String> {
+pub(super) fn caution(
+    wanted: &File,
+    common: &Common,
+    known: &Known,
+    host: &dyn Host,
+) -> Option<String> {
     let path = &*common.name;
     let is_placed = wanted.after.is_some() || wanted.before.is_some();
     if wanted.into.is_none() || wanted.ensure == Ensure::Absent || is_placed {
@@ -128,9 +166,13 @@ pub(super) fn caution(wanted: &File, common: &Common, host: &dyn Host) -> Option
     }
     let reader = reader(wanted, path).filter(|_| is_general(wanted))?;
     // A missing file has no blocks, and any other error fails the resource.
-    let file = host.read_unfollowed(path, LIMIT).ok()?;
-    let line = region::first_line(&file, &region_of(wanted, common))?;
-    let condition = Blocks::of(&file, Some(reader)).condition(line)?;
+    let file = SharedFile::at(path, known, host).ok()?;
+    let region = region_of(wanted, common);
+    if excerpt::is_unconditional(&file, &region, reader) {
+        return None;
+    }
+    let line = region::first_line(file.bytes(), &region)?;
+    let condition = Blocks::of(file.bytes(), Some(reader)).condition(line)?;
     Some(format!(
         "the block holds only for the Match or Host at {path}:{}: move it above that line, or \
          name that line with `after`",
@@ -140,9 +182,8 @@ pub(super) fn caution(wanted: &File, common: &Common, host: &dyn Host) -> Option
 
 /// Whether the content would be meant for all users and hosts, in a file of OpenSSH.
 fn is_general(wanted: &File) -> bool {
-    let content = wanted.content.as_ref().map_or("", |content| &*content.0);
     let is_setting = |line: &&str| !line.trim().is_empty() && !line.trim().starts_with('#');
-    let first = content.lines().find(is_setting);
+    let first = content_of(wanted).lines().find(is_setting);
     first.is_some_and(|line| ssh_config::is_general(line.as_bytes()))
 }
 

@@ -2,6 +2,7 @@
 //!
 //! The reader of [`crate::value::json`] checks the syntax first, so the scanning here only has to
 //! find where things end. Objects are merged key by key; all other values are replaced.
+//! `places` finds the members without scanning, in a file that many resources share.
 
 use alloc::format;
 use alloc::string::String;
@@ -9,11 +10,14 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::index::{Index, Splice, spliced};
 use super::settings::{Edit, line_end};
 use super::values::{Setting, fault, unreadable};
 use crate::error::Result;
 use crate::resource::Purpose;
 use crate::value::{NameMap, Text, Value, json};
+
+pub(super) mod places;
 
 /// Refuses what JSON cannot hold.
 pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
@@ -47,28 +51,24 @@ fn check_value(key: &str, value: &Setting, depth: u8) -> Result<()> {
 /// # Errors
 /// The file is not a JSON object.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
-    let text = readable(file);
-    let start = skip_space(file, 0);
-    if start == file.len() {
+    if skip_space(file, 0) == file.len() {
         let empty = ["{}", line_end(file)].concat().into_bytes();
         let new = put(&empty, edit)?;
         return Ok(if new == empty { file.into() } else { new });
     }
-    if let Some((at, mut problem)) = json::first_fault(&text) {
-        if matches!(file.get(at), Some(b'/' | b'#')) {
-            problem.push_str(" (JSON has no comments)");
-        }
-        return Err(unreadable(edit.path, file, at, &problem));
-    }
-    if file[start] != b'{' {
-        let problem = "expected an object, which starts with {";
-        return Err(unreadable(edit.path, file, start, problem));
-    }
+    require_object(file, edit.path)?;
+    Ok(spliced(file, &splices(file, None, edit)))
+}
+
+/// The changes that give an object the values.
+pub(super) fn splices(file: &[u8], index: Option<&Index>, edit: Edit<'_>) -> Vec<Splice> {
     let mut editor = Editor {
         file,
-        text: &text,
+        index,
         removes: edit.removes,
-        out: file[..start].into(),
+        at: skip_space(file, 0),
+        depth: 0,
+        splices: Vec::new(),
     };
     let style = Style {
         line: Some(line_end(file).into()),
@@ -76,9 +76,31 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
         colon: ": ",
         space: " ",
     };
-    let end = editor.object(start, edit.members, &style);
-    editor.copy(end..file.len());
-    Ok(editor.out)
+    editor.object(editor.at..file.trim_ascii_end().len(), edit.members, &style);
+    editor
+        .splices
+        .retain(|it| file[it.range.clone()] != it.text);
+    editor.splices
+}
+
+fn require_object(file: &[u8], path: &str) -> Result<()> {
+    if let Some((at, mut problem)) = json::first_fault(&readable(file)) {
+        if matches!(file.get(at), Some(b'/' | b'#')) {
+            problem.push_str(" (JSON has no comments)");
+        }
+        return Err(unreadable(path, file, at, &problem));
+    }
+    let start = skip_space(file, 0);
+    if file.get(start) != Some(&b'{') {
+        let problem = "expected an object, which starts with {";
+        return Err(unreadable(path, file, start, problem));
+    }
+    Ok(())
+}
+
+/// The text that a key in quotes stands for.
+fn name_of(key: &[u8]) -> Value {
+    json::parse(&readable(key)).unwrap_or_default()
 }
 
 /// The file as text with the same offsets. Bytes that are not UTF-8 become DEL.
@@ -119,7 +141,8 @@ impl Style<'_> {
     }
 }
 
-/// A member of an object in the file.
+/// A member of an object in the file. With an index, the `value` of one that is not wanted may go
+/// on over the next such members.
 struct Member {
     /// The offset after the brace or comma before it.
     start: usize,
@@ -133,18 +156,22 @@ struct Member {
 
 struct Editor<'a> {
     file: &'a [u8],
-    text: &'a str,
+    index: Option<&'a Index>,
     removes: bool,
-    out: Vec<u8>,
+    /// The offset up to which the file has been copied or replaced.
+    at: usize,
+    /// The number of objects that are being written.
+    depth: usize,
+    splices: Vec<Splice>,
 }
 
 impl<'a> Editor<'a> {
-    /// Writes the object at `open` with the wanted members, and returns the offset after it.
-    fn object(&mut self, open: usize, wanted: &[(Text, Setting)], outer: &Style<'a>) -> usize {
-        let members = self.members(open, wanted);
-        let close = members
-            .last()
-            .map_or_else(|| skip_space(self.file, open + 1), |last| last.end);
+    /// Writes an object of the file with the wanted members.
+    fn object(&mut self, range: Range<usize>, wanted: &[(Text, Setting)], outer: &Style<'a>) {
+        let (open, close) = (range.start, range.end - 1);
+        self.copy(open..open + 1);
+        self.depth += 1;
+        let members = self.members(open, close, wanted);
         let style = self.style_of(&members, outer);
         // Of several members with the same key, the last one counts.
         let mut counting = vec![None; wanted.len()];
@@ -153,7 +180,6 @@ impl<'a> Editor<'a> {
                 counting[index] = Some(member.start);
             }
         }
-        self.out.push(b'{');
         let mut previous: Option<&Member> = None;
         for member in &members {
             let setting = member.wanted.map(|index| &wanted[index].1);
@@ -182,69 +208,71 @@ impl<'a> Editor<'a> {
                 write_item(&mut new, is_first, Some(key), setting, &style, false);
             }
         }
-        self.out.extend_from_slice(new.as_bytes());
+        self.splice(self.at, &new);
         match (members.last(), previous.is_none() && new.is_empty()) {
             (Some(last), false) => self.copy(last.value.end..close),
             (Some(_), true) => {}
-            (None, false) => self.out.extend_from_slice(outer.gap(false).as_bytes()),
+            (None, false) => self.splice(self.at, outer.gap(false)),
             (None, true) => self.copy(open + 1..close),
         }
-        self.out.push(b'}');
-        close + 1
+        self.copy(close..close + 1);
+        self.depth -= 1;
     }
 
     /// Writes the wanted value in the place of an old one.
     fn value(&mut self, old: Range<usize>, wanted: &Setting, style: &Style<'a>) {
-        let text = &self.text[old.clone()];
+        let text = &self.file[old.clone()];
         let stays = match wanted {
-            Setting::Map(members) if text.starts_with('{') => {
-                self.object(old.start, members, style);
-                return;
+            Setting::Map(members) if text.starts_with(b"{") => {
+                return self.object(old, members, style);
             }
             Setting::Map(_) => self.removes || !adds_something(wanted),
-            _ => json::parse(text).is_ok_and(|old| old == wanted.to_value(Purpose::Event)),
+            _ => {
+                json::parse(&readable(text)).is_ok_and(|old| old == wanted.to_value(Purpose::Event))
+            }
         };
         if stays {
             return self.copy(old);
         }
         let mut style = style.clone();
-        if text.starts_with(['[', '{']) && text.len() > 2 && !text.contains('\n') {
+        if matches!(text, [b'[' | b'{', _, _, ..]) && !text.contains(&b'\n') {
             style.line = None;
         }
         let mut new = String::new();
         write(&mut new, wanted, &style, false);
-        self.out.extend_from_slice(new.as_bytes());
+        self.splice(old.end, &new);
     }
 
     fn is_removal(&self, setting: &Setting) -> bool {
         matches!(setting, Setting::Null) || self.removes && !matches!(setting, Setting::Map(_))
     }
 
-    fn members(&self, open: usize, wanted: &[(Text, Setting)]) -> Vec<Member> {
+    fn members(&self, open: usize, close: usize, wanted: &[(Text, Setting)]) -> Vec<Member> {
         let mut indices = NameMap::default();
         for (index, (key, _)) in wanted.iter().enumerate() {
             indices.insert(key.clone(), index);
         }
-        let (file, mut members, mut end) = (self.file, Vec::new(), open);
-        let token = |from: usize| {
-            let start = skip_space(file, from);
-            start..value_end(file, start)
+        let file = self.file;
+        if skip_space(file, open + 1) == close {
+            return Vec::new();
+        }
+        let signs = match self.index {
+            Some(index) => places::around(index, (open, close), self.depth, wanted),
+            None => signs(file, open, close),
         };
-        while file[end] != b'}' && file[skip_space(file, end + 1)] != b'}' {
-            let (start, key) = (end + 1, token(end + 1));
-            let value = token(skip_space(file, key.end) + 1);
-            let name = json::parse(&self.text[key.clone()]).unwrap_or_default();
-            let wanted = name.as_text().and_then(|name| indices.get(name)).copied();
-            end = skip_space(file, value.end);
-            members.push(Member {
+        let member = |signs: &[usize]| {
+            let (start, end) = (signs[0] + 1, signs[1]);
+            let (key, value) = key_at(file, start);
+            let name = name_of(&file[key.clone()]);
+            Member {
                 start,
                 key,
-                value,
+                value: value..file[..end].trim_ascii_end().len(),
                 end,
-                wanted,
-            });
-        }
-        members
+                wanted: name.as_text().and_then(|name| indices.get(name)).copied(),
+            }
+        };
+        signs.windows(2).map(member).collect()
     }
 
     /// The layout of the last member of an object, which new ones imitate.
@@ -252,8 +280,9 @@ impl<'a> Editor<'a> {
         let Some(last) = members.last() else {
             return outer.deeper();
         };
-        let before = &self.text[last.start..last.key.start];
-        let colon = &self.text[last.key.end..last.value.start];
+        let text = |range| str::from_utf8(&self.file[range]).unwrap_or_default();
+        let before = text(last.start..last.key.start);
+        let colon = text(last.key.end..last.value.start);
         let mut style = Style {
             line: None,
             ..*outer
@@ -275,9 +304,35 @@ impl<'a> Editor<'a> {
         style
     }
 
+    /// Keeps a range of the file, and drops what was skipped before it.
     fn copy(&mut self, range: Range<usize>) {
-        self.out.extend_from_slice(&self.file[range]);
+        self.splice(range.start, "");
+        self.at = range.end;
     }
+
+    /// Writes a text in the place of the file up to `end`.
+    fn splice(&mut self, end: usize, text: &str) {
+        if self.at < end || !text.is_empty() {
+            let (range, text, depth) = (self.at..end, text.into(), self.depth);
+            Splice { range, text, depth }.push(&mut self.splices);
+            self.at = end;
+        }
+    }
+}
+
+/// The offsets of the braces and commas of an object that has members.
+fn signs(file: &[u8], open: usize, close: usize) -> Vec<usize> {
+    let next = |sign: &usize| {
+        (*sign < close).then(|| skip_space(file, value_end(file, key_at(file, sign + 1).1)))
+    };
+    core::iter::successors(Some(open), next).collect()
+}
+
+/// The next key after an offset, and the offset of its value.
+fn key_at(file: &[u8], from: usize) -> (Range<usize>, usize) {
+    let start = skip_space(file, from);
+    let end = value_end(file, start);
+    (start..end, skip_space(file, skip_space(file, end) + 1))
 }
 
 /// Whether a setting is more than the removal of keys.

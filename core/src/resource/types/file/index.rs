@@ -1,0 +1,153 @@
+//! The places of keys, words or marks in a text.
+//!
+//! A format names the places with tags.
+
+use alloc::rc::Rc;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use crate::value::NameMap;
+
+/// The offsets of each tag.
+pub(super) struct Index {
+    /// The lists have indices of this vector, so that one loop moves all offsets.
+    offsets: Vec<usize>,
+    /// Each list is sorted by offset.
+    lists: NameMap<Vec<usize>>,
+}
+
+/// Reports the tags in a part of the text, which is at the given depth. `None` if that part cannot
+/// be indexed.
+pub(super) type Tagger = dyn Fn(&[u8], usize, &mut Tag<'_>) -> Option<()>;
+
+/// Receives an offset and its tag.
+pub(super) type Tag<'a> = dyn FnMut(usize, &str) + 'a;
+
+/// Sorted offsets.
+#[derive(Clone, Copy)]
+pub(super) struct Places<'a> {
+    offsets: &'a [usize],
+    list: &'a [usize],
+}
+
+/// The replacement of a part of a text.
+#[derive(Default)]
+pub(super) struct Splice {
+    pub(super) range: Range<usize>,
+    pub(super) text: Vec<u8>,
+    /// The number of JSON objects around the range.
+    pub(super) depth: usize,
+}
+
+impl Index {
+    /// Indexes a range of a text.
+    pub(super) fn of(text: &[u8], range: Range<usize>, tagger: Rc<Tagger>) -> Option<Self> {
+        let mut index = Self {
+            offsets: Vec::new(),
+            lists: NameMap::default(),
+        };
+        let start = range.start;
+        tagger(&text[range], 0, &mut |at, tag| index.add(start + at, tag))?;
+        Some(index)
+    }
+
+    pub(super) fn places(&self, tag: &str) -> Places<'_> {
+        Places {
+            offsets: &self.offsets,
+            list: self.lists.get(tag).map_or(&[], Vec::as_slice),
+        }
+    }
+
+    pub(super) fn add(&mut self, offset: usize, tag: &str) {
+        if self.offsets.last() != Some(&offset) {
+            self.offsets.push(offset);
+        }
+        let (offsets, list) = (&self.offsets, self.lists.or_default(tag));
+        if list.last().is_none_or(|last| offsets[*last] < offset) {
+            list.push(offsets.len() - 1);
+        } else if let Err(at) = search(offsets, list, offset) {
+            list.insert(at, offsets.len() - 1);
+        }
+    }
+}
+
+impl Places<'_> {
+    pub(super) fn len(self) -> usize {
+        self.list.len()
+    }
+
+    pub(super) fn is_empty(self) -> bool {
+        self.list.is_empty()
+    }
+
+    pub(super) fn first(self) -> Option<usize> {
+        Some(self.offsets[*self.list.first()?])
+    }
+
+    pub(super) fn last(self) -> Option<usize> {
+        Some(self.offsets[*self.list.last()?])
+    }
+
+    pub(super) fn iter(self) -> impl DoubleEndedIterator<Item = usize> {
+        self.list.iter().map(|id| self.offsets[*id])
+    }
+
+    pub(super) fn within(self, range: &Range<usize>) -> Self {
+        self.split(range.end).0.split(range.start).1
+    }
+
+    /// The last place before an offset.
+    pub(super) fn before(self, offset: usize) -> Option<usize> {
+        self.split(offset).0.last()
+    }
+
+    /// The first place after an offset.
+    pub(super) fn after(self, offset: usize) -> Option<usize> {
+        self.split(offset + 1).1.first()
+    }
+
+    /// The places before an offset, and the others.
+    fn split(self, offset: usize) -> (Self, Self) {
+        let (Ok(at) | Err(at)) = search(self.offsets, self.list, offset);
+        let (before, rest) = self.list.split_at(at);
+        let part = |list| Self { list, ..self };
+        (part(before), part(rest))
+    }
+}
+
+impl Splice {
+    /// Adds a splice after the others of a text. It is joined to one that it touches.
+    pub(super) fn push(self, splices: &mut Vec<Self>) {
+        match splices.last_mut() {
+            Some(last) if last.range.end == self.range.start => {
+                last.range.end = self.range.end;
+                last.text.extend_from_slice(&self.text);
+            }
+            _ => splices.push(self),
+        }
+    }
+
+    /// Adds the replacement of a range, unless it has the same bytes.
+    pub(super) fn replace(splices: &mut Vec<Self>, text: &[u8], range: Range<usize>, new: &[u8]) {
+        if text[range.clone()] != *new {
+            let (text, depth) = (new.into(), 0);
+            Self { range, text, depth }.push(splices);
+        }
+    }
+}
+
+/// A text with its splices, which are sorted.
+pub(super) fn spliced(text: &[u8], splices: &[Splice]) -> Vec<u8> {
+    let (mut new, mut at) = (Vec::new(), 0);
+    for splice in splices {
+        new.extend_from_slice(&text[at..splice.range.start]);
+        new.extend_from_slice(&splice.text);
+        at = splice.range.end;
+    }
+    new.extend_from_slice(&text[at..]);
+    new
+}
+
+fn search(offsets: &[usize], list: &[usize], offset: usize) -> Result<usize, usize> {
+    list.binary_search_by(|id| offsets[*id].cmp(&offset))
+}
