@@ -1,6 +1,6 @@
-//! The places of keys, words or marks in a text.
+//! The places of keys, words or marks in a text, which stay right while the text is edited.
 //!
-//! A format names the places with tags.
+//! A format names the places with tags. A [`Splice`] only has the part that it changes tagged again.
 
 use alloc::rc::Rc;
 use alloc::vec::Vec;
@@ -14,6 +14,7 @@ pub(super) struct Index {
     offsets: Vec<usize>,
     /// Each list is sorted by offset.
     lists: NameMap<Vec<usize>>,
+    tagger: Rc<Tagger>,
 }
 
 /// Reports the tags in a part of the text, which is at the given depth. `None` if that part cannot
@@ -45,6 +46,7 @@ impl Index {
         let mut index = Self {
             offsets: Vec::new(),
             lists: NameMap::default(),
+            tagger: tagger.clone(),
         };
         let start = range.start;
         tagger(&text[range], 0, &mut |at, tag| index.add(start + at, tag))?;
@@ -68,6 +70,32 @@ impl Index {
         } else if let Err(at) = search(offsets, list, offset) {
             list.insert(at, offsets.len() - 1);
         }
+    }
+
+    fn remove(&mut self, offset: usize, tag: &str) {
+        let list = self.lists.or_default(tag);
+        if let Ok(at) = search(&self.offsets, list, offset) {
+            list.remove(at);
+        }
+    }
+
+    /// Follows a splice that is about to be made in `text`. After `None`, the index is wrong.
+    pub(super) fn update(&mut self, text: &[u8], splice: &Splice) -> Option<()> {
+        let (tagger, Range { start, end }) = (self.tagger.clone(), splice.range.clone());
+        tagger(&text[start..end], splice.depth, &mut |at, tag| {
+            self.remove(start + at, tag);
+        })?;
+        let new_end = start + splice.text.len();
+        if new_end != end {
+            for offset in &mut self.offsets {
+                if *offset >= end {
+                    *offset = *offset - end + new_end;
+                }
+            }
+        }
+        tagger(&splice.text, splice.depth, &mut |at, tag| {
+            self.add(start + at, tag);
+        })
     }
 }
 

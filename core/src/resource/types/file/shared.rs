@@ -12,7 +12,7 @@ use core::cell::{Cell, OnceCell, RefCell};
 use sha2::{Digest, Sha256};
 
 use super::block::LIMIT;
-use super::index::Index;
+use super::index::{Index, Splice};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
@@ -75,6 +75,36 @@ impl SharedFile {
         indexes.truncate(MAX_INDEXES - 1);
         indexes.push((name.into(), index.clone()));
         index
+    }
+
+    /// Changes parts of the text. The indexes whose names start with `kept` are updated: the
+    /// splices must begin and end where their taggers can.
+    pub(super) fn splice(&mut self, splices: &[Splice], kept: &str) {
+        self.checksum.take();
+        let mark = self.bytes.len() - self.text().len();
+        let (bytes, indexes) = (Rc::make_mut(&mut self.bytes), self.indexes.get_mut());
+        for splice in splices.iter().rev() {
+            indexes.retain_mut(|(name, index)| {
+                let index = index.as_mut().filter(|_| name.starts_with(kept));
+                let index = index.and_then(Rc::get_mut);
+                index.is_some_and(|it| it.update(&bytes[mark..], splice).is_some())
+            });
+            let tail = bytes.split_off(mark + splice.range.end);
+            bytes.truncate(mark + splice.range.start);
+            bytes.extend_from_slice(&splice.text);
+            bytes.extend_from_slice(&tail);
+        }
+        if lines::split_mark(bytes).0.len() != mark {
+            indexes.clear();
+        }
+    }
+
+    /// Changes the whole content.
+    pub(super) fn replace(&mut self, bytes: Vec<u8>) {
+        *self = Self {
+            bytes: Rc::new(bytes),
+            ..Self::default()
+        };
     }
 }
 
