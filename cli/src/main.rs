@@ -28,6 +28,12 @@ use crate::args::Request;
 use crate::console::logger::{Console, Verbosity};
 use crate::console::problem;
 
+/// Without this, a static binary gets the allocator of whatever links it. That of zig rounds sizes
+/// up to powers of two.
+#[cfg(target_env = "musl")]
+#[global_allocator]
+static ALLOCATOR: dlmalloc::GlobalDlmalloc = dlmalloc::GlobalDlmalloc;
+
 /// Runs before the standard library starts.
 #[ctor::ctor]
 fn open_streams() {

@@ -61,7 +61,8 @@ pub fn cyclonedx(release: &Release) -> Result<String> {
                 "name": name,
                 "version": version,
                 "purl": format!("pkg:cargo/{name}@{version}"),
-                "licenses": [{ "expression": text(&package["license"]) }],
+                // Cargo still accepts `MIT/Apache-2.0`, which is not an expression of SPDX.
+                "licenses": [{ "expression": text(&package["license"]).replace('/', " OR ") }],
             })
         })
         .collect();
