@@ -30,8 +30,16 @@ pub(crate) struct Machine<'a> {
     /// Its name in the output.
     pub(crate) name: String,
     pub(crate) destination: Destination,
-    pub(crate) site: Option<&'a Site>,
+    pub(crate) site: Payload<'a>,
     pub(crate) origin: Option<Origin>,
+}
+
+/// The site that a machine gets.
+pub(crate) enum Payload<'a> {
+    /// The same for all machines, if the call has one.
+    Shared(Option<&'a Site>),
+    /// Made from the name of the machine, and kept only during its visit.
+    Own(&'a (dyn Fn(&str) -> Result<Site> + Sync)),
 }
 
 /// The flags that the sender acts on.

@@ -78,7 +78,7 @@ impl Call {
         let machines = destinations.into_iter().map(|to| machines::Machine {
             name: to.text.clone(),
             destination: to,
-            site: site.as_ref(),
+            site: machines::Payload::Shared(site.as_ref()),
             origin: request.origin.clone(),
         });
         let machines: Vec<_> = machines.collect();

@@ -6,9 +6,10 @@ use std::time::{Duration, Instant};
 use ccm_core::remote::{Lines, Message, Question, Request, VERSION};
 use ccm_core::text::address::NOT_SENT;
 use ccm_platform::Progress;
+use ccm_platform::remote::Site;
 
 use super::login::{Attempt, Fault, Login, Notices};
-use super::machines::{Machine, Sender};
+use super::machines::{Machine, Payload, Sender};
 use super::ssh::Destination;
 use crate::console::logger::shown;
 use crate::exit;
@@ -79,6 +80,7 @@ struct Trial {
 
 struct Visit<'a> {
     machine: &'a Machine<'a>,
+    site: Option<&'a Site>,
     sender: &'a Sender,
     notices: Notices<'a>,
     id: u64,
@@ -114,8 +116,23 @@ pub(super) fn run(machine: &Machine<'_>, sender: &Sender, tell: &dyn Fn(Event)) 
     let settings = &sender.settings;
     let visits = if settings.has_table { settings.jobs } else { 1 };
     let longest = (OPEN_LINES / visits).clamp(128 << 10, LONGEST_LINE);
+    let own;
+    let site = match machine.site {
+        Payload::Shared(site) => site,
+        Payload::Own(make) => match make(&machine.name) {
+            Ok(site) => {
+                own = site;
+                Some(&own)
+            }
+            Err(error) => {
+                tell(Event::Error(error.to_string()));
+                return Outcome::NOT_RUN;
+            }
+        },
+    };
     let mut visit = Visit {
         machine,
+        site,
         sender,
         notices: Notices::new(sender, tell),
         id: ccm_platform::random_number(),
@@ -349,7 +366,7 @@ impl<'a> Visit<'a> {
         let mut login = Login::open((name, attempt), uses_copy, self.sender, &mut self.notices)?;
         self.begin(errand, login.link.output());
         let is_call = matches!(errand, Errand::Call);
-        let site = self.machine.site.filter(|_| is_call);
+        let site = self.site.filter(|_| is_call);
         let mut stream = site.map(|site| site.stream());
         let mut is_sending = !matches!(errand, Errand::Resume);
         if is_call {
@@ -425,7 +442,7 @@ impl<'a> Visit<'a> {
                 Message::Patience(time.saturating_add(2 * AFTER_TRIAL).as_secs()).write(out);
                 request = self.sender.request.clone();
                 request.origin.clone_from(&self.machine.origin);
-                if let Some(site) = self.machine.site {
+                if let Some(site) = self.site {
                     Message::Site(site.size).write(out);
                 }
             }

@@ -93,6 +93,7 @@ const NEEDS: &[(&str, Source)] = &[
         "/etc/dnf/plugins/versionlock.conf",
         ForCases("dnf-plugins-core"),
     ),
+    ("/usr/bin/time", ForCases("time")),
     ("brctl", ForCases("bridge-utils")),
     ("createrepo_c", ForCases("createrepo-c")),
     ("cron", ForCases("cron")),

@@ -3,7 +3,8 @@
 
 use ccm_core::engine::check::Check;
 use ccm_core::engine::{Loaded, Run};
-use ccm_core::roster::{Composition, Mesh};
+use ccm_core::roster::Mesh;
+use ccm_core::roster::wireguard::Network;
 use ccm_core::span::Source;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
@@ -32,12 +33,27 @@ ccm:
   - exec: {name: /bin/true, alias: mesh/nothing, control: {if: \"false\"}}
 ";
 
-/// The manifest that a machine gets from a bucket.
-pub(super) fn manifest(composition: &Composition<'_>) -> Result<String> {
-    if composition.resources.is_empty() {
-        return Ok(NOTHING.to_owned());
+/// The manifests that machines get from a bucket or over ssh. None is kept, since all together can
+/// be larger than the memory.
+pub(super) struct Manifests<'a> {
+    mesh: &'a Mesh,
+    network: Network<'a>,
+}
+
+impl<'a> Manifests<'a> {
+    pub(super) fn of(mesh: &'a Mesh) -> Self {
+        let network = mesh.network();
+        Self { mesh, network }
     }
-    composition.yaml()
+
+    /// The manifest of a machine. It is the same in every call.
+    pub(super) fn compose(&self, node: &str) -> Result<String> {
+        let composition = self.mesh.compose(node, &self.network)?;
+        if composition.resources.is_empty() {
+            return Ok(NOTHING.to_owned());
+        }
+        composition.yaml()
+    }
 }
 
 /// Shows all mistakes, and returns true if it finds none. Relative paths start from `directory`.
@@ -55,7 +71,7 @@ pub(super) fn passes(
         gathered: Some(facts::gather(&facts::Options::default())),
         ..Options::default()
     };
-    let network = mesh.network();
+    let manifests = Manifests::of(mesh);
     let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
     for node in nodes.iter().copied() {
         let identity = format!("mesh:{node}");
@@ -64,7 +80,7 @@ pub(super) fn passes(
             environ: environ.clone(),
             ..Run::new(&identity, inputs::facts(&options, host, console)?)
         };
-        let text = manifest(&mesh.compose(node, &network)?)?;
+        let text = manifests.compose(node)?;
         let loaded = Loaded {
             directory: directory.into(),
             ..Loaded::new(Source::new(&*identity, text))

@@ -3,6 +3,9 @@
 //! Each machine has two objects with the same content: `NODE.ccm` or `NODE.yaml`, and `NODE`, which
 //! keeps its name when a fleet starts to sign.
 //!
+//! A plan keeps only revisions, since all manifests together grow with the square of a mesh. Each
+//! one is composed again when it is stored. That reads no file, and gives the same bytes.
+//!
 //! The version of a bundle is the time in milliseconds, so it still grows after the bucket was lost
 //! or the key was changed. It is also larger than that of the bundle before it, whatever the clock
 //! says. Only a bundle that this key has signed is believed there: otherwise the server could make
@@ -37,8 +40,8 @@ pub(super) struct Item<'a> {
     /// `NODE.ccm` or `NODE.yaml`.
     pub(super) name: String,
     pub(super) revision: String,
-    /// The content; `None` if both objects have it already.
-    pub(super) content: Option<Vec<u8>>,
+    /// Whether one of the two objects lacks this revision.
+    pub(super) is_new: bool,
     /// The version of the bundle; 0 if the manifest is not signed.
     pub(super) version: u64,
 }
@@ -87,14 +90,13 @@ impl<'a> Publisher<'a> {
 
     /// Decides what a machine gets for its manifest.
     pub(super) fn plan<'m>(&self, node: &'m str, manifest: &str) -> Result<Item<'m>> {
-        let (name, (content, version)) = match &self.key {
+        let (name, (revision, version)) = match &self.key {
             Some(key) => (format!("{node}.ccm"), self.sign(node, manifest, key)?),
-            None => (format!("{node}.yaml"), (manifest.into(), 0)),
+            None => (format!("{node}.yaml"), (revision(manifest.as_bytes()), 0)),
         };
-        let revision = revision(&content);
         let is_stored = self.has(&name, &revision) && self.has(node, &revision);
         Ok(Item {
-            content: (!is_stored).then_some(content),
+            is_new: !is_stored,
             node,
             name,
             revision,
@@ -102,21 +104,23 @@ impl<'a> Publisher<'a> {
         })
     }
 
-    /// The bundle for a manifest and its version: the one in the bucket if it has this manifest.
-    fn sign(&self, node: &str, manifest: &str, key: &SecretKey) -> Result<(Vec<u8>, u64)> {
+    /// Revision and version of the bundle for a manifest: the one in the bucket if it has this
+    /// manifest.
+    fn sign(&self, node: &str, manifest: &str, key: &SecretKey) -> Result<(String, u64)> {
         let name = format!("{node}.ccm");
         let mut version = self.now.max(self.counter).max(1);
         if let Some(object) = self.objects.get(&name)
             && let Some(before) = self.version_of(&name, object, key)?
         {
-            let same = bundle::for_machine(node, manifest, before, key)?;
-            if before >= self.counter && revision(&same) == object.revision {
+            let same = revision(&bundle::for_machine(node, manifest, before, key)?);
+            if before >= self.counter && same == object.revision {
                 return Ok((same, before));
             }
             let largest = || Error::limit(format!("{name} has the largest version"));
             version = version.max(before.checked_add(1).ok_or_else(largest)?);
         }
-        Ok((bundle::for_machine(node, manifest, version, key)?, version))
+        let bundle = bundle::for_machine(node, manifest, version, key)?;
+        Ok((revision(&bundle), version))
     }
 
     /// The version of a stored bundle; `None` if it is damaged or signed with another key.
@@ -163,14 +167,19 @@ impl<'a> Publisher<'a> {
         Ok(returning)
     }
 
-    /// Stores the objects of a machine that differ.
-    pub(super) fn store(&self, item: &Item<'_>) -> Result<()> {
-        let Some(content) = &item.content else {
-            return Ok(());
+    /// Stores the objects of a machine that differ. The manifest must be the one that was planned.
+    pub(super) fn store(&self, item: &Item<'_>, manifest: String) -> Result<()> {
+        let content = match &self.key {
+            Some(key) => bundle::for_machine(item.node, &manifest, item.version, key)?,
+            None => manifest.into_bytes(),
         };
+        if revision(&content) != item.revision {
+            let text = format!("{} is not the manifest that was planned", item.name);
+            return Err(Error::invalid(text));
+        }
         for name in [&item.name, item.node] {
             if !self.has(name, &item.revision) {
-                self.replace(name, content)?;
+                self.replace(name, &content)?;
             }
         }
         Ok(())

@@ -2,13 +2,13 @@
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::agent::fleet;
-use ccm_core::roster::{Mesh, Record};
+use ccm_core::roster::Record;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{SecretKey, key_text};
 
-use super::checks;
+use super::checks::{self, Manifests};
 use super::choice::selected;
 use super::files::MeshFiles;
 use super::plan::{self, Item, Publisher};
@@ -106,9 +106,10 @@ impl Publish {
         let publisher = Publisher::open(host, &self.bucket, key, self.counter.unwrap_or(0))?;
         self.require_key(&publisher, &nodes)?;
         // All of them first: a mistake must not leave half a mesh behind.
-        let items = self.plan(&publisher, &mesh, &nodes, console)?;
+        let manifests = Manifests::of(&mesh);
+        let items = self.plan(&publisher, &manifests, &nodes, console)?;
         if !self.noop {
-            self.store(&publisher, &items, stages, console)?;
+            self.store(&publisher, &manifests, &items, stages, console)?;
         }
         self.other_endings(&publisher, &nodes, console)?;
         self.leftovers(&publisher, mesh.record(), console)?;
@@ -146,23 +147,21 @@ impl Publish {
     fn plan<'m>(
         &self,
         publisher: &Publisher<'_>,
-        mesh: &Mesh,
+        manifests: &Manifests<'_>,
         nodes: &[&'m str],
         console: &Console,
     ) -> Result<Vec<Item<'m>>> {
-        let network = mesh.network();
         let mut items = Vec::with_capacity(nodes.len());
         for node in nodes {
-            let manifest = checks::manifest(&mesh.compose(node, &network)?)?;
+            let manifest = manifests.compose(node)?;
             let item = publisher.plan(node, &manifest)?;
-            let is_new = item.content.is_some();
-            match (self.noop, is_new) {
+            match (self.noop, item.is_new) {
                 (true, false) => self.say(&item.name, "unchanged", console),
                 (true, true) => self.say(&item.name, "would be published", console),
                 (false, true) if self.diff => self.say(&item.name, "differs", console),
                 (false, _) => {}
             }
-            if self.diff && is_new {
+            if self.diff && item.is_new {
                 console.diff(&publisher.diff(node, &manifest)?);
             }
             items.push(item);
@@ -174,6 +173,7 @@ impl Publish {
     fn store(
         &self,
         publisher: &Publisher<'_>,
+        manifests: &Manifests<'_>,
         items: &[Item<'_>],
         stages: Option<Stages>,
         console: &Console,
@@ -190,7 +190,16 @@ impl Publish {
             if returning.get(item.node).is_some() {
                 publisher.buckets.remove_report(&fleet::key(item.node))?;
             }
-            self.publish(publisher, item, console)
+            if item.is_new {
+                publisher.store(item, manifests.compose(item.node)?)?;
+            }
+            let word = if item.is_new {
+                "published"
+            } else {
+                "unchanged"
+            };
+            self.say(&item.name, word, console);
+            Ok(())
         };
         match stages {
             Some(stages) => stages.roll_out(publisher, items, &publish, console),
@@ -212,16 +221,6 @@ impl Publish {
             }
             Ok(()) => Ok(true),
         }
-    }
-
-    fn publish(&self, publisher: &Publisher<'_>, item: &Item<'_>, console: &Console) -> Result<()> {
-        publisher.store(item)?;
-        let word = match item.content {
-            Some(_) => "published",
-            None => "unchanged",
-        };
-        self.say(&item.name, word, console);
-        Ok(())
     }
 
     /// Removes objects with the other ending, which would stay old for ever, or warns of them.

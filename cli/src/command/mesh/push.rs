@@ -8,13 +8,13 @@ use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::remote::{HostKeys, Site};
 
-use super::checks;
+use super::checks::{self, Manifests};
 use super::choice::{Size, selected};
 use super::files::MeshFiles;
 use crate::console::logger::Console;
 use crate::exit;
 use crate::flag::whole_number;
-use crate::remote::machines::{self, Machine, Settings};
+use crate::remote::machines::{self, Machine, Payload, Settings};
 use crate::remote::ssh::Destination;
 use crate::remote::{Call, job};
 
@@ -34,18 +34,21 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     if !checks::passes(&mesh, &nodes, NOT_SENT, host, console)? {
         return Ok(exit::FAILURE);
     }
-    let network = mesh.network();
-    let (mut sites, mut keys) = (Vec::new(), String::new());
+    let manifests = Manifests::of(&mesh);
+    let site = |node: &str| {
+        let manifest = manifests.compose(node)?;
+        Ok(Site::of_bytes(&format!("mesh:{node}"), manifest.into()))
+    };
+    let mut keys = String::new();
     for node in &nodes {
-        let manifest = checks::manifest(&mesh.compose(node, &network)?)?;
-        sites.push(Site::of_bytes(&format!("mesh:{node}"), manifest.into()));
         if let Some(key) = mesh.host_key(node) {
             keys += &format!("{} {key}\n", key_name(node));
         }
     }
     let keys = HostKeys::new(&keys)?;
-    let machines = nodes.iter().zip(&sites);
-    let machines = machines.map(|(node, site)| machine(node, site, &mesh, &keys));
+    let machines = nodes
+        .iter()
+        .map(|node| machine(node, Payload::Own(&site), &mesh, &keys));
     let machines = machines.collect::<Result<Vec<_>>>()?;
     (call.command, call.arguments) = (vec!["apply"], vec!["mesh".into()]);
     let (request, _) = job::request(&mut call, &mut settings, host, console)?;
@@ -71,7 +74,7 @@ fn key_name(node: &str) -> String {
 }
 
 /// A machine without an address is left to the configuration of ssh, by its name.
-fn machine<'a>(node: &str, site: &'a Site, mesh: &Mesh, keys: &HostKeys) -> Result<Machine<'a>> {
+fn machine<'a>(node: &str, site: Payload<'a>, mesh: &Mesh, keys: &HostKeys) -> Result<Machine<'a>> {
     let address = mesh
         .record()
         .machine(node)
@@ -91,7 +94,7 @@ fn machine<'a>(node: &str, site: &'a Site, mesh: &Mesh, keys: &HostKeys) -> Resu
     Ok(Machine {
         name: node.into(),
         destination,
-        site: Some(site),
+        site,
         origin: Some(origin),
     })
 }

@@ -75,8 +75,7 @@ impl Stages {
         publish: &dyn Fn(&Item<'_>) -> Result<()>,
         console: &Console,
     ) -> Result<()> {
-        let (new, unchanged): (Vec<_>, Vec<_>) =
-            items.iter().partition(|item| item.content.is_some());
+        let (new, unchanged): (Vec<_>, Vec<_>) = items.iter().partition(|item| item.is_new);
         let batches = new.chunks(self.size.of(items.len()));
         let count = batches.len();
         let mut tally = Tally::default();
