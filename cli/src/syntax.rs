@@ -6,23 +6,36 @@
 
 use std::sync::LazyLock;
 
-use argh::{ArgsInfo, FlagInfoKind, Optionality};
+use argh::{ArgsInfo, FlagInfoKind, Optionality, SubCommandInfo};
 
 use crate::command::{Ccm, ensure};
 use crate::flag::{Argument, Command, Flag};
 
 /// `ccm` itself, with all commands below it.
-pub(crate) static CCM: LazyLock<Command> = LazyLock::new(|| {
+pub(crate) static CCM: LazyLock<Command> = LazyLock::new(|| with_types(ensure::types()));
+
+/// The commands for a call that starts with this word. Most calls need none of the resource types,
+/// whose flags are slow to make and whose code would stay in the memory of an idle agent.
+pub(crate) fn starting_with(word: &str) -> &'static Command {
+    static WITHOUT_TYPES: LazyLock<Command> = LazyLock::new(|| with_types(Vec::new()));
+    if !word.starts_with('-') && word != "ensure" && below(&WITHOUT_TYPES, word).is_some() {
+        &WITHOUT_TYPES
+    } else {
+        &CCM
+    }
+}
+
+fn with_types(types: Vec<SubCommandInfo>) -> Command {
     let mut ccm = Ccm::get_args_info();
     ccm.name = "ccm";
     let ensure = ccm.commands.iter_mut().find(|below| below.name == "ensure");
     if let Some(ensure) = ensure {
         ensure.command.positionals = &[];
-        ensure.command.commands = ensure::types();
+        ensure.command.commands = types;
     }
     crate::remote::flags::add_to(&mut ccm);
     ccm
-});
+}
 
 /// Prints the usage of a command.
 pub(crate) static HELP: Flag = switch("--help", Some('h'), "print how a command is used");
