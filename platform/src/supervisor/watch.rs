@@ -157,7 +157,10 @@ const MAX_STEPS: usize = 100;
 
 #[cfg(test)]
 mod tests {
+    use ccm_core::host::{Command, Processes};
+
     use super::*;
+    use crate::Linux;
     use crate::support::Folder;
 
     #[test]
@@ -175,9 +178,17 @@ mod tests {
             ("ln -s ../1/m 2/m", true),
             ("echo >new; mv new 1/m", true),
         ] {
-            let mut shell = std::process::Command::new("sh");
-            shell.args(["-ec", script]).current_dir(folder.path(""));
-            assert!(shell.status().unwrap().success());
+            // The timeout of another test ends every child that was not started by a `Linux`.
+            let shell = Command {
+                program: "/bin/sh".to_owned(),
+                arguments: vec![
+                    "-ec".to_owned(),
+                    format!("cd {}; {script}", folder.path("")),
+                ],
+                environment: vec!["PATH=/usr/bin:/bin".to_owned()],
+                ..Command::default()
+            };
+            assert_eq!(Linux::new().ask(&shell).unwrap().code, 0, "{script}");
             let expected: BTreeSet<usize> = is_change.then_some(1).into_iter().collect();
             assert_eq!(watch.changed(), expected, "{script}");
         }
