@@ -22,9 +22,13 @@ pub(crate) fn site(seed: u64) -> Site {
             3 => "exec",
             _ => TYPES[dice.below(TYPES.len())].name,
         };
-        let mut next = resource(kind, &mut dice);
-        refer(&mut next, &site.all(), &mut dice);
-        site.resources.push(next);
+        // Consecutive entries of one file share a write.
+        let has_entries = ["cron", "line", "mount", "sysctl", "uci"].contains(&kind);
+        for _ in 0..=if has_entries { dice.below(3) } else { 0 } {
+            let mut next = resource(kind, &mut dice);
+            refer(&mut next, &site.all(), &mut dice);
+            site.resources.push(next);
+        }
     }
     site
 }

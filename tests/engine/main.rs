@@ -2,6 +2,7 @@
 //! middle.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
+mod batches;
 mod checks;
 mod conflicts;
 mod differences;

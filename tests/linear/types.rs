@@ -1,4 +1,4 @@
-//! Converged runs of each resource type. Where a type has entries in a file, all are in one file.
+//! First and converged runs of each resource type. Where a type has entries in a file, all are in one file.
 
 use ccm_core::engine::Mode;
 use ccm_core::host::memory::{Memory, Reply};
@@ -32,6 +32,35 @@ const RESOURCES: &[&str] = &[
     "user: {name: u@}",
 ];
 
+/// The types whose first run is not counted. Each new account has the account files written, in an
+/// order that survives a power cut. There are at most 500 records of archives, and 32 swap areas.
+/// The others need programs that change the machine, or have one setting.
+const NO_FIRST_RUN: &str = "apply archive exec group hostname package service swap timezone user";
+
+/// Changes of entries that exist: the path, its text for each number, its end, and the resources.
+#[rustfmt::skip]
+const CHANGES: &[[&str; 4]] = &[
+    ["/etc/lines", "key@=0\n", "", "line: {name: l@, path: /etc/lines, line: key@=1, pattern: '^key@='}"],
+    ["/etc/lines", "key@=0\n", "", r"line: {name: l@, path: /etc/lines, line: '\1=1', pattern: '^(key@)=', backrefs: true}"],
+    ["/etc/lines", "host@\n", "", "line: {name: l@, path: /etc/lines, line: host@, ensure: absent}"],
+    ["/etc/lines", "host@\n", "", "line: {name: l@, path: /etc/lines, line: name@, position: start}"],
+    ["/etc/lines", "host@\n", "end\n", "line: {name: l@, path: /etc/lines, line: hostname@, after: ^host}"],
+    ["/etc/lines", "host@\n", "exit\n", "line: {name: l@, path: /etc/lines, line: name@, before: ^exit}"],
+    ["/etc/sshd_config", "Port @\n", "Match User a\n  Port 1\n", "line: {name: l@, path: /etc/sshd_config, line: AcceptEnv V@}"],
+    ["/etc/crontabs/root", "0 1 * * * a # ccm job@\n", "", "cron: {name: job@, schedule: '0 2 * * *', command: b}"],
+    ["/etc/crontabs/root", "0 1 * * * a # ccm job@\n", "", "cron: {name: job@, ensure: absent}"],
+    ["/etc/fstab", "a /opt/m@ auto defaults\n", "", "mount: {name: /opt/m@, ensure: present, device: b}"],
+    ["/etc/fstab", "a /opt/m@ auto defaults\n", "", "mount: {name: /opt/m@, ensure: present, options: ro}"],
+    ["/etc/fstab", "a /opt/m@ auto defaults\n", "", "mount: {name: /opt/m@, ensure: absent}"],
+    ["/etc/sysctl.d/99-ccm.conf", "net.p@ = 0\n", "", "sysctl: {name: net.p@, value: '1'}"],
+    ["/etc/sysctl.d/zz.conf", "net.p@ = 0\n", "", "sysctl: {name: net.p@, value: '1'}"],
+    ["/etc/config/dhcp", "config host h@\n", "", "uci: {name: dhcp.h@.ip, value: x}"],
+    ["/etc/config/dhcp", "config host\noption name h@\n", "", "uci: {name: 'dhcp.%host[name=h@]', options: {ip: x}}"],
+    ["/etc/config/dhcp", "config host\noption name h@\n", "", "uci: {name: 'dhcp.%host[name=h@]', ensure: absent}"],
+    ["/etc/config/dhcp", "config host\noption name h@\n", "", "uci: {name: 'dhcp.%host[name=n@]', options: {ip: x}}"],
+    ["/etc/config/firewall", "config rule old@\n", "", "uci: [firewall.new@: {kind: rule}, firewall.old@: {kind: rule, options: {a: b}}]"],
+];
+
 pub(crate) fn shapes() -> Vec<Shape> {
     for kind in TYPES {
         let start = format!("{kind}:");
@@ -40,32 +69,74 @@ pub(crate) fn shapes() -> Vec<Shape> {
             "{kind} has no shape"
         );
     }
-    let run = |(case, host): &mut (Case, Memory)| {
-        let (_, told) = case.run(Mode::default(), host).expect("a run");
-        assert!(
-            told.lines.iter().all(|line| line.ends_with(" stable")),
-            "{:?} {:?}",
-            told.lines.first(),
-            told.notes.first()
-        );
-    };
-    let shape = |resource: &'static &str| {
-        Shape::of(
-            &format!("converged {resource}"),
-            60,
-            |n| converged(resource, n),
-            run,
-        )
-    };
-    RESOURCES.iter().map(shape).collect()
+    let run = |(case, host): &mut (Case, Memory)| expect(" stable", case, host);
+    let first = |(case, host): &mut (Case, Memory)| expect(" changed", case, host);
+    let mut shapes = Vec::new();
+    for resource in RESOURCES {
+        let name = format!("converged {resource}");
+        shapes.push(Shape::of(&name, 60, |n| converged(resource, n), run));
+        if !NO_FIRST_RUN
+            .split(' ')
+            .any(|kind| resource.starts_with(kind))
+        {
+            let name = format!("first {resource}");
+            shapes.push(Shape::of(
+                &name,
+                parts(resource),
+                |n| fresh(resource, n),
+                first,
+            ));
+        }
+    }
+    for [path, entry, end, resource] in CHANGES {
+        let input = move |n| {
+            let (case, host) = fresh(resource, n);
+            (case, host.with_file(path, numbered(entry, n) + end))
+        };
+        shapes.push(Shape::of(
+            &format!("first {path}: {resource}"),
+            parts(resource),
+            input,
+            first,
+        ));
+    }
+    shapes
 }
 
+/// The first lines of a file are searched for conflicts in pairs, which is a large constant.
+fn parts(resource: &str) -> usize {
+    if resource.starts_with("line") {
+        250
+    } else {
+        60
+    }
+}
+
+/// Runs a manifest whose resources must all have this result.
+fn expect(result: &str, case: &Case, host: &mut Memory) {
+    let (_, told) = case.run(Mode::default(), host).expect("a run");
+    assert!(
+        told.lines.iter().all(|line| line.ends_with(result)),
+        "{:?} {:?}",
+        told.lines.first(),
+        told.notes.first()
+    );
+}
+
+/// A text for each number, in which `%` stands for the sign `@`.
 fn numbered(text: &str, n: usize) -> String {
-    lines(n, |at| text.replace('@', &format!("{at:04}")))
+    lines(n, |at| text.replace('@', &format!("{at:04}"))).replace('%', "@")
 }
 
 /// A manifest of `n` resources, and a machine to which it was applied.
 fn converged(resource: &str, n: usize) -> (Case, Memory) {
+    let (case, mut host) = fresh(resource, n);
+    case.run(Mode::default(), &mut host).expect("a first run");
+    (case, host)
+}
+
+/// A manifest of `n` resources, and a machine for it.
+fn fresh(resource: &str, n: usize) -> (Case, Memory) {
     let manifest = format!(
         "ccm:\n  resources:\n{}",
         numbered(&format!("  - {resource}\n"), n)
@@ -92,6 +163,5 @@ fn converged(resource: &str, n: usize) -> (Case, Memory) {
             host.place_directory(folder);
         }
     }
-    case.run(Mode::default(), &mut host).expect("a first run");
     (case, host)
 }

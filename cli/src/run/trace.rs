@@ -268,6 +268,22 @@ impl Files for Traced<'_> {
         self.did("file written", path, write)
     }
 
+    fn prepare_write(&mut self, path: &str) -> Result<()> {
+        self.host.prepare_write(path)
+    }
+
+    fn check_content(
+        &mut self,
+        path: &str,
+        content: &[u8],
+        attributes: &Attributes,
+        check: &Check<'_>,
+    ) -> Result<()> {
+        let traced = traced(check, self.host.companion(), self.console);
+        let check = |host: &mut Linux| host.check_content(path, content, attributes, &traced);
+        self.did("new content checked", path, check)
+    }
+
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
         self.unpack_with(archive, how, &UnpackOptions::default())
             .map(drop)

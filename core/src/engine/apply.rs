@@ -2,6 +2,7 @@
 
 use core::time::Duration;
 
+use super::batch::Batch;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
 use super::{announce, control, ending, pending, step, undo};
@@ -13,21 +14,26 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let mut tally = Tally::default();
     let mut unchecked = STOP;
     begin(plan, run, stage);
-    let mut group = Group::default();
+    let (mut group, mut batch) = (Group::default(), Batch::default());
     for (at, resource) in plan.resources.iter().enumerate() {
-        if unchecked >= STOP {
+        // The changes of a batch were made, so all of them are reported.
+        if unchecked >= STOP && batch.is_finished() {
             unchecked = Duration::ZERO;
             if stage.host.stop_requested().is_some() {
                 break;
             }
         }
         stage.show_begin(resource);
+        let rest = plan.resources.get(at..).unwrap_or_default();
         if group.is_finished() {
-            let rest = plan.resources.get(at..).unwrap_or_default();
             group = together::prepare(rest, plan, run, stage);
         }
         stage.session.follow_wildcards(resource, run);
-        let mut event = step::take(resource, plan, run, stage);
+        if batch.is_finished() {
+            batch = Batch::run(rest, plan, run, stage);
+        }
+        let mut event = (batch.next(resource, (plan, run), stage))
+            .unwrap_or_else(|| step::take(resource, plan, run, stage));
         group.finish(resource, &mut event);
         unchecked = if event.outcome == Outcome::default() {
             unchecked.saturating_add(event.duration)

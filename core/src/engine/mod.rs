@@ -23,13 +23,15 @@
 //!
 //! `check` takes the same steps for another machine, as far as they need none.
 //!
-//! Four modules look beyond a single resource: `pending` keeps refreshes that are due for the next
-//! run, `forecast` knows what a dry run would have created so far, `together` finds resources that
-//! can be changed in one step, and `nested` runs child manifests.
+//! Five modules look beyond a single resource: `pending` keeps refreshes that are due for the next
+//! run, `forecast` knows what a dry run would have created so far, `together` finds packages that
+//! can be changed in one step, `batch` writes a file once for its consecutive entries, and `nested`
+//! runs child manifests.
 
 mod announce;
 pub mod api;
 mod apply;
+mod batch;
 mod change;
 pub mod check;
 mod control;

@@ -18,6 +18,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::Cell;
 use core::time::Duration;
 
 use crate::error::{Error, RenderFault, Result};
@@ -157,6 +158,38 @@ pub trait Files {
         attributes: &Attributes,
         check: Option<&Check<'_>>,
     ) -> Result<Written>;
+
+    /// Does what comes before a write that is made later: a journal saves the file.
+    ///
+    /// # Errors
+    /// When the file must not be written.
+    fn prepare_write(&mut self, _path: &str) -> Result<()> {
+        Ok(())
+    }
+
+    /// Calls `check` as [`Files::write_checked`] does, and leaves the old file as it is.
+    ///
+    /// # Errors
+    /// The operation that failed, or the error of `check`.
+    fn check_content(
+        &mut self,
+        path: &str,
+        content: &[u8],
+        attributes: &Attributes,
+        check: &Check<'_>,
+    ) -> Result<()> {
+        let is_accepted = Cell::new(false);
+        let check_and_stop = |host: &mut dyn Host, new: &str| {
+            check(host, new)?;
+            is_accepted.set(true);
+            Err(Error::invalid("the content was only checked"))
+        };
+        let content = Content::Bytes(content);
+        match self.write_checked(path, content, attributes, Some(&check_and_stop)) {
+            Err(error) if !is_accepted.get() => Err(error),
+            _ => Ok(()),
+        }
+    }
 
     /// Unpacks an archive into a directory, all of it or nothing. See [`Unpack`].
     ///

@@ -17,10 +17,12 @@ use core::panic::AssertUnwindSafe;
 
 use super::conflicts::RunConflicts;
 use super::system::boot::Boot;
+use super::system::document::Document;
+use super::system::drafts::Drafts;
 use super::system::layout::Layout;
 use super::system::managed::Managed;
 use super::system::optional::cached;
-use super::system::parsed::ParsedFiles;
+use super::system::parsed::{ParsedFiles, Read};
 use super::system::text_file;
 use super::types::service::later;
 use super::types::{cron, package, service, uci};
@@ -55,11 +57,19 @@ pub struct Known {
     pub(super) services: service::Known,
     /// The files with entries of many resources.
     pub(super) files: AssertUnwindSafe<ParsedFiles>,
+    /// The changes of these files that are yet to be written.
+    pub(crate) drafts: AssertUnwindSafe<Drafts>,
     /// What the resources so far enforce.
     pub(crate) conflicts: AssertUnwindSafe<RefCell<RunConflicts>>,
     /// How far the boot has come.
     pub(super) boot: Boot,
     layout: OnceCell<&'static Layout>,
+}
+
+/// What depends on which resources have had their turn.
+pub(crate) struct Checkpoint {
+    with_match: BTreeSet<Text>,
+    sections: uci::Progress,
 }
 
 impl Known {
@@ -111,6 +121,19 @@ impl Known {
         if is_package(resource) {
             self.packages.finish(&resource.common, is_skipped);
         }
+    }
+
+    pub(crate) fn checkpoint(&self) -> Checkpoint {
+        Checkpoint {
+            with_match: self.with_match.borrow().clone(),
+            sections: self.sections.progress(),
+        }
+    }
+
+    /// Forgets the turns since a checkpoint, because they are repeated.
+    pub(crate) fn return_to(&self, checkpoint: Checkpoint) {
+        self.with_match.replace(checkpoint.with_match);
+        self.sections.return_to(checkpoint.sections);
     }
 
     /// Notes that a resource may have changed the machine. Returns what it leaves for the end of the
@@ -171,8 +194,27 @@ impl Known {
         host: &dyn Host,
         parse: &dyn Fn(&[u8]) -> Result<T>,
     ) -> Result<Rc<T>> {
-        self.files
-            .get(path, host, &|| text_file::read(path, host), parse)
+        let read = || text_file::read(path, host);
+        self.files.get(path, host, &read, &|it| parse(it))
+    }
+
+    /// As [`Known::parsed`], for a format that is changed in place.
+    pub(super) fn document<T: Document>(&self, path: &str, host: &dyn Host) -> Result<Rc<T>> {
+        self.document_from(path, &|| text_file::read(path, host), host)
+    }
+
+    /// The draft of a file, or else its content as `read` gives it.
+    pub(super) fn document_from<T: Document>(
+        &self,
+        path: &str,
+        read: Read<'_>,
+        host: &dyn Host,
+    ) -> Result<Rc<T>> {
+        let draft = self.drafts.document(path, host);
+        match draft.and_then(|it| (it as Rc<dyn Any>).downcast().ok()) {
+            Some(document) => Ok(document),
+            None => self.files.get(path, host, read, &T::parse),
+        }
     }
 
     /// Whether the manifests so far have a resource of a type in [`ASKED_TOGETHER`].

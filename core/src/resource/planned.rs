@@ -71,6 +71,7 @@ pub(super) trait Waiting {
     fn shown(&self, purpose: Purpose) -> Fields;
     fn secrets(&self) -> Secrets;
     fn claims(&self) -> Vec<(&'static str, String)>;
+    fn entry_file(&self, common: &Common, known: &Known, host: &dyn Host) -> Option<String>;
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
 }
 
@@ -98,6 +99,10 @@ impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
 
     fn claims(&self) -> Vec<(&'static str, String)> {
         R::Resolved::claims(self)
+    }
+
+    fn entry_file(&self, common: &Common, known: &Known, host: &dyn Host) -> Option<String> {
+        R::Resolved::entry_file(self, common, known, host)
     }
 
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str> {
@@ -344,6 +349,11 @@ impl Planned {
                 writes
             }
         }
+    }
+
+    /// See [`Resource::entry_file`].
+    pub(crate) fn entry_file(&self, known: &Known, host: &dyn Host) -> Option<String> {
+        self.own.entry_file(&self.common, known, host)
     }
 
     /// The secrets in the properties, as far as they are known.

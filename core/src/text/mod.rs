@@ -44,6 +44,7 @@ pub mod os_release;
 pub mod passwd;
 pub mod path;
 pub mod pattern;
+pub(crate) mod pieces;
 pub mod pow;
 pub mod printed;
 pub mod quote;

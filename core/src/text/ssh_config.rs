@@ -15,7 +15,7 @@ pub(crate) enum Reader {
 }
 
 /// The blocks of a file. Lines are counted from 0.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Blocks {
     /// The first line of each block, and whether it has a condition: `Match all` has none.
     headers: Vec<(usize, bool)>,
@@ -77,6 +77,31 @@ impl Blocks {
             blocks.place = None;
         }
         blocks
+    }
+
+    /// Follows a change at a line of the file, where an empty text stands for no line. `false` if
+    /// the blocks must be found again.
+    pub(crate) fn follow(&mut self, at: usize, old: &[u8], new: &[u8]) -> bool {
+        let is_plain = |line: &[u8]| {
+            let [first, second, _] = words(line);
+            !starts_block(first, true) && !matches!(second, b"BEGIN" | b"END")
+        };
+        if !is_plain(old) || !is_plain(new) {
+            return false;
+        }
+        let Some(place) = &mut self.place else {
+            return self.headers.is_empty();
+        };
+        let (removed, added) = (usize::from(!old.is_empty()), usize::from(!new.is_empty()));
+        let is_setting = !matches!(new.trim_ascii_start(), [] | [b'#', ..]);
+        // The last line above the place must still be one that is not a comment.
+        if at + removed > *place || at + removed == *place && !is_setting {
+            return false;
+        }
+        for line in self.headers.iter_mut().map(|it| &mut it.0).chain([place]) {
+            *line = *line + added - removed;
+        }
+        true
     }
 
     /// Whether the last block may be one that is being written line by line: it has a condition,

@@ -336,6 +336,15 @@ pub const CASES: &[Case] = &[
         manifest: "uci: {name: system.a.hostname, value: b}",
         ..CASE
     },
+    // Entries of one file share a write, so no disk has only some of them.
+    Case {
+        name: "uci-sections",
+        before: &["mkdir /etc/config; echo \"config interface 'lan'\" >/etc/config/network"],
+        manifest: "uci: {name: network.bridge, kind: device, options: {name: br-guest}}
+                   uci: {name: network.guest, kind: interface, options: {device: br-guest}}
+                   uci: {name: network.lan.mtu, value: '1400'}",
+        ..CASE
+    },
     Case {
         name: "runit",
         of: Some("service"),

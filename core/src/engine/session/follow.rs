@@ -80,7 +80,22 @@ impl Session {
         self.history
             .get(reference)
             .map(|past| past.is_met())
+            .or_else(|| self.held.get(reference.as_str()).map(|()| true))
             .ok_or_else(|| no_events(reference))
+    }
+
+    /// Lets `require` find a resource that has succeeded, before its event is recorded.
+    pub(in crate::engine) fn hold(&mut self, resource: &Planned) {
+        let common = &resource.common;
+        for name in [&common.name].into_iter().chain(&common.alias) {
+            let name = [resource.kind.name, "#", name].concat();
+            self.held.insert(name.into(), ());
+        }
+    }
+
+    /// Ends [`Session::hold`] for all resources.
+    pub(in crate::engine) fn release_held(&mut self) {
+        self.held = NameMap::default();
     }
 
     /// Whether a `subscribe` is triggered: a resource of that name has changed.

@@ -40,6 +40,8 @@ pub struct Session {
     history: History,
     /// `type#name` of the resources that have changed or failed. A `*` can ignore all others.
     notable: NameMap<()>,
+    /// `type#name` of the resources of a batch that have succeeded, and have no event yet.
+    held: NameMap<()>,
     /// Counts all events.
     summary: Summary,
     /// Counts the events of this process.

@@ -150,6 +150,17 @@ pub(in crate::engine) fn cancel(host: &dyn Host) {
     }
 }
 
+/// Puts the entries of a batch on the disk, before its file is written.
+///
+/// # Errors
+/// When that fails. The file must not be written then.
+pub(in crate::engine) fn before_common_write(host: &dyn Host) -> Result<()> {
+    let mut entry = Map::new();
+    entry.insert("common_write", true);
+    host.journal()
+        .map_or(Ok(()), |journal| journal.add(&entry.into(), true))
+}
+
 /// Announces the services of a manifest that run and subscribe to something. An undo restarts them
 /// even if the run never reaches them, since a reboot may have given them the new files.
 pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &Stage<'_>) {

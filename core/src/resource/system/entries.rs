@@ -52,15 +52,3 @@ pub(crate) fn set_if_needed(old: &[u8], key_of: KeyOf, key: &str, text: Option<&
     }
     set(old, key_of, key, text)
 }
-
-/// A file in which the lines with a key are comments.
-pub(crate) fn comment_out(old: &[u8], key_of: KeyOf, key: &str) -> Vec<u8> {
-    let mut new = Vec::with_capacity(old.len() + 1);
-    for line in lines::split(old) {
-        if key_of(&lines::text(line)).as_deref() == Some(key) {
-            new.push(b'#');
-        }
-        new.extend_from_slice(line);
-    }
-    new
-}

@@ -3,12 +3,12 @@
 //! A thousand resources may each manage one entry of the same file. The host's version of a file
 //! says that it need not be read again, and its bytes say that it need not be parsed again.
 
-use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 use core::any::Any;
 use core::cell::{Cell, RefCell};
 
+use super::document::{Bytes, Document, Revision};
 use crate::error::Result;
 use crate::host::{FileVersion, Host};
 use crate::value::NameMap;
@@ -16,7 +16,7 @@ use crate::value::NameMap;
 /// The parsed files of a run.
 #[derive(Debug, Default)]
 pub(crate) struct ParsedFiles {
-    by_path: RefCell<NameMap<Parsed>>,
+    by_path: RefCell<NameMap<Option<Parsed>>>,
     /// The size of all these files.
     size: Cell<usize>,
 }
@@ -24,12 +24,12 @@ pub(crate) struct ParsedFiles {
 #[derive(Debug)]
 struct Parsed {
     version: Option<FileVersion>,
-    bytes: Vec<u8>,
+    bytes: Bytes,
     value: Rc<dyn Any>,
 }
 
-type Read<'a> = &'a dyn Fn() -> Result<Vec<u8>>;
-type Parse<'a> = &'a dyn Fn(&[u8]) -> Result<Rc<dyn Any>>;
+pub(crate) type Read<'a> = &'a dyn Fn() -> Result<Vec<u8>>;
+type Parse<'a> = &'a dyn Fn(&Bytes) -> Result<Rc<dyn Any>>;
 
 impl ParsedFiles {
     /// The parsed content of a file. A path has one parser for each type of result.
@@ -38,12 +38,28 @@ impl ParsedFiles {
         path: &str,
         host: &dyn Host,
         read: Read<'_>,
-        parse: &dyn Fn(&[u8]) -> Result<T>,
+        parse: &dyn Fn(&Bytes) -> Result<T>,
     ) -> Result<Rc<T>> {
         let erased: Parse<'_> = &|bytes| Ok(Rc::new(parse(bytes)?));
         let value = self.get_any(path, core::any::type_name::<T>(), host, read, erased)?;
         // Two types can have the same name.
-        value.downcast().or_else(|_| parse(&read()?).map(Rc::new))
+        value
+            .downcast()
+            .or_else(|_| parse(&Rc::new(read()?)).map(Rc::new))
+    }
+
+    /// The bytes of a file and its document, which leaves the cache because it is to be changed.
+    pub(super) fn take(
+        &self,
+        path: &str,
+        revision: &Revision<'_>,
+        host: &dyn Host,
+        read: Read<'_>,
+    ) -> Result<(Bytes, Rc<dyn Document>)> {
+        let kept = self.remove(&key(path, revision.format));
+        let (bytes, value) = current(kept, host.version(path), read)?;
+        let document = (revision.open)(value, &bytes)?;
+        Ok((bytes, document))
     }
 
     fn get_any(
@@ -54,44 +70,53 @@ impl ParsedFiles {
         read: Read<'_>,
         parse: Parse<'_>,
     ) -> Result<Rc<dyn Any>> {
-        let key = format!("{path}\0{kind}");
-        let version = host.version(path);
-        let bytes = match self.by_path.borrow_mut().get_mut(&key) {
-            Some(kept) if version.is_some() && kept.version == version => {
-                return Ok(kept.value.clone());
-            }
-            Some(kept) => {
-                let bytes = read()?;
-                if bytes == kept.bytes {
-                    kept.version = version;
-                    return Ok(kept.value.clone());
-                }
-                bytes
-            }
-            None => read()?,
-        };
-        let value = parse(&bytes)?;
-        self.keep(
-            &key,
-            Parsed {
-                version,
-                bytes,
-                value: value.clone(),
-            },
-        );
-        Ok(value)
-    }
-
-    fn keep(&self, key: &str, file: Parsed) {
+        let (key, version) = (key(path, kind), host.version(path));
+        if let Some(Some(kept)) = self.by_path.borrow().get(&key)
+            && version.is_some()
+            && kept.version == version
+        {
+            return Ok(kept.value.clone());
+        }
+        let (bytes, value) = current(self.remove(&key), version, read)?;
+        let value = value.map_or_else(|| parse(&bytes), Ok)?;
         if self.size.get() > MAX_KEPT {
             self.by_path.take();
             self.size.take();
         }
-        let size = self.size.get() + file.bytes.len();
-        let replaced = self.by_path.borrow_mut().insert(key.into(), file);
-        self.size
-            .set(size - replaced.map_or(0, |old| old.bytes.len()));
+        self.size.set(self.size.get() + bytes.len());
+        *self.by_path.borrow_mut().or_default(&key) = Some(Parsed {
+            version,
+            bytes,
+            value: value.clone(),
+        });
+        Ok(value)
     }
+
+    fn remove(&self, key: &str) -> Option<Parsed> {
+        let kept = self.by_path.borrow_mut().get_mut(key)?.take()?;
+        self.size.set(self.size.get() - kept.bytes.len());
+        Some(kept)
+    }
+}
+
+/// The bytes that a file has now, and the value that was kept if it is of these bytes.
+fn current(
+    kept: Option<Parsed>,
+    version: Option<FileVersion>,
+    read: Read<'_>,
+) -> Result<(Bytes, Option<Rc<dyn Any>>)> {
+    let bytes = match &kept {
+        Some(kept) if version.is_some() && kept.version == version => kept.bytes.clone(),
+        _ => Rc::new(read()?),
+    };
+    Ok(match kept {
+        Some(kept) if kept.bytes == bytes => (kept.bytes, Some(kept.value)),
+        _ => (bytes, None),
+    })
+}
+
+fn key(path: &str, kind: &str) -> alloc::string::String {
+    [path, "\0", kind].concat()
 }
 
 /// When the files have more bytes than this together, they are forgotten.

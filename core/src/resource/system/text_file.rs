@@ -1,8 +1,8 @@
 //! The one editor of text files that others own too, such as `/etc/fstab`.
 //!
-//! A type supplies a function from the old bytes to the new ones. Symlinks, locks, attributes,
-//! diffs and warnings are handled here, so that they are the same in every type. The function is
-//! called again under the lock, so that a change by somebody else is kept.
+//! A type supplies a function from the old bytes to the new ones, or a [`Revision`] of the parsed
+//! file. Symlinks, locks, attributes, diffs and warnings are handled here, so that they are the same
+//! in every type. The file is read again under the lock, so that a change by somebody else is kept.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -10,13 +10,14 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::any::Any;
+use core::cell::Cell;
 
 use super::diff::{Difference, FileChange, Side};
+use super::document::{Document, Revision};
 use super::paths::{make_parents, written_in_place};
 use super::real_path;
-use super::validate::Validate;
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Check, Content, FileKind, Host, Written};
+use crate::host::{self, Attributes, Check, Content, FileKind, Host, Written};
 use crate::resource::{Done, Known};
 
 /// A text file, which need not exist.
@@ -26,8 +27,10 @@ pub(crate) struct TextFile {
     pub(crate) path: String,
     /// Whether the file existed when it was looked up.
     pub(crate) exists: bool,
-    /// The attributes of a new file. An old one keeps its own.
+    /// The attributes of a new file.
     pub(crate) attributes: Attributes,
+    /// Whether an old file gets them too. Otherwise it keeps its own.
+    pub(crate) sets_attributes: bool,
     /// Removes secrets from a text for a diff. It also gets the old text.
     pub(crate) redact: Option<Redact>,
     /// Whether other programs wait for its lock and then replace it, as `uci commit` does.
@@ -42,7 +45,7 @@ pub(crate) type Redact = fn(&[u8], &[u8]) -> Vec<u8>;
 
 /// The edits that one resource needs, in one or more files.
 #[derive(Default)]
-pub(crate) struct Edits<'a>(Vec<(TextFile, Box<Edit<'a>>)>);
+pub(crate) struct Edits<'a>(Vec<(TextFile, Revision<'a>)>);
 
 impl TextFile {
     /// Looks a file up. A symlink is followed if only root or this user could have made it.
@@ -57,6 +60,7 @@ impl TextFile {
             path,
             exists: found.is_some(),
             attributes: Attributes::of_mode(0o644),
+            sets_attributes: false,
             redact: None,
             is_shared: false,
         })
@@ -87,9 +91,13 @@ impl TextFile {
         host: &dyn Host,
         parse: &dyn Fn(&[u8]) -> Result<T>,
     ) -> Result<Rc<T>> {
-        known
-            .files
-            .get(&self.path, host, &|| self.read(host), parse)
+        let read = || self.read(host);
+        known.files.get(&self.path, host, &read, &|it| parse(it))
+    }
+
+    /// As [`TextFile::parsed`], for a format that is changed in place.
+    pub(crate) fn document<T: Document>(&self, known: &Known, host: &dyn Host) -> Result<Rc<T>> {
+        known.document_from(&self.path, &|| self.read(host), host)
     }
 
     /// Whether an edit would change the content.
@@ -117,45 +125,76 @@ impl TextFile {
         Some(FileChange::new(&self.path, before, shown(&new), is_private, host).into())
     }
 
-    /// Edits the file, and returns warnings. A new file gets the directories that it needs.
+    /// Edits the file at once, and returns warnings.
     pub(crate) fn write(&self, edit: &Edit<'_>, host: &mut dyn Host) -> Result<Vec<String>> {
-        let mut warnings = self.write_validated(edit, None, host)?;
+        self.replace(&|old| edit(old.unwrap_or_default()), None, host)
+    }
+
+    /// Changes the file or its draft, if `check` accepts the result. Returns warnings.
+    pub(crate) fn change(
+        &self,
+        revision: &Revision<'_>,
+        check: Option<&Check<'_>>,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Result<Vec<String>> {
+        known.drafts.check_refusal(&self.path)?;
+        if known.drafts.is_open() {
+            (known.drafts).change(self, (revision, check), &known.files, host)?;
+            return Ok(Vec::new());
+        }
+        let read = || self.read(host);
+        let (base, mut document) = known.files.take(&self.path, revision, host, &read)?;
+        revision.change(&mut document)?;
+        let prepared = Cell::new(Some((base, document.to_bytes())));
+        drop(document);
+        let edit = |old: Option<&[u8]>| match (prepared.take(), old.unwrap_or_default()) {
+            (Some((base, new)), old) if **base == *old => Ok(new),
+            (_, old) => revision.apply(old),
+        };
+        let mut warnings = self.replace(&edit, check, host)?;
         // A program that waited for the lock of the old file has started from the old content.
         for _ in 0..RETRIES {
-            if !self.is_shared || !self.differs(edit, host)? {
+            if !self.is_shared || !self.differs(&|old| revision.apply(old), host)? {
                 break;
             }
-            warnings = self.write_validated(edit, None, host)?;
+            warnings = self.replace(&edit, check, host)?;
         }
         Ok(warnings)
     }
 
-    /// Edits the file if a command accepts the result.
-    pub(crate) fn write_validated(
+    /// Makes the directories that a new file needs. Returns the attributes to set.
+    pub(super) fn prepare(&self, host: &mut dyn Host) -> Result<Attributes> {
+        if host.stat(&self.path)?.is_some() {
+            return Ok(self.attributes_of_existing());
+        }
+        make_parents(&self.path, &Attributes::of_mode(0o755), host)?;
+        Ok(self.attributes)
+    }
+
+    pub(super) fn attributes_of_existing(&self) -> Attributes {
+        if self.sets_attributes {
+            self.attributes
+        } else {
+            Attributes::default()
+        }
+    }
+
+    /// Writes the file under its lock, and returns warnings.
+    pub(super) fn replace(
         &self,
-        edit: &Edit<'_>,
-        validate: Option<&Validate>,
+        edit: &host::Edit<'_>,
+        check: Option<&Check<'_>>,
         host: &mut dyn Host,
     ) -> Result<Vec<String>> {
-        let path = &*self.path;
+        let (path, attributes) = (&*self.path, self.prepare(host)?);
         let mut warnings = Vec::new();
-        let attributes = if host.stat(path)?.is_some() {
-            Attributes::default()
-        } else {
-            make_parents(path, &Attributes::of_mode(0o755), host)?;
-            self.attributes
-        };
         // Any reader of the file can hold its lock, so a timeout is only a warning.
         let lock = host.lock_file(path).unwrap_or_else(|error| {
             warnings.push(format!("{error}; it was changed without the lock"));
             None
         });
-        let check = validate.map(|validate| {
-            move |host: &mut dyn Host, new: &str| validate.check(new, path, true, host)
-        });
-        let check = check.as_ref().map(|check| check as &Check<'_>);
-        let edit = |old: Option<&[u8]>| edit(old.unwrap_or_default());
-        if host.write_checked(path, Content::Edited(&edit), &attributes, check)? == Written::InPlace
+        if host.write_checked(path, Content::Edited(edit), &attributes, check)? == Written::InPlace
         {
             warnings.push(written_in_place(path));
         }
@@ -169,8 +208,13 @@ impl TextFile {
 impl<'a> Edits<'a> {
     /// Adds an edit, unless the file has one: several names can lead to one file.
     pub(crate) fn add(&mut self, file: TextFile, edit: Box<Edit<'a>>) {
+        self.revise(file, Revision::of_bytes(edit));
+    }
+
+    /// As [`Edits::add`], for a parsed file.
+    pub(crate) fn revise(&mut self, file: TextFile, revision: Revision<'a>) {
         if self.0.iter().all(|(known, _)| known.path != file.path) {
-            self.0.push((file, edit));
+            self.0.push((file, revision));
         }
     }
 
@@ -200,14 +244,15 @@ impl<'a> Edits<'a> {
         let each = self
             .0
             .iter()
-            .filter_map(|(file, edit)| file.difference(edit, host));
+            .filter_map(|(file, revision)| file.difference(&|old| revision.apply(old), host));
         Difference::joined(each.collect())
     }
 
-    pub(crate) fn write(&self, host: &mut dyn Host) -> Result<Done> {
+    pub(crate) fn write(&self, known: &Known, host: &mut dyn Host) -> Result<Done> {
         let mut done = Done::default();
-        for (file, edit) in &self.0 {
-            done.warnings.extend(file.write(edit, host)?);
+        for (file, revision) in &self.0 {
+            done.warnings
+                .extend(file.change(revision, None, known, host)?);
         }
         Ok(done)
     }

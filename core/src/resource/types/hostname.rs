@@ -162,7 +162,7 @@ impl Resource for Hostname {
         if files.contains(&KERNEL) {
             set_in_kernel(&cx.common.name, host)?;
         }
-        edits.write(host)
+        edits.write(cx.known, host)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Self::Action, host: &dyn Host) -> Result<()> {

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::config::{Config, Section, Selector};
 use crate::error::{Error, Result};
+use crate::resource::system::document::Revision;
 use crate::text::lines;
 use crate::text::shell::quoted;
 
@@ -61,7 +62,7 @@ impl Change<'_> {
     pub(super) fn is_needed(&self, config: &Config) -> Result<bool> {
         let (name, found) = (self.section, config.find(self.section));
         let Wanted::Present { kind, options } = &self.wanted else {
-            if matches!(name, Selector::Named(_)) && found.is_some_and(|it| it.is_unnamed) {
+            if matches!(name, Selector::Named(_)) && found.is_some_and(|it| it.is_unnamed()) {
                 let text =
                     format!("{name} cannot be removed: the next section would get that name");
                 return Err(Error::invalid(text));
@@ -98,43 +99,35 @@ impl Change<'_> {
 
     /// The changed text. A new section goes before the one with the name `next`, or else last.
     pub(super) fn apply(&self, old: &[u8], next: Option<&str>) -> Result<Vec<u8>> {
-        let config = Config::parse(old)?;
-        if !self.is_needed(&config)? {
-            return Ok(old.into());
-        }
-        let mut texts: Vec<Vec<u8>> = config.statements.iter().map(|it| it.text.clone()).collect();
-        match (&self.wanted, config.find(self.section)) {
-            (Wanted::Absent, _) => return Ok(without(&config, &mut config.find_all(self.section))),
-            (Wanted::Present { options, .. }, Some(found)) => {
-                set(&config, found, options, &mut texts)
-            }
-            (Wanted::Present { kind, options }, None) => {
-                let next = next.and_then(|name| config.find(Selector::Named(name)));
-                let rest = texts.split_off(next.map_or(texts.len(), |it| start(&config, it)));
-                if let Some(last) = texts.last_mut().filter(|_| next.is_some()) {
-                    end_line(last);
-                }
-                let mut new = self.append(&texts.concat(), kind.unwrap_or_default(), options);
-                new.extend(next.map(|_| b'\n'));
-                new.extend(rest.concat());
-                return Ok(new);
-            }
-        }
-        Ok(texts.concat())
+        Revision::of(|config| self.make(config, next)).apply(old)
     }
 
-    /// Adds the section at the end of a file.
-    fn append(&self, old: &[u8], kind: &str, options: &[(&str, Setting)]) -> Vec<u8> {
-        let mut new = old.to_vec();
-        if !new.is_empty() && !new.ends_with(b"\n\n") {
-            lines::push(&mut new, "");
+    /// As [`Change::apply`], for a parsed file.
+    pub(super) fn make(&self, config: &mut Config, next: Option<&str>) -> Result<()> {
+        if !self.is_needed(config)? {
+            return Ok(());
         }
+        let found: Vec<usize> = config.find_all(self.section).map(|it| it.index).collect();
+        match (&self.wanted, found.first()) {
+            (Wanted::Absent, _) => remove_sections(config, &found),
+            (Wanted::Present { options, .. }, Some(&index)) => set(config, index, options),
+            (Wanted::Present { kind, options }, None) => add(
+                config,
+                self.new_section(kind.unwrap_or_default(), options),
+                next,
+            ),
+        }
+    }
+
+    /// The text of the section.
+    fn new_section(&self, kind: &str, options: &[(&str, Setting)]) -> Vec<u8> {
         let head = match self.section {
             Selector::Named(name) => format!("config {kind} {}", quoted(name)),
             Selector::Numbered(..) | Selector::ByOption(..) | Selector::ByOptions(..) => {
                 format!("config {kind}")
             }
         };
+        let mut new = Vec::new();
         lines::push(&mut new, &head);
         for (key, value) in &self.section.conditions() {
             if options.iter().all(|(option, _)| option != key) {
@@ -148,90 +141,112 @@ impl Change<'_> {
     }
 }
 
-/// The text of a file without some sections.
-pub(super) fn without(config: &Config, sections: &mut dyn Iterator<Item = &Section>) -> Vec<u8> {
-    let mut texts: Vec<Vec<u8>> = config.statements.iter().map(|it| it.text.clone()).collect();
-    for section in sections {
-        remove(&mut texts, &own_statements(config, section));
+/// Adds the text of a section before the one with the name `next`, or else last. Empty lines keep
+/// it apart from the others.
+fn add(config: &mut Config, mut text: Vec<u8>, next: Option<&str>) -> Result<()> {
+    let (mut at, mut index) = (config.texts.len(), config.sections.len());
+    if let Some(next) = next.and_then(|name| config.find(Selector::Named(name))) {
+        (at, index) = (start(config, next), next.index);
+        end_line_before(config, at);
+        text.push(b'\n');
     }
-    texts.concat()
+    config.texts.end_line_before(at, b"\n");
+    let above = (at.saturating_sub(2)..at).flat_map(|at| config.texts.get(at));
+    let above: Vec<u8> = above.copied().collect();
+    if !above.is_empty() && !above.ends_with(b"\n\n") {
+        text.insert(0, b'\n');
+    }
+    config.insert(at, &text, index)?;
+    config.finish()
+}
+
+/// Removes the sections with these indexes.
+pub(super) fn remove_sections(config: &mut Config, indexes: &[usize]) -> Result<()> {
+    let mut own = Vec::new();
+    for section in indexes.iter().filter_map(|at| config.sections.get(*at)) {
+        for at in config.statements_of(section) {
+            if is_head(config, at) {
+                own.extend(at..end_of_part(config, at));
+            }
+        }
+    }
+    remove(config, &own);
+    config.forget(indexes);
+    config.finish()
 }
 
 /// The position of the first statement of a section, or of the comments directly above it.
 fn start(config: &Config, section: &Section) -> usize {
-    let first = section.statements.first().copied().unwrap_or_default();
-    let above = config.statements.iter().take(first).rev();
-    first - above.take_while(|it| it.text.starts_with(b"#")).count()
+    let first = config.statements_of(section).min().unwrap_or_default();
+    let is_comment = |at: &usize| config.texts.get(*at).starts_with(b"#");
+    first - (0..first).rev().take_while(is_comment).count()
+}
+
+/// The end of the statements that follow a `config`, without the comments at their end that are not
+/// indented. These are about the next section, or are sections that were commented out.
+fn end_of_part(config: &Config, head: usize) -> usize {
+    let mut end = head + 1;
+    for at in (end..config.texts.len()).take_while(|at| !is_head(config, *at)) {
+        let has_words = config.statement(at).is_some_and(|it| !it.words.is_empty());
+        if has_words || at == end && !config.texts.get(at).starts_with(b"#") {
+            end = at + 1;
+        }
+    }
+    end
+}
+
+fn is_head(config: &Config, at: usize) -> bool {
+    (config.statement(at)).is_some_and(|it| it.keyword() == "config")
 }
 
 /// Replaces the statements of options. The new ones take the place of the first, or come last.
-fn set(config: &Config, section: &Section, options: &[(&str, Setting)], texts: &mut [Vec<u8>]) {
-    let has_words = |at: &&usize| {
-        config
-            .statements
-            .get(**at)
-            .is_some_and(|it| !it.words.is_empty())
-    };
-    let last = section.statements.iter().rfind(has_words);
-    let wrong = options
-        .iter()
-        .filter(|(option, value)| config.settings(section, option) != value.statements());
-    // All removals come first: the last statement may get new options after it.
-    for (option, _) in wrong.clone() {
-        remove(texts, section.positions(option));
-    }
-    let is_new = |(option, _): &&(&str, Setting)| section.positions(option).is_empty();
-    let replaced = wrong.clone().filter(|it| !is_new(it));
-    for (option, value) in replaced.chain(wrong.filter(is_new)) {
-        let place = section.positions(option).first().or(last);
-        if let Some(text) = place.and_then(|at| texts.get_mut(*at)) {
-            end_line(text);
-            value.write(option, text);
+fn set(config: &mut Config, index: usize, options: &[(&str, Setting)]) -> Result<()> {
+    let section = &config.sections[index];
+    let end = config.statements_of(section).max().map_or(0, |at| at + 1);
+    let (mut old, mut texts, mut places) = (Vec::new(), Vec::new(), Vec::new());
+    for (option, value) in options {
+        if config.settings(section, option) != value.statements() {
+            let positions = config.positions(section, option);
+            let mut text = Vec::new();
+            value.write(option, &mut text);
+            texts.push(text);
+            places.push(config.texts.id(*positions.first().unwrap_or(&end)));
+            old.extend(positions.iter().filter_map(|at| config.texts.id(*at)));
         }
     }
+    // Each text goes before the statement with an id, or to the end of the file.
+    for (text, next) in texts.iter().zip(places) {
+        let at = next.and_then(|id| config.texts.position(id));
+        let at = at.unwrap_or(config.texts.len());
+        end_line_before(config, at);
+        config.insert(at, text, index)?;
+    }
+    remove(config, &config.texts.positions(&old));
+    config.finish()
 }
 
-/// The statements of a section, without the comments at its end that are not indented. These are
-/// about the next section, or are sections that were commented out.
-fn own_statements(config: &Config, section: &Section) -> Vec<usize> {
-    let (mut own, mut comments) = (Vec::new(), Vec::new());
-    for &at in &section.statements {
-        let Some(statement) = config.statements.get(at) else {
-            continue;
-        };
-        if statement.keyword() == "config" {
-            comments.clear();
-        }
-        if !statement.words.is_empty() {
-            own.append(&mut comments);
-        }
-        if comments.is_empty() && !statement.text.starts_with(b"#") {
-            own.push(at);
-        } else {
-            comments.push(at);
-        }
+fn remove(config: &mut Config, positions: &[usize]) {
+    for &at in positions {
+        end_line_before(config, at);
     }
-    own
-}
-
-fn remove(texts: &mut [Vec<u8>], places: &[usize]) {
-    for at in places {
-        texts.get_mut(*at).map(core::mem::take);
-        if let Some(before) = at.checked_sub(1).and_then(|at| texts.get_mut(at)) {
-            end_line(before);
-        }
-    }
+    config.texts.remove(positions);
 }
 
 /// Makes a statement the last one of its line. OpenWrt refuses a `;` with nothing after it.
-fn end_line(text: &mut Vec<u8>) {
-    text.pop_if(|last| *last == b';');
-    lines::append(text, b"");
+fn end_line_before(config: &mut Config, at: usize) {
+    let Some(before) = at.checked_sub(1) else {
+        return;
+    };
+    match config.texts.get(before).strip_suffix(b";") {
+        Some(text) => config.texts.replace(before, &[text, b"\n"].concat()),
+        None => config.texts.end_line_before(at, b"\n"),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::resource::system::uci::parse;
 
     const NETWORK: &str = "# mine\nconfig interface 'lan'\n\toption proto static\n\toption ipaddr \"10.0.0.1\"\n\tlist dns '1'\n\tlist dns '2'\n\nconfig route\n\toption target 'a'\nconfig route\n";
 
@@ -248,7 +263,7 @@ mod tests {
     fn changed(section: Selector<'_>, wanted: Wanted<'_>) -> String {
         let change = Change { section, wanted };
         let new = change.apply(NETWORK.as_bytes(), None).unwrap();
-        assert!(!change.is_needed(&Config::parse(&new).unwrap()).unwrap());
+        assert!(!change.is_needed(&parse(&new).unwrap()).unwrap());
         String::from_utf8(new).unwrap()
     }
 
@@ -259,7 +274,7 @@ mod tests {
 
     #[test]
     fn a_section_is_found_by_the_name_that_uci_shows() {
-        let config = Config::parse(b"config system\n").unwrap();
+        let config = parse(b"config system\n").unwrap();
         assert!(config.find(Selector::Named("cfg01e48a")).is_some());
     }
 

@@ -1,46 +1,52 @@
-//! Parses a file of OpenWrt's configuration into statements, and finds its sections.
+//! A parsed file of OpenWrt's configuration: finds its sections, and adds and removes statements.
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 use core::fmt;
-use core::slice::Iter;
 
 use super::conditions::terms;
-use crate::error::{Error, Result};
+use super::statement::{self, Statement};
+use crate::error::Result;
+use crate::resource::system::document::{Bytes, Document};
+use crate::text::pieces::{Order, Pieces};
 use crate::value::{NameMap, Text};
 
-/// A parsed file. Its statements together have all its bytes.
+/// A parsed file. Statements and sections have ids, which stay while the file is changed.
 #[derive(Default)]
 pub(crate) struct Config {
-    pub(super) statements: Vec<Statement>,
+    /// The texts of the statements. Together they have all bytes.
+    pub(super) texts: Pieces,
+    /// The statements by their ids.
+    statements: Vec<Statement>,
+    /// In the order of the file.
     pub(crate) sections: Vec<Section>,
+    order: Order,
+    /// The ids of the sections that have a name in the file.
     by_name: NameMap<usize>,
+    /// The ids of the sections of each type, in the order of the file.
     by_kind: NameMap<Vec<usize>>,
-    /// The sections for each [`Selector::ByOption`].
+    /// The ids of the sections that each [`Selector::ByOption`] finds or has found.
     by_option: OnceCell<NameMap<Vec<usize>>>,
-}
-
-/// A statement, a comment or an empty line.
-pub(super) struct Statement {
-    /// The text in the file, with the line end or `;` after it.
-    pub(super) text: Vec<u8>,
-    /// The words without their quotes.
-    pub(super) words: Vec<String>,
+    /// Whether a change can alter the meaning of other statements.
+    is_fragile: bool,
+    /// Tells the ids of this parse from those of another.
+    pub(crate) identity: Rc<()>,
 }
 
 /// A section. One with a name can have several parts in the file.
 #[derive(Default)]
 pub(crate) struct Section {
+    pub(crate) id: usize,
     /// Its position among the sections of the file.
     pub(crate) index: usize,
     pub(crate) kind: String,
-    pub(crate) name: Text,
-    /// Whether its name is one that `uci` has made up.
-    pub(crate) is_unnamed: bool,
-    /// The positions of all its statements.
-    pub(super) statements: Vec<usize>,
+    /// Empty if the file gives it none.
+    name: Text,
+    /// The ids of its statements that have words.
+    statements: Vec<usize>,
     options: NameMap<Vec<usize>>,
 }
 
@@ -57,57 +63,33 @@ pub(crate) enum Selector<'a> {
     ByOptions(&'a str, &'a str),
 }
 
-impl Config {
-    pub(crate) fn parse(mut text: &[u8]) -> Result<Self> {
-        let mut config = Self::default();
-        let mut current = None;
-        while !text.is_empty() {
-            let mut bytes = text.iter();
-            let words = words(&mut bytes)?;
-            let (own, rest) = text.split_at(text.len() - bytes.len());
-            let statement = Statement {
-                text: own.into(),
-                words,
-            };
-            if statement.keyword() == "config" {
-                current = Some(config.open(statement.word(1), statement.word(2)));
-            }
-            if let Some(section) = current.and_then(|at| config.sections.get_mut(at)) {
-                let at = config.statements.len();
-                section.statements.push(at);
-                if statement.is_setting() {
-                    section.options.or_default(statement.word(1)).push(at);
-                }
-            }
-            config.statements.push(statement);
-            text = rest;
+impl Document for Config {
+    fn parse(file: &Bytes) -> Result<Self> {
+        let statements = statement::split(file)?;
+        let mut lengths = statements.iter().map(|(_, text)| text.len());
+        let mut config = Self {
+            texts: Pieces::new(file, 0, &mut lengths),
+            // A line that is added would continue the last one.
+            is_fragile: file.ends_with(b"\\") || file.ends_with(b"\\\n"),
+            ..Self::default()
+        };
+        let mut section = None;
+        for (statement, _) in statements {
+            section = config.add(statement, section, config.sections.len());
         }
         Ok(config)
     }
 
-    /// Begins or continues a section, and returns its position.
-    fn open(&mut self, kind: &str, name: &str) -> usize {
-        if let Some(known) = self.by_name.get(name) {
-            return *known;
-        }
-        let (at, is_unnamed) = (self.sections.len(), name.is_empty());
-        let name: Text = if is_unnamed {
-            generated_name(kind, at).into()
-        } else {
-            name.into()
-        };
-        self.by_name.insert(name.clone(), at);
-        self.by_kind.or_default(kind).push(at);
-        self.sections.push(Section {
-            index: at,
-            kind: kind.into(),
-            name,
-            is_unnamed,
-            ..Section::default()
-        });
-        at
+    fn size(&self) -> usize {
+        self.texts.size()
     }
 
+    fn to_bytes(&self) -> Vec<u8> {
+        self.texts.to_bytes()
+    }
+}
+
+impl Config {
     /// The first section that a selector finds.
     pub(crate) fn find(&self, selector: Selector<'_>) -> Option<&Section> {
         self.find_all(selector).next()
@@ -118,43 +100,61 @@ impl Config {
         &'c self,
         selector: Selector<'_>,
     ) -> impl Iterator<Item = &'c Section> + use<'c> {
-        // The positions of the sections that meet each condition, in ascending order.
-        let mut met: Vec<&[usize]> = Vec::new();
-        let found = match selector {
-            Selector::Named(name) => self.by_name.get(name).map(core::slice::from_ref),
-            Selector::Numbered(kind, number) => self.by_kind.get(kind).and_then(|all| {
-                let start = if number < 0 { all.len() } else { 0 };
-                let at = start.checked_add_signed(number as isize)?;
-                all.get(at..=at)
-            }),
+        let indexes = match selector {
+            Selector::Named(name) => Vec::from_iter(self.named(name)),
+            Selector::Numbered(kind, number) => Vec::from_iter(self.numbered(kind, number)),
             Selector::ByOption(kind, ..) | Selector::ByOptions(kind, _) => {
-                let index = self.by_option.get_or_init(|| self.index_options());
-                for (option, value) in selector.conditions() {
-                    let one = Selector::ByOption(kind, option, value);
-                    met.push(index.get(&format!("{one}")).map_or(&[], Vec::as_slice));
-                }
-                met.iter().copied().min_by_key(|all| all.len())
+                self.meeting(kind, &selector.conditions())
             }
         };
-        found
-            .into_iter()
-            .flatten()
-            .filter(move |at| met.iter().all(|all| all.binary_search(at).is_ok()))
-            .filter_map(|at| self.sections.get(*at))
+        indexes.into_iter().filter_map(|at| self.sections.get(at))
+    }
+
+    /// The section with an id; `None` if it was removed.
+    pub(crate) fn section(&self, id: usize) -> Option<&Section> {
+        self.sections.get(self.order.position(id)?)
+    }
+
+    fn named(&self, name: &str) -> Option<usize> {
+        let generated = generated_index(name).and_then(|at| self.sections.get(at));
+        match generated.filter(|it| it.is_unnamed() && *it.name() == *name) {
+            Some(section) => Some(section.index),
+            None => self.order.position(*self.by_name.get(name)?),
+        }
+    }
+
+    fn numbered(&self, kind: &str, number: i32) -> Option<usize> {
+        let all = self.by_kind.get(kind)?;
+        let start = if number < 0 { all.len() } else { 0 };
+        let at = start.checked_add_signed(number as isize)?;
+        self.order.position(*all.get(at)?)
+    }
+
+    /// The indexes of the sections of a type that have all these values.
+    fn meeting(&self, kind: &str, conditions: &[(&str, &str)]) -> Vec<usize> {
+        let index = self.by_option.get_or_init(|| self.index_options());
+        let candidates = conditions.iter().map(|(option, value)| {
+            let ids = index.get(&index_key(kind, option, value));
+            ids.map_or(&[][..], Vec::as_slice)
+        });
+        let fewest = candidates.min_by_key(|ids| ids.len()).unwrap_or_default();
+        let mut indexes = self.order.positions(fewest);
+        indexes.retain(|at| {
+            conditions.iter().all(|(option, wanted)| {
+                let values = self.values(&self.sections[*at], option).into_iter();
+                values
+                    .flat_map(|it| terms(option, it))
+                    .any(|it| it == *wanted)
+            })
+        });
+        indexes
     }
 
     fn index_options(&self) -> NameMap<Vec<usize>> {
-        let mut index = NameMap::<Vec<usize>>::default();
-        for (at, section) in self.sections.iter().enumerate() {
-            for option in section.options() {
-                let values = self.values(section, option).into_iter();
-                for value in values.flat_map(|value| terms(option, value)) {
-                    let selector = Selector::ByOption(&section.kind, option, value);
-                    let found = index.or_default(&format!("{selector}"));
-                    if found.last() != Some(&at) {
-                        found.push(at);
-                    }
-                }
+        let mut index = NameMap::default();
+        for section in &self.sections {
+            for id in &section.statements {
+                add_to_index(&mut index, section, &self.statements[*id]);
             }
         }
         index
@@ -162,10 +162,8 @@ impl Config {
 
     /// The statements of an option: `option` or `list`, and the value.
     pub(crate) fn settings(&self, section: &Section, option: &str) -> Vec<(&str, &str)> {
-        let all = section
-            .positions(option)
-            .iter()
-            .filter_map(|at| self.statements.get(*at));
+        let all = self.positions(section, option).into_iter();
+        let all = all.filter_map(|at| self.statement(at));
         let all = all.map(|statement| (statement.keyword(), statement.word(2)));
         // `uci` skips an empty option, and drops it at the next commit.
         all.filter(|setting| *setting != ("option", "")).collect()
@@ -183,39 +181,155 @@ impl Config {
     pub(crate) fn value(&self, section: &Section, option: &str) -> Option<&str> {
         self.settings(section, option).pop().map(|(_, value)| value)
     }
-}
 
-impl Section {
-    /// The names of its options.
-    pub(crate) fn options(&self) -> impl Iterator<Item = &Text> {
-        self.options.iter().map(|(name, _)| name)
+    /// The names of the options of a section.
+    pub(crate) fn options<'c>(&self, section: &'c Section) -> Vec<&'c Text> {
+        let names = section.options.iter().map(|(name, _)| name);
+        let is_set = |name: &&Text| !self.positions(section, name).is_empty();
+        names.filter(is_set).collect()
     }
 
     /// The positions of the statements of an option.
-    pub(super) fn positions(&self, option: &str) -> &[usize] {
-        self.options.get(option).map_or(&[], Vec::as_slice)
+    pub(super) fn positions(&self, section: &Section, option: &str) -> Vec<usize> {
+        let ids = section.options.get(option);
+        self.texts.positions(ids.map_or(&[], Vec::as_slice))
+    }
+
+    /// The positions of the statements of a section that have words, in any order.
+    pub(super) fn statements_of(&self, section: &Section) -> impl Iterator<Item = usize> {
+        (section.statements.iter()).filter_map(|id| self.texts.position(*id))
+    }
+
+    /// The statement at a position.
+    pub(super) fn statement(&self, at: usize) -> Option<&Statement> {
+        self.statements.get(self.texts.id(at)?)
     }
 }
 
-impl Statement {
-    /// A word; empty if the statement has fewer.
-    pub(super) fn word(&self, at: usize) -> &str {
-        self.words.get(at).map_or("", |word| word)
+/// Changes. After the last one of a resource comes [`Config::finish`].
+impl Config {
+    /// Adds statements before the one at a position. They belong to the section with this index, or
+    /// begin a new one with it.
+    pub(super) fn insert(&mut self, at: usize, text: &[u8], index: usize) -> Result<()> {
+        let statements = statement::split(text)?;
+        let mut section = Some(index);
+        for (at, (statement, text)) in (at..).zip(statements) {
+            self.texts.insert(at, text);
+            section = self.add(statement, section, index);
+        }
+        Ok(())
     }
 
-    /// The first word. In the file, its first letter is enough.
-    pub(super) fn keyword(&self) -> &str {
-        match self.word(0) {
-            "c" => "config",
-            "o" => "option",
-            "l" => "list",
-            word => word,
+    /// Forgets the sections with these indexes, whose statements were removed.
+    pub(super) fn forget(&mut self, indexes: &[usize]) {
+        self.order.remove(indexes);
+        let is_kept = |id: &usize| self.order.position(*id).is_some();
+        self.sections.retain(|section| is_kept(&section.id));
+        for ids in self.by_kind.values_mut() {
+            ids.retain(is_kept);
+        }
+        self.renumber(0);
+    }
+
+    /// Parses the file again if the changes may have had more effects.
+    pub(super) fn finish(&mut self) -> Result<()> {
+        if self.is_fragile {
+            *self = Self::parse(&Rc::new(self.to_bytes()))?;
+        }
+        Ok(())
+    }
+
+    /// Adds the statement with the next id. It belongs to the `current` section, or begins one with
+    /// the index `new`. Returns the index of its section.
+    fn add(&mut self, statement: Statement, current: Option<usize>, new: usize) -> Option<usize> {
+        let id = self.statements.len();
+        let index = match statement.keyword() {
+            "config" => Some(self.open(statement.word(1), statement.word(2), new)),
+            _ => current,
+        };
+        if let Some(section) = index.and_then(|at| self.sections.get_mut(at))
+            && !statement.words.is_empty()
+        {
+            section.statements.push(id);
+            if statement.is_setting() {
+                section.options.or_default(statement.word(1)).push(id);
+            }
+            if let Some(index) = self.by_option.get_mut() {
+                add_to_index(index, section, &statement);
+            }
+        }
+        self.statements.push(statement);
+        index
+    }
+
+    /// Continues a section, or begins one with this index. Returns its index.
+    fn open(&mut self, kind: &str, name: &str, index: usize) -> usize {
+        // Such a name continues another section if that moves to the right position.
+        self.is_fragile |= generated_index(name).is_some();
+        if let Some(known) = self.named(name) {
+            return known;
+        }
+        let id = self.order.insert(index);
+        if !name.is_empty() {
+            self.by_name.insert(name.into(), id);
+        }
+        let of_kind = self.by_kind.or_default(kind);
+        let place = of_kind.partition_point(|it| self.order.position(*it) < Some(index));
+        of_kind.insert(place, id);
+        let section = Section {
+            id,
+            kind: kind.into(),
+            name: name.into(),
+            ..Section::default()
+        };
+        self.sections.insert(index, section);
+        self.renumber(index);
+        index
+    }
+
+    fn renumber(&mut self, first: usize) {
+        for index in first..self.sections.len() {
+            self.sections[index].index = index;
         }
     }
+}
 
-    pub(super) fn is_setting(&self) -> bool {
-        matches!(self.keyword(), "option" | "list")
+impl Section {
+    /// Whether its name is one that `uci` makes up.
+    pub(crate) fn is_unnamed(&self) -> bool {
+        self.name.is_empty()
     }
+
+    /// Its name. For a section without one, `uci` shows its number and the djb2 hash of its type.
+    pub(crate) fn name(&self) -> Text {
+        if !self.is_unnamed() {
+            return self.name.clone();
+        }
+        let add = |hash: u16, byte: u8| hash.wrapping_mul(33).wrapping_add(byte.into());
+        let hash = self.kind.bytes().fold(5381, add);
+        format!("cfg{:02x}{hash:04x}", self.index + 1).into()
+    }
+}
+
+/// The index in a name that has the form of those that `uci` makes up.
+pub(crate) fn generated_index(name: &str) -> Option<usize> {
+    let digits = name.strip_prefix("cfg")?;
+    let number = digits.get(..digits.len().checked_sub(4)?)?;
+    usize::from_str_radix(number, 16).ok()?.checked_sub(1)
+}
+
+fn add_to_index(index: &mut NameMap<Vec<usize>>, section: &Section, statement: &Statement) {
+    let (option, value) = (statement.word(1), statement.word(2));
+    for term in terms(option, value).filter(|_| statement.is_setting()) {
+        let ids = index.or_default(&index_key(&section.kind, option, term));
+        if ids.last() != Some(&section.id) {
+            ids.push(section.id);
+        }
+    }
+}
+
+fn index_key(kind: &str, option: &str, value: &str) -> String {
+    [kind, "\0", option, "\0", value].concat()
 }
 
 impl fmt::Display for Selector<'_> {
@@ -227,48 +341,4 @@ impl fmt::Display for Selector<'_> {
             Self::ByOptions(kind, conditions) => write!(f, "@{kind}[{conditions}]"),
         }
     }
-}
-
-/// The name that `uci` shows for a section without one: its number and the djb2 hash of its type.
-fn generated_name(kind: &str, at: usize) -> String {
-    let add = |hash: u16, byte: u8| hash.wrapping_mul(33).wrapping_add(byte.into());
-    format!("cfg{:02x}{:04x}", at + 1, kind.bytes().fold(5381, add))
-}
-
-/// Reads one statement as OpenWrt does. Quotes can span lines, and `#` starts a comment.
-fn words(bytes: &mut Iter<'_, u8>) -> Result<Vec<String>> {
-    let mut words = Vec::new();
-    let mut word: Option<Vec<u8>> = None;
-    let mut quote = None;
-    let mut is_bare = false;
-    let text = |word: Vec<u8>| String::from_utf8_lossy(&word).into_owned();
-    while let Some(&byte) = bytes.next() {
-        match (quote, byte) {
-            (Some(end), _) if byte == end => quote = None,
-            (None, b'\'' | b'"') => {
-                quote = Some(byte);
-                word.get_or_insert_default();
-            }
-            // A backslash before the line end continues the line.
-            (None | Some(b'"'), b'\\') => {
-                if let Some(escaped) = bytes.next().filter(|next| **next != b'\n') {
-                    word.get_or_insert_default().push(*escaped);
-                }
-            }
-            // OpenWrt also ignores the rest of a line after a `;` that touches a bare word.
-            (None, b'#' | b';') if byte == b'#' || is_bare => {
-                bytes.find(|next| **next == b'\n');
-                break;
-            }
-            (None, b'\n' | b';') => break,
-            (None, _) if byte.is_ascii_whitespace() => words.extend(word.take().map(text)),
-            _ => word.get_or_insert_default().push(byte),
-        }
-        is_bare = word.is_some() && !matches!(byte, b'\'' | b'"');
-    }
-    if quote.is_some() {
-        return Err(Error::invalid("a quote in the file is not closed"));
-    }
-    words.extend(word.map(text));
-    Ok(words)
 }

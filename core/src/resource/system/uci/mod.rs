@@ -6,8 +6,8 @@
 //!         list dns '192.168.7.1'
 //! ```
 //!
-//! `config` parses a file, `change` edits it, and `redact` removes its secrets for a diff.
-//! `first_boot` has the files that an image does not have yet.
+//! `statement` and `config` parse a file, `change` edits it, and `redact` removes its secrets for a
+//! diff. `first_boot` has the files that an image does not have yet.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -15,6 +15,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::document::{Document, Revision};
 use super::text_file::{Edits, TextFile};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -26,10 +27,11 @@ mod conditions;
 mod config;
 mod first_boot;
 mod redact;
+mod statement;
 
 pub(crate) use change::{Change, Setting, Wanted};
 pub(crate) use conditions::terms;
-pub(crate) use config::{Config, Section, Selector};
+pub(crate) use config::{Config, Section, Selector, generated_index};
 pub(crate) use redact::shown;
 
 /// One file of the configuration, with its content.
@@ -54,8 +56,8 @@ impl UciFile {
             is_shared: true,
             ..TextFile::at(&path(name), host)?
         };
-        let config = file.parsed(known, host, &Config::parse)?;
-        let awaits_boot = config.statements.is_empty() && first_boot::generates(name, host)?;
+        let config: Rc<Config> = file.document(known, host)?;
+        let awaits_boot = config.size() == 0 && first_boot::generates(name, host)?;
         Ok(Self {
             file,
             config,
@@ -104,10 +106,8 @@ impl UciFile {
             None => error,
         };
         if change.is_needed(&self.config).map_err(explain)? {
-            edits.add(
-                self.file,
-                Box::new(move |old| change.apply(old, next.as_deref())),
-            );
+            let make = move |config: &mut Config| change.make(config, next.as_deref());
+            edits.revise(self.file, Revision::of(make));
         }
         Ok(())
     }
@@ -121,15 +121,15 @@ impl UciFile {
         if choose(&self.config)?.is_empty() {
             return Ok(());
         }
-        let edit = move |old: &[u8]| {
-            let config = Config::parse(old)?;
-            let chosen = choose(&config)?.into_iter();
-            let mut sections = chosen.filter_map(|at| config.sections.get(at));
-            Ok(change::without(&config, &mut sections))
-        };
-        edits.add(self.file, Box::new(edit));
+        let remove = move |config: &mut Config| change::remove_sections(config, &choose(config)?);
+        edits.revise(self.file, Revision::of(remove));
         Ok(())
     }
+}
+
+/// Parses the content of a file.
+pub(crate) fn parse(file: &[u8]) -> Result<Config> {
+    Config::parse(&Rc::new(file.into()))
 }
 
 /// The path of the file with a name such as `network`.
@@ -155,7 +155,7 @@ pub(crate) fn system_option(name: &str, known: &Known, host: &dyn Host) -> Resul
 
 /// The content of a file after a change; `None` if the change fails.
 pub(crate) fn edited(old: &[u8], change: &Change<'_>) -> Option<Vec<u8>> {
-    if change.is_needed(&Config::parse(old).ok()?).ok()? {
+    if change.is_needed(&parse(old).ok()?).ok()? {
         return change.apply(old, None).ok();
     }
     Some(old.into())

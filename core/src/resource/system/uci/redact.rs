@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use super::config::Config;
+use super::statement;
 use crate::text::lines;
 use crate::text::secret::REDACTED;
 use crate::value::NameMap;
@@ -25,13 +25,13 @@ pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
 
 /// A file without its secrets. Those that the old file does not have are marked as new.
 pub(super) fn file(text: &[u8], old: &[u8]) -> Vec<u8> {
-    let statements = |text| Config::parse(text).unwrap_or_default().statements;
+    let statements = |text| statement::split(text).unwrap_or_default();
     let mut known = NameMap::default();
-    for statement in statements(old) {
+    for (statement, _) in statements(old) {
         known.insert(statement.words.join(" ").into(), 0_usize);
     }
     let mut redacted = Vec::new();
-    for statement in statements(text) {
+    for (statement, text) in statements(text) {
         let (keyword, option, value) = (statement.keyword(), statement.word(1), statement.word(2));
         if statement.is_setting() && shown(option, value) != value {
             let mark = known
@@ -41,11 +41,11 @@ pub(super) fn file(text: &[u8], old: &[u8]) -> Vec<u8> {
                 &mut redacted,
                 &format!("\t{keyword} {option} {REDACTED}{mark}"),
             );
-        } else if keyword.is_empty() && lines::text(&statement.text).contains("option") {
+        } else if keyword.is_empty() && lines::text(text).contains("option") {
             // An option that was commented out.
             lines::push(&mut redacted, &format!("# {REDACTED}"));
         } else {
-            redacted.extend(statement.text);
+            redacted.extend(text);
         }
     }
     redacted

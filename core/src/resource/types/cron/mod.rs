@@ -5,6 +5,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -15,8 +16,8 @@ use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
 use crate::resource::system::{crontabs, processes};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Wants,
+    Writes, member,
 };
 use crate::value::Text;
 
@@ -102,6 +103,12 @@ impl Resource for Cron {
             .ok_or_else(|| block.fault("schedule", schedule::expected()))
     }
 
+    fn entry_file(read: &Self::Read, _: &Common, known: &Known, host: &dyn Host) -> Option<String> {
+        let daemon = Daemon::of(known, host).ok()?;
+        let folder = daemon.tables.filter(|_| !daemon.reads_folder)?;
+        Some(format!("{folder}/{}", read.user))
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         let daemon = Daemon::of(cx.known, host)?;
         match daemon.tables.filter(|_| !daemon.reads_folder) {
@@ -152,7 +159,7 @@ impl Resource for Cron {
             has_own_file,
             line: line.transpose().ok()?,
         };
-        let table = Table::parse(old);
+        let table = Table::of(&Rc::new(old.into()));
         Some(if table.is_right(&job) {
             old.into()
         } else {
@@ -187,7 +194,7 @@ impl Resource for Cron {
             self.ensure == Ensure::Present && !own.job.has_own_file && !own.table.has_jobs();
         let mut done = Done::default();
         for place in self.wrong_places(own, &daemon, cx, host)? {
-            done.warnings.extend(place.write(host)?);
+            done.warnings.extend(place.write(cx.known, host)?);
         }
         if is_first
             && !host.is_in_chroot()

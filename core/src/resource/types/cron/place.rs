@@ -1,5 +1,6 @@
 //! A file that has a job or must get it: a file in `/etc/cron.d`, or the table of a user.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
@@ -10,6 +11,7 @@ use super::table::{Job, Table};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::system::crontabs::announce;
+use crate::resource::system::document::Revision;
 use crate::resource::system::optional::{filter, target_optional, unless_refused};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Difference, Known};
@@ -44,7 +46,7 @@ impl<'a> Place<'a> {
             mode: Some(mode),
         };
         Ok(Self {
-            table: file.parsed(known, host, &|bytes| Ok(Table::parse(bytes)))?,
+            table: file.document(known, host)?,
             job: Job {
                 name,
                 has_own_file: owner.is_none(),
@@ -70,10 +72,6 @@ impl<'a> Place<'a> {
         Ok(self.job.line.is_some() && host.stat(&self.file.path)?.is_some_and(is_unsafe))
     }
 
-    fn edit(&self, old: &[u8]) -> Result<Vec<u8>> {
-        Ok(Table::parse(old).with(&self.job))
-    }
-
     /// Whether the file goes with the job. The file behind a symlink stays.
     fn is_removed(&self) -> bool {
         self.job.has_own_file
@@ -85,30 +83,35 @@ impl<'a> Place<'a> {
         if self.is_removed() {
             return Some(Difference::of_content(&self.path, None, false, host));
         }
-        self.file.difference(&|old| self.edit(old), host)
+        self.file
+            .difference(&|_| Ok(self.table.with(&self.job)), host)
     }
 
     /// Changes the file, and returns warnings.
-    pub(super) fn write(&self, host: &mut dyn Host) -> Result<Vec<String>> {
+    pub(super) fn write(self, known: &Known, host: &mut dyn Host) -> Result<Vec<String>> {
         if self.is_removed() {
             return host.remove(&self.path).map(|()| Vec::new());
         }
         // BusyBox may read the old table between these steps. It is notified before them too, in
         // case the run ends after the change.
-        self.announce(host)?;
+        let owner = self.owner.clone().filter(|_| !host.is_offline());
+        let notify = move |host: &mut dyn Host| match &owner {
+            Some((folder, user)) => announce(folder, user, host),
+            None => Ok(()),
+        };
+        notify(host)?;
         if self.is_ignored(host)? {
             host.set_attributes(&self.file.path, &self.file.attributes)?;
         }
-        let warnings = self.file.write(&|old| self.edit(old), host)?;
-        self.announce(host)?;
+        // A table that nobody else reads is changed in place.
+        drop(self.table);
+        let set = |table: &mut Table| {
+            table.set(&self.job);
+            Ok(())
+        };
+        let warnings = self.file.change(&Revision::of(set), None, known, host)?;
+        known.drafts.after_writing(Box::new(notify), host)?;
         Ok(warnings)
-    }
-
-    fn announce(&self, host: &mut dyn Host) -> Result<()> {
-        match &self.owner {
-            Some((folder, user)) if !host.is_offline() => announce(folder, user, host),
-            _ => Ok(()),
-        }
     }
 }
 

@@ -5,18 +5,23 @@
 //! below a mark, and the only line of `/etc/cron.d/NAME`.
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::error::Result;
 use crate::resource::Deltas;
+use crate::resource::system::document::{Bytes, Document};
 use crate::text::lines;
+use crate::text::pieces::Pieces;
 use crate::value::NameMap;
 
 /// A file of jobs.
+#[derive(Clone)]
 pub(super) struct Table {
     /// The lines with their ends.
-    lines: Vec<Vec<u8>>,
-    /// For each name, the numbers of its lines in rising order.
+    lines: Pieces,
+    /// For each name, the ids of its lines.
     marked: NameMap<Vec<usize>>,
 }
 
@@ -29,8 +34,22 @@ pub(super) struct Job<'a> {
     pub(super) line: Option<String>,
 }
 
+impl Document for Table {
+    fn parse(file: &Bytes) -> Result<Self> {
+        Ok(Self::of(file))
+    }
+
+    fn size(&self) -> usize {
+        self.lines.size()
+    }
+
+    fn to_bytes(&self) -> Vec<u8> {
+        self.lines.to_bytes()
+    }
+}
+
 impl Table {
-    pub(super) fn parse(file: &[u8]) -> Self {
+    pub(super) fn of(file: &Bytes) -> Self {
         let mut marked = NameMap::<Vec<usize>>::default();
         let mut above: Option<String> = None;
         for (at, line) in lines::split(file).enumerate() {
@@ -50,7 +69,7 @@ impl Table {
             }
         }
         Self {
-            lines: lines::split(file).map(Into::into).collect(),
+            lines: Pieces::of_lines(file, 0),
             marked,
         }
     }
@@ -58,7 +77,7 @@ impl Table {
     /// The numbers of the lines that belong to a job.
     pub(super) fn lines_of(&self, job: &Job<'_>) -> Vec<usize> {
         match self.marked.get(job.name) {
-            Some(numbers) => numbers.clone(),
+            Some(ids) => self.lines.positions(ids),
             None if job.has_own_file => self.unmarked(job).into_iter().collect(),
             None => Vec::new(),
         }
@@ -67,11 +86,11 @@ impl Table {
     /// The line of a job in its own file. If somebody has added other lines, it is the one that is
     /// right already, or the only one with the same user and command.
     fn unmarked(&self, job: &Job<'_>) -> Option<usize> {
-        if is_lone_job(&self.lines.concat()) {
+        if is_lone_job(&self.to_bytes()) {
             return Some(0);
         }
         let wanted = job.line.as_deref()?;
-        let text = |at: &usize| lines::text(&self.lines[*at]);
+        let text = |at: &usize| lines::text(self.lines.get(*at));
         let is_similar =
             |at: &usize| is_job(&text(at)) && after_schedule(&text(at)).eq(after_schedule(wanted));
         match &*(0..self.lines.len()).filter(is_similar).collect::<Vec<_>>() {
@@ -85,7 +104,7 @@ impl Table {
         let Some(&at) = self.lines_of(job).last() else {
             return;
         };
-        let old = lines::text(&self.lines[at]);
+        let old = lines::text(self.lines.get(at));
         let old = split_mark(&old).map_or(&*old, |(before, _)| before);
         let [old, new] = [old, job.line.as_deref().unwrap_or_default()].map(|line| {
             let words: Vec<&str> = line.split_ascii_whitespace().collect();
@@ -102,7 +121,7 @@ impl Table {
 
     /// Whether any line is a job.
     pub(super) fn has_jobs(&self) -> bool {
-        self.lines.iter().any(|line| is_job(&lines::text(line)))
+        (0..self.lines.len()).any(|at| is_job(&lines::text(self.lines.get(at))))
     }
 
     /// Whether the file needs no change for a job.
@@ -113,37 +132,48 @@ impl Table {
         };
         let found: Vec<u8> = numbers
             .iter()
-            .flat_map(|at| &self.lines[*at])
+            .flat_map(|at| self.lines.get(*at))
             .copied()
             .collect();
         let below_mark = format!("{MARK}{}\n{line}\n", job.name);
         let is_found =
             found == self.written(job, line, &numbers).as_bytes() || found == below_mark.as_bytes();
         // Debian's cron ignores a file whose last line has no end.
-        is_found && self.lines.last().is_some_and(|last| last.ends_with(b"\n"))
+        is_found && self.lines.get(self.lines.len() - 1).ends_with(b"\n")
     }
 
-    /// The content with a job as it must be. The job keeps its place, because the variables above
-    /// it apply to it.
-    pub(super) fn with(&self, job: &Job<'_>) -> Vec<u8> {
+    /// Makes a job as it must be. It keeps its place, because the variables above it apply to it.
+    pub(super) fn set(&mut self, job: &Job<'_>) {
         let numbers = self.lines_of(job);
-        let mut wanted = job
-            .line
-            .as_ref()
-            .map(|line| self.written(job, line, &numbers));
-        let mut new = Vec::new();
-        for (at, line) in self.lines.iter().enumerate() {
-            match numbers.binary_search(&at) {
-                Ok(_) => new.extend(wanted.take().unwrap_or_default().bytes()),
-                Err(_) => new.extend(line),
+        let wanted = (job.line.as_ref()).map(|line| self.written(job, line, &numbers));
+        // The line below another mark belongs to that mark, and so does a lone job to its file.
+        let is_below_other = |at: &usize| {
+            let above = at
+                .checked_sub(1)
+                .filter(|it| numbers.binary_search(it).is_err());
+            above.is_some_and(|at| is_mark(&lines::text(self.lines.get(at))))
+        };
+        let concerns_others = job.has_own_file || numbers.iter().any(is_below_other);
+        self.lines.remove(&numbers);
+        self.lines.end_line_before(self.lines.len(), b"\n");
+        let at = numbers.first().copied().unwrap_or(self.lines.len());
+        let new = wanted.map(|line| self.lines.insert(at, line.as_bytes()));
+        *self.marked.or_default(job.name) = Vec::from_iter(new);
+        if concerns_others {
+            let mut new = self.to_bytes();
+            if job.has_own_file && job.line.is_none() && is_lone_job(&new) {
+                // The next run would take the line that is left for its own.
+                lines::push(&mut new, "# The job above is not managed by ccm.");
             }
+            *self = Self::of(&Rc::new(new));
         }
-        lines::append(&mut new, wanted.unwrap_or_default().as_bytes());
-        if job.has_own_file && job.line.is_none() && is_lone_job(&new) {
-            // The next run would take the line that is left for its own.
-            lines::push(&mut new, "# The job above is not managed by ccm.");
-        }
-        new
+    }
+
+    /// The content after [`Table::set`].
+    pub(super) fn with(&self, job: &Job<'_>) -> Vec<u8> {
+        let mut new = self.clone();
+        new.set(job);
+        new.to_bytes()
     }
 
     /// The text that replaces the lines with these numbers.
@@ -171,6 +201,11 @@ impl Table {
 fn split_mark(line: &str) -> Option<(&str, &str)> {
     let parts = line.trim_end().rsplit_once(MARK);
     parts.filter(|(_, name)| name.bytes().all(super::is_name_letter))
+}
+
+/// Whether a line has nothing but a mark.
+fn is_mark(line: &str) -> bool {
+    split_mark(line).is_some_and(|(before, _)| before.is_empty())
 }
 
 /// Whether a line is neither empty, nor a comment, nor a variable.

@@ -35,7 +35,7 @@ impl SharedFile {
         let read = || host.read_unfollowed(path, LIMIT);
         known.files.get(path, host, &read, &|bytes| {
             Ok(Self {
-                bytes: Rc::new(bytes.into()),
+                bytes: bytes.clone(),
                 ..Self::default()
             })
         })

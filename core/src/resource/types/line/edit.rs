@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::search::Lines;
 use super::{Choice, backrefs};
 use crate::error::{Error, Result};
+use crate::resource::system::document::Revision;
 use crate::text::lines;
 use crate::text::pattern::Pattern;
 use crate::text::ssh_config::{self, Blocks, Reader};
@@ -82,17 +83,28 @@ impl Edit<'_> {
     }
 
     /// The changed text.
+    pub(super) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
+        Revision::of(|file| self.change(file)).apply(old)
+    }
+
+    /// Changes a file.
+    pub(super) fn change(&self, file: &mut Lines) -> Result<()> {
+        if self.backrefs {
+            *file = self.tried(file)?;
+        } else {
+            patch(file, self.patches(file)?);
+        }
+        Ok(())
+    }
+
+    /// A changed copy of a file.
     ///
     /// # Errors
     /// When the next run would change it again.
-    pub(super) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
-        let file = Lines::of(old);
-        let new = [
-            lines::split_mark(old).0,
-            &patched(&file, self.patches(&file)?),
-        ]
-        .concat();
-        if self.backrefs && !self.patches(&Lines::of(&new))?.is_empty() {
+    pub(super) fn tried(&self, file: &Lines) -> Result<Lines> {
+        let (patches, mut new) = (self.patches(file)?, file.clone());
+        patch(&mut new, patches);
+        if !self.patches(&new)?.is_empty() {
             let text = "every run would change the file again: the pattern must not match the new \
                         line, or give the same line again; several lines need `matches: all`";
             return Err(Error::invalid(text).about("pattern"));
@@ -158,21 +170,17 @@ impl Edit<'_> {
         if self.matches != Choice::Active || found.len() + equal.len() < 2 || found == equal {
             return (found, equal);
         }
-        let ends = match self.place {
-            Insertion::Before(pattern) => file.matching(pattern),
-            _ if self.reader == Some(Reader::Server) => {
-                file.blocks(self.reader).first().into_iter().collect()
-            }
+        let end = match self.place {
+            Insertion::Before(pattern) => file.matches(pattern).next(),
+            _ if self.reader == Some(Reader::Server) => file.blocks(self.reader).first(),
             Insertion::Start | Insertion::End | Insertion::After(_) => {
-                Pattern::new(r"^\s*[Mm]atch\s").map_or(Vec::new(), |it| file.matching(&it))
+                let pattern = Pattern::new(r"^\s*[Mm]atch\s").ok();
+                pattern.and_then(|it| file.matches(&it).next())
             }
         };
-        if let Some(end) = ends
-            .first()
-            .filter(|end| found.first().is_some_and(|at| at < end))
-        {
-            found.retain(|at| at < end);
-            equal.retain(|at| at < end);
+        if let Some(end) = end.filter(|end| found.first().is_some_and(|at| at < end)) {
+            found.retain(|at| *at < end);
+            equal.retain(|at| *at < end);
         }
         (found, equal)
     }
@@ -236,41 +244,23 @@ impl Edit<'_> {
             // A script must begin with its interpreter.
             Insertion::Start => Some(usize::from(file.get(0).starts_with(b"#!"))),
             Insertion::End => None,
-            Insertion::After(pattern) => file.matching(pattern).pop().map(|last| last + 1),
-            Insertion::Before(pattern) => file.matching(pattern).first().copied(),
+            Insertion::After(pattern) => file.matches(pattern).next_back().map(|last| last + 1),
+            Insertion::Before(pattern) => file.matches(pattern).next(),
         }
     }
 }
 
-fn patched(file: &Lines, patches: Vec<(usize, Patch)>) -> Vec<u8> {
-    // A new line ends like the others.
-    let end: &[u8] = if file.get(0).ends_with(b"\r\n") {
-        b"\r\n"
-    } else {
-        b"\n"
-    };
-    let mut patches = patches.into_iter().peekable();
-    let mut text = Vec::new();
-    for at in 0..=file.len() {
-        let old = file.get(at);
-        match patches
-            .next_if(|(line, _)| *line == at)
-            .map(|(_, patch)| patch)
-        {
-            None => text.extend_from_slice(old),
-            Some(Patch::Remove) => {}
-            Some(Patch::Replace(new)) => {
-                text.extend([new.as_bytes(), &old[lines::content(old).len()..]].concat())
-            }
-            Some(Patch::InsertBefore(new)) => {
-                if text.last().is_some_and(|last| *last != b'\n') {
-                    text.extend_from_slice(end);
-                }
-                text.extend([new.as_bytes(), end, old].concat());
-            }
+fn patch(file: &mut Lines, patches: Vec<(usize, Patch)>) {
+    let mut removed = Vec::new();
+    // An insertion comes alone, so the numbers of all patches stay right.
+    for (at, patch) in patches {
+        match patch {
+            Patch::InsertBefore(new) => file.insert(at, &new),
+            Patch::Replace(new) => file.replace(at, &new),
+            Patch::Remove => removed.push(at),
         }
     }
-    text
+    file.remove(&removed);
 }
 
 fn is_comment(line: &[u8]) -> bool {

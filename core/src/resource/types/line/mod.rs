@@ -1,6 +1,7 @@
 //! `line`: one line of a file that others own.
 //!
-//! `search` finds lines, `edit` decides which of them change, and `backrefs` fills in groups.
+//! `search` finds lines with the help of `index`, `edit` decides which of them change, and
+//! `backrefs` fills in groups.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -9,17 +10,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Files, Host};
+use crate::host::{Check, Files, Host};
 use crate::resource::conflicts;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
 use crate::resource::system::diff::Difference;
+use crate::resource::system::document::Revision;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::path;
 use crate::text::ssh_config::{self, Reader};
@@ -27,6 +29,7 @@ use crate::value::Text;
 
 mod backrefs;
 mod edit;
+mod index;
 mod search;
 
 use edit::{Edit, Insertion, Patch};
@@ -160,6 +163,10 @@ impl Resource for Line {
         })
     }
 
+    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        Some(read.path.as_deref().unwrap_or(&common.name).into())
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.followed(self.path(cx), host)
     }
@@ -214,8 +221,12 @@ impl Resource for Line {
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
         self.foresee(cx, &self.ensure, host)?;
         let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit_in(cx)?);
-        let warnings =
-            file.write_validated(&|old| edit.apply(old), self.validate.as_ref(), host)?;
+        let check = self.validate.as_ref().map(|validate| {
+            |host: &mut dyn Host, new: &str| validate.check(new, &file.path, true, host)
+        });
+        let check = check.as_ref().map(|check| check as &Check<'_>);
+        let revision = Revision::of(|lines| edit.change(lines));
+        let warnings = file.change(&revision, check, cx.known, host)?;
         Ok(Done {
             warnings,
             ..Done::default()
@@ -238,7 +249,7 @@ impl Resource for Line {
             }
         }
         if edit.backrefs {
-            edit.apply(&file.read(host)?)?;
+            edit.tried(&*file.document(cx.known, host)?)?;
         }
         self.validate
             .as_ref()
@@ -359,7 +370,7 @@ impl Line {
     /// The lines of the file; `None` if it does not exist.
     fn lines(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Option<Rc<Lines>>> {
         let file = TextFile::at(self.path(cx), host)?;
-        let parsed = || file.parsed(cx.known, host, &|bytes| Ok(Lines::of(bytes)));
+        let parsed = || file.document(cx.known, host);
         file.exists.then(parsed).transpose()
     }
 

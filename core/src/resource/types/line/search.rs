@@ -1,124 +1,168 @@
-//! Finds lines in a file.
+//! The lines of a file: finds some, and changes them.
 //!
-//! When many resources search one file, it gets an n-gram index: for each sequence of four bytes,
-//! the lines that may contain it. A search then reads only the lines of its rarest sequence.
+//! When many resources search one file, it gets an index.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell};
 
+use super::index::Index;
+use crate::error::Result;
+use crate::resource::system::document::{Bytes, Document};
 use crate::text::lines;
 use crate::text::pattern::Pattern;
+use crate::text::pieces::Pieces;
 use crate::text::ssh_config::{Blocks, Reader};
 
 /// The lines of a file, without its byte-order mark.
+#[derive(Clone)]
 pub(super) struct Lines {
-    text: Vec<u8>,
-    /// Where each line starts, and where the last one ends.
-    starts: Vec<usize>,
+    lines: Pieces,
     searches: Cell<usize>,
-    /// Numbers of lines by the hash of a sequence in them.
-    index: OnceCell<Vec<Vec<u32>>>,
+    index: OnceCell<Index>,
     /// The blocks of OpenSSH, for an unknown reader and for each known one.
     blocks: [OnceCell<Blocks>; 3],
 }
 
-impl Lines {
-    pub(super) fn of(file: &[u8]) -> Self {
-        let (_, text) = lines::split_mark(file);
-        let mut end = 0;
-        let ends = lines::split(text).map(|line| {
-            end += line.len();
-            end
-        });
-        Self {
-            text: text.into(),
-            starts: [0].into_iter().chain(ends).collect(),
+/// Numbers of lines in ascending order.
+type Numbers<'a> = Box<dyn DoubleEndedIterator<Item = usize> + 'a>;
+
+impl Document for Lines {
+    fn parse(file: &Bytes) -> Result<Self> {
+        Ok(Self {
+            lines: Pieces::of_lines(file, lines::split_mark(file).0.len()),
             searches: Cell::new(0),
             index: OnceCell::new(),
             blocks: Default::default(),
-        }
+        })
     }
 
+    fn size(&self) -> usize {
+        self.lines.size()
+    }
+
+    fn to_bytes(&self) -> Vec<u8> {
+        self.lines.to_bytes()
+    }
+}
+
+impl Lines {
     pub(super) fn len(&self) -> usize {
-        self.starts.len() - 1
+        self.lines.len()
     }
 
     /// A line with its end; empty after the last one.
     pub(super) fn get(&self, at: usize) -> &[u8] {
-        match self.starts.get(at..at + 2) {
-            Some(&[start, end]) => &self.text[start..end],
-            _ => &[],
-        }
+        self.lines.get(at)
     }
 
     /// The conditional blocks, if this is a file of OpenSSH.
     pub(super) fn blocks(&self, reader: Option<Reader>) -> &Blocks {
         let cached = &self.blocks[reader.map_or(0, |it| 1 + it as usize)];
-        cached.get_or_init(|| Blocks::of(&self.text, reader))
+        cached.get_or_init(|| Blocks::of(&self.to_bytes(), reader))
     }
 
     /// The numbers of the lines with exactly this text.
     pub(super) fn equal(&self, text: &str) -> Vec<usize> {
-        let mut found = self.candidates(&[text.into()]);
-        found.retain(|at| lines::content(self.get(*at)) == text.as_bytes());
-        found
+        let is_equal = |at: &usize| lines::content(self.get(*at)) == text.as_bytes();
+        self.candidates(&[text.into()]).filter(is_equal).collect()
     }
 
     /// The numbers of the lines with this text, and at most white space after it.
     pub(super) fn equal_but_for_blanks(&self, text: &str) -> Vec<usize> {
-        let mut found = self.candidates(&[text.into()]);
         let rest = |at: usize| self.get(at).strip_prefix(text.as_bytes());
-        found.retain(|at| rest(*at).is_some_and(|rest| rest.trim_ascii().is_empty()));
-        found
+        let is_equal = |at: &usize| rest(*at).is_some_and(|rest| rest.trim_ascii().is_empty());
+        self.candidates(&[text.into()]).filter(is_equal).collect()
     }
 
     /// The numbers of the lines that match.
     pub(super) fn matching(&self, pattern: &Pattern) -> Vec<usize> {
-        let mut found = self.candidates(&pattern.literals());
-        found.retain(|at| pattern.is_match(&lines::text(self.get(*at))));
-        found
+        self.matches(pattern).collect()
+    }
+
+    /// As [`Lines::matching`], for a search that needs only the first or the last.
+    pub(super) fn matches<'a>(&'a self, pattern: &'a Pattern) -> Numbers<'a> {
+        let is_match = |at: &usize| pattern.is_match(&lines::text(self.get(*at)));
+        Box::new(self.candidates(&pattern.literals()).filter(is_match))
     }
 
     /// The numbers of the lines that may contain all these texts.
-    fn candidates(&self, texts: &[String]) -> Vec<usize> {
-        let all = || (0..self.len()).collect();
+    fn candidates(&self, texts: &[String]) -> Numbers<'_> {
         if self.searches.replace(self.searches.get() + 1) < WITHOUT_INDEX {
-            return all();
+            return Box::new(0..self.len());
         }
-        let index = self.index.get_or_init(|| self.build_index());
-        let sequences = texts
-            .iter()
-            .flat_map(|text| text.as_bytes().windows(SEQUENCE));
-        let lists = sequences.map(|sequence| &index[bucket(sequence, index.len())]);
-        let rarest = lists.min_by_key(|list| list.len());
-        rarest.map_or_else(all, |list| list.iter().map(|at| *at as usize).collect())
+        let found = self.index.get_or_init(|| self.build_index()).search(texts);
+        if found.count() <= MAX_SORTED {
+            return Box::new(self.lines.positions(&found.ids()).into_iter());
+        }
+        let is_found = move |at: &usize| self.lines.id(*at).is_some_and(|id| found.contains(id));
+        Box::new((0..self.len()).filter(is_found))
     }
 
-    fn build_index(&self) -> Vec<Vec<u32>> {
-        let size = (2 * self.len()).clamp(1, 1 << 16);
-        let mut index = alloc::vec![Vec::new(); size];
-        for (at, line) in (0..).zip(lines::split(&self.text)) {
-            for sequence in lines::text(line).as_bytes().windows(SEQUENCE) {
-                let list = &mut index[bucket(sequence, size)];
-                if list.last() != Some(&at) {
-                    list.push(at);
-                }
-            }
+    fn build_index(&self) -> Index {
+        let mut index = Index::default();
+        for at in 0..self.len() {
+            add(&mut index, &self.lines, at);
         }
         index
     }
+
+    /// Adds a line before the one with a number. It ends like the first line.
+    pub(super) fn insert(&mut self, at: usize, text: &str) {
+        let has_cr = self.get(0).ends_with(b"\r\n");
+        let end: &[u8] = if has_cr { b"\r\n" } else { b"\n" };
+        self.lines.end_line_before(at, end);
+        self.lines.insert(at, &[text.as_bytes(), end].concat());
+        self.note_new(at, b"");
+    }
+
+    /// Gives a line another text. It keeps its end.
+    pub(super) fn replace(&mut self, at: usize, text: &str) {
+        let old = self.get(at).to_vec();
+        let new = [text.as_bytes(), &old[lines::content(&old).len()..]].concat();
+        if new.is_empty() {
+            return self.remove(&[at]);
+        }
+        self.lines.replace(at, &new);
+        self.note_new(at, &old);
+    }
+
+    /// Removes the lines with these numbers, which are in ascending order.
+    pub(super) fn remove(&mut self, numbers: &[usize]) {
+        for &at in numbers.iter().rev() {
+            follow(&mut self.blocks, at, self.lines.get(at), b"");
+        }
+        self.lines.remove(numbers);
+    }
+
+    fn note_new(&mut self, at: usize, old: &[u8]) {
+        follow(&mut self.blocks, at, old, self.lines.get(at));
+        if let Some(index) = self.index.get_mut() {
+            add(index, &self.lines, at);
+        }
+    }
 }
 
-/// The FNV-1a hash of a sequence, as an index into a table.
-fn bucket(sequence: &[u8], size: usize) -> usize {
-    let add = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
-    sequence.iter().fold(0x811c_9dc5, add) as usize % size
+fn add(index: &mut Index, lines: &Pieces, at: usize) {
+    if let Some(id) = lines.id(at) {
+        index.add(id, &lines::text(lines.get(at)));
+    }
 }
 
-const SEQUENCE: usize = 4;
+/// Updates the blocks after the change of a line, or forgets them.
+fn follow(all: &mut [OnceCell<Blocks>], at: usize, old: &[u8], new: &[u8]) {
+    for blocks in all {
+        if blocks.get_mut().is_some_and(|it| !it.follow(at, old, new)) {
+            blocks.take();
+        }
+    }
+}
+
 /// The number of searches after which a file gets its index.
 const WITHOUT_INDEX: usize = 16;
+/// More candidates than this are found by going through the lines.
+const MAX_SORTED: usize = 64;
 
 #[cfg(test)]
 mod tests {
@@ -128,12 +172,18 @@ mod tests {
 
     #[test]
     fn the_index_finds_the_same_lines() {
-        let file: String = (0..200).map(|at| format!("key{at}=é\r\n")).collect();
-        let file = Lines::of(file.as_bytes());
-        for at in 0..200 {
+        let file: String = (0..2000).map(|at| format!("key{at}=é\r\n")).collect();
+        let mut file = Lines::parse(&file.into_bytes().into()).unwrap();
+        for at in (0..2000).step_by(10) {
             let pattern = Pattern::new(&format!("^(other)?key{at} *=")).unwrap();
             assert_eq!(file.matching(&pattern), [at]);
             assert_eq!(file.equal(&format!("key{at}=é")), [at]);
         }
+        file.insert(0, "new=é");
+        file.replace(7, "newer");
+        file.remove(&[1, 2]);
+        assert_eq!(file.matching(&Pattern::new("^new").unwrap()), [0, 5]);
+        assert_eq!(file.equal("newer"), [5]);
+        assert_eq!(file.matching(&Pattern::new("=é$").unwrap()).len(), 1998);
     }
 }

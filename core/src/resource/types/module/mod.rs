@@ -159,7 +159,7 @@ impl Resource for Module {
                 });
             }
         }
-        self.edits(cx, host)?.write(host)
+        self.edits(cx, host)?.write(cx.known, host)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, to: &State, host: &dyn Host) -> Result<()> {

@@ -1,14 +1,15 @@
 //! The entry that a mount has for the next boot, and the edits that lead to the wanted one.
 
-use alloc::boxed::Box;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::fstab::{self, Fstab};
+use super::fstab::Fstab;
 use super::{Ensure, Mount, live, openwrt, options};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::document::Revision;
 use crate::resource::system::fstab::{FSTAB, file, redacted};
 use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::Edits;
@@ -75,14 +76,15 @@ impl Mount {
             openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
         }
         let (file, names) = (file(FSTAB, host)?, names(cx, host)?);
-        let table = file.parsed(cx.known, host, &Fstab::parse)?;
+        let table: Rc<Fstab> = file.document(cx.known, host)?;
         let is_right = table.is_right(&names, wanted.as_ref());
-        let old = table.at(&names).last().map(|(_, old)| old.clone());
+        let old = table.at(&names).pop();
         if !is_right {
-            edits.add(
-                file,
-                Box::new(move |old| Ok(fstab::set(old, &names, wanted.as_ref()))),
-            );
+            let set = move |table: &mut Fstab| {
+                table.set(&names, wanted.as_ref());
+                Ok(())
+            };
+            edits.revise(file, Revision::of(set));
         }
         let wanted = self.entry(path);
         Ok(Boot { old, wanted, edits })
@@ -90,10 +92,10 @@ impl Mount {
 
     fn partial_boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
         let (path, file) = (&*cx.common.name, file(FSTAB, host)?);
-        let table = file.parsed(cx.known, host, &Fstab::parse)?;
-        let line = match table.at(&names(cx, host)?)[..] {
+        let table: Rc<Fstab> = file.document(cx.known, host)?;
+        let line = match &table.at(&names(cx, host)?)[..] {
             [] => None,
-            [(_, line)] => Some(line.clone()),
+            [line] => Some(line.clone()),
             _ => {
                 let text = format!("{FSTAB} has several entries for {path}: give `device`");
                 return Err(Error::invalid(text));
@@ -114,10 +116,11 @@ impl Mount {
         }
         if let Some(line) = line.filter(|line| *line != wanted) {
             let new = wanted.clone();
-            edits.add(
-                file,
-                Box::new(move |old| Ok(fstab::amend(old, &line, &new))),
-            );
+            let amend = move |table: &mut Fstab| {
+                table.amend(&line, &new);
+                Ok(())
+            };
+            edits.revise(file, Revision::of(amend));
         }
         let old = Some(old);
         Ok(Boot { old, wanted, edits })

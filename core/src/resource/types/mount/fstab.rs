@@ -4,112 +4,139 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::Result;
+use crate::resource::system::document::{Bytes, Document};
 use crate::resource::system::fstab::with_fields;
 use crate::text::lines;
 use crate::text::mount_table::Entry;
+use crate::text::pieces::Pieces;
 use crate::value::NameMap;
 
 /// The entries of the file.
-#[derive(Default)]
 pub(super) struct Fstab {
-    /// The entries for each mount point, with the numbers of their lines.
-    by_point: NameMap<Vec<(usize, Entry)>>,
-    /// For each directory, the first line that mounts something below it.
-    first_below: NameMap<usize>,
+    lines: Pieces,
+    /// The ids of the lines for each mount point.
+    by_point: NameMap<Vec<usize>>,
+    /// For each directory, the ids of the lines that mount something below it.
+    below: NameMap<Vec<usize>>,
 }
 
-impl Fstab {
-    pub(super) fn parse(file: &[u8]) -> Result<Self> {
-        let mut fstab = Self::default();
-        for (at, line) in lines::split(file).enumerate() {
-            let Some(entry) = Entry::parse(&lines::text(line)) else {
-                continue;
-            };
-            for (end, _) in entry.point.match_indices('/') {
-                let (above, _) = entry.point.split_at(end);
-                if fstab.first_below.get(above).is_none() {
-                    fstab.first_below.insert(above.into(), at);
-                }
-            }
-            fstab.by_point.or_default(&entry.point).push((at, entry));
+impl Document for Fstab {
+    fn parse(file: &Bytes) -> Result<Self> {
+        let mut fstab = Self {
+            lines: Pieces::of_lines(file, 0),
+            by_point: NameMap::default(),
+            below: NameMap::default(),
+        };
+        for at in 0..fstab.lines.len() {
+            fstab.add_to_index(at);
         }
         Ok(fstab)
     }
 
+    fn size(&self) -> usize {
+        self.lines.size()
+    }
+
+    fn to_bytes(&self) -> Vec<u8> {
+        self.lines.to_bytes()
+    }
+}
+
+impl Fstab {
     /// The entries for the names of a mount point.
-    pub(super) fn at(&self, names: &[String]) -> Vec<&(usize, Entry)> {
-        names
+    pub(super) fn at(&self, names: &[String]) -> Vec<Entry> {
+        let numbers = names
             .iter()
-            .filter_map(|name| self.by_point.get(name))
-            .flatten()
-            .collect()
+            .flat_map(|name| self.find(&self.by_point, name));
+        numbers.filter_map(|at| self.entry(at)).collect()
     }
 
     /// Whether the file has only this entry for the names of a mount point, in a right place.
     pub(super) fn is_right(&self, names: &[String], wanted: Option<&Entry>) -> bool {
-        match (&self.at(names)[..], wanted) {
-            ([(at, old)], Some(wanted)) => old == wanted && !self.hides_another(*at, &wanted.point),
+        match (&self.lines_of(names)[..], wanted) {
+            (&[at], Some(wanted)) => {
+                // The line must not hide a file system that an earlier line has mounted.
+                let children = self.find(&self.below, &wanted.point);
+                self.entry(at).as_ref() == Some(wanted) && children.iter().all(|it| *it > at)
+            }
             (listed, _) => listed.is_empty() && wanted.is_none(),
         }
     }
 
-    /// Whether a line would hide a file system that an earlier line has mounted.
-    fn hides_another(&self, at: usize, point: &str) -> bool {
-        self.first_below.get(point).is_some_and(|first| *first < at)
+    /// Leaves this entry for a mount point, or none.
+    pub(super) fn set(&mut self, names: &[String], wanted: Option<&Entry>) {
+        let own = self.lines_of(names);
+        self.lines.remove(&own);
+        let Some(wanted) = wanted else { return };
+        let old_place = own.first().copied().unwrap_or(self.lines.len());
+        let mut children = self.find(&self.below, &wanted.point);
+        let latest = children.first().map_or(old_place, |it| old_place.min(*it));
+        let device = [&wanted.device, "/"].concat();
+        let needed = parents(&wanted.point).chain(parents(&device));
+        let needed = needed.flat_map(|point| self.find(&self.by_point, point));
+        let needed = needed.filter(|at| children.binary_search(at).is_err());
+        let place = latest.max(needed.max().map_or(0, |at| at + 1));
+        // If the entry needs a later line, the mounts below it move down with it.
+        children.retain(|at| *at < place);
+        let mut new = Vec::new();
+        lines::push(&mut new, &wanted.line());
+        new.extend(children.iter().flat_map(|at| self.lines.get(*at)));
+        self.lines.remove(&children);
+        let place = place - children.len();
+        self.lines.end_line_before(place, b"\n");
+        for (at, line) in (place..).zip(lines::split(&new)) {
+            self.lines.insert(at, line);
+            self.add_to_index(at);
+        }
+    }
+
+    /// Gives the entries for a mount point the fields of `new` that differ from `old`.
+    pub(super) fn amend(&mut self, old: &Entry, new: &Entry) {
+        let pass = new.pass.to_string();
+        let values = [
+            None,
+            None,
+            (old.fstype != new.fstype).then_some(&*new.fstype),
+            (old.options != new.options).then_some(&*new.options),
+            None,
+            (old.pass != new.pass).then_some(&*pass),
+        ];
+        for at in self.find(&self.by_point, &old.point) {
+            let line = with_fields(self.lines.get(at), values);
+            self.lines.replace(at, &line);
+        }
+    }
+
+    /// The numbers of the lines for the names of a mount point, in ascending order.
+    fn lines_of(&self, names: &[String]) -> Vec<usize> {
+        let ids = names.iter().filter_map(|name| self.by_point.get(name));
+        let ids: Vec<usize> = ids.flatten().copied().collect();
+        self.lines.positions(&ids)
+    }
+
+    /// The numbers of the lines that an index has for a path, in ascending order.
+    fn find(&self, index: &NameMap<Vec<usize>>, path: &str) -> Vec<usize> {
+        self.lines
+            .positions(index.get(path).map_or(&[], Vec::as_slice))
+    }
+
+    fn entry(&self, at: usize) -> Option<Entry> {
+        Entry::parse(&lines::text(self.lines.get(at)))
+    }
+
+    fn add_to_index(&mut self, at: usize) {
+        if let Some((id, entry)) = self.lines.id(at).zip(self.entry(at)) {
+            self.by_point.or_default(&entry.point).push(id);
+            for parent in parents(&entry.point) {
+                self.below.or_default(parent).push(id);
+            }
+        }
     }
 }
 
-/// A file with this entry for a mount point, or with none.
-pub(super) fn set(old: &[u8], names: &[String], wanted: Option<&Entry>) -> Vec<u8> {
-    let point_of = |line: &[u8]| Entry::parse(&lines::text(line)).map(|entry| entry.point);
-    let is_ours = |line: &[u8]| point_of(line).is_some_and(|point| names.contains(&point));
-    let others: Vec<&[u8]> = lines::split(old).filter(|line| !is_ours(line)).collect();
-    let Some(wanted) = wanted else {
-        return others.concat();
-    };
-    let is_child =
-        |line: &&[u8]| point_of(line).is_some_and(|point| is_below(&point, &wanted.point));
-    let is_needed = |line: &&[u8]| {
-        let holds = |point: String| {
-            is_below(&wanted.point, &point) || is_below(&[&wanted.device, "/"].concat(), &point)
-        };
-        !is_child(line) && point_of(line).is_some_and(holds)
-    };
-    let old_place = lines::split(old).position(is_ours).unwrap_or(others.len());
-    let latest = others
-        .iter()
-        .position(is_child)
-        .map_or(old_place, |child| child.min(old_place));
-    let earliest = others
-        .iter()
-        .rposition(is_needed)
-        .map_or(0, |needed| needed + 1);
-    let (before, after) = others.split_at(latest.max(earliest));
-    // If the entry needs a later line, the mounts below it move down with it.
-    let (moved, before): (Vec<&[u8]>, Vec<&[u8]>) = before.iter().copied().partition(is_child);
-    let mut new = before.concat();
-    lines::push(&mut new, &wanted.line());
-    new.extend(moved.concat());
-    new.extend(after.concat());
-    new
-}
-
-/// A file in which the entries for a mount point have the fields of `new` that differ from `old`.
-pub(super) fn amend(file: &[u8], old: &Entry, new: &Entry) -> Vec<u8> {
-    let pass = new.pass.to_string();
-    let values = [
-        None,
-        None,
-        (old.fstype != new.fstype).then_some(&*new.fstype),
-        (old.options != new.options).then_some(&*new.options),
-        None,
-        (old.pass != new.pass).then_some(&*pass),
-    ];
-    let edit = |line: &[u8]| match Entry::parse(&lines::text(line)) {
-        Some(entry) if entry.point == old.point => with_fields(line, values),
-        _ => line.into(),
-    };
-    lines::split(file).flat_map(edit).collect()
+/// The directories that a path [`is_below`].
+fn parents(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/').map(|(end, _)| &path[..end])
 }
 
 /// Whether a path is below a directory. Nothing counts as below `/`, which the kernel mounts.
@@ -131,8 +158,9 @@ mod tests {
             ("x /a/b t\nx /a t\n", "@x /a/b t\n"),
             ("x /a/b t\nx /disk t\n", "x /disk t\n@x /a/b t\n"),
         ] {
-            let changed = set(old.as_bytes(), &["/a".into()], Entry::parse(line).as_ref());
-            assert_eq!(String::from_utf8(changed).unwrap(), new.replace('@', line));
+            let mut file = Fstab::parse(&old.as_bytes().to_vec().into()).unwrap();
+            file.set(&["/a".into()], Entry::parse(line).as_ref());
+            assert_eq!(file.to_bytes(), new.replace('@', line).as_bytes());
         }
     }
 }

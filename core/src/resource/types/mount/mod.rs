@@ -6,6 +6,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -14,12 +15,13 @@ use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Path, keywords, properties};
-use crate::resource::system::command;
+use crate::resource::system::document::Document;
 use crate::resource::system::fstab::{FSTAB, await_script, is_running, list, redacted};
 use crate::resource::system::paths::{make_parents, require_path};
+use crate::resource::system::{command, real_path};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Undo, Wants,
-    Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Undo,
+    Wants, Writes, member,
 };
 use crate::text::mount_table::Entry;
 use crate::value::Text;
@@ -160,6 +162,15 @@ impl Resource for Mount {
         Ok(())
     }
 
+    fn entry_file(_: &Self, common: &Common, _: &Known, host: &dyn Host) -> Option<String> {
+        // A change of the mount that has the files would move them, or make them read-only.
+        let point = &*common.name;
+        let has_files = matches!(point, "/" | "/etc")
+            || fstab::is_below(point, "/etc")
+            || fstab::is_below(&real_path::of(FSTAB, host).ok()?, point);
+        (!has_files).then(|| format!("the entries of {FSTAB}"))
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.add(&*cx.common.name, Extent::Directory);
         list(cx.known, host, to)
@@ -201,16 +212,14 @@ impl Resource for Mount {
     ) -> Option<Vec<u8>> {
         let names = [String::from(&*common.name)];
         let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(&common.name));
-        let table = Fstab::parse(old).ok()?;
+        let mut table = Fstab::parse(&Rc::new(old.into())).ok()?;
         if self.is_partial() {
-            let (_, entry) = table.at(&names).pop()?;
-            return Some(fstab::amend(old, entry, &self.amended(entry, common)));
+            let entry = table.at(&names).pop()?;
+            table.amend(&entry, &self.amended(&entry, common));
+        } else if !table.is_right(&names, wanted.as_ref()) {
+            table.set(&names, wanted.as_ref());
         }
-        Some(if table.is_right(&names, wanted.as_ref()) {
-            old.into()
-        } else {
-            fstab::set(old, &names, wanted.as_ref())
-        })
+        Some(table.to_bytes())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -285,7 +294,7 @@ impl Resource for Mount {
             host.keep_writable(&real);
         }
         // The file comes last: a line that cannot be mounted would stop the next boot.
-        let mut done = boot.edits.write(host)?;
+        let mut done = boot.edits.write(cx.known, host)?;
         if to.live == Some(Live::Remount)
             && let Some(live) = live::mounted_at(&real, cx.known, host)?
         {

@@ -257,7 +257,7 @@ impl Resource for Service {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let mut done = action::carry_out(self, cx, *action, host)?;
-        let written = preset::edits(self, cx, host)?.write(host)?;
+        let written = preset::edits(self, cx, host)?.write(cx.known, host)?;
         done.warnings.extend(written.warnings);
         Ok(done)
     }

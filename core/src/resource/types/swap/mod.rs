@@ -192,7 +192,7 @@ impl Resource for Swap {
         if self.ensure != Ensure::Absent {
             set_up(path, to, host)?;
         }
-        let mut done = boot.edits.write(host)?;
+        let mut done = boot.edits.write(cx.known, host)?;
         if to.adds_service {
             host.make_link(boot::SERVICE[0], boot::SERVICE[1])?;
         }

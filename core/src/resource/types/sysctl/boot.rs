@@ -1,15 +1,16 @@
 //! The files that set a parameter at boot. Of several, the one that is read last wins.
 
-use alloc::boxed::Box;
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Sysctl;
+use super::file::Parameters;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::property::Ensure;
-use crate::resource::system::entries::{self, Entries};
+use crate::resource::system::document::{Document, Revision};
 use crate::resource::system::optional::{find, unless_refused};
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{next_boot, sysupgrade};
@@ -69,7 +70,8 @@ pub(super) fn list(
     let last = cx.known.layout(host)?.last_parameters;
     let key = kernel_parameter::path(&cx.common.name);
     let (edits, last_file) = (plan(wanted, cx, host)?.edits, TextFile::at(last, host)?);
-    let has_line = !cx.known.parsed(last, host, &parse)?.get(&key).is_empty();
+    let lines: Rc<Parameters> = cx.known.document(last, host)?;
+    let has_line = !lines.get(&key).is_empty();
     if has_line || edits.paths().any(|path| path == last_file.path) {
         to.followed(last, host)?;
     }
@@ -82,14 +84,14 @@ impl Parameter<'_> {
     fn set(&mut self, path: &str) -> Result<()> {
         let line = line(&self.cx.common.name, self.value.as_deref());
         let file = TextFile::at(path, self.host)?;
-        if file
-            .parsed(self.cx.known, self.host, &parse)?
-            .get(&self.key)
-            != line.as_slice()
-        {
+        let old: Rc<Parameters> = file.document(self.cx.known, self.host)?;
+        if old.get(&self.key) != line.as_slice() {
             let key = self.key.clone();
-            let edit = move |old: &[u8]| Ok(entries::set(old, key_of, &key, line.as_deref()));
-            self.boot.edits.add(file, Box::new(edit));
+            let set = move |file: &mut Parameters| {
+                file.set(&key, line.as_deref());
+                Ok(())
+            };
+            self.boot.edits.revise(file, Revision::of(set));
         }
         Ok(())
     }
@@ -134,8 +136,11 @@ impl Parameter<'_> {
             self.boot.warnings.push(warning);
         }
         let key = self.key.clone();
-        let edit = move |old: &[u8]| Ok(entries::comment_out(old, key_of, &key));
-        self.boot.edits.add(file, Box::new(edit));
+        let comment_out = move |file: &mut Parameters| {
+            file.comment_out(&key);
+            Ok(())
+        };
+        self.boot.edits.revise(file, Revision::of(comment_out));
         Ok(())
     }
 
@@ -165,28 +170,27 @@ impl Parameter<'_> {
 
     fn has_other_value(&self, path: &str) -> Result<bool> {
         // Only a user other than root is refused, who could not correct the file either.
-        let Some(entries) = unless_refused(self.cx.known.parsed(path, self.host, &parse))? else {
+        let Some(file) = unless_refused(self.cx.known.document(path, self.host))? else {
             return Ok(false);
         };
-        Ok(sets_other_value(&entries, &self.key, self.value.as_deref()))
+        Ok(sets_other_value(&file, &self.key, self.value.as_deref()))
     }
 }
 
-fn sets_other_value(entries: &Entries, key: &str, value: Option<&str>) -> bool {
-    let found = entries
-        .get(key)
-        .last()
-        .and_then(|line| line.split_once('='));
+fn sets_other_value(file: &Parameters, key: &str, value: Option<&str>) -> bool {
+    let lines = file.get(key);
+    let found = lines.last().and_then(|line| line.split_once('='));
     found.is_some_and(|(_, found)| !value.is_some_and(|it| is_shown_as(it, &spaced(found))))
 }
 
 /// A file that is read later, after [`Parameter::override_later`].
-pub(super) fn without_other_value(old: &[u8], name: &str, value: &str) -> Vec<u8> {
+pub(super) fn without_other_value(old: &[u8], name: &str, value: &str) -> Option<Vec<u8>> {
     let key = kernel_parameter::path(name);
-    if sets_other_value(&Entries::parse(old, key_of), &key, Some(value)) {
-        return entries::comment_out(old, key_of, &key);
+    let mut file = Parameters::parse(&Rc::new(old.into())).ok()?;
+    if sets_other_value(&file, &key, Some(value)) {
+        file.comment_out(&key);
     }
-    old.into()
+    Some(file.to_bytes())
 }
 
 /// The line that sets a parameter; `None` without a value.
@@ -198,19 +202,13 @@ pub(super) fn line(name: &str, value: Option<&str>) -> Option<String> {
 }
 
 /// A file with the line of a parameter, or without one.
-pub(super) fn edited(old: &[u8], name: &str, value: Option<&str>) -> Vec<u8> {
+pub(super) fn edited(old: &[u8], name: &str, value: Option<&str>) -> Option<Vec<u8>> {
     let (key, line) = (kernel_parameter::path(name), line(name, value));
-    entries::set_if_needed(old, key_of, &key, line.as_deref())
-}
-
-fn parse(file: &[u8]) -> Result<Entries> {
-    Ok(Entries::parse(file, key_of))
-}
-
-/// The parameter that a line sets. With `-` before its name, errors are ignored.
-fn key_of(line: &str) -> Option<String> {
-    let name = line.split_once('=')?.0.trim();
-    (!name.starts_with(['#', ';'])).then(|| kernel_parameter::path(name.trim_start_matches('-')))
+    let mut file = Parameters::parse(&Rc::new(old.into())).ok()?;
+    if file.get(&key) != line.as_slice() {
+        file.set(&key, line.as_deref());
+    }
+    Some(file.to_bytes())
 }
 
 /// The directory of the operator.

@@ -11,12 +11,14 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::{next_boot, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
+    member,
 };
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 use crate::text::path;
 
 mod boot;
+mod file;
 
 properties! {
     /// Sets a parameter of the kernel, now and at boot.
@@ -83,6 +85,10 @@ impl Resource for Sysctl {
         }
     }
 
+    fn entry_file(read: &Self::Read, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        Some((*read.file).into())
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         boot::list(self, cx, host, to)
     }
@@ -118,9 +124,9 @@ impl Resource for Sysctl {
         if path != &*self.file {
             let is_later = path == boot::LAST_FILE || path.ends_with(".conf") && path > &*self.file;
             return is_later
-                .then(|| boot::without_other_value(old, &common.name, &self.spaced_value()));
+                .then(|| boot::without_other_value(old, &common.name, &self.spaced_value()))?;
         }
-        Some(boot::edited(old, &common.name, value.as_deref()))
+        boot::edited(old, &common.name, value.as_deref())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Self::State> {
@@ -167,7 +173,7 @@ impl Resource for Sysctl {
                 &Attributes::default(),
             )?;
         }
-        let mut done = boot::plan(self, cx, host)?.edits.write(host)?;
+        let mut done = boot::plan(self, cx, host)?.edits.write(cx.known, host)?;
         // The kernel has accepted the value, but may round it or spell it in its own way.
         if let Some(shown) =
             live_value(&path, host).filter(|it| wrong.live && !is_shown_as(&value, it))

@@ -163,7 +163,7 @@ impl Resource for Timezone {
         if let Some(target) = new_rule_link(&cx.common.name, host)? {
             host.make_link(RULE, &target)?;
         }
-        edits(cx, host)?.write(host)
+        edits(cx, host)?.write(cx.known, host)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, wrong: &State, host: &dyn Host) -> Result<()> {

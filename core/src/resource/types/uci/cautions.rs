@@ -22,7 +22,7 @@ pub(super) fn staged(
     let staged = known.parsed(&path, host, &|text| Ok(sections(text))).ok()?;
     let has_section = || {
         let config = UciFile::read(file, known, host).ok()?.config;
-        staged.get(&config.find(section?)?.name).copied()
+        staged.get(&config.find(section?)?.name()).copied()
     };
     (!staged.is_empty() && (will_write || has_section().is_some())).then(|| {
         format!(

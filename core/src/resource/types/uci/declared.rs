@@ -3,12 +3,12 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
 
 use super::Uci;
+use super::naming::Naming;
 use super::path::Path;
 use crate::resource::system::managed::Child;
-use crate::resource::system::uci::{Config, Selector};
 use crate::resource::{Planned, Resource};
 use crate::value::{NameMap, Text};
 
@@ -16,28 +16,29 @@ use crate::value::{NameMap, Text};
 #[derive(Debug, Default)]
 pub(crate) struct Declared {
     by_name: RefCell<NameMap<Entry>>,
+    /// Counts the changes of what the resources name.
+    pub(super) version: Cell<usize>,
+    /// The names of those that have had their turn, in that order.
+    finished: RefCell<Vec<Text>>,
     /// For the route of each `apply`, its name if the resources of its manifest are not known.
     children: RefCell<NameMap<Option<String>>>,
     /// For each type of rule, the resource so far whose section comes last in the file.
     pub(super) lowest: RefCell<NameMap<Text>>,
+    /// For the file that has got a section last.
+    pub(super) naming: RefCell<Option<Naming>>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Entry {
+pub(super) struct Entry {
     /// False if the whole section is to be absent.
-    keeps_section: bool,
-    has_run: bool,
+    pub(super) keeps_section: bool,
+    pub(super) has_run: bool,
 }
 
-/// How the manifests name a section. The order is that of precedence.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Named {
-    Never,
-    /// Only by resources for single options whose turn has not come.
-    OptionLater,
-    /// Only by resources whose turn has not come.
-    Later,
-    Earlier,
+/// How far a run has come.
+pub(crate) struct Progress {
+    finished: usize,
+    lowest: NameMap<Text>,
 }
 
 impl Declared {
@@ -46,6 +47,8 @@ impl Declared {
         self.by_name.take();
         self.children.take();
         self.lowest.take();
+        self.finished.take();
+        self.naming.take();
     }
 
     /// Adds a resource that will be managed, if it is a `uci`.
@@ -54,8 +57,12 @@ impl Declared {
             let common = &resource.common;
             let is_option = || Path::parse(&common.name).is_some_and(|it| it.option.is_some());
             let mut all = self.by_name.borrow_mut();
-            all.or_default(&common.name).keeps_section |=
-                &*common.ensure != "absent" || is_option();
+            let before = all.get(&common.name).map(|it| it.keeps_section);
+            let entry = all.or_default(&common.name);
+            entry.keeps_section |= &*common.ensure != "absent" || is_option();
+            if before != Some(entry.keeps_section) {
+                self.version.set(self.version.get() + 1);
+            }
         }
     }
 
@@ -67,9 +74,30 @@ impl Declared {
         }
         if resource.kind.name == Uci::NAME
             && let Some(entry) = self.by_name.borrow_mut().get_mut(&resource.common.name)
+            && !core::mem::replace(&mut entry.has_run, true)
         {
-            entry.has_run = true;
+            (self.finished.borrow_mut()).push(resource.common.name.clone());
         }
+    }
+
+    pub(crate) fn progress(&self) -> Progress {
+        Progress {
+            finished: self.finished_count(),
+            lowest: self.lowest.borrow().clone(),
+        }
+    }
+
+    /// Forgets the turns since then.
+    pub(crate) fn return_to(&self, progress: Progress) {
+        for name in self.finished.borrow_mut().split_off(progress.finished) {
+            self.by_name.borrow_mut().or_default(&name).has_run = false;
+        }
+        self.lowest.replace(progress.lowest);
+        self.naming.take();
+    }
+
+    pub(super) fn finished_count(&self) -> usize {
+        self.finished.borrow().len()
     }
 
     /// Notes an attempt to read the manifest of an `apply` outside of its turn. That keeps an earlier
@@ -96,56 +124,28 @@ impl Declared {
         self.by_name.borrow().get(name).is_some_and(|it| it.has_run)
     }
 
-    /// How each section of a file is named.
-    pub(super) fn named(&self, file: &str, config: &Config) -> Vec<Named> {
-        let mut all = alloc::vec![Named::Never; config.sections.len()];
-        self.each(file, &mut |_, path, entry| {
-            let how = match entry {
-                _ if !entry.keeps_section => return,
-                Entry { has_run: true, .. } => Named::Earlier,
-                _ if path.option.is_some() => Named::OptionLater,
-                _ => Named::Later,
-            };
-            for section in config.find_all(path.section) {
-                all.get_mut(section.index)
-                    .into_iter()
-                    .for_each(|it| *it = how.max(*it));
-            }
-        });
-        all
-    }
-
-    /// A resource that would mean another section if one of this type came or went at an index.
-    pub(super) fn shifted(
-        &self,
-        (file, kind): (&str, &str),
-        index: usize,
-        config: &Config,
-    ) -> Option<String> {
-        let mut shifted = None;
-        self.each(file, &mut |name, path, _| {
-            let found = config.find(path.section);
-            let is_shifted = match path.section {
-                Selector::Numbered(own, number) => {
-                    own == kind && (number < 0 || found.is_none_or(|it| it.index >= index))
-                }
-                // A name such as `cfg03dc81` has the position in it.
-                Selector::Named(_) => found.is_some_and(|it| it.is_unnamed && it.index >= index),
-                Selector::ByOption(..) | Selector::ByOptions(..) => false,
-            };
-            if is_shifted {
-                shifted.get_or_insert_with(|| format!("uci#{name}"));
-            }
-        });
-        shifted
-    }
-
-    fn each(&self, file: &str, visit: &mut dyn FnMut(&str, Path<'_>, Entry)) {
+    /// Visits the resources of a file.
+    pub(super) fn each(&self, file: &str, visit: &mut Visit<'_>) {
         let (all, start) = (self.by_name.borrow(), format!("{file}."));
         for name in all.starting_with(&start) {
-            if let Some((path, entry)) = Path::parse(name).zip(all.get(name)) {
-                visit(name, path, *entry);
-            }
+            self.visit(name, file, visit);
+        }
+    }
+
+    /// Visits the resources of a file that have had their turn after this many others.
+    pub(super) fn each_since(&self, count: usize, file: &str, visit: &mut Visit<'_>) {
+        for name in self.finished.borrow().iter().skip(count) {
+            self.visit(name, file, visit);
+        }
+    }
+
+    fn visit(&self, name: &Text, file: &str, visit: &mut Visit<'_>) {
+        let path = Path::parse(name).filter(|path| path.file == file);
+        if let Some((path, entry)) = path.zip(self.by_name.borrow().get(name).copied()) {
+            visit(name, path, entry);
         }
     }
 }
+
+/// Gets the name of a resource, its parts, and what is known of it.
+type Visit<'a> = dyn FnMut(&Text, Path<'_>, Entry) + 'a;

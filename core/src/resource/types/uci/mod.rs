@@ -19,7 +19,7 @@ use crate::resource::system::uci::{
     self, Change, Config, Selector, Setting, UciFile, Wanted, terms,
 };
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes,
+    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
 };
 use crate::value::{NameMap, Text};
 use crate::yaml::Node;
@@ -27,13 +27,14 @@ use crate::yaml::Node;
 mod cautions;
 mod declared;
 mod delta;
+mod naming;
 mod options;
 mod order;
 mod path;
 mod purge;
 mod status;
 
-pub(crate) use declared::Declared;
+pub(crate) use declared::{Declared, Progress};
 pub use options::Options;
 use path::{Path, is_line, is_name};
 use purge::Purge;
@@ -237,6 +238,10 @@ impl Resource for Uci {
         Ok(())
     }
 
+    fn entry_file(_: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        Some(uci::path(file_of(common)))
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.followed(&uci::path(file_of(cx.common)), host)
     }
@@ -273,7 +278,7 @@ impl Resource for Uci {
         old: &[u8],
         _: Option<&dyn Files>,
     ) -> Option<Vec<u8>> {
-        let change = self.change(&Path::parse(&common.name)?, &Config::parse(old).ok()?);
+        let change = self.change(&Path::parse(&common.name)?, &uci::parse(old).ok()?);
         uci::edited(old, &change)
     }
 
@@ -288,7 +293,7 @@ impl Resource for Uci {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
-        self.edits(cx, host)?.write(host)
+        self.edits(cx, host)?.write(cx.known, host)
     }
 
     fn difference(

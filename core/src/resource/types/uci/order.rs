@@ -3,13 +3,14 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::declared::{Declared, Named};
+use super::declared::Declared;
+use super::naming::Naming;
 use super::path::Path;
 use crate::resource::system::uci::{Change, Config, Wanted};
 use crate::value::Text;
 
 /// The types of section whose order matters.
-const RULES: [&str; 3] = ["rule", "redirect", "nat"];
+pub(super) const RULES: [&str; 3] = ["rule", "redirect", "nat"];
 
 /// The name of the section that a new one goes before: the first of its type that the manifests name
 /// later. `None` for the end of the file, where it also goes if a resource counts sections.
@@ -28,12 +29,12 @@ pub(super) fn successor(
     if config.find(change.section).is_some() {
         return None;
     }
-    let mut sections = config.sections.iter().zip(declared.named(file, config));
-    let is_later =
-        |named| named == Named::Later || named == Named::OptionLater && RULES.contains(&kind);
-    let (next, _) = sections.find(|(it, named)| it.kind == kind && is_later(*named))?;
-    let shifted = declared.shifted((file, kind), next.index, config);
-    shifted.is_none().then(|| next.name.clone())
+    let mut kept = declared.naming.borrow_mut();
+    let naming = kept.take().filter(|it| it.is_of(config, declared));
+    let naming = kept.insert(naming.unwrap_or_else(|| Naming::of(file, config, declared)));
+    let next = naming.first_later(file, kind, config, declared)?;
+    let shifted = naming.shifted(kind, next.index, config);
+    shifted.is_none().then(|| next.name())
 }
 
 /// A warning if the rule of a resource is above one that the manifests name earlier. Call it once in

@@ -5,7 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::declared::{Declared, Named};
+use super::declared::Declared;
+use super::naming::Naming;
 use super::path::is_name;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -52,16 +53,14 @@ impl<'a> Purge<'a> {
 
     /// The indexes of the sections that go.
     fn choose(self, config: &Config, declared: &Declared) -> Result<Vec<usize>> {
-        let all = config
-            .sections
-            .iter()
-            .zip(declared.named(self.file, config));
-        let unnamed = all.filter(|(it, named)| it.kind == self.kind && *named == Named::Never);
-        let unnamed: Vec<usize> = unnamed.map(|(it, _)| it.index).collect();
+        let naming = Naming::of(self.file, config, declared);
+        let all = config.sections.iter();
+        let unnamed = all.filter(|it| it.kind == self.kind && !naming.is_named(it));
+        let unnamed: Vec<usize> = unnamed.map(|it| it.index).collect();
         let Some(&first) = unnamed.first().filter(|_| warning(declared).is_none()) else {
             return Ok(Vec::new());
         };
-        match declared.shifted((self.file, self.kind), first, config) {
+        match naming.shifted(self.kind, first, config) {
             None => Ok(unnamed),
             Some(other) => Err(Error::invalid(format!(
                 "purge removes nothing, since {other} would then mean another section: \
@@ -98,7 +97,7 @@ pub(super) fn warning(declared: &Declared) -> Option<String> {
 fn label(section: &Section, number: usize, config: &Config) -> String {
     let name = config.value(section, "name");
     match name.filter(|name| shown("name", name) == *name) {
-        _ if !section.is_unnamed => (*section.name).into(),
+        _ if !section.is_unnamed() => (*section.name()).into(),
         Some(name) => format!("@{}[name={name}]", section.kind),
         None => format!("@{}[{number}]", section.kind),
     }

@@ -64,10 +64,10 @@ fn sections(config: &Config) -> Value {
     let describe = |section: &Section| {
         let count = counts.or_default(&section.kind);
         let numbered = || Text::from(format!("@{}[{count}]", section.kind));
-        let name = if section.is_unnamed {
+        let name = if section.is_unnamed() {
             numbered()
         } else {
-            section.name.clone()
+            section.name()
         };
         *count += 1;
         Value::Map(Map::from_iter([
@@ -81,7 +81,13 @@ fn sections(config: &Config) -> Value {
 
 fn options(config: &Config, section: &Section) -> Value {
     let entry = |option: &Text| Some((option.clone(), value(config, section, option)?));
-    Value::Map(section.options().filter_map(entry).collect())
+    Value::Map(
+        config
+            .options(section)
+            .into_iter()
+            .filter_map(entry)
+            .collect(),
+    )
 }
 
 fn value(config: &Config, section: &Section, option: &str) -> Option<Value> {

@@ -400,7 +400,9 @@ impl User {
         let name = &*cx.common.name;
         let login = Login::of(name, &state.wanted);
         let has_keys = !self.authorized_keys.is_empty();
-        let mut done = self.keep_keys(&login, cx.known, host)?.write(host)?;
+        let mut done = self
+            .keep_keys(&login, cx.known, host)?
+            .write(cx.known, host)?;
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
         }

@@ -1,0 +1,98 @@
+//! Parsed files that are changed in place.
+//!
+//! When a thousand resources each change one entry of a file, the file is parsed once and turned
+//! into bytes once. To add a format, implement [`Document`], and describe each change as a
+//! [`Revision`].
+
+use alloc::boxed::Box;
+use alloc::rc::Rc;
+use alloc::vec::Vec;
+use core::any::Any;
+
+use super::text_file::Edit;
+use crate::error::Result;
+
+/// The content of a file. A document shares it with the cache, so a large file is not copied.
+pub(crate) type Bytes = Rc<Vec<u8>>;
+
+/// A parsed file. After a change it answers as the parse of its new bytes would.
+pub(crate) trait Document: Any {
+    /// Parses a file. A missing file is empty.
+    fn parse(bytes: &Bytes) -> Result<Self>
+    where
+        Self: Sized;
+
+    /// The number of bytes, without making them.
+    fn size(&self) -> usize;
+
+    fn to_bytes(&self) -> Vec<u8>;
+}
+
+/// A change of a file in some format.
+pub(crate) struct Revision<'a> {
+    /// The name of the document's type.
+    pub(super) format: &'static str,
+    /// The value as a document, if it has this format. Otherwise the parse of the bytes.
+    pub(super) open: fn(Option<Rc<dyn Any>>, &Bytes) -> Result<Rc<dyn Document>>,
+    change: Box<Change<'a>>,
+}
+
+/// Changes a document. `None` if it has another format.
+type Change<'a> = dyn Fn(&mut dyn Any) -> Option<Result<()>> + 'a;
+
+/// A file that is changed as a whole.
+pub(super) struct Plain(pub(super) Bytes);
+
+impl<'a> Revision<'a> {
+    /// A change of a document. If it fails, it must leave the document as it was.
+    pub(crate) fn of<T: Document>(change: impl Fn(&mut T) -> Result<()> + 'a) -> Self {
+        Self {
+            format: core::any::type_name::<T>(),
+            open: open::<T>,
+            change: Box::new(move |document| document.downcast_mut().map(&change)),
+        }
+    }
+
+    /// A change that makes the new bytes from the old ones.
+    pub(crate) fn of_bytes(edit: Box<Edit<'a>>) -> Self {
+        Self::of(move |plain: &mut Plain| edit(&plain.0).map(|new| plain.0 = Rc::new(new)))
+    }
+
+    /// The changed bytes.
+    pub(crate) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
+        let mut document = (self.open)(None, &Rc::new(old.into()))?;
+        self.change(&mut document)?;
+        Ok(document.to_bytes())
+    }
+
+    /// Changes a document. One that has another format or another reader is parsed again first.
+    pub(super) fn change(&self, document: &mut Rc<dyn Document>) -> Result<()> {
+        loop {
+            if let Some(result) = Rc::get_mut(document).and_then(|it| (self.change)(it)) {
+                return result;
+            }
+            *document = (self.open)(None, &Rc::new(document.to_bytes()))?;
+        }
+    }
+}
+
+fn open<T: Document>(value: Option<Rc<dyn Any>>, bytes: &Bytes) -> Result<Rc<dyn Document>> {
+    match value.and_then(|value| value.downcast::<T>().ok()) {
+        Some(document) => Ok(document),
+        None => Ok(Rc::new(T::parse(bytes)?)),
+    }
+}
+
+impl Document for Plain {
+    fn parse(bytes: &Bytes) -> Result<Self> {
+        Ok(Self(bytes.clone()))
+    }
+
+    fn size(&self) -> usize {
+        self.0.len()
+    }
+
+    fn to_bytes(&self) -> Vec<u8> {
+        self.0.to_vec()
+    }
+}

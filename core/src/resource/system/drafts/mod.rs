@@ -1,0 +1,331 @@
+//! Changes of files that are kept in memory, so that many resources cause one write.
+//!
+//! While the drafts are open, [`TextFile::change`] changes a draft instead of the file, and a
+//! [`Preview`] of the machine shows the drafts in place of their files. The engine chooses the
+//! resources, and closes the drafts after the last one.
+
+use alloc::boxed::Box;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::{Cell, RefCell};
+use core::fmt;
+
+use super::document::{Bytes, Document, Plain, Revision};
+use super::parsed::ParsedFiles;
+use super::real_path;
+use super::text_file::TextFile;
+use crate::error::{Error, Result};
+use crate::host::{Attributes, Check, FileKind, Host, Stat};
+use crate::text::path;
+use crate::value::NameMap;
+
+mod preview;
+
+pub(crate) use preview::Preview;
+
+/// The files that were changed and are yet to be written.
+#[derive(Default)]
+pub(crate) struct Drafts {
+    is_open: Cell<bool>,
+    /// In the order in which they are written.
+    files: RefCell<Vec<Draft>>,
+    /// The index of the file that the current resource has changed last.
+    latest: Cell<Option<usize>>,
+    /// Counts the changes.
+    changes: Cell<u64>,
+    /// The paths that were looked up, without their symlinks.
+    real_paths: RefCell<NameMap<String>>,
+    /// What is done after the files are written.
+    sequels: RefCell<Vec<Box<Sequel>>>,
+    outcome: RefCell<Outcome>,
+    /// See [`Drafts::refusing`].
+    refusal: RefCell<Option<Refusal>>,
+}
+
+type Sequel = dyn FnOnce(&mut dyn Host) -> Result<()>;
+
+struct Draft {
+    file: TextFile,
+    /// The path without symlinks.
+    real: String,
+    /// The content that the changes have started from.
+    base: Bytes,
+    document: Rc<dyn Document>,
+    /// The status of the file, or that which a new file will get, without the changes.
+    status: Stat,
+}
+
+/// The result of writing the drafts.
+#[derive(Default)]
+pub(crate) struct Outcome {
+    pub(crate) warnings: Vec<String>,
+    /// Whether a file does not have its changes.
+    pub(crate) has_failed: bool,
+    /// The reason, unless that is a change by another program.
+    pub(crate) error: Option<Error>,
+    pub(crate) refusal: Option<Refusal>,
+}
+
+/// The error of a file that gets its changes together or not at all.
+#[derive(Clone)]
+pub(crate) struct Refusal(String, Rc<Error>);
+
+impl Drafts {
+    /// From now on, changes are kept in memory.
+    pub(crate) fn open(&self) {
+        self.is_open.set(true);
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        self.is_open.get()
+    }
+
+    /// Whether there is a change that may not be on the disk.
+    pub(crate) fn has_changes(&self) -> bool {
+        !self.files.borrow().is_empty() || self.has_failed()
+    }
+
+    /// Ends the turn of a resource, and returns whether it has changed a draft.
+    pub(crate) fn end_turn(&self) -> bool {
+        self.latest.take().is_some()
+    }
+
+    /// Drops the changes, which then count as failed.
+    pub(crate) fn discard(&self) {
+        self.files.take();
+        self.sequels.take();
+        self.outcome.borrow_mut().has_failed = true;
+    }
+
+    /// Writes the files. From now on, changes are written at once.
+    pub(crate) fn close(&self, host: &mut dyn Host) -> Outcome {
+        self.write(host);
+        self.is_open.set(false);
+        self.real_paths.take();
+        self.outcome.take()
+    }
+
+    /// Calls a function during which each change of a file fails with the error of a refusal.
+    pub(crate) fn refusing<T>(&self, refusal: Option<Refusal>, call: impl FnOnce() -> T) -> T {
+        self.refusal.replace(refusal);
+        let result = call();
+        self.refusal.take();
+        result
+    }
+
+    pub(super) fn check_refusal(&self, path: &str) -> Result<()> {
+        match &*self.refusal.borrow() {
+            Some(Refusal(refused, error)) if refused == path => Err(error.copy()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Calls a function as soon as the changes so far are on the disk.
+    pub(crate) fn after_writing(&self, sequel: Box<Sequel>, host: &mut dyn Host) -> Result<()> {
+        if self.files.borrow().is_empty() {
+            return sequel(host);
+        }
+        self.sequels.borrow_mut().push(sequel);
+        Ok(())
+    }
+
+    /// The document of the draft that a path leads to.
+    pub(crate) fn document(&self, path: &str, host: &dyn Host) -> Option<Rc<dyn Document>> {
+        let at = self.find(path, true, host)?;
+        Some(self.files.borrow().get(at)?.document.clone())
+    }
+
+    /// Changes the draft of a file, if `check` accepts the result.
+    pub(super) fn change(
+        &self,
+        file: &TextFile,
+        (revision, check): (&Revision<'_>, Option<&Check<'_>>),
+        cache: &ParsedFiles,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        // The draft leaves the list for this time, so that the host shows the real file.
+        let found = self.find(&file.path, false, host);
+        let mut draft = match found {
+            Some(at) => self.files.borrow_mut().remove(at),
+            None => Draft::begin(file, revision, cache, host)?,
+        };
+        let result = draft.change(file, revision, check, host);
+        let mut files = self.files.borrow_mut();
+        // The files of one resource keep their order.
+        let is_in_order = |at: &usize| self.latest.get().is_none_or(|latest| latest <= *at);
+        let at = found.filter(is_in_order).unwrap_or(files.len());
+        if result.is_ok() || found.is_some() {
+            files.insert(at, draft);
+            self.latest.set(Some(at));
+            self.changes.set(self.changes.get() + 1);
+        }
+        result
+    }
+
+    /// The index of the draft at a path. `follows` says whether a symlink at its end is followed.
+    fn find(&self, path: &str, follows: bool, host: &dyn Host) -> Option<usize> {
+        let position = |is_it: &dyn Fn(&Draft) -> bool| self.files.borrow().iter().position(is_it);
+        if let Some(at) = position(&|draft| draft.file.path == path) {
+            return Some(at);
+        }
+        let name = path::name(path);
+        position(&|draft| follows || path::name(&draft.real) == name)?;
+        if !path::is_absolute(path) {
+            return position(&|draft| host.is_same_inode(path, &draft.real));
+        }
+        let real = if follows {
+            self.real(path, host)?
+        } else {
+            path::join(&[&self.real(&path::parent(path), host)?, name])
+        };
+        position(&|draft| draft.real == real)
+    }
+
+    fn real(&self, path: &str, host: &dyn Host) -> Option<String> {
+        if let Some(real) = self.real_paths.borrow().get(path) {
+            return Some(real.clone());
+        }
+        let real = real_path::of(path, host).ok()?;
+        self.real_paths
+            .borrow_mut()
+            .insert(path.into(), real.clone());
+        Some(real)
+    }
+
+    fn has_failed(&self) -> bool {
+        self.outcome.borrow().has_failed
+    }
+
+    /// Writes all drafts in their order, up to the first failure.
+    fn write(&self, host: &mut dyn Host) {
+        let (files, sequels) = (self.files.take(), self.sequels.take());
+        self.latest.set(self.latest.get().map(|_| 0));
+        let outcome = &mut *self.outcome.borrow_mut();
+        let write = || {
+            for draft in files {
+                if !draft.write(outcome, host)? {
+                    return Ok(false);
+                }
+            }
+            sequels.into_iter().try_for_each(|sequel| sequel(host))?;
+            Ok(true)
+        };
+        let written: Result<bool> = write();
+        if !matches!(written, Ok(true)) {
+            (outcome.has_failed, outcome.error) = (true, written.err());
+        }
+    }
+}
+
+impl Draft {
+    fn begin(
+        file: &TextFile,
+        revision: &Revision<'_>,
+        cache: &ParsedFiles,
+        host: &mut dyn Host,
+    ) -> Result<Self> {
+        let (base, document) = cache.take(&file.path, revision, host, &|| file.read(host))?;
+        let found = host.stat(&file.path)?;
+        let attributes = file.prepare(host)?;
+        host.prepare_write(&file.path)?;
+        let real = real_path::of(&file.path, host)?;
+        Ok(Self {
+            file: TextFile {
+                exists: found.is_some(),
+                attributes,
+                sets_attributes: true,
+                ..file.clone()
+            },
+            status: found.map_or_else(|| new_status(&real, host), Ok)?,
+            real,
+            base,
+            document,
+        })
+    }
+
+    fn change(
+        &mut self,
+        file: &TextFile,
+        revision: &Revision<'_>,
+        check: Option<&Check<'_>>,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        let (old, new) = (self.file.attributes, file.attributes_of_existing());
+        let attributes = Attributes {
+            uid: new.uid.or(old.uid),
+            gid: new.gid.or(old.gid),
+            mode: new.mode.or(old.mode),
+        };
+        let before = check.map(|_| self.document.to_bytes());
+        revision.change(&mut self.document)?;
+        if let Some((check, before)) = check.zip(before) {
+            let new = self.document.to_bytes();
+            host.check_content(&self.file.path, &new, &attributes, check)
+                .inspect_err(|_| self.document = Rc::new(Plain(Rc::new(before))))?;
+        }
+        self.file.attributes = attributes;
+        Ok(())
+    }
+
+    /// The status that the file will have.
+    fn status(&self) -> Stat {
+        let (old, new) = (&self.status, self.file.attributes);
+        Stat {
+            mode: new.mode.unwrap_or(old.mode),
+            uid: new.uid.unwrap_or(old.uid),
+            gid: new.gid.unwrap_or(old.gid),
+            size: self.document.size() as u64,
+            ..*old
+        }
+    }
+
+    /// Writes the file and verifies it. `false` if another program has changed it, before the write
+    /// or after it.
+    fn write(self, outcome: &mut Outcome, host: &mut dyn Host) -> Result<bool> {
+        let (file, new) = (self.file, self.document.to_bytes());
+        // A large file is in memory at most three times.
+        drop(self.document);
+        let (base, is_overtaken) = (Cell::new(Some(self.base)), Cell::new(false));
+        let edit = |old: Option<&[u8]>| {
+            let base = base.take().filter(|_| old.is_some() == file.exists);
+            if base.is_none_or(|base| **base != *old.unwrap_or_default()) {
+                is_overtaken.set(true);
+                return Err(Error::invalid("another program has changed the file"));
+            }
+            Ok(new.clone())
+        };
+        match file.replace(&edit, None, host) {
+            Ok(warnings) => outcome.warnings.extend(warnings),
+            Err(_) if is_overtaken.get() => return Ok(false),
+            Err(error) => {
+                let refusal = || Refusal(file.path.clone(), Rc::new(error.copy()));
+                outcome.refusal = file.is_shared.then(refusal);
+                return Err(error);
+            }
+        }
+        host.holds(&file.path, &new)
+    }
+}
+
+/// The status of a new file without attributes.
+fn new_status(path: &str, host: &dyn Host) -> Result<Stat> {
+    const SETGID: u32 = 0o2000;
+    let (uid, gid) = host.current();
+    let directory = host.stat_target(&path::parent(path))?;
+    let inherited = directory.filter(|it| it.mode & SETGID != 0);
+    Ok(Stat {
+        kind: FileKind::Regular,
+        mode: 0o600,
+        uid,
+        gid: inherited.map_or(gid, |it| it.gid),
+        size: 0,
+        modified: host.now(),
+    })
+}
+
+impl fmt::Debug for Drafts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Drafts")
+    }
+}

@@ -1,0 +1,300 @@
+//! A machine as it will be when the drafts are written.
+//!
+//! Reads of a file with a draft are answered from memory. Any other change of such a file has the
+//! drafts written first. Everything else is passed on.
+#![warn(clippy::missing_trait_methods)]
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::net::IpAddr;
+use core::time::Duration;
+
+use sha2::{Digest, Sha256};
+
+use super::Drafts;
+use crate::error::{Error, Result};
+use crate::host::{
+    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks, DnsQuestion,
+    FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Journal, Modeless, NetlinkFilter,
+    NetlinkRequest, Network, Output, Owners, Probes, Processes, Stat, Stop, Survey, Timestamp,
+    Unpack, UnpackOptions, Written,
+};
+use crate::text::secret::Secrets;
+use crate::text::{hex, path};
+use crate::value::Value;
+
+/// A machine with the drafts in place of their files.
+pub(crate) struct Preview<'a> {
+    pub(crate) host: &'a mut dyn Host,
+    pub(crate) drafts: &'a Drafts,
+}
+
+impl Preview<'_> {
+    fn status(&self, path: &str, follows: bool) -> Option<Stat> {
+        let at = self.drafts.find(path, follows, self.host)?;
+        Some(self.drafts.files.borrow().get(at)?.status())
+    }
+
+    fn content(&self, path: &str, follows: bool) -> Option<Vec<u8>> {
+        let at = self.drafts.find(path, follows, self.host)?;
+        Some(self.drafts.files.borrow().get(at)?.document.to_bytes())
+    }
+
+    fn has_draft(&self, path: &str) -> bool {
+        self.drafts.find(path, true, self.host).is_some()
+    }
+}
+
+/// Passes on methods that only observe.
+macro_rules! look {
+    ($(fn $name:ident(&self $(, $argument:ident: $kind:ty)*) $(-> $result:ty)?;)*) => {$(
+        fn $name(&self $(, $argument: $kind)*) $(-> $result)? {
+            self.host.$name($($argument),*)
+        }
+    )*};
+}
+
+/// Passes on methods that change the machine.
+macro_rules! act {
+    ($(fn $name:ident(&mut self $(, $argument:ident: $kind:ty)*) $(-> $result:ty)?;)*) => {$(
+        fn $name(&mut self $(, $argument: $kind)*) $(-> $result)? {
+            self.host.$name($($argument),*)
+        }
+    )*};
+}
+
+/// Passes on methods that change what is at a path, which may have a draft.
+macro_rules! write_first {
+    ($(fn $name:ident(&mut self, path: &str $(, $argument:ident: $kind:ty)*) -> $result:ty;)*) => {$(
+        fn $name(&mut self, path: &str $(, $argument: $kind)*) -> $result {
+            if self.drafts.find(path, false, self.host).is_some() {
+                self.drafts.write(self.host);
+                // The turn of the resource is repeated then.
+                if self.drafts.has_failed() {
+                    return Err(Error::invalid("earlier changes of the file were not written"));
+                }
+            }
+            self.host.$name(path $(, $argument)*)
+        }
+    )*};
+}
+
+impl Files for Preview<'_> {
+    fn stat(&self, path: &str) -> Result<Option<Stat>> {
+        match self.status(path, false) {
+            None => self.host.stat(path),
+            status => Ok(status),
+        }
+    }
+
+    fn stat_target(&self, path: &str) -> Result<Option<Stat>> {
+        match self.status(path, true) {
+            None => self.host.stat_target(path),
+            status => Ok(status),
+        }
+    }
+
+    fn read(&self, path: &str, limit: u64) -> Result<Vec<u8>> {
+        match self.content(path, true) {
+            Some(content) => within(limit, content, path),
+            None => self.host.read(path, limit),
+        }
+    }
+
+    fn read_unfollowed(&self, path: &str, limit: u64) -> Result<Vec<u8>> {
+        match self.content(path, false) {
+            Some(content) => within(limit, content, path),
+            None => self.host.read_unfollowed(path, limit),
+        }
+    }
+
+    fn holds(&self, path: &str, content: &[u8]) -> Result<bool> {
+        match self.content(path, false) {
+            Some(found) => Ok(found == content),
+            None => self.host.holds(path, content),
+        }
+    }
+
+    fn digest(&self, path: &str) -> Result<String> {
+        match self.content(path, true) {
+            Some(content) => Ok(hex(&Sha256::digest(content))),
+            None => self.host.digest(path),
+        }
+    }
+
+    fn same(&self, path: &str, other: &str) -> Result<bool> {
+        if self.has_draft(path) || self.has_draft(other) {
+            return Ok(self.digest(path)? == self.digest(other)?);
+        }
+        self.host.same(path, other)
+    }
+
+    fn is_same_inode(&self, path: &str, other: &str) -> bool {
+        match [path, other].map(|it| self.drafts.find(it, true, self.host)) {
+            [None, None] => self.host.is_same_inode(path, other),
+            [one, other] => one == other,
+        }
+    }
+
+    fn version(&self, path: &str) -> Option<FileVersion> {
+        if self.has_draft(path) {
+            return Some([u64::MAX, 0, 0, 0, 0, self.drafts.changes.get()]);
+        }
+        self.host.version(path)
+    }
+
+    fn list(&self, directory: &str) -> Result<Vec<String>> {
+        let mut names = self.host.list(directory)?;
+        for draft in self.drafts.files.borrow().iter() {
+            let name = String::from(path::name(&draft.real));
+            if !draft.file.exists
+                && self
+                    .host
+                    .is_same_inode(directory, &path::parent(&draft.real))
+                && let Err(at) = names.binary_search(&name)
+            {
+                names.insert(at, name);
+            }
+        }
+        Ok(names)
+    }
+
+    look! {
+        fn is_mount_point(&self, path: &str) -> Result<bool>;
+        fn disk_errors(&self) -> usize;
+        fn read_link(&self, path: &str) -> Result<String>;
+        fn state_directory(&self) -> Option<String>;
+        fn volatile_directory(&self) -> Option<String>;
+        fn survey(&self, path: &str, owners: &Owners<'_>) -> Result<Survey>;
+        fn usage(&self, path: &str) -> Result<u8>;
+        fn free(&self, path: &str) -> Result<u64>;
+        fn modeless(&self, path: &str) -> Option<Modeless>;
+        fn disks(&self) -> Option<&dyn Disks>;
+        fn journal(&self) -> Option<Rc<dyn Journal>>;
+    }
+
+    act! {
+        fn lock_file(&mut self, path: &str) -> Result<Option<Box<dyn FileLock>>>;
+        fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()>;
+        fn unpack_with(
+            &mut self, archive: Archive<'_>, how: &Unpack<'_>, options: &UnpackOptions<'_>
+        ) -> Result<Option<String>>;
+        fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>>;
+        fn write_state(&mut self, path: &str, content: &[u8]) -> Result<()>;
+        fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()>;
+        fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()>;
+        fn make_filled_directory(
+            &mut self, path: &str, attributes: &Attributes, fill: &Check<'_>
+        ) -> Result<()>;
+        fn make_directories(&mut self, path: &str, attributes: &Attributes) -> Result<()>;
+        fn replace_directory_by_link(&mut self, path: &str, target: &str) -> Result<()>;
+        fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()>;
+        fn disks_mut(&mut self) -> Option<&mut dyn Disks>;
+        fn prepare_write(&mut self, path: &str) -> Result<()>;
+        fn check_content(
+            &mut self, path: &str, content: &[u8], attributes: &Attributes, check: &Check<'_>
+        ) -> Result<()>;
+    }
+
+    write_first! {
+        fn write(
+            &mut self, path: &str, content: Content<'_>, attributes: &Attributes
+        ) -> Result<Written>;
+        fn write_checked(
+            &mut self, path: &str, content: Content<'_>, attributes: &Attributes,
+            check: Option<&Check<'_>>
+        ) -> Result<Written>;
+        fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool>;
+        fn replace_link_by_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()>;
+        fn make_link(&mut self, path: &str, target: &str) -> Result<()>;
+        fn remove(&mut self, path: &str) -> Result<()>;
+    }
+}
+
+impl Accounts for Preview<'_> {
+    look! {
+        fn user(&self, name: &str) -> Result<Option<u32>>;
+        fn group(&self, name: &str) -> Result<Option<u32>>;
+        fn user_name(&self, uid: u32) -> Option<String>;
+        fn group_name(&self, gid: u32) -> Option<String>;
+        fn current(&self) -> (u32, u32);
+        fn home(&self, uid: u32) -> Option<String>;
+    }
+
+    act! {
+        fn lock_accounts(&mut self) -> Result<AccountLock>;
+    }
+}
+
+impl Processes for Preview<'_> {
+    look! {
+        fn find(&self, program: &str) -> Option<String>;
+        fn ask(&self, command: &Command) -> Result<Output>;
+        fn runs(&self) -> u64;
+        fn proxy_variables(&self) -> Vec<String>;
+        fn is_in_chroot(&self) -> bool;
+        fn is_offline(&self) -> bool;
+        fn is_writable_for_now(&self, point: &str) -> bool;
+        fn hide_in_log(&self, secrets: &Secrets);
+        fn stop_requested(&self) -> Option<Stop>;
+    }
+
+    act! {
+        fn run(&mut self, command: &Command) -> Result<Output>;
+        fn set_hostname(&mut self, name: &str) -> bool;
+        fn make_writable(&mut self) -> Result<()>;
+        fn keep_writable(&mut self, point: &str);
+        fn expect_restart(&mut self);
+    }
+}
+
+impl Clock for Preview<'_> {
+    look! {
+        fn now(&self) -> Timestamp;
+        fn monotonic(&self) -> Duration;
+        fn sleep(&self, duration: Duration);
+        fn random(&self) -> [u8; 16];
+        fn zone(&self, name: &str) -> Option<Vec<u8>>;
+    }
+}
+
+impl Network for Preview<'_> {
+    look! {
+        fn ask_kernel(
+            &self, request: &NetlinkRequest, keep: &NetlinkFilter<'_>
+        ) -> Result<Option<Vec<Vec<u8>>>>;
+        fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>>;
+        fn private_values(&self) -> Secrets;
+        fn is_current(&self, path: &str, address: &str) -> Result<bool>;
+        fn is_current_with(
+            &self, path: &str, address: &str, headers: &[(String, String)]
+        ) -> Result<bool>;
+        fn registrations(&self, filter: [&str; 4]) -> Result<Value>;
+    }
+
+    act! {
+        fn tell_kernel(&mut self, request: &NetlinkRequest) -> Result<()>;
+    }
+}
+
+impl Probes for Preview<'_> {
+    look! {
+        fn connect(&self, place: &str, local: Option<IpAddr>, timeout: Duration) -> Result<()>;
+        fn resolve(&self, name: &str, timeout: Duration) -> Result<Vec<String>>;
+        fn records(&self, question: &DnsQuestion<'_>) -> Result<Vec<String>>;
+        fn addresses(&self, interface: &str) -> Result<Vec<String>>;
+        fn request(&self, request: &HttpRequest<'_>) -> Result<HttpAnswer>;
+    }
+}
+
+fn within(limit: u64, content: Vec<u8>, path: &str) -> Result<Vec<u8>> {
+    if content.len() as u64 > limit {
+        return Err(Error::limit(format!(
+            "{path} is larger than the limit of {limit} bytes"
+        )));
+    }
+    Ok(content)
+}

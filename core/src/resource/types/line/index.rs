@@ -1,0 +1,87 @@
+//! An index that says which lines of a file may contain a text.
+//!
+//! It is a bit-sliced signature file. Each sequence of four bytes sets one bit in the signature of
+//! a group of lines. The index takes about half the size of the file, and lines can be added.
+
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+/// The signatures of lines, which are named by their ids.
+#[derive(Clone, Default)]
+pub(super) struct Index {
+    /// A page has one word for each hash, with a bit for each of its groups.
+    pages: Vec<Box<[u64]>>,
+}
+
+/// The lines that may contain some texts: for each page, a bit for each of its groups.
+pub(super) struct Candidates(Vec<u64>);
+
+impl Index {
+    /// Adds the text of a line. An earlier text of it stays in the index.
+    pub(super) fn add(&mut self, id: usize, text: &str) {
+        let (page, bit) = place(id);
+        while self.pages.len() <= page {
+            self.pages.push(alloc::vec![0; HASHES].into());
+        }
+        for hash in hashes(text) {
+            self.pages[page][hash] |= bit;
+        }
+    }
+
+    /// The lines that may contain all these texts.
+    pub(super) fn search(&self, texts: &[String]) -> Candidates {
+        let wanted: Vec<usize> = texts.iter().flat_map(|text| hashes(text)).collect();
+        let groups = |page: &[u64]| {
+            let narrow = |groups, hash: &usize| Some(groups & page[*hash]).filter(|it| *it != 0);
+            wanted.iter().try_fold(u64::MAX, narrow).unwrap_or(0)
+        };
+        Candidates(self.pages.iter().map(|page| groups(page)).collect())
+    }
+}
+
+impl Candidates {
+    /// How many there are at most.
+    pub(super) fn count(&self) -> usize {
+        let groups = self.0.iter().map(|groups| groups.count_ones() as usize);
+        groups.sum::<usize>() * GROUP
+    }
+
+    pub(super) fn contains(&self, id: usize) -> bool {
+        let (page, bit) = place(id);
+        self.0.get(page).is_some_and(|groups| groups & bit != 0)
+    }
+
+    pub(super) fn ids(&self) -> Vec<usize> {
+        let mut ids = Vec::new();
+        for (page, mut groups) in self.0.iter().copied().enumerate() {
+            while groups != 0 {
+                let first = (page * GROUPS + groups.trailing_zeros() as usize) * GROUP;
+                ids.extend(first..first + GROUP);
+                groups &= groups - 1;
+            }
+        }
+        ids
+    }
+}
+
+/// The page of a line, and the bit of its group.
+fn place(id: usize) -> (usize, u64) {
+    (id / GROUP / GROUPS, 1 << (id / GROUP % GROUPS))
+}
+
+/// The multiplicative hash of each sequence in a text.
+fn hashes(text: &str) -> impl Iterator<Item = usize> {
+    let mut sequence = 0_u32;
+    let all = text.bytes().map(move |byte| {
+        sequence = sequence << 8 | u32::from(byte);
+        (sequence.wrapping_mul(0x9e37_79b1) >> (u32::BITS - HASHES.ilog2())) as usize
+    });
+    all.skip(3)
+}
+
+const HASHES: usize = 1024;
+/// The lines of a group.
+const GROUP: usize = 8;
+/// The groups of a page.
+const GROUPS: usize = u64::BITS as usize;

@@ -1,0 +1,234 @@
+//! A text as a list of pieces, such as lines, that can be changed without copying the rest.
+//!
+//! Each piece has a position, and an id that stays when other pieces come or go. So an index of
+//! the text can hold ids, and need not be built again after a change.
+
+use alloc::boxed::Box;
+use alloc::rc::Rc;
+use alloc::vec::Vec;
+
+use super::lines;
+
+/// The pieces of a text.
+#[derive(Clone, Default)]
+pub(crate) struct Pieces {
+    /// The text as it was read. It has less than 4 GiB.
+    base: Rc<Vec<u8>>,
+    /// How many bytes come before the first piece.
+    skipped: usize,
+    added: Vec<Box<[u8]>>,
+    /// For each id, its start and end in `base`, or [`ADDED`] and an index into `added`.
+    spans: Vec<(u32, u32)>,
+    order: Order,
+    size: usize,
+}
+
+/// A sequence of ids, which are counted from 0 in the order of their insertion.
+///
+/// A change in the middle renumbers the positions after it, at a few instructions each.
+#[derive(Clone, Default)]
+pub(crate) struct Order {
+    ids: Vec<u32>,
+    /// For each id, its position or [`REMOVED`].
+    positions: Vec<u32>,
+}
+
+impl Pieces {
+    /// The lines of a text with their ends, after the first `skipped` bytes.
+    pub(crate) fn of_lines(base: &Rc<Vec<u8>>, skipped: usize) -> Self {
+        let text = base.get(skipped..).unwrap_or_default();
+        Self::new(base, skipped, &mut lines::split(text).map(<[u8]>::len))
+    }
+
+    /// Cuts a text into pieces of these lengths, after the first `skipped` bytes.
+    pub(crate) fn new(
+        base: &Rc<Vec<u8>>,
+        skipped: usize,
+        lengths: &mut dyn Iterator<Item = usize>,
+    ) -> Self {
+        let (mut spans, mut start) = (Vec::new(), skipped);
+        for length in lengths {
+            spans.push((start as u32, (start + length) as u32));
+            start += length;
+        }
+        spans.shrink_to_fit();
+        Self {
+            base: base.clone(),
+            skipped,
+            added: Vec::new(),
+            order: Order::of(spans.len()),
+            spans,
+            size: start,
+        }
+    }
+
+    /// The number of pieces.
+    pub(crate) fn len(&self) -> usize {
+        self.order.ids.len()
+    }
+
+    /// The number of bytes.
+    pub(crate) fn size(&self) -> usize {
+        self.size
+    }
+
+    /// The piece at a position; empty after the last one.
+    pub(crate) fn get(&self, position: usize) -> &[u8] {
+        let span = self.id(position).and_then(|id| self.spans.get(id));
+        let piece = span.and_then(|&(start, end)| match start {
+            ADDED => self.added.get(end as usize).map(|piece| &**piece),
+            _ => self.base.get(start as usize..end as usize),
+        });
+        piece.unwrap_or_default()
+    }
+
+    /// The id of the piece at a position.
+    pub(crate) fn id(&self, position: usize) -> Option<usize> {
+        self.order.id(position)
+    }
+
+    /// The position of a piece; `None` if it was removed.
+    pub(crate) fn position(&self, id: usize) -> Option<usize> {
+        self.order.position(id)
+    }
+
+    /// The positions of the pieces that were not removed, in ascending order.
+    pub(crate) fn positions(&self, ids: &[usize]) -> Vec<usize> {
+        self.order.positions(ids)
+    }
+
+    /// Adds a piece before the one at a position, or after the last one. Returns its id.
+    pub(crate) fn insert(&mut self, position: usize, piece: &[u8]) -> usize {
+        self.size += piece.len();
+        self.spans.push((ADDED, self.added.len() as u32));
+        self.added.push(piece.into());
+        self.order.insert(position)
+    }
+
+    /// Gives the piece at a position other bytes. It keeps its id.
+    pub(crate) fn replace(&mut self, position: usize, piece: &[u8]) {
+        let old = self.get(position).len();
+        let Some(span) = self.id(position).and_then(|id| self.spans.get_mut(id)) else {
+            return;
+        };
+        self.size = self.size - old + piece.len();
+        if span.0 != ADDED {
+            *span = (ADDED, self.added.len() as u32);
+            self.added.push(Box::default());
+        }
+        self.added[span.1 as usize] = piece.into();
+    }
+
+    /// Removes the pieces at some different positions.
+    pub(crate) fn remove(&mut self, positions: &[usize]) {
+        for &position in positions {
+            self.replace(position, b"");
+        }
+        self.order.remove(positions);
+    }
+
+    /// Adds this line end to the piece before a position, if it has none.
+    pub(crate) fn end_line_before(&mut self, position: usize, end: &[u8]) {
+        if let Some(before) = position.checked_sub(1)
+            && !self.get(before).ends_with(b"\n")
+        {
+            self.replace(before, &[self.get(before), end].concat());
+        }
+    }
+
+    /// The whole text.
+    pub(crate) fn to_bytes(&self) -> Vec<u8> {
+        let mut text = Vec::with_capacity(self.size);
+        text.extend_from_slice(self.base.get(..self.skipped).unwrap_or_default());
+        for position in 0..self.len() {
+            text.extend_from_slice(self.get(position));
+        }
+        text
+    }
+}
+
+impl Order {
+    /// The ids below a number, each at its own position.
+    fn of(count: usize) -> Self {
+        let ids: Vec<u32> = (0..count as u32).collect();
+        Self {
+            positions: ids.clone(),
+            ids,
+        }
+    }
+
+    /// The id at a position.
+    pub(crate) fn id(&self, position: usize) -> Option<usize> {
+        self.ids.get(position).map(|id| *id as usize)
+    }
+
+    /// The position of an id; `None` if it was removed.
+    pub(crate) fn position(&self, id: usize) -> Option<usize> {
+        let position = self.positions.get(id).filter(|it| **it != REMOVED);
+        position.map(|position| *position as usize)
+    }
+
+    /// The positions of the ids that were not removed, in ascending order and each once.
+    pub(crate) fn positions(&self, ids: &[usize]) -> Vec<usize> {
+        let mut positions: Vec<usize> = ids.iter().filter_map(|id| self.position(*id)).collect();
+        positions.sort_unstable();
+        positions.dedup();
+        positions
+    }
+
+    /// Puts a new id at a position, or after the last one, and returns it.
+    pub(crate) fn insert(&mut self, position: usize) -> usize {
+        let (id, position) = (self.positions.len(), position.min(self.ids.len()));
+        self.positions.push(REMOVED);
+        self.ids.insert(position, id as u32);
+        self.renumber(position);
+        id
+    }
+
+    /// Removes the ids at some positions.
+    pub(crate) fn remove(&mut self, positions: &[usize]) {
+        let mut first = self.ids.len();
+        for &position in positions {
+            if let Some(id) = self.ids.get_mut(position).filter(|id| **id != REMOVED) {
+                self.positions[core::mem::replace(id, REMOVED) as usize] = REMOVED;
+                first = first.min(position);
+            }
+        }
+        let mut end = first;
+        for at in first..self.ids.len() {
+            self.ids[end] = self.ids[at];
+            end += usize::from(self.ids[at] != REMOVED);
+        }
+        self.ids.truncate(end);
+        self.renumber(first);
+    }
+
+    fn renumber(&mut self, first: usize) {
+        for position in first..self.ids.len() {
+            self.positions[self.ids[position] as usize] = position as u32;
+        }
+    }
+}
+
+const ADDED: u32 = u32::MAX;
+const REMOVED: u32 = u32::MAX;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ids_stay_while_positions_change() {
+        let mut text = Pieces::of_lines(&Rc::new(b"..a\nb\nc".into()), 2);
+        let new = text.insert(1, b"x\n");
+        text.remove(&[2, 0]);
+        text.end_line_before(2, b"\r\n");
+        text.replace(0, b"yy\n");
+        assert_eq!(text.to_bytes(), b"..yy\nc\r\n");
+        assert_eq!(text.size(), 8);
+        assert_eq!(
+            [0, 1, 2, new].map(|id| text.position(id)),
+            [None, None, Some(1), Some(0)]
+        );
+    }
+}
