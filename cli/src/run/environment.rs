@@ -6,7 +6,7 @@ use ccm_platform::facts;
 
 /// The host name of this machine, with its domain if it has one.
 pub(crate) fn host_name() -> Option<String> {
-    let facts = facts::gather(&facts::Options::default());
+    let facts = facts::Lazy::of_system().into_map();
     let info = facts.get("host")?.as_map()?.get("info")?.as_map()?;
     Some(info.get("hostname")?.as_text()?.to_owned())
 }

@@ -4,9 +4,10 @@ use std::time::Instant;
 
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
-use ccm_core::value::{Map, Text, Value, json, merge};
+use ccm_core::value::{Map, Text, Value, json};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
+use ccm_platform::facts::Lazy;
 use ccm_platform::root::outside;
 use ccm_platform::source::{self, dotenv};
 use ccm_platform::{Linux, environment, facts};
@@ -16,36 +17,47 @@ use super::options::{Data, Options};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
 
-/// The gathered facts, with those of `--facts` and then each `--fact` merged over them.
+/// The facts of a run, with those of `--facts` and then each `--fact` merged over them. A family
+/// is gathered at its first use.
 pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Result<Value> {
-    let known = options.gathered.clone();
-    let mut facts = known.unwrap_or_else(|| gathered(console));
+    let mut facts = match &options.gathered {
+        Some(known) => known.clone().into(),
+        // The log says how long it takes to gather all facts.
+        None if console.shows(Level::Info) => gathered(console).into(),
+        None => with_files(Lazy::of_system(), Instant::now(), console),
+    };
     if let Some(file) = &options.facts {
         let given = read(console, file, || outside(|| map(file, host, console)))?;
         if outside(|| Ok(source::is_private(file)))? {
             console.private.add(&given);
         }
-        facts = merge::deep_maps(facts, given);
+        facts.merge(given);
     }
     for fact in &options.fact {
         let (key, value) = pair(fact)?;
         if options.flat_facts {
-            facts.insert(key, value)
+            facts.for_change_of(key).insert(key, value);
         } else {
-            nest(&mut facts, key, value)
+            let top = key.split_once('.').map_or(key, |(top, _)| top);
+            nest(facts.for_change_of(top), key, value);
         }
     }
-    Ok(Value::Map(facts))
+    Ok(Value::Map(facts.into_map()))
 }
 
 /// The facts of the machine, with the administrator's files merged over them.
 pub(crate) fn gathered(console: &Console) -> Map {
     let began = Instant::now();
     let system = facts::gather(&facts::Options::default());
+    with_files(system.into(), began, console).into_map()
+}
+
+/// Merges the administrator's files over facts, and reports what is missing.
+fn with_files(mut facts: Lazy, began: Instant, console: &Console) -> Lazy {
     if let Some(reason) = facts::missing() {
         console.diagnose(Level::Warn, &reason, &[]);
     }
-    let merged = facts::files::read(system, &facts::files::directories());
+    let merged = facts::files::read_into(&mut facts, &facts::files::directories());
     for warning in &merged.warnings {
         problem::report(console, Level::Error, warning);
     }
@@ -57,7 +69,7 @@ pub(crate) fn gathered(console: &Console) -> Map {
     for file in merged.files {
         console.diagnose(Level::Info, "facts read", &[("file", file)]);
     }
-    merged.facts
+    facts
 }
 
 /// A key and its value, split at the first `=` or `:`.

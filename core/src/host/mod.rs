@@ -624,7 +624,7 @@ pub trait Processes {
     }
 
     /// Makes the read-only file systems writable that the user has named for this run. It is called
-    /// before each change.
+    /// before each change, so a host also notes here what it must know of the unchanged machine.
     ///
     /// # Errors
     /// When the kernel refuses.

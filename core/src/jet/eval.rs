@@ -29,7 +29,7 @@ impl<'t> Runtime<'t> {
                 return Err(self.fault(expr.span, JetFault::Other(what)));
             }
             ExprKind::Field(names) => {
-                let mut value = self.context.clone();
+                let mut value = self.dot().clone();
                 for name in names {
                     value = match self.member(&value, name, expr.span)? {
                         Val::Missing => return Err(self.no_field(name, &value, expr.span)),
@@ -87,7 +87,7 @@ impl<'t> Runtime<'t> {
 
     pub(super) fn identifier(&self, name: &Name, span: Span) -> Result<Val> {
         if name.id == Id::DOT {
-            return Ok(self.context.clone());
+            return Ok(self.dot().clone());
         }
         if let Some(slot) = self.variables.get(name) {
             return Ok(slot.value());

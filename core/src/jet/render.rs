@@ -4,6 +4,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::{String, ToString};
+use core::cell::OnceCell;
 
 use super::Template;
 use super::ast::{
@@ -25,8 +26,10 @@ pub(super) struct Runtime<'t> {
     pub(super) scope: &'t Scope<'t>,
     out: Output<'t>,
     pub(super) variables: Variables<'t>,
-    /// The value of `.`.
-    pub(super) context: Val,
+    /// The value of `.`, unless that is `root`.
+    pub(super) context: Option<Val>,
+    /// All variables of the scope. It is made at its first use, since that gathers all facts.
+    root: OnceCell<Val>,
     /// What `yield content` renders.
     content: Option<Rc<Content<'t>>>,
 }
@@ -48,19 +51,26 @@ type Returned = bool;
 
 impl<'t> Runtime<'t> {
     pub(super) fn new(template: &'t Template, scope: &'t Scope<'t>) -> Self {
-        let context: Map = scope
-            .variables
-            .iter()
-            .map(|(name, value)| ((*name).into(), value.clone()))
-            .collect();
         Self {
             template,
             scope,
             out: Output::new(scope.fuel),
             variables: Variables::new(scope, &template.parsed.names),
-            context: Val::Plain(context.shaped(Shape::Record(&[])).into()),
+            context: None,
+            root: OnceCell::new(),
             content: None,
         }
+    }
+
+    /// The value of `.`.
+    pub(super) fn dot(&self) -> &Val {
+        self.context.as_ref().unwrap_or_else(|| {
+            self.root.get_or_init(|| {
+                let variables = self.scope.variables.iter();
+                let all = variables.map(|(name, value)| ((*name).into(), value.clone()));
+                Val::Plain(all.collect::<Map>().shaped(Shape::Record(&[])).into())
+            })
+        })
     }
 
     pub(super) fn run(mut self) -> Result<String> {
@@ -110,7 +120,7 @@ impl<'t> Runtime<'t> {
     #[inline(never)]
     fn print_other(&mut self, Variable { name, span }: &'t Variable) -> Result<()> {
         if name.id == Id::DOT {
-            return self.out.value(&self.context);
+            return self.out.value(&self.dot().clone());
         }
         let value = self.identifier(name, *span)?;
         self.out.value(&value)
@@ -335,7 +345,7 @@ impl<'t> Runtime<'t> {
         match target {
             Target::Variable(at) => self.variables.replace(*at, value),
             Target::Assigned(assigned) => self.assign(false, assigned, value)?,
-            Target::Context => self.context = value,
+            Target::Context => self.context = Some(value),
             Target::None => {}
         }
         Ok(())
@@ -389,7 +399,7 @@ impl<'t> Runtime<'t> {
             }));
         }
         if let Some(context) = context {
-            self.context = self.eval(context)?;
+            self.context = Some(self.eval(context)?);
         }
         self.list(&block.body)?;
         self.context = before;
@@ -421,7 +431,7 @@ impl<'t> Runtime<'t> {
 
     fn content(&mut self, list: &'t List, context: Option<&'t Expr>) -> Result<()> {
         if let Some(context) = context {
-            self.context = self.eval(context)?;
+            self.context = Some(self.eval(context)?);
         }
         self.list(list).map(|_| ())
     }
@@ -462,7 +472,7 @@ impl<'t> Runtime<'t> {
             },
             ExprKind::Chain(base, fields) => self.assign_field(target, base, fields, value),
             // The variables of the scope cannot be changed through the initial context.
-            ExprKind::Field(names) if matches!(&self.context, Val::Plain(Value::Map(map)) if matches!(map.shape(), Shape::Record(_))) =>
+            ExprKind::Field(names) if matches!(self.dot(), Val::Plain(Value::Map(map)) if matches!(map.shape(), Shape::Record(_))) =>
             {
                 let name = names.last().map_or("", |name| name).into();
                 let hint = "; assign to a variable, or to a member as in Data.x = …".into();

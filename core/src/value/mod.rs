@@ -9,13 +9,18 @@ use alloc::vec::Vec;
 use core::fmt::Write as _;
 
 pub use extent::Extent;
+#[doc(hidden)]
+pub use lazy::LazyMap;
 pub use list::List;
 pub use name_map::NameMap;
 pub use record::{Member, Shown};
 
+use lazy::Content;
+
 pub mod compare;
 mod extent;
 pub mod json;
+mod lazy;
 mod list;
 pub mod lookup;
 pub mod merge;
@@ -278,7 +283,7 @@ const FEW: usize = 8;
 
 /// Values by key, sorted by the bytes of the key. Cloning it is cheap.
 #[derive(Clone, Debug, Default)]
-pub struct Map(Arc<Entries>);
+pub struct Map(Arc<Content>);
 
 #[derive(Clone, Debug)]
 struct Entries {
@@ -322,12 +327,6 @@ fn extent_of(entries: &[(Text, Value)]) -> Extent {
     })
 }
 
-impl Default for Entries {
-    fn default() -> Self {
-        Self::new(Vec::new())
-    }
-}
-
 /// Which keys a map has, and what a missing key means.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub enum Shape {
@@ -369,13 +368,13 @@ impl Map {
             entries.sort_by(|a, b| a.0.cmp(&b.0));
             entries.dedup_by(|later, kept| later.0 == kept.0);
         }
-        Self(Arc::new(Entries::new(entries)))
+        Self(Arc::new(Content::Stored(Entries::new(entries))))
     }
 
     /// The same map with another shape.
     #[must_use]
     pub fn shaped(mut self, shape: Shape) -> Self {
-        let entries = Arc::make_mut(&mut self.0);
+        let entries = Arc::make_mut(&mut self.0).entries_mut();
         entries.shape = shape;
         entries.extent.altered |= matches!(shape, Shape::Record(_));
         self
@@ -384,13 +383,19 @@ impl Map {
     /// The shape of the map.
     #[must_use]
     pub fn shape(&self) -> Shape {
-        self.0.shape
+        match &*self.0 {
+            Content::Stored(entries) => entries.shape,
+            Content::Lazy(_) => Shape::Plain,
+        }
     }
 
     /// The value of a key.
     #[must_use]
     pub fn get(&self, key: &str) -> Option<&Value> {
-        let sorted = &self.0.sorted;
+        let sorted = match &*self.0 {
+            Content::Stored(entries) => &entries.sorted,
+            Content::Lazy(source) => return source.get(key),
+        };
         if sorted.len() <= FEW {
             // Keys differ in length more often than not, and then no bytes are compared.
             return sorted
@@ -403,14 +408,14 @@ impl Map {
 
     /// The entry of a key.
     fn entry(&self, key: &str) -> Option<(&Text, &Value)> {
-        let (key, value) = self.0.sorted.get(self.find(key).ok()?)?;
+        let (key, value) = self.entries().get(self.find(key).ok()?)?;
         Some((key, value))
     }
 
     /// The value of a member: by its key, or by the reference's name of the field.
     #[must_use]
     pub fn field(&self, name: &str) -> Option<&Value> {
-        self.get(name).or_else(|| match self.0.shape {
+        self.get(name).or_else(|| match self.shape() {
             Shape::Record(members) => {
                 self.get(members.iter().find(|member| member.field == name)?.key)
             }
@@ -421,14 +426,14 @@ impl Map {
     /// The size of the map with all that is in it.
     #[must_use]
     pub fn extent(&self) -> Extent {
-        self.0.extent
+        self.0.entries().extent
     }
 
     /// Sets a key. This is cheap in key order; use [`Map::from_entries`] for many keys in disorder.
     pub fn insert(&mut self, key: impl Into<Text>, value: impl Into<Value>) {
         let (key, value) = (key.into(), value.into());
         let found = self.find(&key);
-        let entries = Arc::make_mut(&mut self.0);
+        let entries = Arc::make_mut(&mut self.0).entries_mut();
         match found {
             Ok(at) => {
                 let before = core::mem::replace(&mut entries.sorted[at].1, value).extent();
@@ -444,7 +449,7 @@ impl Map {
     /// Removes a key.
     pub fn remove(&mut self, key: &str) -> Option<Value> {
         let at = self.find(key).ok()?;
-        let entries = Arc::make_mut(&mut self.0);
+        let entries = Arc::make_mut(&mut self.0).entries_mut();
         let (key, removed) = entries.sorted.remove(at);
         entries.extent.weight = entries.extent.weight.saturating_sub(key.len() as u64);
         entries.changed(removed.extent(), Extent::default());
@@ -454,7 +459,7 @@ impl Map {
     /// Changes a value in place. Returns `None` if the key is missing.
     pub fn update<T>(&mut self, key: &str, change: impl FnOnce(&mut Value) -> T) -> Option<T> {
         let at = self.find(key).ok()?;
-        let entries = Arc::make_mut(&mut self.0);
+        let entries = Arc::make_mut(&mut self.0).entries_mut();
         let before = entries.sorted[at].1.extent();
         let outcome = change(&mut entries.sorted[at].1);
         entries.changed(before, entries.sorted[at].1.extent());
@@ -463,21 +468,21 @@ impl Map {
 
     /// Keys and values, sorted by key.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (&Text, &Value)> + DoubleEndedIterator {
-        self.0.sorted.iter().map(|(key, value)| (key, value))
+        self.entries().iter().map(|(key, value)| (key, value))
     }
 
     /// The entries, sorted by key.
     #[must_use]
     pub fn entries(&self) -> &[(Text, Value)] {
-        &self.0.sorted
+        &self.0.entries().sorted
     }
 
     /// The entries. They are copied only if the map is shared.
     #[must_use]
     pub fn into_entries(self) -> Vec<(Text, Value)> {
         match Arc::try_unwrap(self.0) {
-            Ok(entries) => entries.sorted,
-            Err(shared) => shared.sorted.clone(),
+            Ok(mut content) => core::mem::take(&mut content.entries_mut().sorted),
+            Err(shared) => shared.entries().sorted.clone(),
         }
     }
 
@@ -490,17 +495,17 @@ impl Map {
     /// The number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.0.sorted.len()
+        self.entries().len()
     }
 
     /// Whether the map is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.0.sorted.is_empty()
+        self.entries().is_empty()
     }
 
     fn find(&self, key: &str) -> Result<usize, usize> {
-        let sorted = &self.0.sorted;
+        let sorted = self.entries();
         match sorted.last() {
             Some((last, _)) if &**last < key => Err(sorted.len()),
             _ => sorted.binary_search_by(|(known, _)| (**known).cmp(key)),

@@ -8,13 +8,14 @@
 use std::os::fd::OwnedFd;
 
 use ccm_core::span::Source;
-use ccm_core::value::{Map, json, merge};
+use ccm_core::value::{Map, json};
 use ccm_core::{Error, Result, Value, yaml};
 use nix::dir::{Dir, Type};
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, openat};
 use nix::sys::stat::Mode;
 
+use super::Lazy;
 use crate::open::open_directory;
 use crate::os::errno::{fault, is_missing};
 use crate::{environment, root, trusted};
@@ -48,10 +49,16 @@ pub struct Merged {
 /// Merges the facts of these directories over others.
 #[must_use]
 pub fn read(facts: Map, directories: &[String]) -> Merged {
-    let mut merged = Merged {
-        facts,
-        ..Merged::default()
-    };
+    let mut facts = facts.into();
+    let mut merged = read_into(&mut facts, directories);
+    merged.facts = facts.into_map();
+    merged
+}
+
+/// As [`read`], in place. [`Merged::facts`] stays empty.
+#[doc(hidden)]
+pub fn read_into(facts: &mut Lazy, directories: &[String]) -> Merged {
+    let mut merged = Merged::default();
     for path in directories {
         if !path.starts_with('/') {
             merged.warn(format!(
@@ -60,7 +67,7 @@ pub fn read(facts: Map, directories: &[String]) -> Merged {
             continue;
         }
         match open_directory(path) {
-            Ok(directory) => merged.add_directory(&directory, path),
+            Ok(directory) => merged.add_directory(facts, &directory, path),
             Err(error) if is_missing(&error) => {}
             Err(error) => merged
                 .warnings
@@ -75,16 +82,16 @@ impl Merged {
         self.warnings.push(Error::invalid(text));
     }
 
-    fn add_directory(&mut self, directory: &OwnedFd, path: &str) {
+    fn add_directory(&mut self, facts: &mut Lazy, directory: &OwnedFd, path: &str) {
         for name in ["facts.json", "facts.yaml"] {
-            self.add(directory, name, format!("{path}/{name}"));
+            self.add(facts, directory, name, format!("{path}/{name}"));
         }
         match entries(directory) {
             Ok((inner, names)) => {
                 let (names, others): (Vec<_>, Vec<_>) =
                     names.into_iter().partition(|name| has_facts(name));
                 for name in &names {
-                    self.add(&inner, name, format!("{path}/facts.d/{name}"));
+                    self.add(facts, &inner, name, format!("{path}/facts.d/{name}"));
                 }
                 if !others.is_empty() {
                     self.ignored.push(format!(
@@ -105,11 +112,11 @@ impl Merged {
         }
     }
 
-    fn add(&mut self, directory: &OwnedFd, name: &str, path: String) {
+    fn add(&mut self, facts: &mut Lazy, directory: &OwnedFd, name: &str, path: String) {
         match load(directory, name, &path) {
             Ok(Some((more, ignored))) => {
                 self.warnings.extend(ignored);
-                self.facts = merge::deep_maps(std::mem::take(&mut self.facts), more);
+                facts.merge(more);
                 self.files.push(path);
             }
             Ok(None) => {}

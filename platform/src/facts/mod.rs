@@ -5,9 +5,9 @@
 //! the reference; its structs are maps here that can be read by both of their spellings
 //! ([`ccm_core::value::Shape::Record`]).
 
-use std::cell::OnceCell;
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 use ccm_core::value::{Int, Map, Member, Shape, Value};
@@ -21,6 +21,7 @@ mod described;
 pub mod files;
 mod fqdn;
 mod host;
+mod lazy;
 mod memory;
 mod netlink;
 mod network;
@@ -32,6 +33,9 @@ mod usage;
 mod virtualization;
 
 pub use described::FACTS;
+#[doc(hidden)]
+pub use lazy::Lazy;
+pub(crate) use lazy::complete;
 pub(crate) use network::addresses_of;
 
 /// A family of facts: a top-level key.
@@ -67,6 +71,19 @@ impl Family {
             Self::Partition => "partition",
         }
     }
+
+    /// The facts of the family, or only its keys if it is not wanted.
+    fn gather(self, roots: &Roots, wanted: bool, until: Instant) -> Value {
+        match self {
+            Self::Cpu => cpu::facts(roots, wanted),
+            Self::Host => host::facts(roots, wanted),
+            Self::Memory => memory::facts(roots, wanted),
+            Self::Network => network::facts(wanted),
+            Self::Partition => root::partitions()
+                .filter(|_| wanted)
+                .unwrap_or_else(|| partition::facts(roots, wanted, until)),
+        }
+    }
 }
 
 /// Options for [`gather`].
@@ -94,16 +111,7 @@ pub fn gather(options: &Options<'_>) -> Map {
     let until = Instant::now() + options.deadline;
     let family = |family: Family| {
         let wanted = !options.without.contains(&family);
-        let facts = match family {
-            Family::Cpu => cpu::facts(&roots, wanted),
-            Family::Host => host::facts(&roots, wanted),
-            Family::Memory => memory::facts(&roots, wanted),
-            Family::Network => network::facts(wanted),
-            Family::Partition => root::partitions()
-                .filter(|_| wanted)
-                .unwrap_or_else(|| partition::facts(&roots, wanted, until)),
-        };
-        (family.key().into(), facts)
+        (family.key().into(), family.gather(&roots, wanted, until))
     };
     let mut facts = Map::from_entries(Family::ALL.into_iter().map(family).collect());
     if root::is_entered() {
@@ -139,6 +147,7 @@ pub fn missing() -> Option<String> {
 
 /// The places of /proc, /sys and /etc. Variables such as `HOST_PROC` change them, for containers
 /// and tests.
+#[derive(Debug)]
 struct Roots {
     proc: String,
     /// Whether `proc` is mounted. Otherwise the facts that need it are left out, since a zero would
@@ -152,7 +161,7 @@ struct Roots {
     mountinfo: Option<String>,
     /// Read once for two families, since it takes the kernel long on a machine with many
     /// processors.
-    cpuinfo: OnceCell<String>,
+    cpuinfo: OnceLock<String>,
 }
 
 impl Roots {
@@ -176,7 +185,7 @@ impl Roots {
             root: tree(environment::HOST_ROOT, ""),
             dev: tree(environment::HOST_DEV, "/dev"),
             mountinfo: environment::HOST_PROC_MOUNTINFO.value(),
-            cpuinfo: OnceCell::new(),
+            cpuinfo: OnceLock::new(),
         }
     }
 

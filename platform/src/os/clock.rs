@@ -25,6 +25,7 @@ impl Clock for Linux {
     }
 
     fn sleep(&self, duration: Duration) {
+        crate::facts::complete();
         // Without a deadline that the clock can hold, only a signal ends the wait.
         let _woken = self
             .signals

@@ -20,7 +20,7 @@ use crate::os::errno::refusal;
 use crate::root::resolver::Cover;
 use crate::supervisor::restart;
 use crate::writable::remount;
-use crate::{Linux, environment, root};
+use crate::{Linux, environment, facts, root};
 pub(crate) use family::{descendants, remember_children};
 pub(crate) use tail::Sink;
 use watch::{End, Watch};
@@ -45,7 +45,7 @@ impl Processes for Linux {
 
     fn run(&mut self, command: &Command) -> Result<Output> {
         self.runs += 1;
-        remount::before_change()?;
+        self.make_writable()?;
         restart::run(self, command, command.timeout.or(self.command_limit))
     }
 
@@ -72,6 +72,7 @@ impl Processes for Linux {
     }
 
     fn make_writable(&mut self) -> Result<()> {
+        facts::complete();
         remount::before_change()
     }
 
@@ -94,6 +95,8 @@ impl Processes for Linux {
 
 impl Linux {
     pub(crate) fn execute(&self, command: &Command, limit: Option<Duration>) -> Result<Output> {
+        // A guard or a health check can change the machine too.
+        facts::complete();
         let shown = command.program.as_str();
         if self.signals.stop().is_some() {
             return Err(refusal(

@@ -25,7 +25,7 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::os::errno::fault;
 use crate::state::place::nearest_existing;
-use crate::{Linux, lock, root};
+use crate::{Linux, facts, lock, root};
 
 /// File systems that are writable until [`Writable::end`], or until this value is dropped.
 #[derive(Default)]
@@ -83,6 +83,7 @@ impl Writable {
         let Some(info) = Info::parse(&line).filter(is_read_only) else {
             return Ok(());
         };
+        facts::complete();
         // The list comes first, so that a kill leaves nothing writable that is not in it.
         self.list = self.list.take().or_else(|| open_list(true));
         if let Some(list) = &mut self.list {

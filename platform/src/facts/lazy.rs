@@ -1,0 +1,142 @@
+//! Facts that are gathered at their first use, a family at a time.
+//!
+//! Facts show the machine as it was before the run. So whatever can change the machine, or lets
+//! time pass, calls [`complete`] first.
+
+use std::cell::Cell;
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Instant;
+
+use ccm_core::value::{LazyMap, Map, Value, merge};
+
+use super::{Family, Options, Roots, gather};
+use crate::root;
+
+/// The facts of a run, while those of files and flags are merged over them.
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct Lazy {
+    /// The facts that were given, and the families that they have changed.
+    known: Map,
+    /// The source of the other families.
+    system: Option<Arc<System>>,
+}
+
+impl Lazy {
+    /// The facts of [`gather`]. Nothing is read yet.
+    #[must_use]
+    pub fn of_system() -> Self {
+        // With `--root`, the process changes between two root directories.
+        if root::is_entered() {
+            return gather(&Options::default()).into();
+        }
+        complete();
+        let system = Arc::new(System {
+            roots: Roots::from_environment(),
+            families: Default::default(),
+        });
+        INCOMPLETE.set(Arc::downgrade(&system));
+        Self {
+            known: Map::new(),
+            system: Some(system),
+        }
+    }
+
+    /// Merges facts deeply over these.
+    pub fn merge(&mut self, over: Map) {
+        over.iter().for_each(|(key, _)| self.include(key));
+        self.known = merge::deep_maps(std::mem::take(&mut self.known), over);
+    }
+
+    /// A map in which the value of this top-level key can be changed.
+    pub fn for_change_of(&mut self, key: &str) -> &mut Map {
+        self.include(key);
+        &mut self.known
+    }
+
+    fn include(&mut self, key: &str) {
+        let family = self.system.as_ref().and_then(|system| system.get(key));
+        if let Some(family) = family.filter(|_| self.known.get(key).is_none()) {
+            self.known.insert(key, family.clone());
+        }
+    }
+
+    /// The facts as a map.
+    #[must_use]
+    pub fn into_map(self) -> Map {
+        match self.system {
+            Some(system) => Map::lazy(Arc::new(Layers {
+                known: self.known,
+                system,
+                all: OnceLock::new(),
+            })),
+            None => self.known,
+        }
+    }
+}
+
+/// Only these facts.
+impl From<Map> for Lazy {
+    fn from(known: Map) -> Self {
+        Self {
+            known,
+            system: None,
+        }
+    }
+}
+
+/// Gathers the families that the run of this thread has not used yet.
+pub(crate) fn complete() {
+    if let Some(system) = INCOMPLETE.take().upgrade() {
+        system.all();
+    }
+}
+
+thread_local! {
+    static INCOMPLETE: Cell<Weak<System>> = const { Cell::new(Weak::new()) };
+}
+
+/// The families of this machine.
+#[derive(Debug)]
+struct System {
+    roots: Roots,
+    families: [OnceLock<Value>; Family::ALL.len()],
+}
+
+impl System {
+    fn family(&self, family: Family) -> &Value {
+        self.families[family as usize].get_or_init(|| {
+            let until = Instant::now() + Options::default().deadline;
+            family.gather(&self.roots, true, until)
+        })
+    }
+
+    fn get(&self, key: &str) -> Option<&Value> {
+        let family = Family::ALL.into_iter().find(|it| it.key() == key)?;
+        Some(self.family(family))
+    }
+
+    fn all(&self) -> Map {
+        let entry = |family: Family| (family.key().into(), self.family(family).clone());
+        Map::from_entries(Family::ALL.map(entry).into())
+    }
+}
+
+/// The known facts over those of the system.
+#[derive(Debug)]
+struct Layers {
+    known: Map,
+    system: Arc<System>,
+    all: OnceLock<Map>,
+}
+
+impl LazyMap for Layers {
+    fn get(&self, key: &str) -> Option<&Value> {
+        self.known.get(key).or_else(|| self.system.get(key))
+    }
+
+    fn all(&self) -> &Map {
+        let merged = || merge::shallow(self.system.all(), self.known.clone());
+        self.all.get_or_init(merged)
+    }
+}
