@@ -254,12 +254,11 @@ impl Console {
             }
             return self.report(&line, 2, (0, 0));
         }
-        pairs
-            .iter()
-            .fold(self.line(level, text), |line, (name, value)| {
-                line.pair(name, value)
-            })
-            .write();
+        let mut line = self.line(level, text);
+        for (name, value) in pairs {
+            line.pair(name, value);
+        }
+        line.write();
     }
 
     /// Writes a line that a command has printed. Of a progress bar only the last state is shown.
@@ -286,13 +285,13 @@ impl Console {
             line.push_str(level.name());
             line.push_str(if level.name().len() < 5 { "  " } else { " " });
         }
+        add_shown(&mut line, text, "\\n");
         Line {
             console: self,
             level,
             line,
             below: String::new(),
         }
-        .text(text)
     }
 
     /// A unified diff, on a terminal in colours.
@@ -389,16 +388,14 @@ impl Line<'_> {
         self.console.out.is_terminal()
     }
 
-    /// Adds text.
-    #[must_use]
-    pub(crate) fn text(mut self, text: &str) -> Self {
-        escape(&mut self.line, &hide_credentials(text), "\\n");
-        self
+    /// Adds a blank and a word of the program.
+    pub(crate) fn word(&mut self, word: &'static str) {
+        self.line.push(' ');
+        self.line.push_str(word);
     }
 
     /// Adds a name and its value.
-    #[must_use]
-    pub(crate) fn pair(mut self, name: &str, value: &str) -> Self {
+    pub(crate) fn pair(&mut self, name: &str, value: &str) {
         let is_block = self.console.out.is_terminal() && value.contains('\n');
         let to = if is_block {
             &mut self.below
@@ -408,12 +405,7 @@ impl Line<'_> {
         to.push_str(if is_block { INDENT } else { " " });
         to.push_str(name);
         to.push('=');
-        escape(
-            to,
-            &hide_credentials(value),
-            if is_block { INDENT } else { "\\n" },
-        );
-        self
+        add_shown(to, value, if is_block { INDENT } else { "\\n" });
     }
 
     /// Writes the entry. Those of the levels debug and info may stay in the buffer for a while.
@@ -514,6 +506,17 @@ fn now() -> String {
 pub(crate) fn shown(time: Duration) -> String {
     let nanos = i64::try_from(time.as_nanos()).unwrap_or(i64::MAX);
     duration::format(duration::truncate(nanos, 1_000_000))
+}
+
+/// As [`escape`], and without the credentials of addresses.
+fn add_shown(line: &mut String, text: &str, line_end: &str) {
+    // Most texts have neither, and one pass shows that.
+    let is_usual = |byte: &u8| matches!(byte, b' '..=b'~') && *byte != b':';
+    if text.as_bytes().iter().all(is_usual) {
+        line.push_str(text);
+    } else {
+        escape(line, &hide_credentials(text), line_end);
+    }
 }
 
 /// Adds text without control characters, which could steer a terminal. `line_end` takes the place

@@ -200,6 +200,8 @@ impl<'a> Setup<'a> {
             reporter.summarise(&summary, stop.is_some());
         }
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
+        // The process ends soon, which frees the resources faster than a walk over all of them.
+        std::mem::forget(plan);
         Ok(self.end_run(&summary, stop))
     }
 

@@ -131,12 +131,10 @@ impl Observer for Reporter<'_> {
             Format::Log => {}
         }
         let (level, word) = word(event);
-        let line = self
-            .console
-            .line(level, &event.title())
-            .text(" ")
-            .text(word);
-        describe(line, event, within).write();
+        let mut line = self.console.line(level, &event.title());
+        line.word(word);
+        describe(&mut line, event, within);
+        line.write();
         // Scripts that read the output find the position in the line itself.
         if let Some(site) = event
             .site
@@ -279,19 +277,21 @@ pub(crate) fn word(event: &Event) -> (Level, &'static str) {
     }
 }
 
-fn describe<'a>(line: Line<'a>, event: &Event, within: Option<&str>) -> Line<'a> {
-    let mut line = match within {
-        Some(name) => line.pair("manifest", name),
-        None => line,
-    };
-    if event.health_only {
-        line = line.pair("healthcheck", "true");
+fn describe(line: &mut Line<'_>, event: &Event, within: Option<&str>) {
+    if let Some(name) = within {
+        line.pair("manifest", name);
     }
-    line = line
-        .pair("ensure", &event.requested)
-        .pair("runtime", &shown(event.duration))
-        .pair("provider", event.provider);
-    line = match &event.would {
+    if event.health_only {
+        line.pair("healthcheck", "true");
+    }
+    line.pair("ensure", &event.requested);
+    match event.duration.as_millis() {
+        // Most resources, without an allocation.
+        0 => line.pair("runtime", "0s"),
+        _ => line.pair("runtime", &shown(event.duration)),
+    }
+    line.pair("provider", event.provider);
+    match &event.would {
         // Scripts get the words of the reference.
         Some(would) if line.is_for_people() => line.pair(
             "noop",
@@ -299,15 +299,14 @@ fn describe<'a>(line: Line<'a>, event: &Event, within: Option<&str>) -> Line<'a>
         ),
         Some(would) => line.pair("noop", would),
         None if event.noop => line.pair("noop", "true"),
-        None => line,
-    };
+        None => {}
+    }
     if !event.errors.is_empty() {
-        line = line.pair("errors", &event.errors.join(", "));
+        line.pair("errors", &event.errors.join(", "));
     }
     for reference in &event.unmet {
-        line = line.pair("unmet", reference.as_str());
+        line.pair("unmet", reference.as_str());
     }
-    line
 }
 
 /// Why a provider acts for a resource.

@@ -133,19 +133,48 @@ fn is_version(word: &str) -> bool {
 
 /// The position of the first character that YAML does not allow.
 fn unprintable(text: &str) -> Option<usize> {
-    for (at, byte) in text.bytes().enumerate() {
-        // Nearly all text passes this fast check.
-        if matches!(byte, b' '..=b'~') {
-            continue;
+    let is_refused = |at: &usize| {
+        let letter = text.get(*at..).and_then(|rest| rest.chars().next());
+        letter.is_some_and(|letter| !is_printable(letter))
+    };
+    let mut at = 0;
+    while let Some(rest) = text.as_bytes().get(at..) {
+        let words = rest.as_chunks().0.iter();
+        at += 8 * words.take_while(|word| is_usual(**word)).count();
+        if let Some(found) = (at..at + 8).find(is_refused) {
+            return Some(found);
         }
-        let letter = text.get(at..).and_then(|rest| rest.chars().next());
-        if letter.is_some_and(|letter| !is_printable(letter)) {
-            return Some(at);
-        }
+        at += 8;
     }
     None
 }
 
+/// Whether eight bytes are printable ASCII or line feeds, as nearly all text is. One addition
+/// compares all of them, and leaves the results in their high bits (SWAR).
+fn is_usual(bytes: [u8; 8]) -> bool {
+    let each = |byte| u64::from_le_bytes([byte; 8]);
+    let at_least = |word: u64, least: u8| word.wrapping_add(each(0x80 - least));
+    let word = u64::from_le_bytes(bytes);
+    let is_control = !at_least(word, b' ') & at_least(word ^ each(b'\n'), 1);
+    (word | at_least(word, 0x7f) | is_control) & each(0x80) == 0
+}
+
 fn is_printable(c: char) -> bool {
     matches!(c, '\t' | '\n' | '\r' | ' '..='~' | '\u{85}' | '\u{a0}'..='\u{fffd}' | '\u{10000}'..)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use alloc::format;
+
+    #[test]
+    fn an_unprintable_character_is_found_at_each_position() {
+        for letter in ('\0'..='\u{ff}').chain(['\u{fffe}', '\u{10000}']) {
+            for at in 0..20 {
+                let text = format!("{}{letter}\n~ abcde", "a".repeat(at));
+                assert_eq!(unprintable(&text), (!is_printable(letter)).then_some(at));
+            }
+        }
+    }
 }

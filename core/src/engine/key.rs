@@ -34,10 +34,15 @@ impl From<&Reference> for Key {
 
 const FIRST: u64 = 0xcbf2_9ce4_8422_2325;
 
-/// FNV-1a: short, and good enough where a collision costs only a comparison.
+/// FNV-1a over eight bytes at a time: good enough where a collision costs only a comparison.
 fn hash(from: u64, text: &str) -> u64 {
-    let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    text.bytes().fold(from, step)
+    let step = |hash: u64, part: u64| (hash ^ part).wrapping_mul(0x0100_0000_01b3);
+    let (words, rest) = text.as_bytes().as_chunks();
+    let hash = words
+        .iter()
+        .fold(from, |hash, word| step(hash, u64::from_le_bytes(*word)));
+    rest.iter()
+        .fold(hash, |hash, byte| step(hash, (*byte).into()))
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::fmt::Display;
 
 use super::mistakes;
 use crate::error::{Error, Result};
@@ -144,7 +145,7 @@ impl Document {
             let text = "a manifest must be a map; the list of resources is below ccm: resources:";
             return Err(Error::invalid(text).at(at(root.span)));
         }
-        let top = map(root, "a manifest", &source)?;
+        let top = map(root, &"a manifest", &source)?;
         let own = |entry: &&Entry| !entry.key.starts_with("x-");
         known(
             top.iter().filter(own),
@@ -157,7 +158,7 @@ impl Document {
         let ccm = root
             .get("ccm")
             .ok_or_else(|| Error::invalid("the manifest has no section ccm").at(at(root.span)))?;
-        let section = map(ccm, "section ccm", &source)?;
+        let section = map(ccm, &"section ccm", &source)?;
         known(
             section.iter(),
             &CCM,
@@ -273,7 +274,7 @@ impl Items {
         if node.is_null() {
             return Ok(());
         }
-        let entry = match map(node, "a resource", &self.source)? {
+        let entry = match map(node, &"a resource", &self.source)? {
             [entry] => entry,
             [] => {
                 return Err(Error::invalid("a resource needs a type").at(self.source.at(node.span)));
@@ -286,11 +287,8 @@ impl Items {
         match entry.value.items() {
             Some(named) => self.take_named(number, entry, named),
             None => {
-                map(
-                    &entry.value,
-                    &format!("the resource of type {}", entry.key),
-                    &self.source,
-                )?;
+                let what = format_args!("the resource of type {}", entry.key);
+                map(&entry.value, &what, &self.source)?;
                 let (kind, body) = (entry.key.clone(), entry.value.clone());
                 self.list.push(Item {
                     number,
@@ -315,7 +313,6 @@ impl Items {
                 of.value.span,
             );
         }
-        let mut entries = Vec::with_capacity(named.len());
         let mut defaults: Option<&Entry> = None;
         for node in named {
             let [entry] = node.entries().unwrap_or_default() else {
@@ -325,11 +322,8 @@ impl Items {
                 return Err(mistake);
             }
             if !entry.value.is_null() {
-                map(
-                    &entry.value,
-                    &format!("{}#{}", of.key, entry.key),
-                    &self.source,
-                )?;
+                let what = format_args!("{}#{}", of.key, entry.key);
+                map(&entry.value, &what, &self.source)?;
             }
             match (&*entry.key, defaults) {
                 ("defaults", None) => defaults = Some(entry),
@@ -340,13 +334,15 @@ impl Items {
                         entry.span,
                     );
                 }
-                _ => entries.push(entry),
+                _ => {}
             }
         }
         let defaults = defaults
             .map(|entry| entry.value.clone())
             .filter(|node| !node.is_null());
-        self.list.extend(entries.into_iter().map(|entry| Item {
+        let entries = named.iter().filter_map(|node| node.entries()?.first());
+        let entries = entries.filter(|entry| &*entry.key != "defaults");
+        self.list.extend(entries.map(|entry| Item {
             number,
             kind: of.key.clone(),
             span: entry.span,
@@ -365,7 +361,7 @@ fn first_fault(faults: Vec<Error>) -> Result<()> {
     faults.into_iter().next().map_or(Ok(()), Err)
 }
 
-fn map<'a>(node: &'a Node, what: &str, source: &Source) -> Result<&'a [Entry]> {
+fn map<'a>(node: &'a Node, what: &dyn Display, source: &Source) -> Result<&'a [Entry]> {
     node.entries().ok_or_else(|| {
         let found = if node.is_null() {
             "nothing"

@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 
 use super::Env;
-use super::scan::{Found, expressions, literal};
+use super::scan::{Found, expressions, is_plain, literal};
 use crate::error::{Error, Result};
 use crate::span::{Site, Source, Span};
 
@@ -71,7 +71,7 @@ fn is_script_argument(outer: &str) -> bool {
 
 /// The first argument of a script in a text, with its braces.
 pub(crate) fn script_argument(text: &str) -> Option<&str> {
-    if !text.contains("${") {
+    if is_plain(text) || !text.contains("${") {
         return None;
     }
     let outer = |found: Found| text.get(found.outer);

@@ -33,6 +33,7 @@ pub use files::{FileTemplates, Language};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub use functions::Offered;
 pub use nearest::Known;
+pub(crate) use scan::is_plain;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use target::Target;
 pub use tree::literals;

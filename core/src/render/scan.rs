@@ -11,8 +11,8 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use crate::error::{Error, Result};
-use crate::text::brief;
 use crate::text::quote::{Quoting, quote};
+use crate::text::{brief, bytes};
 use crate::yaml::{Node, Style};
 
 /// An expression in a text.
@@ -73,7 +73,10 @@ pub fn expressions(text: &str) -> Result<Vec<Found>> {
 /// # Errors
 /// As [`expressions`].
 pub fn has_expression(text: &str) -> Result<bool> {
-    // Most texts have no brace, and looking for one character is faster.
+    if is_plain(text) {
+        return Ok(false);
+    }
+    // The search for one character is faster than that for an opener.
     let bytes = text.as_bytes();
     let first = text
         .find('{')
@@ -83,6 +86,11 @@ pub fn has_expression(text: &str) -> Result<bool> {
     };
     let is_closed = closer(bytes, start + 2, bytes.get(start) == Some(&b'{')).is_some();
     Ok(is_closed || !expressions(text)?.is_empty())
+}
+
+/// Whether a text certainly has neither an expression nor a [`probable_mistake`], as most have.
+pub(crate) fn is_plain(text: &str) -> bool {
+    text.as_bytes().first().is_none_or(u8::is_ascii) && !bytes::has(text, b'{')
 }
 
 /// A template whose result is the given text. Text that looks like an expression is quoted, so that

@@ -4,6 +4,7 @@
 //! - [`float`] and [`pow`] format, parse and raise floats as Go does, since results must match the
 //!   reference
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
+//! - [`bytes`] searches and compares a word at a time
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
 //! - [`mount_table`], `netlink`, [`os_release`] and [`shell`]: formats of the system, without I/O
 //! - [`passwd`] reads the files of users and groups
@@ -24,6 +25,8 @@ use alloc::string::String;
 use core::fmt::Write as _;
 
 pub mod address;
+#[doc(hidden)]
+pub mod bytes;
 pub mod case;
 pub mod cursor;
 pub mod diff;

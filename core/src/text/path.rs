@@ -38,15 +38,19 @@ pub fn clean(path: &str) -> String {
 /// Whether [`clean`] would return the same path.
 #[must_use]
 pub fn is_clean(path: &str) -> bool {
-    let rooted = path.starts_with('/');
-    let below = path.strip_prefix('/').unwrap_or(path);
-    if below.is_empty() || path == "." {
-        return !path.is_empty();
-    }
-    let mut leading = !rooted;
-    below.split('/').all(|part| {
-        leading &= part == "..";
-        !matches!(part, "" | ".") && (part != ".." || leading)
+    let (below, mut leading) = match path.as_bytes() {
+        [] => return false,
+        [b'/' | b'.'] => return true,
+        [b'/', below @ ..] => (below, false),
+        below => (below, true),
+    };
+    below.split(|byte| *byte == b'/').all(|part| match part {
+        [] | [b'.'] => false,
+        [b'.', b'.'] => leading,
+        _ => {
+            leading = false;
+            true
+        }
     })
 }
 

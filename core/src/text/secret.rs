@@ -303,7 +303,7 @@ pub fn hide_user_info(text: &str) -> Cow<'_, str> {
     let mut shown = String::new();
     let mut done = 0;
     // Most names have no colon, and looking for one character is faster.
-    if !text.contains(':') {
+    if !super::bytes::has(text, b':') {
         return text.into();
     }
     let mut end = 0;

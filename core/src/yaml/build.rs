@@ -5,6 +5,7 @@
 //! recursion. Open lists and mappings are frames, whose items are in two lists that all frames
 //! share.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use ccm_parser as parser;
@@ -31,7 +32,11 @@ struct Frame {
 
 enum FrameKind {
     List,
-    Map { key: Expected, merges: Vec<Node> },
+    Map {
+        key: Expected,
+        /// The value of `<<`. It is rare, and the box keeps a frame small.
+        merged: Option<Box<Node>>,
+    },
 }
 
 /// What a mapping expects next.
@@ -59,17 +64,38 @@ pub(super) struct Builder<'a> {
     anchors: Vec<Option<Anchored>>,
     comments: Vec<Comment>,
     merges: Vec<u32>,
-    /// Keys that were used recently, by hash. Equal keys of several mappings then share their text.
-    keys: [Option<Text>; KEYS],
+    keys: Recent,
+    values: Recent,
     root: Option<Node>,
     written: u64,
     expanded: u64,
 }
 
-/// The number of recent keys.
-const KEYS: usize = 64;
+/// Short texts that were read recently, by hash. Equal ones then share their memory.
+struct Recent([Option<Text>; RECENT]);
 
-/// Keys longer than this are usually names, which do not repeat, and are not shared.
+impl Recent {
+    const EMPTY: Self = Self([const { None }; RECENT]);
+
+    fn share(&mut self, text: &str) -> Text {
+        let bytes = text.as_bytes();
+        let ([first, ..], [.., last], ..=LONG) = (bytes, bytes, bytes.len()) else {
+            return Text::from(text);
+        };
+        let [first, middle, last] = [*first, bytes[bytes.len() / 2], *last];
+        let hash =
+            bytes.len() + 5 * usize::from(first) + 11 * usize::from(middle) + 3 * usize::from(last);
+        match &mut self.0[hash % RECENT] {
+            Some(known) if **known == *text => known.clone(),
+            slot => slot.insert(Text::from(text)).clone(),
+        }
+    }
+}
+
+/// The number of recent keys, and of recent values.
+const RECENT: usize = 128;
+
+/// Texts longer than this are usually names or contents, which do not repeat.
 const LONG: usize = 32;
 
 /// Up to this many entries are compared in pairs to find duplicate keys. More are sorted.
@@ -86,7 +112,8 @@ impl<'a> Builder<'a> {
             anchors: Vec::new(),
             comments: Vec::new(),
             merges: Vec::new(),
-            keys: [const { None }; KEYS],
+            keys: Recent::EMPTY,
+            values: Recent::EMPTY,
             root: None,
             written: 0,
             expanded: 0,
@@ -129,7 +156,7 @@ impl<'a> Builder<'a> {
                 event,
                 FrameKind::Map {
                     key: Expected::Key,
-                    merges: Vec::new(),
+                    merged: None,
                 },
             ),
             parser::Kind::ListEnd | parser::Kind::MapEnd => self.close(span),
@@ -172,7 +199,7 @@ impl<'a> Builder<'a> {
         let text = if is_key {
             self.key(text, style, tag)
         } else {
-            Text::from(text)
+            self.values.share(text)
         };
         self.add(
             Node {
@@ -200,29 +227,16 @@ impl<'a> Builder<'a> {
 
     fn key(&mut self, text: &str, style: Style, tag: Tag) -> Text {
         let respelled = scalar::key(text, style, tag);
-        let text = respelled.as_deref().unwrap_or(text);
-        if text.len() > LONG {
-            return Text::from(text);
-        }
-        let hash = text.bytes().fold(text.len(), |hash, byte| {
-            hash.wrapping_mul(31).wrapping_add(usize::from(byte))
-        });
-        let Some(slot) = self.keys.get_mut(hash % KEYS) else {
-            return Text::from(text);
-        };
-        match slot {
-            Some(known) if **known == *text => known.clone(),
-            _ => slot.insert(Text::from(text)).clone(),
-        }
+        self.keys.share(respelled.as_deref().unwrap_or(text))
     }
 
     fn merge_key(&mut self, span: Span) -> Result<()> {
         if let Some(Frame {
-            kind: FrameKind::Map { key, merges },
+            kind: FrameKind::Map { key, merged },
             ..
         }) = self.frames.last_mut()
         {
-            if !merges.is_empty() {
+            if merged.is_some() {
                 let fault = YamlFault::Syntax(
                     "<< may only occur once in a mapping; give it a list of mappings".into(),
                 );
@@ -307,7 +321,7 @@ impl<'a> Builder<'a> {
                     last,
                 )
             }
-            FrameKind::Map { merges, .. } => {
+            FrameKind::Map { merged, .. } => {
                 let last = self.entries.get(frame.base..).and_then(<[Entry]>::last);
                 let last = last.map(|entry| entry.span.to(entry.value.span));
                 // The last entry may be a `<<`.
@@ -323,8 +337,8 @@ impl<'a> Builder<'a> {
                     }))
                     .reduce(Span::to);
                 self.refuse_duplicates(frame.base)?;
-                if let Some(source) = merges.first() {
-                    self.merge(source, frame.base);
+                if let Some(source) = merged {
+                    self.merge(&source, frame.base);
                 }
                 (
                     Content::Map(self.entries.drain(frame.base..).collect()),
@@ -469,7 +483,7 @@ impl<'a> Builder<'a> {
         frame.height = frame.height.max(height);
         match &mut frame.kind {
             FrameKind::List => self.nodes.push(node),
-            FrameKind::Map { key, merges } => match core::mem::replace(key, Expected::Key) {
+            FrameKind::Map { key, merged } => match core::mem::replace(key, Expected::Key) {
                 Expected::Key => {
                     if let Content::Scalar { text, .. } = node.content {
                         *key = Expected::Value(text, node.span);
@@ -491,7 +505,7 @@ impl<'a> Builder<'a> {
                         return Err(Error::new(Kind::Yaml(YamlFault::MergeOfNonMap))
                             .at(self.source.at(node.span)));
                     }
-                    merges.push(node);
+                    *merged = Some(Box::new(node));
                 }
             },
         }

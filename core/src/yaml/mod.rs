@@ -251,7 +251,9 @@ impl Node {
     /// The entry of a key in a mapping, as [`Node::get`].
     #[must_use]
     pub fn entry(&self, key: &str) -> Option<&Entry> {
-        self.entries()?.iter().find(|entry| &*entry.key == key)
+        // In code that is optimised for size, `==` compares the lengths in a call.
+        let is_key = |entry: &&Entry| entry.key.len() == key.len() && &*entry.key == key;
+        self.entries()?.iter().find(is_key)
     }
 
     /// Whether the node is null: left out, `~`, `null` or `!!null`.

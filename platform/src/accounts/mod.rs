@@ -87,6 +87,8 @@ struct Table {
     ids: NameMap<u32>,
     /// The keys are the numbers in decimal.
     accounts: NameMap<Account>,
+    /// The latest answer of [`Table::number`]. Consecutive resources mostly have the same owner.
+    last: Option<(String, Option<u32>)>,
     stamp: Option<Stamp>,
     doubted: bool,
 }
@@ -111,6 +113,7 @@ impl Table {
             path,
             ids: NameMap::default(),
             accounts: NameMap::default(),
+            last: None,
             stamp: None,
             doubted: true,
         }
@@ -118,8 +121,19 @@ impl Table {
 
     fn number(&mut self, name: &str) -> Result<Option<u32>> {
         self.refresh()?;
+        match &self.last {
+            Some((last, id)) if last == name => Ok(*id),
+            _ => {
+                let id = self.search(name);
+                self.last = Some((name.into(), id));
+                Ok(id)
+            }
+        }
+    }
+
+    fn search(&self, name: &str) -> Option<u32> {
         if let Some(&id) = self.ids.get(name) {
-            return Ok(Some(id));
+            return Some(id);
         }
         // The highest number means "leave as it is" to chown.
         let digits = name.bytes().all(|byte| byte.is_ascii_digit());
@@ -128,7 +142,7 @@ impl Table {
         } else {
             None
         };
-        Ok(id.or((name == "root").then_some(0)))
+        id.or((name == "root").then_some(0))
     }
 
     fn name(&mut self, id: u32) -> Option<String> {
@@ -165,7 +179,7 @@ impl Table {
     }
 
     fn load(&mut self, file: &[u8]) {
-        (self.ids, self.accounts) = Default::default();
+        (self.ids, self.accounts, self.last) = Default::default();
         // Backwards, so that an earlier entry replaces a later one.
         for entry in passwd::entries(file).rev() {
             let Some(id) = entry.number(ID) else { continue };

@@ -29,6 +29,7 @@ use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
     Modeless, Owners, Stat, Survey, Timestamp, Unpack, UnpackOptions, Written,
 };
+use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
@@ -101,7 +102,9 @@ impl Files for Linux {
                 Err(Errno::EINTR) => continue,
                 read => read.map_err(|errno| fault("read", path, errno))?,
             };
-            match left.strip_prefix(&scratch[..count]) {
+            let parts = left.split_at_checked(count);
+            let same = parts.filter(|(start, _)| are_equal(start, &scratch[..count]));
+            match same.map(|(_, rest)| rest) {
                 None => return Ok(false),
                 // A short read of a regular file is its end.
                 Some([]) if count < scratch.len() => return Ok(true),
@@ -143,7 +146,7 @@ impl Files for Linux {
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(false),
                 read => read.map_err(|error| io_fault("read", other, &error))?,
             }
-            if ours[..count] != theirs[..count] {
+            if !are_equal(&ours[..count], &theirs[..count]) {
                 return Ok(false);
             }
             if count == 0 {

@@ -130,7 +130,7 @@ impl Common {
         Ok(Self {
             name: at_home.map_or(name, Into::into),
             // The type reads it, because it knows the possible values.
-            ensure: "".into(),
+            ensure: Text::default(),
             alias: block.filled("alias")?,
             provider: block.filled("provider")?,
             health_checks: block

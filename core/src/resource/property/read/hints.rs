@@ -6,7 +6,7 @@ use alloc::string::String;
 
 use super::{Block, Keys};
 use crate::error::Error;
-use crate::render::{TextKind, argument_warning, script_argument};
+use crate::render::{TextKind, argument_warning, is_plain, script_argument};
 use crate::resource::Type;
 use crate::resource::excerpt::is_secret;
 use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
@@ -74,9 +74,9 @@ impl Block<'_> {
     /// Warns of an expression that cannot be compiled.
     #[cold]
     pub(crate) fn warn_of_expression(&self, key: &str, node: &Node, error: Error) {
-        let is_plain = key == "content" && matches!(self.flag("template"), Ok(Some(false)));
+        let is_literal = key == "content" && matches!(self.flag("template"), Ok(Some(false)));
         // The only resource of `ccm ensure` runs at once, and reports the same.
-        if is_plain || !self.reading.source.is_public() {
+        if is_literal || !self.reading.source.is_public() {
             return;
         }
         let mut secrets = Secrets::default();
@@ -100,6 +100,9 @@ impl Block<'_> {
         };
         warn(name, TextKind::Property, site.span);
         for Entry { key, value, .. } in self.own.iter().chain(self.inherited()) {
+            if value.text().is_some_and(is_plain) {
+                continue;
+            }
             let kind = match &**key {
                 "content" | "values" if matches!(self.flag("template"), Ok(Some(false))) => {
                     continue;

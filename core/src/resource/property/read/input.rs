@@ -27,9 +27,9 @@ impl<'a> Block<'a> {
     /// The value of a property; `None` if it is omitted.
     #[must_use]
     pub fn at(&'a self, key: &'static str) -> Option<Input<'a>> {
-        self.node(key).map(|node| Input {
+        Some(Input {
             block: self,
-            node: node.clone(),
+            node: self.node(key)?.clone(),
             key,
         })
     }

@@ -17,7 +17,7 @@ use core::time::Duration;
 
 use self::hints::{kind, meant_reference};
 use crate::error::{Error, Result};
-use crate::render::{self, Env, Field, Template, has_expression, probable_mistake};
+use crate::render::{self, Env, Field, Template, has_expression, is_plain, probable_mistake};
 use crate::resource::{Property, Reference, Type};
 use crate::span::{Site, Source, Span};
 use crate::text::time::duration;
@@ -90,8 +90,10 @@ impl<'a> Reading<'a> {
         let earlier = self.warnings.borrow().len();
         let result = read().map_err(explain);
         let mut warnings = self.warnings.borrow_mut();
-        let own = warnings.split_off(earlier);
-        warnings.extend(own.into_iter().map(explain));
+        if warnings.len() > earlier {
+            let own = warnings.split_off(earlier);
+            warnings.extend(own.into_iter().map(explain));
+        }
         result
     }
 
@@ -134,6 +136,8 @@ pub struct Block<'a> {
     reading: &'a Reading<'a>,
     own: &'a [Entry],
     beneath: &'a [Entry],
+    /// The [`bit_of`] each key. Most properties are omitted, and this finds out without a search.
+    mask: u64,
     span: Span,
 }
 
@@ -148,13 +152,16 @@ impl<'a> Block<'a> {
         known: &dyn Keys,
         reading: &'a Reading<'a>,
     ) -> Result<Self> {
-        let block = Self {
+        let mut block = Self {
             reading,
             own: entries(node, reading)?,
             beneath: defaults.map_or(Ok(&[][..]), |node| entries(node, reading))?,
+            mask: 0,
             span: node.span,
         };
-        for entry in block.own.iter().chain(block.beneath) {
+        let all = block.own.iter().chain(block.beneath);
+        block.mask = all.clone().fold(0, |mask, entry| mask | bit_of(&entry.key));
+        for entry in all {
             if !known.has(&entry.key) {
                 let text = format!(
                     "unknown property {}{}",
@@ -176,6 +183,9 @@ impl<'a> Block<'a> {
     /// The node of a property or of its default. Null counts as omitted.
     #[must_use]
     pub fn node(&self, key: &str) -> Option<&'a Node> {
+        if self.mask & bit_of(key) == 0 {
+            return None;
+        }
         find(self.own, key).or_else(|| find(self.beneath, key))
     }
 
@@ -410,7 +420,7 @@ impl<'a> Block<'a> {
         let text = node
             .shared_text()
             .ok_or_else(|| self.wrong(key, node, "text"))?;
-        if node.is_result() {
+        if node.is_result() || is_plain(text) {
             return Ok(text.clone());
         }
         self.warn_of_mistake(node);
@@ -451,7 +461,7 @@ impl<'a> Block<'a> {
             .shared_text()
             .ok_or_else(|| self.wrong(key, node, "text"))?
             .clone();
-        if node.is_result() {
+        if node.is_result() || is_plain(&text) {
             return Ok(Field::Ready(text));
         }
         self.warn_of_mistake(node);
@@ -486,9 +496,16 @@ fn entries<'a>(node: &'a Node, reading: &Reading<'_>) -> Result<&'a [Entry]> {
     }
 }
 
-/// Most keys differ in length. In code that is optimised for size, `==` finds that out in a call.
+/// One of 64 bits for a key, as in a Bloom filter.
+fn bit_of(key: &str) -> u64 {
+    let first = key.as_bytes().first().copied().unwrap_or(0);
+    1 << (key.len().wrapping_mul(35).wrapping_add(first.into()) % 64)
+}
+
+/// Most keys differ in length or in their first letter. In code that is optimised for size, `==`
+/// finds that out in a call.
 fn is_same_key(one: &str, other: &str) -> bool {
-    one.len() == other.len() && one == other
+    one.len() == other.len() && one.as_bytes().first() == other.as_bytes().first() && one == other
 }
 
 fn find<'a>(entries: &'a [Entry], key: &str) -> Option<&'a Node> {

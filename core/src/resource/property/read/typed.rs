@@ -20,6 +20,9 @@ impl Block<'_> {
 
     /// The value of a property and that of its default, with the results of whole expressions.
     pub(crate) fn layers(&self, key: &str) -> Result<Vec<Node>> {
+        if self.node(key).is_none() {
+            return Ok(Vec::new());
+        }
         let written = [find(self.own, key), find(self.beneath, key)];
         written
             .into_iter()

@@ -1,0 +1,57 @@
+//! Searches and comparisons that take a machine word at a time.
+//!
+//! In a program that is optimised for size, `contains` needs about 70 instructions before it looks
+//! at the first byte, and `==` of the static C library takes single bytes. These functions are for
+//! the places that every resource passes.
+
+const WORD: usize = size_of::<usize>();
+
+/// Whether a text has an ASCII character.
+pub(crate) fn has(text: &str, wanted: u8) -> bool {
+    const ONES: usize = usize::from_ne_bytes([1; WORD]);
+    let (words, rest) = text.as_bytes().as_chunks();
+    for word in words {
+        // The wanted bytes become zero, and subtracting one sets the high bit of a zero (SWAR).
+        let word = usize::from_ne_bytes(*word) ^ (ONES * usize::from(wanted));
+        if word.wrapping_sub(ONES) & !word & (ONES << 7) != 0 {
+            return true;
+        }
+    }
+    for byte in rest {
+        if *byte == wanted {
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether two contents are equal.
+#[must_use]
+pub fn are_equal(one: &[u8], other: &[u8]) -> bool {
+    let (words, rest) = one.as_chunks::<WORD>();
+    let (other_words, other_rest) = other.as_chunks();
+    let is_equal =
+        |at: usize| usize::from_ne_bytes(words[at]) == usize::from_ne_bytes(other_words[at]);
+    one.len() == other.len() && (0..words.len()).all(is_equal) && rest == other_rest
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use alloc::format;
+
+    #[test]
+    fn a_byte_counts_at_each_position() {
+        for (before, after) in (0..20).flat_map(|before| (0..20).map(move |after| (before, after)))
+        {
+            let text = |middle| format!("{}{middle}{}", "z".repeat(before), "|".repeat(after));
+            assert!(has(&text('{'), b'{') && !has(&text('û'), b'{'));
+            assert!(are_equal(text('a').as_bytes(), text('a').as_bytes()));
+            assert!(!are_equal(text('a').as_bytes(), text('b').as_bytes()));
+            assert!(!are_equal(
+                text('|').as_bytes(),
+                (text('|') + "|").as_bytes()
+            ));
+        }
+    }
+}
