@@ -6,8 +6,11 @@
 
 pub mod compare;
 mod each;
+mod entries;
 pub mod fleet;
+mod instructions;
 pub mod linear;
+mod memory;
 mod network;
 mod packages;
 pub mod site;
@@ -19,7 +22,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 
@@ -116,17 +119,16 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     let (many, _) = files(&ccm, &floor, &folder, 10_000)?;
     let of = |a: Figure, b: Figure| a.cpu.as_secs_f64() / b.cpu.as_secs_f64();
     println!(
-        "  1,000 converged: {:.2} times the floor's CPU (promised: 3)",
+        "  1,000 converged: {:.2} times the floor's CPU (promised: 2.6; the goal is 2)",
         of(thousand, floor_thousand)
-    );
-    println!(
-        "  1,000 converged: {:.1} MiB peak (promised: 10)",
-        thousand.peak as f64 / 1024.0
     );
     println!(
         "  10,000 converged: {:.2} times 1,000 (promised: 11)",
         of(many, thousand)
     );
+    instructions::run(&ccm, &folder)?;
+    memory::run(&ccm, &folder)?;
+    entries::run(&ccm, &folder)?;
     each::run(&ccm, &folder)?;
     undo::run(&ccm, &folder)?;
     packages::run(&ccm, &folder)?;
@@ -188,13 +190,7 @@ fn instructions(name: &str, uses: u64) -> Result<u64> {
     bench.arg(uses.to_string());
     let ended = bench.output()?;
     let told = String::from_utf8_lossy(&ended.stderr);
-    let line = told.lines().find_map(|line| line.split_once("refs:"));
-    let digits: String = line
-        .map(|(_, number)| number.chars().filter(char::is_ascii_digit).collect())
-        .unwrap_or_default();
-    digits
-        .parse()
-        .map_err(|_| anyhow!("{name}: no count from callgrind"))
+    instructions::in_log(&told).with_context(|| format!("{name}: no count from callgrind"))
 }
 
 /// The release binary.
