@@ -33,9 +33,10 @@ const RESOURCES: &[&str] = &[
 ];
 
 /// The types whose first run is not counted. Each new account has the account files written, in an
-/// order that survives a power cut. There are at most 500 records of archives, and 32 swap areas.
-/// The others need programs that change the machine, or have one setting.
-const NO_FIRST_RUN: &str = "apply archive exec group hostname package service swap timezone user";
+/// order that survives a power cut. The records of archives, swap areas and modules are few. The
+/// others need programs that change the machine, or have one setting.
+const NO_FIRST_RUN: &str =
+    "apply archive exec group hostname module package service swap timezone user";
 
 /// Changes of entries that exist: the path, its text for each number, its end, and the resources.
 #[rustfmt::skip]
