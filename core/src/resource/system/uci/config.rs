@@ -69,8 +69,10 @@ impl Document for Config {
         let mut lengths = statements.iter().map(|(_, text)| text.len());
         let mut config = Self {
             texts: Pieces::new(file, 0, &mut lengths),
-            // A line that is added would continue the last one.
-            is_fragile: file.ends_with(b"\\") || file.ends_with(b"\\\n"),
+            // A line end after these is not read as the end of the last statement.
+            is_fragile: [&b";"[..], b"\\", b"\\\n"]
+                .iter()
+                .any(|it| file.ends_with(it)),
             ..Self::default()
         };
         let mut section = None;
