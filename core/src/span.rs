@@ -16,8 +16,23 @@ pub struct Source(Arc<Text>);
 struct Text {
     name: String,
     shown: Shown,
-    text: Arc<str>,
+    text: Body,
     marks: Vec<Mark>,
+}
+
+/// The text as it was given, since a conversion would copy it.
+enum Body {
+    Shared(Arc<str>),
+    Owned(String),
+}
+
+impl Body {
+    fn as_str(&self) -> &str {
+        match self {
+            Self::Shared(text) => text,
+            Self::Owned(text) => text,
+        }
+    }
 }
 
 /// What errors may show of a text.
@@ -45,33 +60,47 @@ const PACE: usize = 4096;
 impl Source {
     /// A text with the name that messages show: a path, `-`, or a URL without its credentials.
     pub fn new(name: impl Into<String>, text: impl Into<Arc<str>>) -> Self {
-        Self::make(name.into(), Shown::Lines, text.into())
+        Self::make(name.into(), Shown::Lines, Body::Shared(text.into()))
     }
 
     /// A text that may hold secrets. Errors show positions in it, but no lines and no values.
     pub fn private(name: impl Into<String>, text: impl Into<Arc<str>>) -> Self {
-        Self::make(name.into(), Shown::Positions, text.into())
+        Self::make(name.into(), Shown::Positions, Body::Shared(text.into()))
+    }
+
+    /// As [`Source::new`], without a copy of the text, which may be a large file.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn of_file(name: String, text: String) -> Self {
+        Self::make(name, Shown::Lines, Body::Owned(text))
+    }
+
+    /// As [`Source::private`], without a copy of the text.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn of_private_file(name: String, text: String) -> Self {
+        Self::make(name, Shown::Positions, Body::Owned(text))
     }
 
     /// The output of a template.
     pub(crate) fn printed(name: String, text: impl Into<Arc<str>>) -> Self {
-        Self::make(name, Shown::PrintedLines, text.into())
+        Self::make(name, Shown::PrintedLines, Body::Shared(text.into()))
     }
 
     /// The same source with another text.
     pub(crate) fn with_text(&self, text: &str) -> Self {
-        Self::make(self.name().into(), self.0.shown, text.into())
+        Self::make(self.name().into(), self.0.shown, Body::Shared(text.into()))
     }
 
     /// A text that the program creates for itself, such as the manifest of `ccm ensure`. Errors
     /// never show a position in it.
     pub fn internal(text: impl Into<Arc<str>>) -> Self {
-        Self::make(String::new(), Shown::Nothing, text.into())
+        Self::make(String::new(), Shown::Nothing, Body::Shared(text.into()))
     }
 
-    fn make(name: String, shown: Shown, text: Arc<str>) -> Self {
+    fn make(name: String, shown: Shown, text: Body) -> Self {
         let mut marks = Vec::new();
-        marks.resize_with(text.len() / PACE, Mark::default);
+        marks.resize_with(text.as_str().len() / PACE, Mark::default);
         Self(Arc::new(Text {
             name,
             shown,
@@ -112,7 +141,7 @@ impl Source {
     /// The whole text.
     #[must_use]
     pub fn text(&self) -> &str {
-        &self.0.text
+        self.0.text.as_str()
     }
 
     /// A position in this source.

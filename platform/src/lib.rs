@@ -20,13 +20,14 @@
 //! - [`detached`] starts a process that outlives this one. [`login`] finds the ssh login of this
 //!   process. [`writable`] remounts read-only file systems.
 //! - [`remote`] has both sides of `--host`.
-//! - `open` opens files that another user may have put there.
+//! - `open` opens files that another user may have put there. `limited` reads input that has a
+//!   limit.
 //!
 //! Nothing here needs /proc, /tmp, HOME, PATH or /etc/passwd to exist; where one of them is missing
 //! the answer is poorer, never a failure of something unrelated.
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
-use std::cell::RefCell;
+use std::cell::{RefCell, RefMut};
 use std::io::Read;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -40,6 +41,7 @@ pub mod detached;
 pub mod environment;
 pub mod facts;
 mod files;
+mod limited;
 pub mod lock;
 pub mod login;
 mod net;
@@ -78,6 +80,20 @@ fn read_up_to(limit: u64, reader: &mut dyn Read, bytes: &mut Vec<u8>) -> std::io
     reader.take(limit).read_to_end(bytes)
 }
 
+/// A buffer that is allocated at its first use, since many handles to the machine never need it.
+#[derive(Default)]
+struct Scratch(RefCell<Box<[u8]>>);
+
+impl Scratch {
+    fn borrow_mut(&self) -> RefMut<'_, Box<[u8]>> {
+        let mut buffer = self.0.borrow_mut();
+        if buffer.is_empty() {
+            *buffer = vec![0; Linux::CHUNK].into_boxed_slice();
+        }
+        buffer
+    }
+}
+
 /// The machine this program runs on.
 pub struct Linux {
     /// Whether files and directories are flushed to the disk before a change counts as done.
@@ -102,7 +118,7 @@ pub struct Linux {
     lines: Option<LineSink>,
     /// Bytes read from files and pipes pass through here, so that a converged run allocates nothing
     /// for them.
-    scratch: RefCell<Box<[u8]>>,
+    scratch: Scratch,
     /// Saves files before they are changed.
     journal: Option<Rc<journal::Writer>>,
     /// What servers have said in this run.
@@ -138,7 +154,7 @@ impl Linux {
             command_limit: None,
             last_step: Duration::ZERO,
             lines: None,
-            scratch: RefCell::new(vec![0; Self::CHUNK].into_boxed_slice()),
+            scratch: Scratch::default(),
             journal: None,
             servers: Rc::default(),
             private: Rc::default(),

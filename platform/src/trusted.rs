@@ -13,9 +13,9 @@ use nix::sys::stat::SFlag;
 use nix::unistd::geteuid;
 
 use crate::environment::{self, base};
+use crate::limited;
 use crate::open::{Found, Links, open_directory};
 use crate::os::errno::{fault, io_fault, is_missing};
-use crate::read_up_to;
 use crate::state::place;
 
 /// The configuration directories with keys and the policy: that of the system, then that of a user
@@ -142,11 +142,8 @@ const SYMLINKS: usize = 8;
 
 /// The bytes of an open file, up to a limit.
 fn read(mut file: File, path: &str, limit: u64) -> Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    read_up_to(limit.saturating_add(1), &mut file, &mut bytes)
-        .map_err(|error| io_fault("read", path, &error))?;
-    if bytes.len() as u64 > limit {
-        return Err(Error::limit(format!("{path} is larger than {limit} bytes")));
-    }
-    Ok(bytes)
+    let expected = limited::bytes_left(&file);
+    limited::read_all(&mut file, Vec::new(), expected, limit)
+        .map_err(|error| io_fault("read", path, &error))?
+        .ok_or_else(|| Error::limit(format!("{path} is larger than {limit} bytes")))
 }

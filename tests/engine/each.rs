@@ -100,6 +100,32 @@ fn mistakes_in_each_are_named() {
 }
 
 #[test]
+fn too_many_resources_are_counted_before_they_are_read() {
+    // No resource can be read, since `ensure` is missing.
+    let each = |each: &str| format!("file: {{each: {each}, name: '/{{{{ Key }}}}'}}");
+    let error = |all: &[&str]| {
+        let all: Vec<String> = all.iter().map(|it| each(it)).collect();
+        refusal(&manifest("", &Vec::from_iter(all.iter().map(|it| &**it))))
+    };
+    let (half, less) = ("'{{ 1..50000 }}'", "'{{ 2..50000 }}'");
+    for fitting in [
+        &["'{{ 1..100000 }}'"][..],
+        &[&format!("[{half}, {less}, a]")],
+        &[half, "{a: 1}", "'{{ unknown }}'", less],
+    ] {
+        assert!(error(fitting).contains("ensure is required"), "{fitting:?}");
+    }
+    for (all, number) in [
+        (&[&*format!("[{half}, {half}, a]")][..], 1),
+        (&[&format!("[a, {half}, '{{{{ map(1..50000, #) }}}}']")], 1),
+        (&[half, half, "{a: 1}"], 3),
+    ] {
+        let expected = format!("resource {number}: a manifest can have at most 100000 resources");
+        assert!(error(all).contains(&expected), "{}", error(all));
+    }
+}
+
+#[test]
 fn a_warning_is_given_once_for_all_entries() {
     let exec =
         r#"exec: {each: [a, b, c], name: x, command: "/bin/true {{ Item }", refreshonly: true}"#;

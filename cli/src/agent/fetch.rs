@@ -173,8 +173,7 @@ fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<Fetch
     supervisor::end_with_parent();
     Guard::new(None, false)?.check_data(&order.source)?;
     let host = Linux::new().with_nats_context(context(config));
-    let loaded = source::load_data(&host, &order.source)?;
-    let source = source::data_source(&loaded.name, &loaded.text);
+    let source = source::load_data(&host, &order.source)?.into_data();
     let cache = Cache::open(&config.cache_dir)?;
     match cache.data(&order.source) {
         Ok(Some(known)) if known == source.text() => return Ok(Fetched::Unchanged),

@@ -179,7 +179,7 @@ fn document(input: &str, host: &Linux, console: &Console) -> Result<Document> {
     }
     let input = &source::manifest_of(input)?;
     let loaded = load::read(console, input, || source::load_data(host, input))?;
-    Document::read(&source::data_source(&loaded.name, &loaded.text))
+    Document::read(&loaded.into_data())
 }
 
 /// The gathered facts, and over them the environment, the file and the arguments. Each replaces

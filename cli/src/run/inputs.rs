@@ -98,8 +98,7 @@ pub(crate) fn nest(map: &mut Map, key: &str, value: &str) {
 
 /// Reads a YAML or JSON file that must hold a map.
 pub(crate) fn map(file: &str, host: &Linux, console: &Console) -> Result<Map> {
-    let loaded = source::load_data(host, file)?;
-    let source = source::data_source(&loaded.name, &loaded.text);
+    let source = source::load_data(host, file)?.into_data();
     let value = if source.text().trim_start().starts_with(['{', '[']) {
         json::read(&source)?
     } else {
@@ -158,16 +157,15 @@ pub(crate) fn overlay(
 /// Resolves each source of external data with its own hierarchy, and merges it over the earlier
 /// ones. `None` without a source.
 pub(crate) fn resolve_overlay(
-    sources: &[source::Loaded],
+    sources: &[Source],
     facts: &Value,
     environ: &Map,
     host: &Linux,
     console: &Console,
 ) -> Result<Option<hiera::Resolved>> {
     let mut all = hiera::Resolved::default();
-    for loaded in sources {
-        let source = source::data_source(&loaded.name, &loaded.text);
-        let resolved = resolve(&source, facts, environ, host)?;
+    for source in sources {
+        let resolved = resolve(source, facts, environ, host)?;
         if source.is_private() {
             console.private.add(&resolved.data);
         }
@@ -194,14 +192,14 @@ pub(crate) fn overlay_sources(
     data: &[Data],
     host: &Linux,
     console: &Console,
-) -> Result<Vec<source::Loaded>> {
+) -> Result<Vec<Source>> {
     require_one_stdin(data.iter().filter_map(|data| match data {
         Data::Required(source) | Data::Optional(source) => Some(source),
         Data::None | Data::Here(_) => None,
     }))?;
     let mut loaded = Vec::new();
     for data in data {
-        loaded.extend(overlay_source(data, host, console)?);
+        loaded.extend(overlay_source(data, host, console)?.map(source::Loaded::into_data));
     }
     Ok(loaded)
 }

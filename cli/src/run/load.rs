@@ -95,7 +95,7 @@ impl Loader {
         let top = loaded.unpacked.as_ref().map(folder).or(outer).or(sent);
         self.unpacked.borrow_mut().extend(loaded.unpacked);
         Ok(Loaded {
-            source: Source::new(loaded.name, loaded.text),
+            source: Source::of_file(loaded.name, loaded.text),
             unpacked: top.is_some(),
             directory: match top {
                 // The form that tells the engine how far a relative path may lead up.

@@ -34,7 +34,17 @@ impl Request {
     /// # Errors
     /// If it is not complete, or has more than one resource.
     pub fn read(text: &str) -> Result<Self> {
-        let source = Source::new("request", text);
+        Self::of_text(text.into())
+    }
+
+    /// As [`Request::read`], without a copy of the text.
+    ///
+    /// # Errors
+    /// As [`Request::read`].
+    #[doc(hidden)]
+    pub fn of_text(text: String) -> Result<Self> {
+        let source = Source::of_file("request".into(), text);
+        let text = source.text();
         // In YAML's flow style, the first key has no quotes.
         let first = text
             .trim_start()

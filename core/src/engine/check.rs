@@ -236,9 +236,17 @@ impl Walk<'_> {
         // Unknown properties are warnings this way, so that reading goes on after them.
         let reading = Reading::new(&items.source, *env, false);
         let (mut all, mut results) = (Vec::new(), Vec::new());
-        for item in &items.list {
+        let mut reader = each::Reader::new(&items.list, &reading);
+        for at in 0..items.list.len() {
             let before = all.len();
-            let error = each::read(item, &reading, &mut all).err();
+            let error = match reader.read(at, &mut all) {
+                Ok(()) => None,
+                Err(each::Refusal::Own(error)) => Some(error),
+                Err(each::Refusal::Later(_, error)) => {
+                    self.earlier.is_incomplete = true;
+                    return self.check.add(error, true, false);
+                }
+            };
             let own = all.get(before..).filter(|_| error.is_none());
             for unknown in each::unknown_members(own.unwrap_or_default(), env) {
                 // The entries of another machine may have the member.

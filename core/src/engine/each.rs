@@ -10,6 +10,7 @@ use crate::error::{Error, Result};
 use crate::manifest::Item;
 use crate::render::{Entry, Env, Known};
 use crate::resource::property::common::Condition;
+use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
 use crate::resource::{Planned, Type};
 use crate::value::{NameMap, Value};
@@ -18,39 +19,135 @@ use crate::yaml::Node;
 /// The maximum number of resources in a manifest.
 const MOST: usize = 100_000;
 
-/// Appends the resources of an item.
-///
-/// # Errors
-/// When a resource is not valid, or there are too many.
-pub(super) fn read(item: &Item, reading: &Reading<'_>, all: &mut Vec<Planned>) -> Result<()> {
-    let site = || reading.source.at(item.span);
-    let kind = Type::named(&item.kind).map_err(|error| error.at(site()))?;
+/// Before more resources than this are read, those of all later items are counted. This evaluates
+/// their `each` a second time, which a usual manifest is spared.
+const MANY: usize = 10_000;
+
+/// Reads the items of a manifest, one after the other.
+pub(super) struct Reader<'a> {
+    items: &'a [Item],
+    reading: &'a Reading<'a>,
+    has_counted: bool,
+}
+
+/// Why an item was not read.
+pub(super) enum Refusal {
+    /// The item is not valid, or gives too many resources.
+    Own(Error),
+    /// The later item with this number gives too many resources.
+    Later(u32, Error),
+}
+
+impl From<Error> for Refusal {
+    fn from(error: Error) -> Self {
+        Self::Own(error)
+    }
+}
+
+impl<'a> Reader<'a> {
+    pub(super) fn new(items: &'a [Item], reading: &'a Reading<'a>) -> Self {
+        Self {
+            items,
+            reading,
+            has_counted: false,
+        }
+    }
+
+    /// Appends the resources of the item at an index.
+    pub(super) fn read(&mut self, at: usize, all: &mut Vec<Planned>) -> Result<(), Refusal> {
+        let Some([item, later @ ..]) = self.items.get(at..) else {
+            return Ok(());
+        };
+        let reading = self.reading;
+        let kind =
+            Type::named(&item.kind).map_err(|error| error.at(reading.source.at(item.span)))?;
+        let Some((block, entries)) = entries(item, kind, reading, all.len())? else {
+            all.push(read_one(item, kind, reading)?);
+            return Ok(());
+        };
+        let count = all.len() + entries.len();
+        if count > MANY && !core::mem::replace(&mut self.has_counted, true) {
+            count_later(later, reading, count)?;
+        }
+        Ok(read_each((item, kind), &block, entries, reading, all)?)
+    }
+}
+
+/// The keys and items of `each`.
+type Entries = Vec<(Value, Value)>;
+
+/// The properties and the entries of an item; `None` without `each`. `before` is the number of
+/// earlier resources.
+fn entries<'a>(
+    item: &'a Item,
+    kind: &'static Type,
+    reading: &'a Reading<'a>,
+    before: usize,
+) -> Result<Option<(Block<'a>, Entries)>> {
     let (body, defaults) = (&item.body, item.defaults.as_ref());
-    let read = |reading: &Reading<'_>| {
-        Planned::read(kind, (item.name.as_ref(), site()), body, defaults, reading)
-    };
     let has_each = |map: &Node| map.get("each").is_some() || map.get("each_from").is_some();
     if !has_each(body) && !defaults.is_some_and(has_each) {
-        all.push(read(reading)?);
-        return Ok(());
+        return Ok(None);
     }
     // The keys are checked even for an empty list.
-    let context = |error: Error| error.doing(format!("in a resource of type {kind}"));
+    let context = |error| of_type(kind, error);
     let block = Block::open(body, defaults, kind, reading).map_err(context)?;
-    let Some(entries) = block.entries_of_each().map_err(context)? else {
-        all.push(read(reading)?);
-        return Ok(());
-    };
-    if all.len() + entries.len() > MOST {
-        let text = format!("a manifest can have at most {MOST} resources, and each gives more");
-        return Err(Error::limit(text).at(block.site("each")));
+    match block.each(MOST.saturating_sub(before)).map_err(context)? {
+        Each::Omitted => Ok(None),
+        Each::Entries(entries) if before <= MOST => Ok(Some((block, entries))),
+        Each::Entries(_) | Each::TooMany => Err(too_many().at(block.site("each"))),
     }
+}
+
+fn too_many() -> Error {
+    Error::limit(format!(
+        "a manifest can have at most {MOST} resources, and each gives more"
+    ))
+}
+
+fn of_type(kind: &Type, error: Error) -> Error {
+    error.doing(format!("in a resource of type {kind}"))
+}
+
+/// Refuses the first of some items that gives too many resources, after `count` earlier ones. Other
+/// errors and warnings are left to the turn of their item.
+fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Result<(), Refusal> {
+    let quiet = Reading::new(reading.source, reading.env, reading.strict);
+    for item in later {
+        let Ok(kind) = Type::named(&item.kind) else {
+            continue;
+        };
+        match entries(item, kind, &quiet, count) {
+            Ok(each) => count += each.map_or(1, |(_, entries)| entries.len()),
+            Err(error) if error.kind() == too_many().kind() => {
+                return Err(Refusal::Later(item.number, error));
+            }
+            Err(_) => quiet.env.forget_error(),
+        }
+    }
+    Ok(())
+}
+
+fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
+    let name = (item.name.as_ref(), reading.source.at(item.span));
+    Planned::read(kind, name, &item.body, item.defaults.as_ref(), reading)
+}
+
+/// Appends a resource for every entry.
+fn read_each(
+    (item, kind): (&Item, &'static Type),
+    block: &Block<'_>,
+    entries: Entries,
+    reading: &Reading<'_>,
+    all: &mut Vec<Planned>,
+) -> Result<()> {
+    let context = |error| of_type(kind, error);
     if entries.is_empty() && reading.env.is_for_target() {
         let entry = Arc::new(Entry::new(reading.env.world(), Value::Null, Value::Null));
         let of_entry = reading.of_entry(&entry);
         let name = item.name.as_deref().unwrap_or("");
         if let Err(error) = of_entry.env.compile_text(name) {
-            reading.warn(context(error.at(site())));
+            reading.warn(context(error.at(reading.source.at(item.span))));
         }
         block.with(&of_entry).warn_without_entry(kind);
         let warnings = of_entry.take_warnings().into_iter();
@@ -64,9 +161,9 @@ pub(super) fn read(item: &Item, reading: &Reading<'_>, all: &mut Vec<Planned>) -
         let mut of_entry = reading.of_entry(&entry);
         // A check compares the names in templates with each entry.
         of_entry.is_repeated = all.len() > first && !reading.env.is_for_target();
-        let resource = read(&of_entry);
+        let resource = read_one(item, kind, &of_entry);
         warnings.add(of_entry.take_warnings());
-        let failed = |error| with_filter(error, &block).doing(context_of(&entry));
+        let failed = |error| with_filter(error, block).doing(context_of(&entry));
         all.push(resource.map_err(failed)?);
     }
     warnings.add(same_names(all.get(first..).unwrap_or_default()));

@@ -133,6 +133,14 @@ impl Program {
         }
     }
 
+    /// The number of items, if the expression is a range that can be evaluated. No list is made.
+    pub(crate) fn range_length(&self, scope: &Scope<'_>) -> Option<usize> {
+        let ast::Node::Binary(ast::Binary::Range, ..) = self.ast.node(self.ast.root?) else {
+            return None;
+        };
+        Some(self.evaluate(scope).ok()?.items()?.len())
+    }
+
     /// As [`Program::evaluate`], but returns a boolean. Nil is false.
     ///
     /// # Errors

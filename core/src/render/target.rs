@@ -81,6 +81,13 @@ impl Env<'_> {
         self.world.target.is_some()
     }
 
+    /// Keeps an error that is not reported from deciding about the next one.
+    pub(crate) fn forget_error(&self) {
+        if let Some(target) = &self.world.target {
+            target.take_unknown();
+        }
+    }
+
     /// Fails if something that only the machine can tell is needed for another machine.
     pub(crate) fn require_machine(&self, what: &str) -> Result<()> {
         let Some(target) = &self.world.target else {

@@ -4,9 +4,11 @@ use alloc::format;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{Env, Pass, Printed, expressions};
+use super::{Env, Pass, Printed, cached, expressions};
 use crate::error::{Error, RenderFault, Result};
+use crate::expr::Program;
 use crate::names::Fuel;
+use crate::span::Source;
 use crate::value::{Text, Value, show};
 
 /// The expression without its braces, if a text has nothing else but white space.
@@ -39,6 +41,16 @@ impl Env<'_> {
             ),
             value => value.check_extent().map(|()| Some(value)),
         }
+    }
+
+    /// The number of items, if a text is one whole expression that is a range, such as `1..9`.
+    pub(crate) fn range_length(&self, text: &str) -> Option<usize> {
+        let expression = whole_expression(text).filter(|it| it.contains(".."))?;
+        let fuel = Fuel::new();
+        let scope = self.scope(&fuel);
+        let compile = |source: &Source| Program::compile(source, &scope);
+        let program = cached(&self.compiled().programs, expression, compile).ok()?;
+        program.range_length(&scope)
     }
 
     /// As [`Env::strict_text`], but a whole expression must not give a list or a map.

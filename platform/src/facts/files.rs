@@ -162,7 +162,7 @@ fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<(Map, Opti
     let is_json = name
         .rsplit_once('.')
         .is_some_and(|(_, end)| end.eq_ignore_ascii_case("json"));
-    parse(&crate::source::data_source(path, &text), is_json).map(Some)
+    parse(&crate::source::owned_source(path.to_owned(), text), is_json).map(Some)
 }
 
 fn parse(source: &Source, is_json: bool) -> Result<(Map, Option<Error>)> {

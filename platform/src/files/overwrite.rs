@@ -17,7 +17,7 @@ use super::target::Target;
 use super::unfinished::{self, Version};
 use super::{MAX_KEPT, contents, kind, too_large};
 use crate::os::errno::{fault, io_fault, is_missing, refusal};
-use crate::{Linux, read_up_to};
+use crate::{Linux, limited};
 
 /// Overwrites the file at a target.
 pub(super) fn file(
@@ -99,14 +99,9 @@ fn open(target: &Target<'_>) -> Result<(File, Version)> {
 
 /// The new content, to the end.
 pub(super) fn read_all(content: &mut dyn Read, path: &str) -> Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    read_up_to(MAX_KEPT + 1, content, &mut bytes)
-        .map_err(|error| io_fault("read the new content of", path, &error))?;
-    if bytes.len() as u64 > MAX_KEPT {
-        Err(too_large(path, MAX_KEPT))
-    } else {
-        Ok(bytes)
-    }
+    limited::read_all(content, Vec::new(), None, MAX_KEPT)
+        .map_err(|error| io_fault("read the new content of", path, &error))?
+        .ok_or_else(|| too_large(path, MAX_KEPT))
 }
 
 /// Gives an open file the content and the rights of a version. Each step is on the disk before the

@@ -191,6 +191,11 @@ impl<'a> Input<'a> {
         None
     }
 
+    /// The number of bytes that are left to read, if the source is a regular file.
+    pub(super) fn bytes_left(&self) -> Option<u64> {
+        crate::limited::bytes_left(&self.file)
+    }
+
     /// Shows the user how much has arrived.
     fn report(&mut self, count: usize) {
         self.received += count as u64;

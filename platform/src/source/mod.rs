@@ -20,7 +20,7 @@ use crate::os::errno::{fault, is_missing};
 use crate::os::netlink;
 use crate::remote::received;
 use crate::unpack::{BLOCK, Compression, Limits, Unpacked, unpack};
-use crate::{Linux, read_up_to, root, trusted};
+use crate::{Linux, limited, read_up_to, root, trusted};
 
 mod address;
 pub(crate) mod copy;
@@ -34,6 +34,7 @@ use address::Address;
 pub use address::check_address;
 pub use folder::manifest_of;
 use input::{Input, Summed};
+pub(crate) use private::owned_source;
 pub use private::{data_source, is_private};
 pub use remote::{Offer, Remote, Revision, answers, load_changed, load_newer};
 
@@ -263,17 +264,16 @@ fn text(input: &mut Input<'_>, bytes: Vec<u8>) -> Result<String> {
 }
 
 /// The bytes that were read already and all that follow.
-fn all(input: &mut Input<'_>, mut bytes: Vec<u8>) -> Result<Vec<u8>> {
-    let left = LARGEST + 1 - bytes.len() as u64;
-    read_up_to(left, input, &mut bytes).map_err(|error| input.fault(&error))?;
-    if bytes.len() as u64 > LARGEST {
-        return Err(Error::limit(format!(
+fn all(input: &mut Input<'_>, bytes: Vec<u8>) -> Result<Vec<u8>> {
+    let expected = input.bytes_left();
+    let bytes = limited::read_all(input, bytes, expected, LARGEST);
+    bytes.map_err(|error| input.fault(&error))?.ok_or_else(|| {
+        Error::limit(format!(
             "{} is larger than {} MiB",
             input.name,
             LARGEST >> 20
-        )));
-    }
-    Ok(bytes)
+        ))
+    })
 }
 
 impl Network for Linux {

@@ -4,6 +4,7 @@ use std::os::unix::fs::MetadataExt;
 
 use ccm_core::span::Source;
 
+use super::Loaded;
 use crate::remote::received;
 
 /// Whether data is private: anything but a regular file that everyone may read. Secrets also come
@@ -19,9 +20,22 @@ pub fn is_private(name: &str) -> bool {
 /// The text of data that was loaded under a name, marked if it is private.
 #[must_use]
 pub fn data_source(name: &str, text: &str) -> Source {
-    if is_private(name) {
-        Source::private(name, text)
+    owned_source(name.to_owned(), text.to_owned())
+}
+
+pub(crate) fn owned_source(name: String, text: String) -> Source {
+    if is_private(&name) {
+        Source::of_private_file(name, text)
     } else {
-        Source::new(name, text)
+        Source::of_file(name, text)
+    }
+}
+
+impl Loaded {
+    /// As [`data_source`], without a copy of the text.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn into_data(self) -> Source {
+        owned_source(self.name, self.text)
     }
 }

@@ -369,12 +369,9 @@ fn manifest(resources: Vec<(&str, Value)>) -> Result<String> {
     )
 }
 
-/// Bytes that `--content-file` may have.
-const LARGEST: u64 = 64 << 20;
-
-/// The text of `--content-file`.
+/// The text of `--content-file`. It becomes part of a manifest, and so has the same limit.
 pub(crate) fn text(file: &str, files: &impl Files) -> Result<String> {
-    let bytes = files.read(file, LARGEST)?;
+    let bytes = files.read(file, ccm_platform::source::LARGEST)?;
     String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{file} is not UTF-8: give it as --source")))
 }

@@ -62,10 +62,7 @@ impl MeshFiles {
     pub(super) fn read(&self, host: &Linux, console: &Console) -> Result<Option<Mesh>> {
         let load = || source::load_data(host, &self.record);
         let loaded = load::read(console, &self.record, load)?;
-        let document = yaml::read(
-            &source::data_source(&loaded.name, &loaded.text),
-            &Limits::default(),
-        )?;
+        let document = yaml::read(&loaded.into_data(), &Limits::default())?;
         match document.ignored() {
             Some(error) if self.must_be_whole => return Err(error),
             Some(warning) => problem::warn(console, &warning),
@@ -169,7 +166,7 @@ impl MeshFiles {
             let bytes = host.read(&file, LARGEST)?;
             let text = String::from_utf8(bytes)
                 .map_err(|_| Error::invalid(format!("{file} is not UTF-8")))?;
-            return Ok(Source::new(file, text));
+            return Ok(Source::of_file(file, text));
         }
         match BUILT_IN.iter().find(|(known, _)| *known == name) {
             Some((_, text)) => Ok(Source::new(format!("built-in:{name}"), *text)),

@@ -12,6 +12,15 @@ use crate::text::address::has_scheme;
 use crate::value::Value;
 use crate::yaml::Node;
 
+/// What `each` gives.
+pub(crate) enum Each {
+    Omitted,
+    /// The keys and items. A map is ordered by key.
+    Entries(Vec<(Value, Value)>),
+    /// More entries than the caller accepts.
+    TooMany,
+}
+
 impl Block<'_> {
     /// The same properties, read in another way.
     pub(crate) fn with<'r>(&'r self, reading: &'r Reading<'r>) -> Block<'r> {
@@ -63,22 +72,29 @@ impl Block<'_> {
         Err(self.fault("source", fault))
     }
 
-    /// The keys and items of `each`; `None` if it is omitted. A map is ordered by key.
-    pub(crate) fn entries_of_each(&self) -> Result<Option<Vec<(Value, Value)>>> {
+    /// The entries of `each`. They are counted before they are copied.
+    pub(crate) fn each(&self, most: usize) -> Result<Each> {
         let from = self.integer("each_from")?;
-        let each = self.node("each").map(|node| self.value_of_each(node));
-        Ok(match (each.transpose()?, from) {
+        let each = self.node("each").map(|node| self.value_of_each(node, most));
+        let each = match each.transpose()? {
+            Some(None) => return Ok(Each::TooMany),
+            each => each.flatten(),
+        };
+        Ok(match (each, from) {
+            (Some(Value::List(items)), _) if items.len() > most => Each::TooMany,
             (Some(Value::List(items)), _) => {
                 let from = from.map_or(0, |from| from.wrapping_i64());
-                let keys = (0..).map(|index| Value::from(from.saturating_add(index)));
-                Some(keys.zip(items.iter().cloned()).collect())
+                let key = |index| Value::from(from.saturating_add(index as i64));
+                let entries = items.iter().enumerate();
+                Each::Entries(entries.map(|(at, item)| (key(at), item.clone())).collect())
             }
+            (Some(Value::Map(map)), None) if map.len() > most => Each::TooMany,
             (Some(Value::Map(map)), None) => {
                 let entries = map.iter();
                 let entries = entries.map(|(key, item)| (Value::Text(key.clone()), item.clone()));
-                Some(entries.collect())
+                Each::Entries(entries.collect())
             }
-            (None, None) => None,
+            (None, None) => Each::Omitted,
             (Some(Value::Map(_)) | None, Some(_)) => {
                 return Err(self.fault("each_from", "each_from needs a list in each"));
             }
@@ -92,20 +108,36 @@ impl Block<'_> {
         })
     }
 
-    /// A list that an expression gives in the place of an item is spliced in.
-    fn value_of_each(&self, node: &Node) -> Result<Value> {
+    /// A list that an expression gives in the place of an item is spliced in. `None` if a range or
+    /// the spliced list would be longer than `most`.
+    fn value_of_each(&self, node: &Node, most: usize) -> Result<Option<Value>> {
         self.warn_of_numbers(node);
+        let is_long_range = |node: &Node, most| {
+            let length = node.text().and_then(|it| self.reading.env.range_length(it));
+            length.is_some_and(|length| length > most)
+        };
         let Some(items) = node.items() else {
-            return self.expanded(node);
+            return (!is_long_range(node, most))
+                .then(|| self.expanded(node))
+                .transpose();
         };
         let mut values = Vec::new();
         for item in items {
+            let room = most.saturating_sub(values.len());
+            if is_long_range(item, room) {
+                return Ok(None);
+            }
             match self.expanded(item)? {
-                Value::List(spliced) if item.text().is_some() => values.extend_from_slice(&spliced),
+                Value::List(spliced) if item.text().is_some() => {
+                    if spliced.len() > room {
+                        return Ok(None);
+                    }
+                    values.extend_from_slice(&spliced);
+                }
                 value => values.push(value),
             }
         }
-        Ok(Value::list(values))
+        Ok(Some(Value::list(values)))
     }
 
     /// The value of a node, with its templates evaluated.

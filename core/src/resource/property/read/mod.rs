@@ -24,7 +24,7 @@ use crate::text::time::duration;
 use crate::value::{Int, Map, Text};
 use crate::yaml::{Entry, Node};
 
-mod each;
+pub(crate) mod each;
 mod hints;
 mod input;
 mod typed;
