@@ -46,6 +46,8 @@ pub struct Ready {
     /// Name, requirements, checks.
     pub common: Arc<Common>,
     pub(super) own: Arc<dyn Acting>,
+    /// The properties as they were read, if evaluating them again gives the same.
+    pub(super) literal: Option<Arc<dyn Waiting>>,
     /// What differed, once the resource has had its turn. Its event shows them.
     pub(crate) deltas: Deltas,
 }
@@ -65,6 +67,7 @@ impl Debug for Ready {
 
 /// The properties of any type, as they were read.
 pub(super) trait Waiting {
+    fn is_literal(&self) -> bool;
     fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>>;
     /// As `resolve`, but templates in files that cannot be rendered are left out.
     fn preview(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>>;
@@ -76,6 +79,10 @@ pub(super) trait Waiting {
 }
 
 impl<R: Properties<Resolved: Resource<Read = R>>> Waiting for R {
+    fn is_literal(&self) -> bool {
+        R::Resolved::is_literal(self)
+    }
+
     fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn Acting>> {
         let mut resolved = Properties::resolve(self, env)?;
         resolved.render(common, env)?;
@@ -307,6 +314,7 @@ impl Planned {
         Ok(Ready {
             kind: self.kind,
             own: self.own.resolve(&common, env)?,
+            literal: self.own.is_literal().then(|| self.own.clone()),
             common,
             deltas: Deltas::default(),
         })
@@ -330,6 +338,7 @@ impl Planned {
         Ok(Ready {
             kind: self.kind,
             own: self.own.preview(&common, env)?,
+            literal: None,
             common,
             deltas: Deltas::default(),
         })
@@ -394,6 +403,15 @@ fn id(kind: &Type, name: &str) -> String {
 }
 
 impl Ready {
+    /// The resource as the plan has it, if that can be evaluated again in any environment.
+    pub(super) fn as_literal(&self) -> Option<Planned> {
+        Some(Planned {
+            own: self.literal.clone()?,
+            kind: self.kind,
+            common: self.common.clone(),
+        })
+    }
+
     /// The properties, if the resource is of this type.
     pub(super) fn own<R: Resource>(&self) -> Option<&R> {
         (&*self.own as &dyn Any).downcast_ref()

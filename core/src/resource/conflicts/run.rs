@@ -3,14 +3,16 @@
 //! One of two such resources changes in every run. So nothing is compared before the first change,
 //! and a run without changes only keeps a list.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Conflicts;
 use crate::host::Files;
-use crate::resource::{Common, Ready};
-use crate::value::Text;
+use crate::render::{Env, World};
+use crate::resource::{Common, Planned, Ready};
+use crate::value::{Text, Value};
 
 /// The resources of a run that have had their turn.
 #[derive(Debug, Default)]
@@ -26,10 +28,34 @@ pub(crate) struct RunConflicts {
 #[derive(Debug, Default)]
 struct Group {
     /// The resources before the first change.
-    unchanged: Vec<Ready>,
+    unchanged: Vec<Listed>,
     conflicts: Conflicts,
     /// Whether each resource in `conflicts` has changed.
     changed: Vec<bool>,
+}
+
+/// A resource that was not compared yet.
+#[derive(Debug)]
+enum Listed {
+    /// Shares all its memory with the plan.
+    Literal(Planned),
+    Evaluated(Box<Ready>),
+}
+
+impl Listed {
+    fn of(resource: &Ready) -> Self {
+        match resource.as_literal() {
+            Some(planned) => Self::Literal(planned),
+            None => Self::Evaluated(Box::new(resource.clone())),
+        }
+    }
+
+    fn into_ready(self, env: &Env<'_>) -> Option<Ready> {
+        match self {
+            Self::Literal(planned) => planned.resolve(env).ok(),
+            Self::Evaluated(ready) => Some(*ready),
+        }
+    }
 }
 
 impl RunConflicts {
@@ -67,7 +93,7 @@ impl RunConflicts {
         }
         let group = &mut self.groups[usize::from(is_dry)];
         if !has_changed && group.changed.is_empty() {
-            group.unchanged.push(resource.clone());
+            group.unchanged.push(Listed::of(resource));
             return None;
         }
         group.index(files);
@@ -87,7 +113,12 @@ impl RunConflicts {
 impl Group {
     /// Adds the resources that were only listed so far.
     fn index(&mut self, files: &dyn Files) {
-        for earlier in core::mem::take(&mut self.unchanged) {
+        if self.unchanged.is_empty() {
+            return;
+        }
+        let empty = World::sandbox(Value::Null);
+        let listed = core::mem::take(&mut self.unchanged).into_iter();
+        for earlier in listed.filter_map(|it| it.into_ready(&Env::confined(&empty))) {
             self.conflicts.add(&earlier, files, true);
             self.changed.push(false);
         }

@@ -416,7 +416,11 @@ fn needed(block: &Block<'_>, key: &str, schema: Schema) -> Error {
 pub(crate) fn requested(ensure: Text, block: &Block<'_>) -> Text {
     match &*ensure {
         "" => block.filled("ensure").ok().flatten().unwrap_or(ensure),
-        _ => ensure,
+        // The text of the manifest is there anyway.
+        word => match block.node("ensure").and_then(|node| node.shared_text()) {
+            Some(written) if **written == *word => written.clone(),
+            _ => ensure,
+        },
     }
 }
 

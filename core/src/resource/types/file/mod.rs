@@ -22,7 +22,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
-use crate::render::Env;
+use crate::render::{Env, Field};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
@@ -262,6 +262,11 @@ impl Resource for File {
             claims.push(("content", format!("{source:?} {content:?}")));
         }
         claims
+    }
+
+    fn is_literal(read: &Self::Read) -> bool {
+        let has_template = matches!(read.content, Some(RawText(Field::Deferred(_))));
+        !has_template && read.source.is_none() && read.values.is_none()
     }
 
     fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
