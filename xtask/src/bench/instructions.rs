@@ -43,7 +43,9 @@ pub fn converged(ccm: &Path, manifest: &Path) -> Result<f64> {
 pub fn millions(command: &mut Command) -> Result<f64> {
     let output = command.output().context("valgrind")?;
     let log = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "ccm: {}: {log}", output.status);
+    // valgrind warns at each system call that it does not know.
+    let last = log.lines().last().unwrap_or_default();
+    ensure!(output.status.success(), "ccm: {}: {last}", output.status);
     let count = in_log(&log).context("no count from valgrind")?;
     Ok(count as f64 / 1e6)
 }
