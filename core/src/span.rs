@@ -134,6 +134,7 @@ impl Source {
 
     /// Whether the text is the output of a template, so that its lines may have private values.
     #[must_use]
+    #[doc(hidden)]
     pub fn is_printed(&self) -> bool {
         self.0.shown == Shown::PrintedLines
     }

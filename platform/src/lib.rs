@@ -17,9 +17,9 @@
 //!   between runs.
 //! - [`root`] makes a mounted disk the root of a run.
 //! - [`journal`] saves what a run replaces; [`watcher`] waits for the confirmation of a trial.
-//! - [`detached`] starts a process that outlives this one. [`login`] finds the ssh login of this
-//!   process. [`writable`] remounts read-only file systems.
-//! - [`remote`] has both sides of `--host`.
+//! - `detached` starts a process that outlives this one. `login` finds the ssh login of this
+//!   process. `writable` remounts read-only file systems.
+//! - `remote` has both sides of `--host`.
 //! - `open` opens files that another user may have put there. `limited` reads input that has a
 //!   limit.
 //!
@@ -37,17 +37,20 @@ use ccm_core::text::secret::Secrets;
 mod accounts;
 pub mod bundle;
 pub mod cache;
+#[doc(hidden)]
 pub mod detached;
 pub mod environment;
 pub mod facts;
 mod files;
 mod limited;
 pub mod lock;
+#[doc(hidden)]
 pub mod login;
 mod net;
 mod open;
 mod os;
 mod process;
+#[doc(hidden)]
 pub mod remote;
 pub mod root;
 pub mod source;
@@ -56,6 +59,7 @@ pub mod supervisor;
 pub mod trusted;
 pub mod unpack;
 pub mod watcher;
+#[doc(hidden)]
 pub mod writable;
 
 #[cfg(test)]
@@ -71,6 +75,7 @@ pub use net::tls;
 pub use os::clock::{now, random_number};
 pub use os::signals::{Progress, Signals};
 pub use os::stream;
+#[doc(hidden)]
 pub use os::syslog::syslog;
 pub use std::process::id as process_id;
 
@@ -220,6 +225,7 @@ impl Linux {
     /// Shares the private values with the caller, who shows text too. Each value that is read from
     /// a key-value bucket is added to them.
     #[must_use]
+    #[doc(hidden)]
     pub fn with_private(mut self, private: Rc<RefCell<Secrets>>) -> Self {
         self.private = private;
         self
@@ -270,6 +276,7 @@ impl Linux {
     }
 
     /// As [`Linux::while_waiting`], at another interval.
+    #[doc(hidden)]
     pub fn while_waiting_every(
         &self,
         interval: Duration,

@@ -32,6 +32,7 @@ mod remote;
 
 use address::Address;
 pub use address::check_address;
+#[doc(hidden)]
 pub use folder::manifest_of;
 use input::{Input, Summed};
 pub(crate) use private::owned_source;
