@@ -32,10 +32,12 @@ pub(crate) trait Document: Any {
 pub(crate) struct Revision<'a> {
     /// The name of the document's type.
     pub(super) format: &'static str,
-    /// The value as a document, if it has this format. Otherwise the parse of the bytes.
-    pub(super) open: fn(Option<Rc<dyn Any>>, &Bytes) -> Result<Rc<dyn Document>>,
+    pub(super) open: Open,
     change: Box<Change<'a>>,
 }
+
+/// The value as a document, if it has the right format. Otherwise the parse of the bytes.
+type Open = fn(Option<Rc<dyn Any>>, &Bytes) -> Result<Rc<dyn Document>>;
 
 /// Changes a document. `None` if it has another format.
 type Change<'a> = dyn Fn(&mut dyn Any) -> Option<Result<()>> + 'a;
