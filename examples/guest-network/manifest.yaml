@@ -5,8 +5,8 @@
 #     ccm apply --confirm-within 2m --reboot-if-needed examples/guest-network/manifest.yaml
 #     ccm confirm    # from a new login
 #
-# Choose your own key first. Each section is one write to the flash. The services are reloaded: a
-# restart of `network` would take all interfaces down.
+# Choose your own key first. Consecutive sections of a file are one write to the flash. The services
+# are reloaded: a restart of `network` would take all interfaces down.
 data:
   ssid: Guests
   # @validate len(value) >= 8
@@ -45,6 +45,14 @@ ccm:
             kind: dhcp
             options: { interface: guest, start: 100, limit: 150, leasetime: 1h }
 
+    - uci:
+        each: "{{ Data.leases }}"
+        name: "dhcp.@host[name={{ Key }}]"
+        options:
+          mac: "{{ Item.mac }}"
+          ip: "{{ Data.subnet }}.{{ Item.host }}"
+
+    - uci:
         - "firewall.@zone[name=guest]":
             options: { network: [guest], input: REJECT, output: ACCEPT, forward: REJECT }
         - firewall.guest_wan:
@@ -54,13 +62,6 @@ ccm:
             options: { src: guest, proto: [tcp, udp], dest_port: 53, target: ACCEPT }
         - "firewall.@rule[name=Allow-Guest-DHCP]":
             options: { src: guest, proto: udp, dest_port: 67, family: ipv4, target: ACCEPT }
-
-    - uci:
-        each: "{{ Data.leases }}"
-        name: "dhcp.@host[name={{ Key }}]"
-        options:
-          mac: "{{ Item.mac }}"
-          ip: "{{ Data.subnet }}.{{ Item.host }}"
 
     # The firewall comes first, so that the network never runs without its rules.
     - service:

@@ -195,6 +195,45 @@ fn every_entry_fails_if_the_common_write_does() {
     assert_eq!(host.text("/etc/fstab"), None);
 }
 
+#[test]
+fn mounts_are_reported_also_if_the_failed_write_ends_the_run() {
+    let (resources, host) = mounts(|_| {});
+    let mut host = host.refusing("/etc/fstab", Cause::Full);
+    let applied = Applied::new(&case(&resources), Policy::StopAtFailure, &mut host).unwrap();
+    assert_eq!((applied.tally.resources, applied.tally.failed), (5, 5));
+    let lines = [line("a", ""), line("b", "")];
+    let mut host = system().refusing("/etc/a", Cause::Full);
+    let applied = Applied::new(&case(&lines), Policy::StopAtFailure, &mut host).unwrap();
+    assert_eq!((applied.tally.resources, applied.tally.failed), (1, 1));
+}
+
+#[test]
+fn every_section_of_a_refused_file_has_the_error_of_the_write() {
+    let resources = [
+        "uci: {name: net.g, kind: t}",
+        "uci: {name: net.g.o, value: x}",
+    ];
+    let told = run(
+        &resources,
+        &mut system().refusing("/etc/config/net", Cause::Full),
+    );
+    assert_eq!(results(&told), ["failed"; 2]);
+    let is_of_write = |error: &String| error.contains("write /etc/config/net");
+    assert!(told.notes.iter().all(is_of_write), "{:?}", told.notes);
+}
+
+#[test]
+fn a_name_with_a_star_is_no_pattern() {
+    let resources = [
+        line("ab", "validate: /bin/false %"),
+        line("a*", ""),
+        line("c", "require: ['line#a*']"),
+    ];
+    let expected = ["failed", "changed", "changed"];
+    let mut host = system().with_command("/bin/false *", Reply::exits(1));
+    assert_eq!(results(&run(&resources, &mut host)), expected);
+}
+
 /// A file, the parts of its text, and resources for it. `@` and `^` become random digits.
 type Format = (
     &'static str,

@@ -46,7 +46,7 @@ const CHANGES: &[[&str; 4]] = &[
     ["/etc/lines", "host@\n", "", "line: {name: l@, path: /etc/lines, line: host@, ensure: absent}"],
     ["/etc/lines", "host@\n", "", "line: {name: l@, path: /etc/lines, line: name@, position: start}"],
     ["/etc/lines", "host@\n", "end\n", "line: {name: l@, path: /etc/lines, line: hostname@, after: ^host}"],
-    ["/etc/lines", "host@\n", "exit\n", "line: {name: l@, path: /etc/lines, line: name@, before: ^exit}"],
+    ["/etc/lines", "host@\n", "}\n", "line: {name: l@, path: /etc/lines, line: name@, before: '^}'}"],
     ["/etc/sshd_config", "Port @\n", "Match User a\n  Port 1\n", "line: {name: l@, path: /etc/sshd_config, line: AcceptEnv V@}"],
     ["/etc/crontabs/root", "0 1 * * * a # ccm job@\n", "", "cron: {name: job@, schedule: '0 2 * * *', command: b}"],
     ["/etc/crontabs/root", "0 1 * * * a # ccm job@\n", "", "cron: {name: job@, ensure: absent}"],

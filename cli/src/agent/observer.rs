@@ -28,6 +28,10 @@ impl Observer for Recorder<'_> {
         self.reporter.begin(resource);
     }
 
+    fn at_work(&mut self, resource: &Planned) {
+        self.reporter.at_work(resource);
+    }
+
     fn provider(&mut self, resource: &Ready, provider: &'static str) {
         self.reporter.provider(resource, provider);
     }

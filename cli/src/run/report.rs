@@ -100,6 +100,12 @@ impl Observer for Reporter<'_> {
         self.console.diagnose(Level::Debug, "begins", &[]);
     }
 
+    fn at_work(&mut self, resource: &Planned) {
+        let activity = &self.console.activity;
+        activity.end();
+        activity.begin(Work::Resource(resource.clone()));
+    }
+
     fn provider(&mut self, resource: &Ready, provider: &'static str) {
         if self.console.shows(Level::Info) {
             let why = why(resource, provider);

@@ -268,10 +268,6 @@ impl Files for Traced<'_> {
         self.did("file written", path, write)
     }
 
-    fn prepare_write(&mut self, path: &str) -> Result<()> {
-        self.host.prepare_write(path)
-    }
-
     fn check_content(
         &mut self,
         path: &str,

@@ -14,7 +14,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let mut tally = Tally::default();
     let mut unchecked = STOP;
     begin(plan, run, stage);
-    let (mut group, mut batch) = (Group::default(), Batch::default());
+    let (mut group, mut batch) = (Group::default(), Batch::new(plan, run));
     for (at, resource) in plan.resources.iter().enumerate() {
         // The changes of a batch were made, so all of them are reported.
         if unchecked >= STOP && batch.is_finished() {
@@ -30,10 +30,10 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         }
         stage.session.follow_wildcards(resource, run);
         if batch.is_finished() {
-            batch = Batch::run(rest, plan, run, stage);
+            batch.fill(rest, stage);
         }
-        let mut event = (batch.next(resource, (plan, run), stage))
-            .unwrap_or_else(|| step::take(resource, plan, run, stage));
+        let held = batch.next(stage);
+        let mut event = held.unwrap_or_else(|| step::take(resource, plan, run, stage));
         group.finish(resource, &mut event);
         unchecked = if event.outcome == Outcome::default() {
             unchecked.saturating_add(event.duration)
@@ -52,6 +52,10 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         }
     }
     let is_complete = tally.resources == plan.resources.len() as u64;
+    while let Some((resource, event)) = batch.next_left(stage) {
+        tally.count(&event);
+        end_turn(resource, &event, run, stage);
+    }
     if run.within.is_none() && run.mode.changes() {
         ending::end(is_complete, &mut tally, stage);
     }

@@ -11,28 +11,32 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::step::{self, Begun};
-use super::{Event, Note, Observer, Plan, Run, Stage, undo};
+use super::{Event, Note, Observer, Outcome, Plan, Run, Stage, pending, undo};
 use crate::error::Error;
-use crate::resource::system::drafts::{Outcome, Preview};
+use crate::resource::system::drafts::{Effects, Preview, Report};
 use crate::resource::{Planned, Ready};
+use crate::value::Text;
 
 /// The resources that have had their turn, and are yet to be reported.
-#[derive(Default)]
-pub(super) struct Batch {
-    members: VecDeque<Member>,
-    outcome: Outcome,
+pub(super) struct Batch<'a> {
+    plan: &'a Plan,
+    run: &'a Run,
+    members: VecDeque<Member<'a>>,
+    /// The result of the common write.
+    report: Report,
 }
 
-struct Member {
+struct Member<'a> {
+    resource: &'a Planned,
     begun: Begun,
     messages: Vec<Message>,
-    /// Whether the common write has a change of it.
-    has_draft: bool,
+    effects: Effects,
+    /// The refreshes that were due before its change.
+    pending: pending::Before,
 }
 
-/// What an observer gets during the turn of a resource.
+/// What an observer is told during the turn of a resource.
 enum Message {
-    Provider(Ready, &'static str),
     Warning { title: String, text: String },
     Diff(String),
     Fault(Error),
@@ -41,123 +45,153 @@ enum Message {
 /// Keeps the messages of a turn until its resource is reported.
 struct Recorder<'a> {
     observer: &'a mut dyn Observer,
-    /// Whether the observer knows that the resource has begun.
-    is_current: bool,
     messages: Vec<Message>,
 }
 
-impl Batch {
+impl<'a> Batch<'a> {
+    pub(super) fn new(plan: &'a Plan, run: &'a Run) -> Self {
+        Self {
+            plan,
+            run,
+            members: VecDeque::new(),
+            report: Report::default(),
+        }
+    }
+
     pub(super) fn is_finished(&self) -> bool {
         self.members.is_empty()
     }
 
-    /// Runs the first of these resources and those after it that change the same file. The batch is
-    /// empty if there are none.
-    pub(super) fn run(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Self {
-        let mut batch = Self::default();
+    /// Runs the first of these resources and those after it that change the same file. Does nothing
+    /// if there are none.
+    pub(super) fn fill(&mut self, rest: &'a [Planned], stage: &mut Stage<'_>) {
         let file_of = |at: usize, stage: &Stage<'_>| {
             rest.get(at)?.entry_file(&stage.session.known, &*stage.host)
         };
-        let file = run.mode.changes().then(|| file_of(0, stage)).flatten();
+        let file = self.run.mode.changes().then(|| file_of(0, stage)).flatten();
         if file.is_none() || file_of(1, stage) != file {
-            return batch;
+            return;
         }
         let known = stage.session.known.clone();
-        let before = known.checkpoint();
+        let (before, changes) = (known.checkpoint(), stage.session.recorder.changes);
         known.drafts.open();
         for (at, resource) in rest.iter().enumerate() {
-            let member = Member::begin(resource, at == 0, (plan, run), stage);
-            let goes_on = known.drafts.has_changes() && member.lets_others_follow(resource);
+            if at > 0 {
+                stage.show_at_work(resource);
+            }
+            let member = self.take_turn(resource, stage);
+            let goes_on = known.drafts.has_changes() && member.lets_others_follow();
             known.end_resource(resource, member.begun.event.outcome.skipped);
-            batch.members.push_back(member);
-            if !goes_on || file_of(at + 1, stage) != file || stage.host.stop_requested().is_some() {
+            self.members.push_back(member);
+            let has_next = goes_on && file_of(at + 1, stage) == file;
+            if !has_next || stage.host.stop_requested().is_some() || !stage.session.hold(resource) {
                 break;
             }
-            stage.session.hold(resource);
         }
-        batch.write(stage);
-        if batch.outcome.has_failed {
+        if self.members.len() > 1 {
+            stage.show_at_work(&rest[0]);
+        }
+        stage.session.release_held();
+        self.write(stage.session.recorder.changes - changes, stage);
+        if self.report.has_failed {
             known.return_to(before);
         }
-        batch
     }
 
-    fn write(&mut self, stage: &mut Stage<'_>) {
-        stage.session.release_held();
+    /// Writes the files of the latest changes in the journal.
+    fn write(&mut self, changes: u64, stage: &mut Stage<'_>) {
         let (drafts, host) = (&stage.session.known.drafts, &mut *stage.host);
         let began = host.monotonic();
-        if drafts.has_changes() && undo::record::before_common_write(host).is_err() {
+        if drafts.has_changes() && undo::record::before_common_write(changes, host).is_err() {
             drafts.discard();
         }
-        self.outcome = drafts.close(host);
+        self.report = drafts.close(host);
+        if self.report.has_failed {
+            undo::record::cancel_common_write(host);
+        }
         if let Some(last) = self.members.back_mut() {
             last.begun.event.duration += host.monotonic().saturating_sub(began);
         }
     }
 
     /// The event of the next resource; `None` if that is not part of the batch.
-    pub(super) fn next(
-        &mut self,
-        resource: &Planned,
-        (plan, run): (&Plan, &Run),
-        stage: &mut Stage<'_>,
-    ) -> Option<Event> {
+    pub(super) fn next(&mut self, stage: &mut Stage<'_>) -> Option<Event> {
         let mut member = self.members.pop_front()?;
-        if self.outcome.has_failed {
-            member = self.repeat(member, resource, (plan, run), stage);
-        } else if member.has_draft && member.has_changed() {
+        if self.report.has_failed {
+            member = self.repeat(member, stage);
+        } else if member.effects.on_draft {
             let title = member.begun.event.title();
-            let warning = |text: &String| Message::Warning {
+            let warnings = self.report.warnings.iter().map(|text| Message::Warning {
                 title: title.clone(),
                 text: text.clone(),
-            };
-            let warnings = self.outcome.warnings.iter().map(warning);
-            member.messages.extend(warnings);
+            });
+            member.messages.splice(..0, warnings);
         }
+        Some(self.finish(member, stage))
+    }
+
+    /// When the run ends after a failed write: the next resource that has changed the machine all
+    /// the same, and its event.
+    pub(super) fn next_left(&mut self, stage: &mut Stage<'_>) -> Option<(&'a Planned, Event)> {
+        let mut member = self.members.pop_front()?;
+        while !member.effects.on_machine {
+            stage.session.pending.undo_earlier_change(member.pending);
+            member = self.members.pop_front()?;
+        }
+        if member.effects.on_draft {
+            let ended = Error::invalid("the run has ended before the file was written");
+            member.fail(self.report.error.as_ref().unwrap_or(&ended));
+        }
+        stage.show_begin(member.resource);
+        Some((member.resource, self.finish(member, stage)))
+    }
+
+    fn finish(&self, mut member: Member<'_>, stage: &mut Stage<'_>) -> Event {
         for message in &member.messages {
             message.send(stage.observer);
         }
         member.begun.resume(&*stage.host);
-        Some(step::finish(member.begun, resource, plan, run, stage))
+        step::finish(member.begun, member.resource, self.plan, self.run, stage)
     }
 
-    /// Gives a resource its turn again after the common write has failed.
-    fn repeat(
-        &self,
-        mut first: Member,
-        resource: &Planned,
-        (plan, run): (&Plan, &Run),
-        stage: &mut Stage<'_>,
-    ) -> Member {
-        let known = stage.session.known.clone();
-        let again = || Member::begin(resource, false, (plan, run), stage);
-        let again = known.drafts.refusing(self.outcome.refusal.clone(), again);
-        if !first.has_changed() || again.begun.event.outcome != super::Outcome::default() {
+    /// Gives a resource its turn again after the common write has failed. Returns the turn that
+    /// describes the result best.
+    fn repeat(&self, mut first: Member<'a>, stage: &mut Stage<'_>) -> Member<'a> {
+        let (known, refusal) = (stage.session.known.clone(), self.report.refusal.clone());
+        let again = || self.take_turn(first.resource, stage);
+        let again = known.drafts.refusing(refusal, again);
+        let outcome = again.begun.event.outcome;
+        if !first.begun.event.outcome.changed {
             return again;
         }
-        // The first turn has had its effect. A write can still fail after that, when it is flushed.
-        if let Some(error) = self.outcome.error.as_ref().filter(|_| first.has_draft) {
-            let event = &mut first.begun.event;
-            (event.outcome.changed, event.reached, event.status) = (false, "".into(), None);
-            event.fail(error.copy(), &resource.common);
+        if outcome.changed {
+            return first;
+        }
+        if outcome != Outcome::default() && again.pending.is_empty() && !first.effects.on_machine {
+            let pending = core::mem::take(&mut first.pending);
+            stage.session.pending.undo_earlier_change(pending);
+        }
+        // A write can fail after it has had its effect, when it is flushed. And what else is wrong
+        // with an entry of a refused file follows from that.
+        let is_of_write = outcome == Outcome::default() || self.report.refusal.is_some();
+        match &self.report.error {
+            Some(error) if first.effects.on_draft && is_of_write && !outcome.skipped => {
+                first.fail(error);
+            }
+            _ if outcome != Outcome::default() => return again,
+            _ => {}
         }
         first
     }
-}
 
-impl Member {
-    fn begin(
-        resource: &Planned,
-        is_current: bool,
-        (plan, run): (&Plan, &Run),
-        stage: &mut Stage<'_>,
-    ) -> Self {
+    /// Runs a resource up to the end of its change.
+    fn take_turn(&self, resource: &'a Planned, stage: &mut Stage<'_>) -> Member<'a> {
         let known = stage.session.known.clone();
         let mut recorder = Recorder {
             observer: stage.observer,
-            is_current,
             messages: Vec::new(),
         };
+        stage.session.pending.take_latest();
         let mut preview = Stage {
             host: &mut Preview {
                 host: stage.host,
@@ -167,37 +201,44 @@ impl Member {
             observer: &mut recorder,
             ..*stage
         };
-        let mut begun = step::begin(resource, plan, run, &mut preview);
+        let mut begun = step::begin(resource, self.plan, self.run, &mut preview);
         begun.pause(&*stage.host);
         // The time limit of a trial is for each resource.
         if let Some(journal) = stage.host.journal().filter(|_| known.drafts.has_changes()) {
             journal.end_turn();
         }
-        Self {
+        Member {
+            resource,
             begun,
             messages: recorder.messages,
-            has_draft: known.drafts.end_turn(),
+            effects: known.drafts.take_effects(),
+            pending: stage.session.pending.take_latest(),
         }
     }
+}
 
-    fn has_changed(&self) -> bool {
-        self.begun.event.outcome.changed
-    }
-
+impl Member<'_> {
     /// Whether the run certainly goes on after this resource, and a `require` of it is met.
-    fn lets_others_follow(&self, resource: &Planned) -> bool {
-        let (event, common) = (&self.begun.event, &resource.common);
+    fn lets_others_follow(&self) -> bool {
+        let (event, common) = (&self.begun.event, &self.resource.common);
         !event.outcome.failed
             && event.unmet.is_empty()
             && common.health_checks.is_empty()
             && common.register_when_stable.is_empty()
+    }
+
+    /// Turns its change into a failure.
+    fn fail(&mut self, error: &Error) {
+        let event = &mut self.begun.event;
+        (event.outcome.changed, event.reached, event.status) = (false, Text::default(), None);
+        event.fail(error.copy(), &self.resource.common);
+        self.messages.retain(|it| !matches!(it, Message::Diff(_)));
     }
 }
 
 impl Message {
     fn send(&self, observer: &mut dyn Observer) {
         match self {
-            Self::Provider(resource, provider) => observer.provider(resource, provider),
             Self::Warning { title, text } => observer.note(&Note::Warning { title, text }),
             Self::Diff(text) => observer.note(&Note::Diff(text)),
             Self::Fault(error) => observer.note(&Note::Fault(error)),
@@ -207,11 +248,7 @@ impl Message {
 
 impl Observer for Recorder<'_> {
     fn provider(&mut self, resource: &Ready, provider: &'static str) {
-        if self.is_current {
-            return self.observer.provider(resource, provider);
-        }
-        self.messages
-            .push(Message::Provider(resource.clone(), provider));
+        self.observer.provider(resource, provider);
     }
 
     fn event(&mut self, event: &Event, within: Option<&str>) {

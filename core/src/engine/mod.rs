@@ -159,6 +159,10 @@ pub trait Observer {
     /// A resource begins. Its event follows when it is finished.
     fn begin(&mut self, _resource: &Planned) {}
 
+    /// Until the next event, this resource is at work in place of the one that has begun last.
+    /// Entries of one file have their turns before the first of them is finished.
+    fn at_work(&mut self, _resource: &Planned) {}
+
     /// A provider was chosen for the resource that has begun last.
     fn provider(&mut self, _resource: &Ready, _provider: &'static str) {}
 

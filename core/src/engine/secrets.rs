@@ -27,6 +27,12 @@ impl Stage<'_> {
         self.observer.begin(&shown);
     }
 
+    /// See [`super::Observer::at_work`].
+    pub(super) fn show_at_work(&mut self, resource: &Planned) {
+        let shown = resource.without(&self.private());
+        self.observer.at_work(&shown);
+    }
+
     /// Gives an event to the observer.
     pub(super) fn show(&mut self, event: &Event, within: Option<&str>) {
         let shown = event.without(&self.private());

@@ -159,14 +159,6 @@ pub trait Files {
         check: Option<&Check<'_>>,
     ) -> Result<Written>;
 
-    /// Does what comes before a write that is made later: a journal saves the file.
-    ///
-    /// # Errors
-    /// When the file must not be written.
-    fn prepare_write(&mut self, _path: &str) -> Result<()> {
-        Ok(())
-    }
-
     /// Calls `check` as [`Files::write_checked`] does, and leaves the old file as it is.
     ///
     /// # Errors

@@ -212,12 +212,6 @@ impl Files for Linux {
         Ok(target.to_string_lossy().into_owned())
     }
 
-    fn prepare_write(&mut self, path: &str) -> Result<()> {
-        self.reach(path)?;
-        self.target(path)?;
-        self.save(path)
-    }
-
     fn write_checked(
         &mut self,
         path: &str,

@@ -53,7 +53,7 @@ pub(super) struct Pending {
     /// What this run has changed, with the subscribers that had their turn after that.
     changed: BTreeMap<Text, BTreeSet<Text>>,
     /// What `changed` had for the names of the latest change, before that change.
-    latest: Vec<(Text, Option<BTreeSet<Text>>)>,
+    latest: Before,
     /// The names of each `apply` around the current resource. They change with it.
     within: Vec<Vec<Text>>,
     ids: Ids,
@@ -71,6 +71,9 @@ pub(super) struct Pending {
     /// How many refreshes were written down.
     refreshes: u32,
 }
+
+/// For some names, the subscribers that had their turn after a change; `None` without a change.
+pub(super) type Before = Vec<(Text, Option<BTreeSet<Text>>)>;
 
 /// How many refreshes of a run are written down one by one. Of more, some may be repeated after a
 /// power cut.
@@ -349,6 +352,18 @@ impl Pending {
                 None => self.changed.remove(&name),
             };
         }
+    }
+
+    /// What [`Pending::undo_earlier_change`] needs to forget the latest change.
+    pub(super) fn take_latest(&mut self) -> Before {
+        core::mem::take(&mut self.latest)
+    }
+
+    /// Forgets a change that has not reached the machine, unless another change has its name.
+    pub(super) fn undo_earlier_change(&mut self, mut before: Before) {
+        before.retain(|(_, done)| done.as_ref().is_none_or(|done| !done.is_empty()));
+        self.latest = before;
+        self.undo_change();
     }
 
     /// Remembers that a subscriber was refreshed, or did not need it.

@@ -32,7 +32,7 @@ impl Session {
     /// Whether the resource of a reference has an event.
     #[must_use]
     pub fn knows(&self, reference: &Reference) -> bool {
-        self.history.get(reference).is_some()
+        self.history.get(reference).is_some() || self.held.get(reference.as_str()).is_some()
     }
 
     fn is_wildcard(&self, reference: &Reference) -> bool {
@@ -84,13 +84,16 @@ impl Session {
             .ok_or_else(|| no_events(reference))
     }
 
-    /// Lets `require` find a resource that has succeeded, before its event is recorded.
-    pub(in crate::engine) fn hold(&mut self, resource: &Planned) {
+    /// Lets `require` find a resource that has succeeded, before its event is recorded. `false` if
+    /// that is not possible, because its event makes up for an earlier failure.
+    pub(in crate::engine) fn hold(&mut self, resource: &Planned) -> bool {
         let common = &resource.common;
-        for name in [&common.name].into_iter().chain(&common.alias) {
+        [&common.name].into_iter().chain(&common.alias).all(|name| {
             let name = [resource.kind.name, "#", name].concat();
+            let past = self.history.named(&name);
             self.held.insert(name.into(), ());
-        }
+            past.is_none_or(|past| past.is_met())
+        })
     }
 
     /// Ends [`Session::hold`] for all resources.

@@ -121,6 +121,8 @@ impl Changes {
     pub fn read(entries: &[Value]) -> Self {
         let mut changes = Self::default();
         let (mut names, mut subscribers) = (NameMap::<Vec<usize>>::default(), Vec::new());
+        // The change that further entries belong to, and those that have only a common write.
+        let (mut current, mut waiting) = (0, Vec::new());
         for (at, entry) in entries.iter().map(Stored::new).enumerate() {
             if let Some(network) = Snapshot::read(entry) {
                 changes.network = Some(network);
@@ -130,7 +132,17 @@ impl Changes {
                 subscribers.push(entry);
                 continue;
             }
+            if let Some(count) = entry.number("common_write") {
+                current = changes.all.len().saturating_sub(count as usize);
+                waiting = changes.without_effect_from(current);
+            }
+            if entry.flag("unwritten") == Some(true) {
+                for at in waiting.drain(..) {
+                    changes.all[at].is_cancelled = true;
+                }
+            }
             if let Some(resource) = entry.text("resource") {
+                current = changes.all.len();
                 changes.all.push(Change {
                     resource: resource.into(),
                     irreversible: entry.text("irreversible").map(String::from),
@@ -142,7 +154,7 @@ impl Changes {
                     names.or_default(&name).push(changes.all.len() - 1);
                 }
             }
-            if let Some(change) = changes.all.last_mut() {
+            if let Some(change) = changes.all.get_mut(current) {
                 change.add(at, entry);
             }
         }
@@ -158,6 +170,13 @@ impl Changes {
             }
         }
         changes
+    }
+
+    /// The numbers of the changes from this one on that have neither a step nor a path.
+    fn without_effect_from(&self, first: usize) -> Vec<usize> {
+        let is_empty =
+            |at: &usize| self.all[*at].steps.is_empty() && self.all[*at].paths.is_empty();
+        (first..self.all.len()).filter(is_empty).collect()
     }
 
     /// Restores the files and the links that enable services, and runs no step that needs a

@@ -23,6 +23,8 @@ pub(in crate::engine) struct Recorder {
     /// The `apply` resources around the current resource.
     pub(in crate::engine) within: Vec<String>,
     new_files: NewFiles,
+    /// How many changes the journal has.
+    pub(in crate::engine) changes: u64,
     /// Whether a trial has looked at the network.
     has_snapshot: bool,
     /// Why the network is not saved, until that was said.
@@ -97,6 +99,7 @@ impl Recorder {
             }
             // Otherwise the first saved file flushes the entry too.
             journal.add(&entry.into(), has_step || irreversible.is_some())?;
+            self.changes += 1;
         }
         Ok([warning, own]
             .into_iter()
@@ -150,15 +153,24 @@ pub(in crate::engine) fn cancel(host: &dyn Host) {
     }
 }
 
-/// Puts the entries of a batch on the disk, before its file is written.
+/// Notes that the next files are those of the latest changes, and puts their entries on the disk.
 ///
 /// # Errors
-/// When that fails. The file must not be written then.
-pub(in crate::engine) fn before_common_write(host: &dyn Host) -> Result<()> {
+/// When that fails. The files must not be written then.
+pub(in crate::engine) fn before_common_write(changes: u64, host: &dyn Host) -> Result<()> {
     let mut entry = Map::new();
-    entry.insert("common_write", true);
+    entry.insert("common_write", changes);
     host.journal()
         .map_or(Ok(()), |journal| journal.add(&entry.into(), true))
+}
+
+/// Notes that the common write has failed, so that changes of nothing else need no step.
+pub(in crate::engine) fn cancel_common_write(host: &dyn Host) {
+    let mut entry = Map::new();
+    entry.insert("unwritten", true);
+    if let Some(journal) = host.journal() {
+        let _the_steps_are_safe_to_take = journal.add(&entry.into(), false);
+    }
 }
 
 /// Announces the services of a manifest that run and subscribe to something. An undo restarts them

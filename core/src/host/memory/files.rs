@@ -289,12 +289,6 @@ impl Files for Memory {
         }
     }
 
-    fn prepare_write(&mut self, path: &str) -> Result<()> {
-        let real = self.target("write", path)?;
-        self.save(&real, Detail::All);
-        Ok(())
-    }
-
     fn write_checked(
         &mut self,
         path: &str,

@@ -33,7 +33,8 @@ pub(crate) struct TextFile {
     pub(crate) sets_attributes: bool,
     /// Removes secrets from a text for a diff. It also gets the old text.
     pub(crate) redact: Option<Redact>,
-    /// Whether other programs wait for its lock and then replace it, as `uci commit` does.
+    /// Whether other programs wait for its lock and then replace it, as `uci commit` does. Like that
+    /// program, a batch gives such a file all its changes or none.
     pub(crate) is_shared: bool,
 }
 

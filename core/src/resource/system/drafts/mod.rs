@@ -32,13 +32,17 @@ pub(crate) struct Drafts {
     files: RefCell<Vec<Draft>>,
     /// The index of the file that the current resource has changed last.
     latest: Cell<Option<usize>>,
+    /// Whether the current resource has changed a draft.
+    has_drafted: Cell<bool>,
+    /// Whether the current resource has changed the machine itself.
+    has_acted: Cell<bool>,
     /// Counts the changes.
     changes: Cell<u64>,
     /// The paths that were looked up, without their symlinks.
     real_paths: RefCell<NameMap<String>>,
     /// What is done after the files are written.
     sequels: RefCell<Vec<Box<Sequel>>>,
-    outcome: RefCell<Outcome>,
+    report: RefCell<Report>,
     /// See [`Drafts::refusing`].
     refusal: RefCell<Option<Refusal>>,
 }
@@ -56,9 +60,16 @@ struct Draft {
     status: Stat,
 }
 
+/// What the turn of a resource has changed.
+#[derive(Clone, Copy)]
+pub(crate) struct Effects {
+    pub(crate) on_draft: bool,
+    pub(crate) on_machine: bool,
+}
+
 /// The result of writing the drafts.
 #[derive(Default)]
-pub(crate) struct Outcome {
+pub(crate) struct Report {
     pub(crate) warnings: Vec<String>,
     /// Whether a file does not have its changes.
     pub(crate) has_failed: bool,
@@ -86,24 +97,42 @@ impl Drafts {
         !self.files.borrow().is_empty() || self.has_failed()
     }
 
-    /// Ends the turn of a resource, and returns whether it has changed a draft.
-    pub(crate) fn end_turn(&self) -> bool {
-        self.latest.take().is_some()
+    /// What the current resource has changed. The next one begins without changes.
+    pub(crate) fn take_effects(&self) -> Effects {
+        self.latest.take();
+        Effects {
+            on_draft: self.has_drafted.take(),
+            on_machine: self.has_acted.take(),
+        }
+    }
+
+    /// Writes the files before something that depends on them.
+    ///
+    /// # Errors
+    /// When a file does not have its changes. The turn of the resource is repeated then.
+    pub(crate) fn write_now(&self, host: &mut dyn Host) -> Result<()> {
+        self.write(host);
+        if self.has_failed() {
+            return Err(Error::invalid(
+                "earlier changes of the file were not written",
+            ));
+        }
+        Ok(())
     }
 
     /// Drops the changes, which then count as failed.
     pub(crate) fn discard(&self) {
         self.files.take();
         self.sequels.take();
-        self.outcome.borrow_mut().has_failed = true;
+        self.report.borrow_mut().has_failed = true;
     }
 
     /// Writes the files. From now on, changes are written at once.
-    pub(crate) fn close(&self, host: &mut dyn Host) -> Outcome {
+    pub(crate) fn close(&self, host: &mut dyn Host) -> Report {
         self.write(host);
         self.is_open.set(false);
         self.real_paths.take();
-        self.outcome.take()
+        self.report.take()
     }
 
     /// Calls a function during which each change of a file fails with the error of a refusal.
@@ -158,6 +187,8 @@ impl Drafts {
         if result.is_ok() || found.is_some() {
             files.insert(at, draft);
             self.latest.set(Some(at));
+            self.has_drafted
+                .set(self.has_drafted.get() || result.is_ok());
             self.changes.set(self.changes.get() + 1);
         }
         result
@@ -172,7 +203,13 @@ impl Drafts {
         let name = path::name(path);
         position(&|draft| follows || path::name(&draft.real) == name)?;
         if !path::is_absolute(path) {
-            return position(&|draft| host.is_same_inode(path, &draft.real));
+            // A new file has no inode yet.
+            let is_beside =
+                |real: &str| host.is_same_inode(&path::parent(path), &path::parent(real));
+            return position(&|draft| {
+                path::name(&draft.real) == name && is_beside(&draft.real)
+                    || follows && host.is_same_inode(path, &draft.real)
+            });
         }
         let real = if follows {
             self.real(path, host)?
@@ -194,17 +231,17 @@ impl Drafts {
     }
 
     fn has_failed(&self) -> bool {
-        self.outcome.borrow().has_failed
+        self.report.borrow().has_failed
     }
 
     /// Writes all drafts in their order, up to the first failure.
     fn write(&self, host: &mut dyn Host) {
         let (files, sequels) = (self.files.take(), self.sequels.take());
-        self.latest.set(self.latest.get().map(|_| 0));
-        let outcome = &mut *self.outcome.borrow_mut();
+        self.latest.take();
+        let mut report = self.report.take();
         let write = || {
             for draft in files {
-                if !draft.write(outcome, host)? {
+                if !draft.write(&mut report, host)? {
                     return Ok(false);
                 }
             }
@@ -213,8 +250,9 @@ impl Drafts {
         };
         let written: Result<bool> = write();
         if !matches!(written, Ok(true)) {
-            (outcome.has_failed, outcome.error) = (true, written.err());
+            (report.has_failed, report.error) = (true, written.err());
         }
+        self.report.replace(report);
     }
 }
 
@@ -228,7 +266,6 @@ impl Draft {
         let (base, document) = cache.take(&file.path, revision, host, &|| file.read(host))?;
         let found = host.stat(&file.path)?;
         let attributes = file.prepare(host)?;
-        host.prepare_write(&file.path)?;
         let real = real_path::of(&file.path, host)?;
         Ok(Self {
             file: TextFile {
@@ -261,6 +298,8 @@ impl Draft {
         revision.change(&mut self.document)?;
         if let Some((check, before)) = check.zip(before) {
             let new = self.document.to_bytes();
+            // The file is saved when it is written, with what others have changed until then.
+            host.journal().inspect(|it| it.pass_over(&self.file.path));
             host.check_content(&self.file.path, &new, &attributes, check)
                 .inspect_err(|_| self.document = Rc::new(Plain(Rc::new(before))))?;
         }
@@ -282,7 +321,7 @@ impl Draft {
 
     /// Writes the file and verifies it. `false` if another program has changed it, before the write
     /// or after it.
-    fn write(self, outcome: &mut Outcome, host: &mut dyn Host) -> Result<bool> {
+    fn write(self, report: &mut Report, host: &mut dyn Host) -> Result<bool> {
         let (file, new) = (self.file, self.document.to_bytes());
         // A large file is in memory at most three times.
         drop(self.document);
@@ -296,11 +335,11 @@ impl Draft {
             Ok(new.clone())
         };
         match file.replace(&edit, None, host) {
-            Ok(warnings) => outcome.warnings.extend(warnings),
+            Ok(warnings) => report.warnings.extend(warnings),
             Err(_) if is_overtaken.get() => return Ok(false),
             Err(error) => {
                 let refusal = || Refusal(file.path.clone(), Rc::new(error.copy()));
-                outcome.refusal = file.is_shared.then(refusal);
+                report.refusal = file.is_shared.then(refusal);
                 return Err(error);
             }
         }

@@ -71,12 +71,9 @@ macro_rules! write_first {
     ($(fn $name:ident(&mut self, path: &str $(, $argument:ident: $kind:ty)*) -> $result:ty;)*) => {$(
         fn $name(&mut self, path: &str $(, $argument: $kind)*) -> $result {
             if self.drafts.find(path, false, self.host).is_some() {
-                self.drafts.write(self.host);
-                // The turn of the resource is repeated then.
-                if self.drafts.has_failed() {
-                    return Err(Error::invalid("earlier changes of the file were not written"));
-                }
+                self.drafts.write_now(self.host)?;
             }
+            self.drafts.has_acted.set(true);
             self.host.$name(path $(, $argument)*)
         }
     )*};
@@ -193,7 +190,6 @@ impl Files for Preview<'_> {
         fn replace_directory_by_link(&mut self, path: &str, target: &str) -> Result<()>;
         fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()>;
         fn disks_mut(&mut self) -> Option<&mut dyn Disks>;
-        fn prepare_write(&mut self, path: &str) -> Result<()>;
         fn check_content(
             &mut self, path: &str, content: &[u8], attributes: &Attributes, check: &Check<'_>
         ) -> Result<()>;
@@ -230,6 +226,11 @@ impl Accounts for Preview<'_> {
 }
 
 impl Processes for Preview<'_> {
+    fn run(&mut self, command: &Command) -> Result<Output> {
+        self.drafts.has_acted.set(true);
+        self.host.run(command)
+    }
+
     look! {
         fn find(&self, program: &str) -> Option<String>;
         fn ask(&self, command: &Command) -> Result<Output>;
@@ -243,7 +244,6 @@ impl Processes for Preview<'_> {
     }
 
     act! {
-        fn run(&mut self, command: &Command) -> Result<Output>;
         fn set_hostname(&mut self, name: &str) -> bool;
         fn make_writable(&mut self) -> Result<()>;
         fn keep_writable(&mut self, point: &str);

@@ -1,7 +1,8 @@
 //! An index that says which lines of a file may contain a text.
 //!
-//! It is a bit-sliced signature file. Each sequence of four bytes sets one bit in the signature of
-//! a group of lines. The index takes about half the size of the file, and lines can be added.
+//! It is a bit-sliced signature file. Each sequence of four bytes, and each single byte, sets one bit
+//! in the signature of a group of lines. The index takes about half the size of the file, and lines
+//! can be added.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -22,7 +23,7 @@ impl Index {
     pub(super) fn add(&mut self, id: usize, text: &str) {
         let (page, bit) = place(id);
         while self.pages.len() <= page {
-            self.pages.push(alloc::vec![0; HASHES].into());
+            self.pages.push(alloc::vec![0; HASHES + BYTES].into());
         }
         for hash in hashes(text) {
             self.pages[page][hash] |= bit;
@@ -70,17 +71,19 @@ fn place(id: usize) -> (usize, u64) {
     (id / GROUP / GROUPS, 1 << (id / GROUP % GROUPS))
 }
 
-/// The multiplicative hash of each sequence in a text.
+/// The multiplicative hash of each sequence in a text, and then a number for each byte.
 fn hashes(text: &str) -> impl Iterator<Item = usize> {
     let mut sequence = 0_u32;
     let all = text.bytes().map(move |byte| {
         sequence = sequence << 8 | u32::from(byte);
         (sequence.wrapping_mul(0x9e37_79b1) >> (u32::BITS - HASHES.ilog2())) as usize
     });
-    all.skip(3)
+    let bytes = text.bytes().map(|byte| HASHES + usize::from(byte) % BYTES);
+    all.skip(3).chain(bytes)
 }
 
 const HASHES: usize = 1024;
+const BYTES: usize = 128;
 /// The lines of a group.
 const GROUP: usize = 8;
 /// The groups of a page.

@@ -162,13 +162,9 @@ impl Resource for Mount {
         Ok(())
     }
 
-    fn entry_file(_: &Self, common: &Common, _: &Known, host: &dyn Host) -> Option<String> {
-        // A change of the mount that has the files would move them, or make them read-only.
-        let point = &*common.name;
-        let has_files = matches!(point, "/" | "/etc")
-            || fstab::is_below(point, "/etc")
-            || fstab::is_below(&real_path::of(FSTAB, host).ok()?, point);
-        (!has_files).then(|| format!("the entries of {FSTAB}"))
+    fn entry_file(_: &Self, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        // Not the path, since `mount` may read what a `line` has changed there.
+        Some(format!("the entries of {FSTAB}"))
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
@@ -278,6 +274,11 @@ impl Resource for Mount {
             Some(live) => self.for_remount(&boot.wanted, live, host),
             None => boot.wanted.clone(),
         };
+        // The command may hide the files of earlier entries, or make them read-only.
+        let is_protecting = to.live == Some(Live::Remount) && wanted.has("ro");
+        if is_protecting || to.live.is_some() && holds_entries(&real, host)? {
+            cx.known.drafts.write_now(host)?;
+        }
         if to.format {
             self.format(host)?;
         }
@@ -458,6 +459,13 @@ impl Mount {
         }
         entry
     }
+}
+
+/// Whether a file with entries may be at or below a mount point.
+fn holds_entries(point: &str, host: &dyn Host) -> Result<bool> {
+    Ok(matches!(point, "/" | "/etc")
+        || fstab::is_below(point, "/etc")
+        || fstab::is_below(&real_path::of(FSTAB, host)?, point))
 }
 
 const NO_SWAP: &str = "swap cannot be mounted: use the type `swap`";
