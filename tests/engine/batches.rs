@@ -44,7 +44,23 @@ fn system() -> Memory {
 }
 
 /// For each type, its file and a resource in which `@` is a number.
-const ENTRIES: [(&str, &str); 5] = [
+const ENTRIES: [(&str, &str); 9] = [
+    (
+        "/etc/a",
+        "file: {name: /etc/a, ensure: present, into: ini, values: {s: {k@: 1}}}",
+    ),
+    (
+        "/etc/a",
+        "file: {name: /etc/a, ensure: present, into: json, values: {k@: 1}, mode: 600}",
+    ),
+    (
+        "/etc/a",
+        "file: {name: /etc/a, ensure: present, into: words, values: {k@: 1}}",
+    ),
+    (
+        "/etc/a",
+        "file: {name: /etc/a, ensure: present, into: block, alias: b@, content: x}",
+    ),
     (
         "/etc/a",
         "line: {name: l@, path: /etc/a, line: x@, create: true}",

@@ -30,12 +30,13 @@ struct Shapes {
 impl Shapes {
     fn choose(&self, choice: &str, dice: &mut Dice) -> String {
         let all: Vec<_> = choice.split('|').collect();
+        let chosen = all[dice.roll(all.len())];
         let expand = |it: char| match self.choices.iter().find(|(name, _)| *name == it) {
             Some((_, choice)) => self.choose(choice, dice),
             None if it == '@' => dice.roll(12).to_string(),
             None => it.into(),
         };
-        all[chosen].chars().map(expand).collect()
+        chosen.chars().map(expand).collect()
     }
 
     fn file(&self, dice: &mut Dice) -> String {
@@ -177,4 +178,16 @@ fn blocks() {
         ],
     };
     shapes.compare();
+}
+
+#[test]
+fn a_later_line_of_php_hides_a_key_also_in_an_excerpt() {
+    let file = "[a]\nEnvironment=A=1\n[b]\nk=1\n[c]\nk=1\n[d]\nl=1\nl=1\nEnvironment=\nl=1\nl=1\n\
+                [e]\nm=1\nm=1\nm=1\n";
+    let values = "{a: {Environment: A=1}}";
+    let resource =
+        format!("file: {{name: /php.ini, ensure: present, into: ini, values: {values}}}");
+    let mut host = machine().with_file("/php.ini", file);
+    let (lines, _) = run(&vec![resource; 6], Mode::default(), &mut host);
+    assert_eq!(lines, ["file#/php.ini failed"; 6]);
 }

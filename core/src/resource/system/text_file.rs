@@ -36,6 +36,8 @@ pub(crate) struct TextFile {
     /// Whether other programs wait for its lock and then replace it, as `uci commit` does. Like that
     /// program, a batch gives such a file all its changes or none.
     pub(crate) is_shared: bool,
+    /// Whether its editors go by lines that end in LF.
+    pub(crate) needs_lf: bool,
 }
 
 /// Makes the new content of a file from the old one. A missing file is empty.
@@ -64,7 +66,21 @@ impl TextFile {
             sets_attributes: false,
             redact: None,
             is_shared: false,
+            needs_lf: true,
         })
+    }
+
+    /// A file that is not a symlink, gets the attributes, and is judged only by its editor.
+    pub(crate) fn of_any_bytes(path: &str, exists: bool, attributes: Attributes) -> Self {
+        Self {
+            path: path.into(),
+            exists,
+            attributes,
+            sets_attributes: true,
+            redact: None,
+            is_shared: false,
+            needs_lf: false,
+        }
     }
 
     /// The content; empty if the file does not exist.
@@ -75,7 +91,7 @@ impl TextFile {
         let content = host.read_unfollowed(&self.path, LARGEST)?;
         // Such a file is one line, so the change of one entry would drop all others.
         let inner = content.trim_ascii_end();
-        if !inner.contains(&b'\n') && inner.contains(&b'\r') {
+        if self.needs_lf && !inner.contains(&b'\n') && inner.contains(&b'\r') {
             let text = format!(
                 "the lines of {} end with CR alone: convert them to LF",
                 self.path

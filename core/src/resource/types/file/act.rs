@@ -6,16 +6,19 @@ use alloc::vec::Vec;
 
 use super::block::{self, After};
 use super::look::source_size;
+use super::shared::SharedFile;
 use super::{Action, Change, Ensure, File, Source, backup, caused_by, owners, settings, tree};
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
 use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::document::Revision;
 use crate::resource::system::managed::Managed;
 use crate::resource::system::owner;
 use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
-use crate::resource::{Common, Done};
+use crate::resource::system::text_file::TextFile;
+use crate::resource::{Common, Done, Known};
 use crate::text::address::is_remote;
 
 /// Carries out an action.
@@ -26,10 +29,10 @@ pub(super) fn carry_out(
     wanted: &File,
     common: &Common,
     action: &Action,
-    managed: &Managed,
+    known: &Known,
     host: &mut dyn Host,
 ) -> Result<Done> {
-    let path = &*common.name;
+    let (path, managed) = (&*common.name, &*known.managed);
     let attributes = prepare(wanted, path, action, host)?;
     let mut done = Done::default();
     if wanted.backup && matches!(action, Action::Write { .. } | Action::RemoveFile) {
@@ -68,7 +71,7 @@ pub(super) fn carry_out(
                 let mode = Some(0o755);
                 make_parents(path, &Attributes { mode, ..attributes }, host)?;
             }
-            if write(wanted, common, &attributes, host)? == Written::InPlace {
+            if write(wanted, common, &attributes, known, host)? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
             }
             done.warnings.extend(unevaluated(wanted, host));
@@ -209,6 +212,7 @@ fn write(
     wanted: &File,
     common: &Common,
     attributes: &Attributes,
+    known: &Known,
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
@@ -218,7 +222,7 @@ fn write(
     };
     let check: Option<&Check<'_>> = wanted.validate.as_ref().map(|_| &check as _);
     if wanted.part.is_some() {
-        return write_block(wanted, common, attributes, check, host);
+        return write_block(wanted, common, attributes, check, known, host);
     }
     let headers = wanted.request_headers();
     let content = match (&wanted.content, &wanted.source) {
@@ -236,12 +240,27 @@ fn write_block(
     common: &Common,
     attributes: &Attributes,
     check: Option<&Check<'_>>,
+    known: &Known,
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
-    let found = host.stat(path)?;
-    if block::after(wanted, common, found.as_ref(), host)? == After::Gone {
+    let exists = host.stat(path)?.is_some();
+    if !exists {
+        // Values that a new file cannot have are refused before anything is prepared for it.
+        block::changed(wanted, common, None)?;
+    } else if block::is_gone(wanted, common, known, host)? {
         return host.remove(path).map(|()| Written::Atomically);
+    }
+    let attributes = Attributes {
+        mode: attributes.mode.or((!exists).then_some(0o644)),
+        ..*attributes
+    };
+    if known.drafts.is_open() {
+        let change = |file: &mut SharedFile| block::change(wanted, common, file, exists);
+        let file = TextFile::of_any_bytes(path, exists, attributes);
+        // The common write has its own warnings.
+        file.change(&Revision::of(change), check, known, host)?;
+        return Ok(Written::Atomically);
     }
     let edit = |before: Option<&[u8]>| {
         Ok(match block::changed(wanted, common, before)? {
@@ -249,10 +268,6 @@ fn write_block(
             After::Bytes(bytes) => bytes,
             After::Gone => Vec::new(),
         })
-    };
-    let attributes = Attributes {
-        mode: attributes.mode.or(found.is_none().then_some(0o644)),
-        ..*attributes
     };
     host.write_checked(path, Content::Edited(&edit), &attributes, check)
 }

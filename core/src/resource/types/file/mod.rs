@@ -30,7 +30,7 @@ use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
 use crate::resource::system::real_path;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Extent, Offer, Resource, Wants, Writes,
+    Common, Context, Deltas, Details, Done, Doubt, Extent, Known, Offer, Resource, Wants, Writes,
 };
 use crate::text::path;
 use crate::value::{Map, Text};
@@ -274,6 +274,10 @@ impl Resource for File {
         self.check_copied(env)
     }
 
+    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        read.part.map(|_| String::from(&*common.name))
+    }
+
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         let extent = match self.ensure {
             Ensure::Directory => Extent::Directory,
@@ -346,7 +350,7 @@ impl Resource for File {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let common = place::followed(self, cx.common, host)?;
-        act::carry_out(self, &common, action, &cx.known.managed, host)
+        act::carry_out(self, &common, action, cx.known, host)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {

@@ -12,33 +12,28 @@ use core::cell::{Cell, OnceCell, RefCell};
 use sha2::{Digest, Sha256};
 
 use super::block::LIMIT;
-use super::index::{Index, Splice};
+use super::index::{Index, Splice, spliced};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
+use crate::resource::system::document::{Bytes, Document};
 use crate::text::{hex, lines};
 
 /// The content of a file, and what has been computed from it.
 #[derive(Default)]
 pub(super) struct SharedFile {
-    bytes: Rc<Vec<u8>>,
+    bytes: Bytes,
     /// The indexes by name. A text that cannot be indexed has `None`.
     indexes: RefCell<Vec<(String, Option<Rc<Index>>)>>,
-    /// Whether an index was asked for. For a single look at the file, none is built.
-    was_asked: Cell<bool>,
+    /// How often an index was asked for.
+    requests: Cell<usize>,
     checksum: OnceCell<String>,
 }
 
 impl SharedFile {
     /// The content of a regular file. It is read once while it does not change.
     pub(super) fn at(path: &str, known: &Known, host: &dyn Host) -> Result<Rc<Self>> {
-        let read = || host.read_unfollowed(path, LIMIT);
-        known.files.get(path, host, &read, &|bytes| {
-            Ok(Self {
-                bytes: bytes.clone(),
-                ..Self::default()
-            })
-        })
+        known.document_from(path, &|| host.read_unfollowed(path, LIMIT), host)
     }
 
     pub(super) fn bytes(&self) -> &[u8] {
@@ -63,8 +58,9 @@ impl SharedFile {
         build: &dyn Fn(&[u8]) -> Option<Index>,
     ) -> Option<Rc<Index>> {
         let text = self.text();
+        let is_early = self.requests.replace(self.requests.get() + 1) < WITHOUT_INDEX;
         // The editors treat an empty text and a byte-order mark in ways of their own.
-        if !self.was_asked.replace(true) || matches!(text, [] | [0xef | 0xfe | 0xff, ..]) {
+        if is_early || matches!(text, [] | [0xef | 0xfe | 0xff, ..]) {
             return None;
         }
         let mut indexes = self.indexes.borrow_mut();
@@ -80,8 +76,12 @@ impl SharedFile {
     /// Changes parts of the text. The indexes whose names start with `kept` are updated: the
     /// splices must begin and end where their taggers can.
     pub(super) fn splice(&mut self, splices: &[Splice], kept: &str) {
+        let (mark, text) = lines::split_mark(&self.bytes);
+        if splices.len() > MAX_SPLICES {
+            return self.replace([mark, &spliced(text, splices)].concat());
+        }
+        let mark = mark.len();
         self.checksum.take();
-        let mark = self.bytes.len() - self.text().len();
         let (bytes, indexes) = (Rc::make_mut(&mut self.bytes), self.indexes.get_mut());
         for splice in splices.iter().rev() {
             indexes.retain_mut(|(name, index)| {
@@ -103,10 +103,32 @@ impl SharedFile {
     pub(super) fn replace(&mut self, bytes: Vec<u8>) {
         *self = Self {
             bytes: Rc::new(bytes),
+            requests: self.requests.clone(),
             ..Self::default()
         };
     }
 }
 
+impl Document for SharedFile {
+    fn parse(bytes: &Bytes) -> Result<Self> {
+        Ok(Self {
+            bytes: bytes.clone(),
+            ..Self::default()
+        })
+    }
+
+    fn size(&self) -> usize {
+        self.bytes.len()
+    }
+
+    fn to_bytes(&self) -> Vec<u8> {
+        self.bytes.to_vec()
+    }
+}
+
+/// Each splice moves what follows it. For more than these, it is cheaper to index the text again.
+const MAX_SPLICES: usize = 64;
+/// The number of requests after which a file gets its index, which costs as much as these.
+const WITHOUT_INDEX: usize = 3;
 /// The most indexes of one file. Each pattern of `after` and `before` has its own.
 const MAX_INDEXES: usize = 8;

@@ -79,6 +79,50 @@ pub(super) fn differs(
     })
 }
 
+/// Makes the change of [`changed`] in place. A file that is to be removed becomes empty.
+pub(super) fn change(
+    wanted: &File,
+    common: &Common,
+    file: &mut SharedFile,
+    exists: bool,
+) -> Result<()> {
+    let path = &*common.name;
+    let (splices, indexes) = match &wanted.values {
+        Some(values) => (
+            settings::splices(wanted, &values.0, path, file)?,
+            settings::index_name(wanted, path),
+        ),
+        None => (
+            excerpt::splices(wanted, common, file, true),
+            excerpt::INDEXES.into(),
+        ),
+    };
+    match splices {
+        Some(splices) => file.splice(&splices, &indexes),
+        None => match changed(wanted, common, exists.then(|| file.bytes()))? {
+            After::Same => {}
+            After::Bytes(bytes) => file.replace(bytes),
+            After::Gone => file.replace(Vec::new()),
+        },
+    }
+    Ok(())
+}
+
+/// Whether a file has only the region, which is to be removed.
+pub(super) fn is_gone(
+    wanted: &File,
+    common: &Common,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<bool> {
+    if wanted.into.is_none() || wanted.ensure != Ensure::Absent {
+        return Ok(false);
+    }
+    let file = SharedFile::at(&common.name, known, host)?;
+    Ok(excerpt::splices(wanted, common, &file, false).is_none()
+        && changed(wanted, common, Some(file.bytes()))? == After::Gone)
+}
+
 /// As [`differs`], with the new content.
 pub(super) fn after(
     wanted: &File,

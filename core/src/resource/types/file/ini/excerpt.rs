@@ -243,7 +243,7 @@ impl<'a> Picker<'a> {
         let ignores_sections = is_php_ini(self.path, dialect) && !is_php_special(name.as_bytes());
         for key in &section.keys {
             let added = key.added(dialect);
-            if ignores_sections && added.is_none() {
+            if ignores_sections && !key.name.ends_with("extension") {
                 self.pick_key(key, None, &(0..size));
             } else if key.is_at_top {
                 self.pick_key(key, None, &(ranges[0].end..size));
