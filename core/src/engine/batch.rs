@@ -22,6 +22,8 @@ pub(super) struct Batch<'a> {
     plan: &'a Plan,
     run: &'a Run,
     members: VecDeque<Member<'a>>,
+    /// How many of the first members were written before the common write.
+    written: usize,
     /// The result of the common write.
     report: Report,
 }
@@ -54,6 +56,7 @@ impl<'a> Batch<'a> {
             plan,
             run,
             members: VecDeque::new(),
+            written: 0,
             report: Report::default(),
         }
     }
@@ -82,6 +85,9 @@ impl<'a> Batch<'a> {
             let member = self.take_turn(resource, stage);
             let goes_on = known.drafts.has_changes() && member.lets_others_follow();
             known.end_resource(resource, member.begun.event.outcome.skipped);
+            if member.effects.on_earlier {
+                self.written = at;
+            }
             self.members.push_back(member);
             let has_next = goes_on && file_of(at + 1, stage) == file;
             if !has_next || stage.host.stop_requested().is_some() || !stage.session.hold(resource) {
@@ -117,7 +123,9 @@ impl<'a> Batch<'a> {
     /// The event of the next resource; `None` if that is not part of the batch.
     pub(super) fn next(&mut self, stage: &mut Stage<'_>) -> Option<Event> {
         let mut member = self.members.pop_front()?;
-        if self.report.has_failed {
+        let is_written = self.written > 0;
+        self.written -= usize::from(is_written);
+        if self.report.has_failed && !is_written {
             member = self.repeat(member, stage);
         } else if member.effects.on_draft {
             let title = member.begun.event.title();

@@ -32,10 +32,8 @@ pub(crate) struct Drafts {
     files: RefCell<Vec<Draft>>,
     /// The index of the file that the current resource has changed last.
     latest: Cell<Option<usize>>,
-    /// Whether the current resource has changed a draft.
-    has_drafted: Cell<bool>,
-    /// Whether the current resource has changed the machine itself.
-    has_acted: Cell<bool>,
+    /// What the current resource has done.
+    effects: Cell<Effects>,
     /// Counts the changes.
     changes: Cell<u64>,
     /// The paths that were looked up, without their symlinks.
@@ -61,10 +59,12 @@ struct Draft {
 }
 
 /// What the turn of a resource has changed.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Effects {
     pub(crate) on_draft: bool,
     pub(crate) on_machine: bool,
+    /// Whether it has had the drafts of the resources before it written.
+    pub(crate) on_earlier: bool,
 }
 
 /// The result of writing the drafts.
@@ -86,6 +86,7 @@ impl Drafts {
     /// From now on, changes are kept in memory.
     pub(crate) fn open(&self) {
         self.is_open.set(true);
+        self.effects.take();
     }
 
     pub(crate) fn is_open(&self) -> bool {
@@ -100,10 +101,13 @@ impl Drafts {
     /// What the current resource has changed. The next one begins without changes.
     pub(crate) fn take_effects(&self) -> Effects {
         self.latest.take();
-        Effects {
-            on_draft: self.has_drafted.take(),
-            on_machine: self.has_acted.take(),
-        }
+        self.effects.take()
+    }
+
+    fn note(&self, effect: fn(&mut Effects)) {
+        let mut effects = self.effects.get();
+        effect(&mut effects);
+        self.effects.set(effects);
     }
 
     /// Writes the files before something that depends on them.
@@ -117,6 +121,7 @@ impl Drafts {
                 "earlier changes of the file were not written",
             ));
         }
+        self.note(|it| it.on_earlier = true);
         Ok(())
     }
 
@@ -187,11 +192,9 @@ impl Drafts {
         if result.is_ok() || found.is_some() {
             files.insert(at, draft);
             self.latest.set(Some(at));
-            self.has_drafted
-                .set(self.has_drafted.get() || result.is_ok());
             self.changes.set(self.changes.get() + 1);
         }
-        result
+        result.inspect(|()| self.note(|it| it.on_draft = true))
     }
 
     /// The index of the draft at a path. `follows` says whether a symlink at its end is followed.

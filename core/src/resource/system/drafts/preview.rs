@@ -73,7 +73,7 @@ macro_rules! write_first {
             if self.drafts.find(path, false, self.host).is_some() {
                 self.drafts.write_now(self.host)?;
             }
-            self.drafts.has_acted.set(true);
+            self.drafts.note(|it| it.on_machine = true);
             self.host.$name(path $(, $argument)*)
         }
     )*};
@@ -227,7 +227,7 @@ impl Accounts for Preview<'_> {
 
 impl Processes for Preview<'_> {
     fn run(&mut self, command: &Command) -> Result<Output> {
-        self.drafts.has_acted.set(true);
+        self.drafts.note(|it| it.on_machine = true);
         self.host.run(command)
     }
 
