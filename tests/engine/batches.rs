@@ -325,8 +325,10 @@ fn pick(texts: &[&str], dice: &mut Dice) -> String {
 #[test]
 fn a_batch_has_the_events_diffs_and_files_of_single_writes() {
     let mut dice = Dice(0x2545_f491_4f6c_dd1d);
-    let mut mode = Mode::default();
-    mode.diff = true;
+    let mode = Mode {
+        diff: true,
+        ..Mode::default()
+    };
     for (path, parts, resources) in FORMATS.iter().cycle().take(500) {
         let text: String = (0..dice.roll(12)).map(|_| pick(parts, &mut dice)).collect();
         let resources: Vec<String> = (0..12).map(|_| pick(resources, &mut dice)).collect();

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -21,7 +22,11 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A command line in which `%` is the path of the new file.
 #[derive(Clone, Debug)]
-pub struct Validate {
+pub struct Validate(Arc<Parsed>);
+
+/// It is behind a pointer, since most resources have none.
+#[derive(Debug)]
+struct Parsed {
     line: Text,
     words: Vec<String>,
 }
@@ -49,38 +54,38 @@ impl PropertyType for Validate {
         if let Some(text) = operators::mistake_without_provider(&line) {
             at.block().reading().warn(at.fault(text));
         }
-        Ok(Self { line, words })
+        Ok(Self(Arc::new(Parsed { line, words })))
     }
 
     fn show(&self, purpose: Purpose) -> Option<Value> {
-        self.line.show(purpose)
+        self.0.line.show(purpose)
     }
 
     fn is_empty(&self) -> bool {
-        self.line.is_empty()
+        self.0.line.is_empty()
     }
 }
 
 impl Validate {
     /// The command line as written.
     pub(crate) fn line(&self) -> &Text {
-        &self.line
+        &self.0.line
     }
 
     /// The words of the command line, with `%` as written.
     pub(crate) fn words(&self) -> &[String] {
-        &self.words
+        &self.0.words
     }
 
     /// The variables of a leading `env`, and the command, if its program is the new file. `env`
     /// itself would have a shell read a program that cannot start.
     fn own_command(&self) -> Option<(&[String], &[String])> {
-        let (variables, command) = match self.words.split_first()? {
+        let (variables, command) = match self.0.words.split_first()? {
             (first, rest) if path::name(first) == "env" => {
                 let is_variable = |word: &&String| word.contains('=') && !word.starts_with('-');
                 rest.split_at(rest.iter().take_while(is_variable).count())
             }
-            _ => (&[][..], &self.words[..]),
+            _ => (&[][..], &self.0.words[..]),
         };
         let is_new_file = matches!(command.first()?.as_str(), "%" | "./%");
         is_new_file.then_some((variables, command))
@@ -91,7 +96,7 @@ impl Validate {
     /// # Errors
     /// The program does not exist.
     pub(crate) fn require_program(&self, host: &dyn Processes) -> Result<()> {
-        let program = self.words.first().map_or("", String::as_str);
+        let program = self.0.words.first().map_or("", String::as_str);
         if has_path(program) || self.own_command().is_some() || host.find(program).is_some() {
             return Ok(());
         }
@@ -118,7 +123,7 @@ impl Validate {
         };
         let is_shown = secrets.is_some();
         let own = self.own_command();
-        let (variables, words) = own.unwrap_or((&[], &self.words));
+        let (variables, words) = own.unwrap_or((&[], &self.0.words));
         let mut words = words.iter().map(|word| with_path(word, new));
         let mut environment = environment(host);
         environment.extend(variables.iter().map(|word| with_path(word, new)));
@@ -136,7 +141,7 @@ impl Validate {
                 Some(_) => unstartable(error, new, path, host),
                 None => error,
             };
-            error.doing(format!("validating the new {path} with {}", self.line))
+            error.doing(format!("validating the new {path} with {}", self.0.line))
         })?;
         if output.code == 0 {
             return Ok(());
@@ -149,7 +154,7 @@ impl Validate {
         };
         let text = format!(
             "{path} is left as it was, since {} rejects the new content with exit code {}",
-            self.line, output.code
+            self.0.line, output.code
         );
         Err(Error::invalid(text).with_output(said).about("validate"))
     }

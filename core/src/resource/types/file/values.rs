@@ -2,6 +2,7 @@
 //!
 //! Unlike a [`Value`], they keep the order of their keys and the spelling of their numbers.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
@@ -15,7 +16,7 @@ use crate::value::{NameMap, Text, Value, json, show};
 
 /// The settings of a resource. Keys and texts are templates until the resource runs.
 #[derive(Clone, Debug)]
-pub struct Values<T = Text>(pub(super) Setting, PhantomData<T>);
+pub struct Values<T = Text>(pub(super) Box<Setting>, PhantomData<T>);
 
 /// A part of [`Values`].
 #[derive(Clone, Debug)]
@@ -37,13 +38,13 @@ impl<T: TextValue> PropertyType for Values<T> {
 
     fn read(at: &Input<'_>) -> Result<Self> {
         let is_plain = at.block().flag("template")? == Some(false);
-        Ok(Self(Setting::read(at, is_plain)?, PhantomData))
+        Ok(Self(Box::new(Setting::read(at, is_plain)?), PhantomData))
     }
 
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Values> {
         let setting = self.0.resolve(env);
         let setting = setting.map_err(|error| error.doing(resolving(key)))?;
-        Ok(Values(setting, PhantomData))
+        Ok(Values(Box::new(setting), PhantomData))
     }
 
     fn show(&self, purpose: Purpose) -> Option<Value> {
