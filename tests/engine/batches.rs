@@ -250,6 +250,31 @@ fn a_name_with_a_star_is_no_pattern() {
     assert_eq!(results(&run(&resources, &mut host)), expected);
 }
 
+#[test]
+fn keys_get_the_attributes_of_single_writes() {
+    let key = |name: &str, more: &str| {
+        let file = "name: /srv/a, ensure: present, into: ini";
+        format!("file: {{{file}, alias: {name}, values: {{{name}: 1}}, {more}}}")
+    };
+    let mut host = system();
+    run(
+        &[key("a", "mode: '0640'"), key("b", "owner: daemon")],
+        &mut host,
+    );
+    assert_eq!(host.attributes("/srv/a"), Some((1, 0, 0o640)));
+    assert_eq!(writes("/srv/a", &host), 1);
+    let mut host = system();
+    run(
+        &[key("a", "mode: '4755'"), key("b", "owner: daemon")],
+        &mut host,
+    );
+    assert_eq!(writes("/srv/a", &host), 2);
+    let mut host = system().without_modes_below("/srv");
+    let told = run(&[key("a", "mode: '0640'"), key("b", "")], &mut host);
+    assert_eq!(results(&told), ["changed"; 2]);
+    assert!(told.notes.concat().contains("neither owners nor modes"));
+}
+
 /// A file, the parts of its text, and resources for it. `@` and `^` become random digits.
 type Format = (
     &'static str,

@@ -187,7 +187,12 @@ impl<'a> Batch<'a> {
                 first.fail(error);
             }
             _ if outcome != Outcome::default() => return again,
-            _ => {}
+            // The real file can show more than its draft, such as that it has no mode.
+            _ => {
+                let mut new = again.messages;
+                new.retain(|it| !first.messages.iter().any(|old| old.is_same_warning(it)));
+                first.messages.append(&mut new);
+            }
         }
         first
     }
@@ -245,6 +250,13 @@ impl Member<'_> {
 }
 
 impl Message {
+    fn is_same_warning(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Warning { text, .. }, Self::Warning { text: other, .. }) => text == other,
+            _ => false,
+        }
+    }
+
     fn send(&self, observer: &mut dyn Observer) {
         match self {
             Self::Warning { title, text } => observer.note(&Note::Warning { title, text }),

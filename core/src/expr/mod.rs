@@ -133,7 +133,8 @@ impl Program {
         }
     }
 
-    /// The number of items, if the expression is a range that can be evaluated. No list is made.
+    /// The number of items, if the expression is a range that can be evaluated. Its value has only
+    /// the two ends.
     pub(crate) fn range_length(&self, scope: &Scope<'_>) -> Option<usize> {
         let ast::Node::Binary(ast::Binary::Range, ..) = self.ast.node(self.ast.root?) else {
             return None;

@@ -20,7 +20,8 @@ pub trait Journal {
     /// When the entry cannot be stored. The change must not be made then.
     fn add(&self, entry: &Value, flush: bool) -> Result<()>;
 
-    /// Does not save a file until the end of the turn, because an entry describes its change.
+    /// Does not save a file until the end of the turn, because an entry describes its change or
+    /// the file is only checked.
     fn pass_over(&self, path: &str);
 
     /// Ends the turn of a resource.

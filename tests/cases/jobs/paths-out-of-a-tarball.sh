@@ -35,6 +35,7 @@ pack 'exec: [/bin/true: {health_checks: [goss_rules: {gossfile: {web/goss.yaml: 
 pack 'package: [x: {ensure: present, source: ../x.deb}]'; ends 1 ccm check www/site.tgz; grep -q "$leads" out.txt || fail "check: $(head -1 out.txt)"
 # ccm cannot see the paths that a command opens.
 for up in .. ../..; do pack "exec: [sh $up/x.sh: {}]"; refuses 4 'x.sh' www/site.tgz; unused; done
+pack "exec: [x: {provider: shell, command: 'PREFIX=../../opt true'}]"; applies www/site.tgz
 ln -s /tmp/x site/link; pack 'file: [/srv/a: {ensure: present, source: link}]'; rm site/link
 refuses 1 'is a symbolic link' www/site.tgz; unused
 

@@ -23,7 +23,7 @@ pub(in crate::engine) struct Recorder {
     /// The `apply` resources around the current resource.
     pub(in crate::engine) within: Vec<String>,
     new_files: NewFiles,
-    /// How many changes the journal has.
+    /// How many changes this session has put into the journal.
     pub(in crate::engine) changes: u64,
     /// Whether a trial has looked at the network.
     has_snapshot: bool,

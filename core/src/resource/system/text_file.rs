@@ -38,6 +38,8 @@ pub(crate) struct TextFile {
     pub(crate) is_shared: bool,
     /// Whether its editors go by lines that end in LF.
     pub(crate) needs_lf: bool,
+    /// Whether it is written under its advisory lock.
+    pub(crate) takes_lock: bool,
 }
 
 /// Makes the new content of a file from the old one. A missing file is empty.
@@ -67,6 +69,7 @@ impl TextFile {
             redact: None,
             is_shared: false,
             needs_lf: true,
+            takes_lock: true,
         })
     }
 
@@ -80,6 +83,7 @@ impl TextFile {
             redact: None,
             is_shared: false,
             needs_lf: false,
+            takes_lock: false,
         }
     }
 
@@ -207,7 +211,8 @@ impl TextFile {
         let (path, attributes) = (&*self.path, self.prepare(host)?);
         let mut warnings = Vec::new();
         // Any reader of the file can hold its lock, so a timeout is only a warning.
-        let lock = host.lock_file(path).unwrap_or_else(|error| {
+        let lock = self.takes_lock.then(|| host.lock_file(path));
+        let lock = lock.unwrap_or(Ok(None)).unwrap_or_else(|error| {
             warnings.push(format!("{error}; it was changed without the lock"));
             None
         });

@@ -63,7 +63,7 @@ struct Draft {
 pub(crate) struct Effects {
     pub(crate) on_draft: bool,
     pub(crate) on_machine: bool,
-    /// Whether it has had the drafts of the resources before it written.
+    /// Whether it has caused the earlier drafts to be written.
     pub(crate) on_earlier: bool,
 }
 
@@ -307,6 +307,7 @@ impl Draft {
                 .inspect_err(|_| self.document = Rc::new(Plain(Rc::new(before))))?;
         }
         self.file.attributes = attributes;
+        self.status.modified = host.now();
         Ok(())
     }
 
@@ -322,8 +323,8 @@ impl Draft {
         }
     }
 
-    /// Writes the file and verifies it. `false` if another program has changed it, before the write
-    /// or after it.
+    /// Writes the file and verifies it. `false` if another program has changed it before the write
+    /// or after it, or if it has not got its attributes.
     fn write(self, report: &mut Report, host: &mut dyn Host) -> Result<bool> {
         let (file, new) = (self.file, self.document.to_bytes());
         // A large file is in memory at most three times.
@@ -346,7 +347,14 @@ impl Draft {
                 return Err(error);
             }
         }
-        host.holds(&file.path, &new)
+        let Attributes { uid, gid, mode } = file.attributes;
+        let has_attributes = host.stat(&file.path)?.is_some_and(|it| {
+            let pairs = [(uid, it.uid), (gid, it.gid), (mode, it.mode)];
+            pairs
+                .iter()
+                .all(|(wanted, found)| wanted.is_none_or(|it| it == *found))
+        });
+        Ok(has_attributes && host.holds(&file.path, &new)?)
     }
 }
 

@@ -113,7 +113,9 @@ impl Directory<Text> {
             .folder
             .find(written.unwrap_or("."))
             .map_err(|it| it.about("cwd"))?;
-        self.folder.find_from(&directory, program)?;
+        if !is_expanded(program) {
+            self.folder.find_from(&directory, program)?;
+        }
         Ok(Some(directory))
     }
 
@@ -158,6 +160,11 @@ fn program_path(line: &str) -> &str {
         .unwrap_or("")
         .trim_matches(['"', '\'']);
     if first.contains('/') { first } else { "." }
+}
+
+/// Whether a shell makes something else of a word: a variable, a home directory or a comment.
+fn is_expanded(word: &str) -> bool {
+    word.starts_with(['~', '#']) || word.contains(['$', '`', '='])
 }
 
 impl<T: TextValue> PropertyType for Directory<T> {

@@ -244,7 +244,8 @@ fn write_block(
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
-    let exists = host.stat(path)?.is_some();
+    let found = host.stat(path)?;
+    let exists = found.is_some();
     if !exists {
         // Values that a new file cannot have are refused before anything is prepared for it.
         block::changed(wanted, common, None)?;
@@ -255,7 +256,10 @@ fn write_block(
         mode: attributes.mode.or((!exists).then_some(0o644)),
         ..*attributes
     };
-    if known.drafts.is_open() {
+    // The kernel decides who gets setuid and setgid, so a draft cannot tell.
+    let modes = [found.map(|it| it.mode), attributes.mode];
+    let is_privileged = modes.iter().flatten().any(|mode| mode & 0o6000 != 0);
+    if known.drafts.is_open() && !is_privileged {
         let change = |file: &mut SharedFile| block::change(wanted, common, file, exists);
         let file = TextFile::of_any_bytes(path, exists, attributes);
         // The common write has its own warnings.
