@@ -188,7 +188,11 @@ fn mounts(effect: fn(&mut Memory)) -> (Vec<String>, Memory) {
 
 #[test]
 fn a_change_by_another_program_before_the_write_stays() {
-    let (resources, mut host) = mounts(|host| host.place_file("/etc/fstab", "# other\n"));
+    let (resources, mut host) = mounts(|host| {
+        if host.text("/etc/fstab").is_none() {
+            host.place_file("/etc/fstab", "# other\n");
+        }
+    });
     assert_eq!(results(&run(&resources, &mut host)), ["changed"; 5]);
     let text = host.text("/etc/fstab").unwrap();
     assert!(text.starts_with("# other\n") && text.lines().count() == 6);
