@@ -1,5 +1,5 @@
 # Sets whole sections, from the manifest and from data.
-# Right: one write for each; order and digits as written; other options and comments stay.
+# Right: one write for all; order and digits as written; other options and comments stay.
 need strace
 mkdir -p /etc/config; file=/etc/config/wireless
 is() { diff - $file >diff.txt || fail "$1: $(cat diff.txt)"; }
@@ -24,7 +24,7 @@ grep -q 'option key REDACTED (new)' out.txt && ! grep -q 123456 out.txt || fail 
 ccm apply m.yaml --render >rendered.yaml || fail "render"
 strace -f -o calls -e trace=rename,renameat,renameat2 ccm apply m.yaml --debug >out.txt 2>&1 || fail "$(cat out.txt)"
 ! grep -q 123456 out.txt || fail "the log has the key"
-[ "$(grep -c 'wireless"' calls)" = 4 ] || fail "writes: $(cat calls)"
+[ "$(grep -c 'wireless"' calls)" = 1 ] || fail "writes: $(cat calls)"
 is applied <<'END'
 config wifi-iface 'main'
 	option ssid Home # ours
