@@ -37,7 +37,7 @@ struct Member<'a> {
     pending: pending::Before,
 }
 
-/// What an observer is told during the turn of a resource.
+/// What an observer receives during the turn of a resource.
 enum Message {
     Warning { title: String, text: String },
     Diff(String),

@@ -1,6 +1,6 @@
 //! Finds the files that a manifest names by a relative path.
 //!
-//! A manifest from a tarball, a bundle or a server lies in a temporary place. What is beside that
+//! A manifest from a tarball, a bundle or a server is in a temporary place. What is beside that
 //! place has not come with the manifest, and any user may have put it there. So a relative path
 //! must stay in what has come. Archives hold no links, so the text of a path decides.
 

@@ -37,21 +37,27 @@ impl Pieces {
     /// The lines of a text with their ends, after the first `skipped` bytes.
     pub(crate) fn of_lines(base: &Rc<Vec<u8>>, skipped: usize) -> Self {
         let text = base.get(skipped..).unwrap_or_default();
-        Self::new(base, skipped, &mut lines::split(text).map(<[u8]>::len))
+        let count = text.iter().filter(|byte| **byte == b'\n').count() + 1;
+        Self::new(
+            base,
+            skipped,
+            count,
+            &mut lines::split(text).map(<[u8]>::len),
+        )
     }
 
-    /// Cuts a text into pieces of these lengths, after the first `skipped` bytes.
+    /// Cuts a text into about `count` pieces of these lengths, after the first `skipped` bytes.
     pub(crate) fn new(
         base: &Rc<Vec<u8>>,
         skipped: usize,
+        count: usize,
         lengths: &mut dyn Iterator<Item = usize>,
     ) -> Self {
-        let (mut spans, mut start) = (Vec::new(), skipped);
+        let (mut spans, mut start) = (with_room(count), skipped);
         for length in lengths {
             spans.push((start as u32, (start + length) as u32));
             start += length;
         }
-        spans.shrink_to_fit();
         Self {
             base: base.clone(),
             skipped,
@@ -150,11 +156,12 @@ impl Pieces {
 impl Order {
     /// The ids below a number, each at its own position.
     fn of(count: usize) -> Self {
-        let ids: Vec<u32> = (0..count as u32).collect();
-        Self {
-            positions: ids.clone(),
-            ids,
-        }
+        let [ids, positions] = [(); 2].map(|()| {
+            let mut all = with_room(count);
+            all.extend(0..count as u32);
+            all
+        });
+        Self { ids, positions }
     }
 
     /// The id at a position.
@@ -208,6 +215,11 @@ impl Order {
             self.positions[self.ids[position] as usize] = position as u32;
         }
     }
+}
+
+/// A vector for some items and a few more. If that of a large file grew, it would be copied.
+fn with_room<T>(count: usize) -> Vec<T> {
+    Vec::with_capacity(count + count / 16)
 }
 
 const ADDED: u32 = u32::MAX;

@@ -1,5 +1,5 @@
 # One line, and then forty, are set in a block list of 3.7 MB.
-# Right: beyond what a run without that file takes, ccm needs memory for three copies of it and a little more.
+# Right: beyond what a run without that file takes, ccm needs memory for two copies of it and its indexes.
 need /usr/bin/time
 peak() { ends 0 /usr/bin/time -f %M -o peak ccm apply m.yaml; cat peak; }
 for count in 1 40; do

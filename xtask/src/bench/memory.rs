@@ -14,7 +14,7 @@ use crate::Outcome;
 use crate::support::shell;
 
 const RUNS: usize = 5;
-/// So many lines make a block list of 3.7 MB.
+/// This many lines make a block list of 3.7 MB.
 const BLOCKED: usize = 100_000;
 
 /// Measures the files, which have converged before, and one line of a large file.

@@ -8,6 +8,9 @@ use alloc::boxed::Box;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 use core::any::Any;
+use core::cell::Cell;
+
+use sha2::{Digest, Sha256};
 
 use super::text_file::Edit;
 use crate::error::Result;
@@ -44,6 +47,28 @@ type Change<'a> = dyn Fn(&mut dyn Any) -> Option<Result<()>> + 'a;
 
 /// A file that is changed as a whole.
 pub(super) struct Plain(pub(super) Bytes);
+
+/// The new content of a file, until it is written.
+pub(super) struct Prepared {
+    /// The digest of the content that was changed. So a large file is in memory only twice.
+    base: [u8; 32],
+    new: Cell<Option<Vec<u8>>>,
+}
+
+impl Prepared {
+    pub(super) fn of(base: Bytes, document: Rc<dyn Document>) -> Self {
+        Self {
+            base: Sha256::digest(&**base).into(),
+            new: Cell::new(Some(document.to_bytes())),
+        }
+    }
+
+    /// The new content, if the file still has the one that was changed. It is given only once.
+    pub(super) fn take(&self, found: &[u8]) -> Option<Vec<u8>> {
+        let new = self.new.take();
+        new.filter(|_| Sha256::digest(found)[..] == self.base)
+    }
+}
 
 impl<'a> Revision<'a> {
     /// A change of a document. If it fails, it must leave the document as it was.

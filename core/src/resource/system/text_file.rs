@@ -10,10 +10,9 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::any::Any;
-use core::cell::Cell;
 
 use super::diff::{Difference, FileChange, Side};
-use super::document::{Document, Revision};
+use super::document::{Document, Prepared, Revision};
 use super::paths::{make_parents, written_in_place};
 use super::real_path;
 use crate::error::{Error, Result};
@@ -167,11 +166,10 @@ impl TextFile {
         let read = || self.read(host);
         let (base, mut document) = known.files.take(&self.path, revision, host, &read)?;
         revision.change(&mut document)?;
-        let prepared = Cell::new(Some((base, document.to_bytes())));
-        drop(document);
-        let edit = |old: Option<&[u8]>| match (prepared.take(), old.unwrap_or_default()) {
-            (Some((base, new)), old) if **base == *old => Ok(new),
-            (_, old) => revision.apply(old),
+        let prepared = Prepared::of(base, document);
+        let edit = |old: Option<&[u8]>| {
+            let old = old.unwrap_or_default();
+            prepared.take(old).map_or_else(|| revision.apply(old), Ok)
         };
         let mut warnings = self.replace(&edit, check, host)?;
         // A program that waited for the lock of the old file has started from the old content.

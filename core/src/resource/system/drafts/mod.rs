@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 use core::fmt;
 
-use super::document::{Bytes, Document, Plain, Revision};
+use super::document::{Bytes, Document, Plain, Prepared, Revision};
 use super::parsed::ParsedFiles;
 use super::real_path;
 use super::text_file::TextFile;
@@ -326,17 +326,16 @@ impl Draft {
     /// Writes the file and verifies it. `false` if another program has changed it before the write
     /// or after it, or if it has not got its attributes.
     fn write(self, report: &mut Report, host: &mut dyn Host) -> Result<bool> {
-        let (file, new) = (self.file, self.document.to_bytes());
-        // A large file is in memory at most three times.
-        drop(self.document);
-        let (base, is_overtaken) = (Cell::new(Some(self.base)), Cell::new(false));
+        let (size, file) = (self.document.size() as u64, self.file);
+        // Programs that have waited for the lock of a shared file may overwrite it.
+        let content = file.is_shared.then(|| self.document.to_bytes());
+        let (prepared, is_overtaken) = (Prepared::of(self.base, self.document), Cell::new(false));
         let edit = |old: Option<&[u8]>| {
-            let base = base.take().filter(|_| old.is_some() == file.exists);
-            if base.is_none_or(|base| **base != *old.unwrap_or_default()) {
+            let new = prepared.take(old.unwrap_or_default());
+            new.filter(|_| old.is_some() == file.exists).ok_or_else(|| {
                 is_overtaken.set(true);
-                return Err(Error::invalid("another program has changed the file"));
-            }
-            Ok(new.clone())
+                Error::invalid("another program has changed the file")
+            })
         };
         match file.replace(&edit, None, host) {
             Ok(warnings) => report.warnings.extend(warnings),
@@ -348,13 +347,16 @@ impl Draft {
             }
         }
         let Attributes { uid, gid, mode } = file.attributes;
-        let has_attributes = host.stat(&file.path)?.is_some_and(|it| {
-            let pairs = [(uid, it.uid), (gid, it.gid), (mode, it.mode)];
-            pairs
-                .iter()
-                .all(|(wanted, found)| wanted.is_none_or(|it| it == *found))
-        });
-        Ok(has_attributes && host.holds(&file.path, &new)?)
+        let is_expected = |found: Stat| {
+            let pairs = [(uid, found.uid), (gid, found.gid), (mode, found.mode)];
+            let is_set =
+                |(wanted, found): &(Option<u32>, u32)| wanted.is_none_or(|it| it == *found);
+            found.size == size && pairs.iter().all(is_set)
+        };
+        if !host.stat(&file.path)?.is_some_and(is_expected) {
+            return Ok(false);
+        }
+        content.map_or(Ok(true), |content| host.holds(&file.path, &content))
     }
 }
 

@@ -68,7 +68,7 @@ impl Document for Config {
         let statements = statement::split(file)?;
         let mut lengths = statements.iter().map(|(_, text)| text.len());
         let mut config = Self {
-            texts: Pieces::new(file, 0, &mut lengths),
+            texts: Pieces::new(file, 0, statements.len(), &mut lengths),
             // A line end after these is not read as the end of the last statement.
             is_fragile: [&b";"[..], b"\\", b"\\\n"]
                 .iter()
