@@ -152,7 +152,9 @@ fn yaml_texts() -> Vec<Shape> {
         yaml("a long fraction", 3000, |n| {
             format!("a: 0.{}\n", "7".repeat(n))
         }),
-        yaml("a long key", 450, |n| format!("\"{}\": v\n", "k".repeat(n))),
+        yaml("a long key", 3000, |n| {
+            format!("? \"{}\"\n: v\n", "k".repeat(n))
+        }),
         Shape::text(
             "yaml: a fault on the last line",
             1000,

@@ -117,6 +117,11 @@ fn main() {
     let factor = words.next().map_or(1, |word| {
         word.parse().expect("how many times as many parts")
     });
+    // Two processes can share the work: `LINEAR_HALF` is 0 for one and 1 for the other.
+    if let Ok(half) = std::env::var("LINEAR_HALF") {
+        let half = half.parse().expect("0 or 1");
+        shapes = shapes.into_iter().skip(half).step_by(2).collect();
+    }
     let mut refused = Vec::new();
     for shape in shapes.iter().filter(|shape| shape.name.contains(&wanted)) {
         println!("{}", shape.name);

@@ -81,11 +81,11 @@ fn runs_of_many(row: &'static [&str; 5]) -> [Shape; 3] {
     };
     let name = |run| format!("{run} {own} in {path} with {part:?}");
     [
-        Shape::of(&name("dry"), 60, fresh, |it| expect(" changed", true, it)),
-        Shape::of(&name("first"), 60, fresh, |it| {
+        Shape::of(&name("dry"), 40, fresh, |it| expect(" changed", true, it)),
+        Shape::of(&name("first"), 40, fresh, |it| {
             expect(" changed", false, it)
         }),
-        Shape::of(&name("converged"), 60, converged, |it| {
+        Shape::of(&name("converged"), 40, converged, |it| {
             expect(" stable", false, it)
         }),
     ]

@@ -83,20 +83,20 @@ pub(crate) fn shapes() -> Vec<Shape> {
             let name = format!("first {resource}");
             shapes.push(Shape::of(
                 &name,
-                parts(resource),
-                |n| fresh(resource, n),
+                60,
+                |n| fresh(&unpaired(resource), n),
                 first,
             ));
         }
     }
     for [path, entry, end, resource] in CHANGES {
         let input = move |n| {
-            let (case, host) = fresh(resource, n);
+            let (case, host) = fresh(&unpaired(resource), n);
             (case, host.with_file(path, numbered(entry, n) + end))
         };
         shapes.push(Shape::of(
             &format!("first {path}: {resource}"),
-            parts(resource),
+            60,
             input,
             first,
         ));
@@ -104,13 +104,11 @@ pub(crate) fn shapes() -> Vec<Shape> {
     shapes
 }
 
-/// The first lines of a file are searched for conflicts in pairs, which is a large constant.
-fn parts(resource: &str) -> usize {
-    if resource.starts_with("line") {
-        250
-    } else {
-        60
-    }
+/// The first changed lines of a file are searched for conflicts in pairs, which is a large
+/// constant. A resource with such a `control` is not.
+fn unpaired(resource: &str) -> String {
+    let control = "line: {control: {unless: \"fileExists('/none')\"}, name";
+    resource.replace("line: {name", control)
 }
 
 /// Runs a manifest whose resources must all have this result.

@@ -4,6 +4,7 @@
 //! callgrind counts the instructions, so the result does not depend on the load of the machine.
 
 use std::fs;
+use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
 
@@ -28,32 +29,20 @@ pub fn run() -> Outcome {
     let folder = shell::target().join("linear");
     let _absent = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder)?;
-    let counts = folder.join("counts");
-    // callgrind writes a file each time the function returns: counts.1, counts.2 and so on.
-    let runner = format!(
-        "target.'cfg(all())'.runner='valgrind --tool=callgrind --toggle-collect=linear::counted \
-         --dump-after=linear::counted --compress-strings=no --callgrind-out-file={}'",
-        counts.display()
-    );
-    let mut test = shell::cargo_for_tests("test");
-    test.args(["--test", "linear"]);
-    // The C library merges freed blocks at times that do not depend on the input.
-    test.args(["--config", &runner])
-        .env("GLIBC_TUNABLES", "glibc.malloc.mxfast=0");
-    let names = shell::output(&mut test)?;
-    let total = |at: usize| -> Result<f64> {
-        let path = format!("{}.{at}", counts.display());
-        let text = fs::read_to_string(&path).with_context(|| path.to_string())?;
-        let total = text
-            .lines()
-            .find_map(|line| line.strip_prefix("totals: ")?.trim().parse().ok());
-        let total: f64 = total.with_context(|| format!("{path}: no total"))?;
-        Ok(total - own_cost(&text, FREE_BLOCK_SEARCH))
-    };
+    // callgrind uses one core.
+    let halves = std::thread::scope(|scope| {
+        let folder = &folder;
+        ["0", "1"]
+            .map(|half| scope.spawn(move || measure(half, folder)))
+            .map(|it| it.join())
+    });
+    let mut all = Vec::new();
+    for half in halves {
+        all.extend(half.ok().context("a thread has panicked")??);
+    }
     let mut worse = Vec::new();
     let mut ratios = Vec::new();
-    for (at, name) in names.lines().enumerate() {
-        let ratio = total(2 * at + 2)? / total(2 * at + 1)?;
+    for (ratio, name) in all {
         match name.starts_with(CONTROL) {
             true if ratio < 3.0 => {
                 bail!("{name}: {ratio:.2}; quadratic code is not found");
@@ -75,13 +64,42 @@ pub fn run() -> Outcome {
     let (Some((least, low)), Some((most, high))) = (ratios.first(), ratios.last()) else {
         bail!("no tests");
     };
-    let (median, _) = ratios[ratios.len() / 2];
+    let median = ratios[ratios.len() / 2].0;
     println!(
         "linear: {} tests, twice the input costs {median:.2} times as much (median; limit {MOST}), \
          from {least:.2} ({low}) to {most:.2} ({high})",
         ratios.len()
     );
     Ok(fs::remove_dir_all(&folder)?)
+}
+
+/// The ratio and the name of every second shape.
+fn measure(half: &str, folder: &Path) -> Result<Vec<(f64, String)>> {
+    let counts = folder.join(half);
+    // callgrind writes a file each time the function returns: 0.1, 0.2 and so on.
+    let runner = format!(
+        "target.'cfg(all())'.runner='valgrind --tool=callgrind --toggle-collect=linear::counted \
+         --dump-after=linear::counted --compress-strings=no --callgrind-out-file={}'",
+        counts.display()
+    );
+    let mut test = shell::cargo_for_tests("test");
+    test.args(["--test", "linear"]).env("LINEAR_HALF", half);
+    // The C library merges freed blocks at times that do not depend on the input.
+    test.args(["--config", &runner])
+        .env("GLIBC_TUNABLES", "glibc.malloc.mxfast=0");
+    let names = shell::output(&mut test)?;
+    let total = |at: usize| -> Result<f64> {
+        let path = format!("{}.{at}", counts.display());
+        let text = fs::read_to_string(&path).with_context(|| path.to_string())?;
+        let total = text
+            .lines()
+            .find_map(|line| line.strip_prefix("totals: ")?.trim().parse().ok());
+        let total: f64 = total.with_context(|| format!("{path}: no total"))?;
+        Ok(total - own_cost(&text, FREE_BLOCK_SEARCH))
+    };
+    let ratio =
+        |(at, name): (usize, &str)| Ok((total(2 * at + 2)? / total(2 * at + 1)?, name.into()));
+    names.lines().enumerate().map(ratio).collect()
 }
 
 /// The instructions of a function in a file of callgrind, without those of its calls.
