@@ -76,10 +76,12 @@ pub fn run() -> Outcome {
 /// The ratio and the name of every second shape.
 fn measure(half: &str, folder: &Path) -> Result<Vec<(f64, String)>> {
     let counts = folder.join(half);
-    // callgrind writes a file each time the function returns: 0.1, 0.2 and so on.
+    // callgrind writes a file each time the function returns: 0.1, 0.2 and so on. Other tests
+    // may run meanwhile, and some of them have time limits.
     let runner = format!(
-        "target.'cfg(all())'.runner='valgrind --tool=callgrind --toggle-collect=linear::counted \
-         --dump-after=linear::counted --compress-strings=no --callgrind-out-file={}'",
+        "target.'cfg(all())'.runner='nice -n 19 valgrind --tool=callgrind \
+         --toggle-collect=linear::counted --dump-after=linear::counted --compress-strings=no \
+         --callgrind-out-file={}'",
         counts.display()
     );
     let mut test = shell::cargo_for_tests("test");

@@ -6,9 +6,10 @@
 
 pub mod crates;
 
-use std::time::Instant;
+use std::thread;
+use std::time::{Duration, Instant};
 
-use anyhow::ensure;
+use anyhow::{Result, anyhow, ensure};
 
 use crate::bench::linear;
 use crate::support::flags::{choose, read};
@@ -32,13 +33,13 @@ type Part = (&'static str, &'static [&'static str], fn() -> Outcome);
 #[rustfmt::skip]
 const USUAL: &[Part] = &[
     ("build", &[], crates::build),
+    (BESIDE, &["valgrind"], linear::run),
     ("crates", &[], || crates::run(false)),
     ("doc-tests", &[isolation::NEED], crates::documentation),
     ("xtask", &[], crates::xtask),
     // The limits of time are those of the released program on an idle machine.
     ("scenarios", &[], || scenarios::run(read(&["--slow", "3"])?)),
     ("cases", cases::NEEDS, || cases::run(read(&[])?)),
-    ("linear", &["valgrind"], linear::run),
     ("powercut", REPLAY, || powercut::run(read(&["--quick"])?)),
 ];
 
@@ -61,6 +62,9 @@ const SYSTEM: &[Part] = &[
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
 ];
 
+/// This part counts instructions, which load does not change. So it runs beside the later parts, in
+/// the time that they spend waiting.
+const BESIDE: &str = "linear";
 const REPLAY: &[&str] = &["root", "mounts", "overlay", "strace"];
 const ZIG: &str = "cargo-zigbuild";
 
@@ -70,27 +74,47 @@ pub fn run(flags: Flags) -> Outcome {
         parts.retain(|(usual, ..)| SYSTEM.iter().all(|(name, ..)| name != usual));
         parts.extend(SYSTEM);
     }
+    let parts = choose(&parts, |(name, ..)| name, &flags.only)?;
     let (mut table, mut failed) = (String::new(), Vec::new());
-    for part @ (name, ..) in choose(&parts, |(name, ..)| name, &flags.only)? {
-        println!("\n== {name}");
-        let began = Instant::now();
-        let verdict = play(part).unwrap_or_else(|reason| {
+    let mut note = |name: &'static str, (verdict, time): (Result<String>, Duration)| {
+        let verdict = verdict.unwrap_or_else(|reason| {
             eprintln!("{name}: {reason:#}");
-            failed.push(*name);
+            failed.push(name);
             "FAILED".to_owned()
         });
-        table += &format!("\n{name:<14}{:>5} s  {verdict}", began.elapsed().as_secs());
+        table += &format!("\n{name:<14}{:>5} s  {verdict}", time.as_secs());
+    };
+    let mut beside = None;
+    for &(name, needs, run) in parts {
+        println!("\n== {name}");
+        if !left_out::can_run(&format!("the whole part {name}"), needs) {
+            note(name, (Ok("left out".to_owned()), Duration::ZERO));
+        } else if name == BESIDE {
+            let task = move || run().map(|()| "passed".to_owned());
+            beside = Some(thread::spawn(move || timed(task)));
+        } else {
+            note(name, timed(|| play(run)));
+        }
+    }
+    if let Some(thread) = beside {
+        let result = thread.join();
+        note(
+            BESIDE,
+            result.map_err(|_| anyhow!("{BESIDE} has panicked"))?,
+        );
     }
     println!("{table}");
     ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
     Ok(())
 }
 
+fn timed<T>(task: impl FnOnce() -> T) -> (T, Duration) {
+    let began = Instant::now();
+    (task(), began.elapsed())
+}
+
 /// Runs a part, and says how much of it ran.
-fn play((name, needs, run): &Part) -> anyhow::Result<String> {
-    if !left_out::can_run(&format!("the whole part {name}"), needs) {
-        return Ok("left out".to_owned());
-    }
+fn play(run: fn() -> Outcome) -> Result<String> {
     let (before, files) = (left_out::count(), Snapshot::take()?);
     let outcome = run();
     files.check_same(&Snapshot::take()?)?;
