@@ -23,7 +23,8 @@ for up in .. web/../.. $far; do
         "file: [/srv/a: {ensure: present, content: \"{{ jet('$up/list.jet') }}\"}]" \
         "scaffold: [/srv/a: {ensure: present, source: $up/templates}]" \
         "archive: [/srv/x.tgz: {ensure: present, url: $up/x.tgz, extract_parent: /srv/a}]" \
-        "exec: [./x.sh: {cwd: $up}]" "exec: [$up/x.sh: {}]" \
+        "exec: [./x.sh: {cwd: $up}]" "exec: [$up/x.sh: {}]" "exec: [$up/v=1/x.sh: {}]" \
+        "exec: [$up/\$D/x.sh: {provider: shell}]" \
         "exec: [/bin/true: {health_checks: [goss_rules: {gossfile: {$up/goss.yaml: {}}}]}]"; do
         pack "$resource"; refuses 4 "$leads" www/site.tgz; unused
     done

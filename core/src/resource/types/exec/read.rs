@@ -113,9 +113,7 @@ impl Directory<Text> {
             .folder
             .find(written.unwrap_or("."))
             .map_err(|it| it.about("cwd"))?;
-        if !is_expanded(program) {
-            self.folder.find_from(&directory, program)?;
-        }
+        self.folder.find_from(&directory, literal_start(program))?;
         Ok(Some(directory))
     }
 
@@ -162,9 +160,17 @@ fn program_path(line: &str) -> &str {
     if first.contains('/') { first } else { "." }
 }
 
-/// Whether a shell makes something else of a word: a variable, a home directory or a comment.
-fn is_expanded(word: &str) -> bool {
-    word.starts_with(['~', '#']) || word.contains(['$', '`', '='])
+/// A path up to the name that a shell makes something else of: a variable, an assignment, a home
+/// directory or a comment.
+fn literal_start(word: &str) -> &str {
+    let (first, _) = word.split_once('/').unwrap_or_default();
+    if word.starts_with(['~', '#']) || first.contains('=') {
+        return ".";
+    }
+    match word.split_once(['$', '`']) {
+        Some((start, _)) => start.rsplit_once('/').map_or(".", |(path, _)| path),
+        None => word,
+    }
 }
 
 impl<T: TextValue> PropertyType for Directory<T> {
