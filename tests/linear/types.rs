@@ -101,6 +101,9 @@ pub(crate) fn shapes() -> Vec<Shape> {
             first,
         ));
     }
+    let paired = "line: {name: l@, path: /etc/lines, line: host@, create: true}";
+    let input = |n| fresh(paired, n);
+    shapes.push(Shape::of("first lines, also in pairs", 800, input, first));
     shapes
 }
 
