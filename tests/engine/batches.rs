@@ -279,6 +279,40 @@ fn keys_get_the_attributes_of_single_writes() {
     assert!(told.notes.concat().contains("neither owners nor modes"));
 }
 
+#[test]
+fn conditions_and_templates_do_not_see_a_write_that_is_not_verified() {
+    let exists = "fileExists('/srv/a')";
+    let key = |name: &str, value: &str, more: &str| {
+        let file = "name: /srv/a, ensure: present, into: ini, mode: '0640'";
+        format!("file: {{{file}, alias: {name}, values: {{{name}: \"{value}\"}}, {more}}}")
+    };
+    let resources = [
+        key("a", "1", &format!("control: {{unless: \"{exists}\"}}")),
+        key("b", "1", "control: {if: \"file('/srv/a') contains 'c'\"}"),
+        key("c", "{{ len(file('/srv/a')) > 7 ? 'late' : 'early' }}", ""),
+        "exec: {name: /bin/true, refreshonly: true, subscribe: ['file#a']}".into(),
+    ];
+    let host = system().without_modes_below("/srv");
+    let mut host = host.with_command("/bin/true", Reply::exits(0));
+    let told = run(&resources, &mut host);
+    assert_eq!(results(&told)[..3], ["changed", "skipped", "changed"]);
+    let text = host.text("/srv/a").unwrap().replace(' ', "");
+    assert_eq!((&*text, host.calls().len()), ("a=1\nc=early\n", 1));
+}
+
+#[test]
+fn entries_do_not_make_a_file_too_large_for_the_next_run() {
+    let old = "#".repeat((16 << 20) - 5) + "\n";
+    let mut host = system().with_file("/etc/a", &old);
+    let told = run(&[line("a", ""), line("bbb", ""), line("c", "")], &mut host);
+    assert_eq!(results(&told), ["changed", "failed", "changed"]);
+    assert!(told.notes.concat().contains("would be larger than"));
+    assert_eq!(host.text("/etc/a").unwrap()[old.len()..], *"a\nc\n");
+    let block = "file: {name: /etc/a, ensure: present, into: block, content: d}";
+    let told = run(&[block], &mut host);
+    assert!(told.notes.concat().contains("would be larger than"));
+}
+
 /// A file, the parts of its text, and resources for it. `@` and `^` become random digits.
 type Format = (
     &'static str,

@@ -82,7 +82,7 @@ impl<'a> Batch<'a> {
             if at > 0 {
                 stage.show_at_work(resource);
             }
-            let member = self.take_turn(resource, stage);
+            let member = self.take_turn(resource, None, stage);
             let goes_on = known.drafts.has_changes() && member.lets_others_follow();
             known.end_resource(resource, member.begun.event.outcome.skipped);
             if member.effects.on_earlier {
@@ -125,15 +125,17 @@ impl<'a> Batch<'a> {
         let mut member = self.members.pop_front()?;
         let is_written = self.written > 0;
         self.written -= usize::from(is_written);
-        if self.report.has_failed && !is_written {
-            member = self.repeat(member, stage);
-        } else if member.effects.on_draft {
+        let is_repeated = self.report.has_failed && !is_written;
+        if member.effects.on_draft && (!is_repeated || self.report.has_reached_disk) {
             let title = member.begun.event.title();
             let warnings = self.report.warnings.iter().map(|text| Message::Warning {
                 title: title.clone(),
                 text: text.clone(),
             });
             member.messages.splice(..0, warnings);
+        }
+        if is_repeated {
+            member = self.repeat(member, stage);
         }
         Some(self.finish(member, stage))
     }
@@ -166,7 +168,13 @@ impl<'a> Batch<'a> {
     /// describes the result best.
     fn repeat(&self, mut first: Member<'a>, stage: &mut Stage<'_>) -> Member<'a> {
         let (known, refusal) = (stage.session.known.clone(), self.report.refusal.clone());
-        let again = || self.take_turn(first.resource, stage);
+        // Conditions and templates must not see the entry itself, nor those after it.
+        let (event, is_on_disk) = (&first.begun.event, self.report.has_reached_disk);
+        if is_on_disk && event.outcome.skipped && event.unmet.is_empty() {
+            return first;
+        }
+        let resolved = first.begun.resolved().filter(|_| is_on_disk);
+        let again = || self.take_turn(first.resource, resolved, stage);
         let again = known.drafts.refusing(refusal, again);
         let outcome = again.begun.event.outcome;
         if !first.begun.event.outcome.changed {
@@ -198,7 +206,12 @@ impl<'a> Batch<'a> {
     }
 
     /// Runs a resource up to the end of its change.
-    fn take_turn(&self, resource: &'a Planned, stage: &mut Stage<'_>) -> Member<'a> {
+    fn take_turn(
+        &self,
+        resource: &'a Planned,
+        resolved: Option<&Ready>,
+        stage: &mut Stage<'_>,
+    ) -> Member<'a> {
         let known = stage.session.known.clone();
         let mut recorder = Recorder {
             observer: stage.observer,
@@ -214,7 +227,7 @@ impl<'a> Batch<'a> {
             observer: &mut recorder,
             ..*stage
         };
-        let mut begun = step::begin(resource, self.plan, self.run, &mut preview);
+        let mut begun = step::begin(resource, resolved, self.plan, self.run, &mut preview);
         begun.pause(&*stage.host);
         // The time limit of a trial is for each resource.
         if let Some(journal) = stage.host.journal().filter(|_| known.drafts.has_changes()) {

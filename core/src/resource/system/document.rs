@@ -6,14 +6,16 @@
 
 use alloc::boxed::Box;
 use alloc::rc::Rc;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::any::Any;
-use core::cell::Cell;
+use core::cell::RefCell;
 
 use sha2::{Digest, Sha256};
 
 use super::text_file::Edit;
 use crate::error::Result;
+use crate::text::hex;
 
 /// The content of a file. A document shares it with the cache, so a large file is not copied.
 pub(crate) type Bytes = Rc<Vec<u8>>;
@@ -52,15 +54,21 @@ pub(super) struct Plain(pub(super) Bytes);
 pub(super) struct Prepared {
     /// The digest of the content that was changed. So a large file is in memory only twice.
     base: [u8; 32],
-    new: Cell<Option<Vec<u8>>>,
+    new: RefCell<Option<Vec<u8>>>,
 }
 
 impl Prepared {
     pub(super) fn of(base: Bytes, document: Rc<dyn Document>) -> Self {
         Self {
             base: Sha256::digest(&**base).into(),
-            new: Cell::new(Some(document.to_bytes())),
+            new: RefCell::new(Some(document.to_bytes())),
         }
+    }
+
+    /// The digest of the new content, in the form that a host gives for a file.
+    pub(super) fn digest(&self) -> String {
+        let new = self.new.borrow();
+        hex(&Sha256::digest(new.as_deref().unwrap_or_default()))
     }
 
     /// The new content, if the file still has the one that was changed. It is given only once.

@@ -214,7 +214,8 @@ impl TextFile {
             warnings.push(format!("{error}; it was changed without the lock"));
             None
         });
-        if host.write_checked(path, Content::Edited(edit), &attributes, check)? == Written::InPlace
+        let edit = |old: Option<&[u8]>| readable(path, edit(old)?);
+        if host.write_checked(path, Content::Edited(&edit), &attributes, check)? == Written::InPlace
         {
             warnings.push(written_in_place(path));
         }
@@ -285,6 +286,15 @@ pub(crate) fn read(path: &str, host: &dyn Host) -> Result<Vec<u8>> {
         Some(found) if found.kind == FileKind::Regular => host.read(path, LARGEST),
         _ => Ok(Vec::new()),
     }
+}
+
+/// The new content of a file, unless no later run could read it.
+pub(crate) fn readable(path: &str, content: Vec<u8>) -> Result<Vec<u8>> {
+    if content.len() as u64 > LARGEST {
+        let text = format!("{path} would be larger than the limit of {LARGEST} bytes");
+        return Err(Error::limit(text));
+    }
+    Ok(content)
 }
 
 /// The largest file that is read.

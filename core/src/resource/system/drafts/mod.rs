@@ -73,6 +73,8 @@ pub(crate) struct Report {
     pub(crate) warnings: Vec<String>,
     /// Whether a file does not have its changes.
     pub(crate) has_failed: bool,
+    /// Whether the write that has failed has changed a file all the same.
+    pub(crate) has_reached_disk: bool,
     /// The reason, unless that is a change by another program.
     pub(crate) error: Option<Error>,
     pub(crate) refusal: Option<Refusal>,
@@ -255,6 +257,7 @@ impl Drafts {
         if !matches!(written, Ok(true)) {
             (report.has_failed, report.error) = (true, written.err());
         }
+        report.has_reached_disk &= report.has_failed;
         self.report.replace(report);
     }
 }
@@ -307,6 +310,8 @@ impl Draft {
                 .inspect_err(|_| self.document = Rc::new(Plain(Rc::new(before))))?;
         }
         self.file.attributes = attributes;
+        self.file.takes_lock |= file.takes_lock;
+        self.file.is_shared |= file.is_shared;
         self.status.modified = host.now();
         Ok(())
     }
@@ -326,10 +331,8 @@ impl Draft {
     /// Writes the file and verifies it. `false` if another program has changed it before the write
     /// or after it, or if it has not got its attributes.
     fn write(self, report: &mut Report, host: &mut dyn Host) -> Result<bool> {
-        let (size, file) = (self.document.size() as u64, self.file);
-        // Programs that have waited for the lock of a shared file may overwrite it.
-        let content = file.is_shared.then(|| self.document.to_bytes());
-        let (prepared, is_overtaken) = (Prepared::of(self.base, self.document), Cell::new(false));
+        let (file, prepared) = (self.file, Prepared::of(self.base, self.document));
+        let (digest, is_overtaken) = (prepared.digest(), Cell::new(false));
         let edit = |old: Option<&[u8]>| {
             let new = prepared.take(old.unwrap_or_default());
             new.filter(|_| old.is_some() == file.exists).ok_or_else(|| {
@@ -337,26 +340,26 @@ impl Draft {
                 Error::invalid("another program has changed the file")
             })
         };
-        match file.replace(&edit, None, host) {
-            Ok(warnings) => report.warnings.extend(warnings),
-            Err(_) if is_overtaken.get() => return Ok(false),
-            Err(error) => {
-                let refusal = || Refusal(file.path.clone(), Rc::new(error.copy()));
-                report.refusal = file.is_shared.then(refusal);
-                return Err(error);
-            }
+        let result = file.replace(&edit, None, host);
+        if is_overtaken.get() {
+            return Ok(false);
         }
+        // A write can also fail after it has had its effect, when it is flushed.
+        let has_content = host.digest(&file.path).is_ok_and(|it| it == digest);
+        report.has_reached_disk |= has_content || result.is_ok();
+        let warnings = result.inspect_err(|error| {
+            let refusal = || Refusal(file.path.clone(), Rc::new(error.copy()));
+            report.refusal = file.is_shared.then(refusal);
+        })?;
+        report.warnings.extend(warnings);
         let Attributes { uid, gid, mode } = file.attributes;
-        let is_expected = |found: Stat| {
+        let has_attributes = |found: Stat| {
             let pairs = [(uid, found.uid), (gid, found.gid), (mode, found.mode)];
             let is_set =
                 |(wanted, found): &(Option<u32>, u32)| wanted.is_none_or(|it| it == *found);
-            found.size == size && pairs.iter().all(is_set)
+            pairs.iter().all(is_set)
         };
-        if !host.stat(&file.path)?.is_some_and(is_expected) {
-            return Ok(false);
-        }
-        content.map_or(Ok(true), |content| host.holds(&file.path, &content))
+        Ok(has_content && host.stat(&file.path)?.is_some_and(has_attributes))
     }
 }
 

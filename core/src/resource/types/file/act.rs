@@ -17,7 +17,7 @@ use crate::resource::system::managed::Managed;
 use crate::resource::system::owner;
 use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
-use crate::resource::system::text_file::TextFile;
+use crate::resource::system::text_file::{self, TextFile};
 use crate::resource::{Common, Done, Known};
 use crate::text::address::is_remote;
 
@@ -267,11 +267,11 @@ fn write_block(
         return Ok(Written::Atomically);
     }
     let edit = |before: Option<&[u8]>| {
-        Ok(match block::changed(wanted, common, before)? {
-            After::Same => before.unwrap_or_default().to_vec(),
-            After::Bytes(bytes) => bytes,
-            After::Gone => Vec::new(),
-        })
+        match block::changed(wanted, common, before)? {
+            After::Same => Ok(before.unwrap_or_default().to_vec()),
+            After::Bytes(bytes) => text_file::readable(path, bytes),
+            After::Gone => Ok(Vec::new()),
+        }
     };
     host.write_checked(path, Content::Edited(&edit), &attributes, check)
 }
