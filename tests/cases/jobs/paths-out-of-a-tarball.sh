@@ -23,7 +23,7 @@ for up in .. web/../.. $far; do
         "file: [/srv/a: {ensure: present, content: \"{{ jet('$up/list.jet') }}\"}]" \
         "scaffold: [/srv/a: {ensure: present, source: $up/templates}]" \
         "archive: [/srv/x.tgz: {ensure: present, url: $up/x.tgz, extract_parent: /srv/a}]" \
-        "exec: [./x.sh: {cwd: $up}]" "exec: [$up/x.sh: {}]" "exec: [$up/v=1/x.sh: {}]" \
+        "exec: [./x.sh: {cwd: $up}]" "exec: [$up/x.sh: {}]" "exec: [v=1/../$up/x.sh: {}]" "exec: [$up/v=1/x.sh: {provider: shell}]" \
         "exec: [$up/\$D/x.sh: {provider: shell}]" \
         "exec: [/bin/true: {health_checks: [goss_rules: {gossfile: {$up/goss.yaml: {}}}]}]"; do
         pack "$resource"; refuses 4 "$leads" www/site.tgz; unused
@@ -36,7 +36,7 @@ pack 'exec: [/bin/true: {health_checks: [goss_rules: {gossfile: {web/goss.yaml: 
 pack 'package: [x: {ensure: present, source: ../x.deb}]'; ends 1 ccm check www/site.tgz; grep -q "$leads" out.txt || fail "check: $(head -1 out.txt)"
 # ccm cannot see the paths that a command opens.
 for up in .. ../..; do pack "exec: [sh $up/x.sh: {}]"; refuses 4 'x.sh' www/site.tgz; unused; done
-pack "exec: [x: {provider: shell, command: 'PREFIX=../../opt true'}]"; applies www/site.tgz
+for line in 'PREFIX=../../opt true' 'web/x||A=../../../../b'; do pack "exec: [x: {provider: shell, command: '$line'}]"; applies www/site.tgz; done
 ln -s /tmp/x site/link; pack 'file: [/srv/a: {ensure: present, source: link}]'; rm site/link
 refuses 1 'is a symbolic link' www/site.tgz; unused
 

@@ -537,7 +537,7 @@ fn command(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Res
         arguments: words.collect(),
         environment,
         search: wanted.path.as_deref().map(Into::into),
-        directory: wanted.cwd.path(line, wanted.in_folder, host)?,
+        directory: wanted.cwd.path(line, shell, wanted.in_folder, host)?,
         user: user.filter(|user| *user != host.current().0),
         timeout: wanted
             .timeout

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::ops::Deref;
 
 use super::Exec;
+use super::shell::Shell;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::render::{Env, Field};
@@ -102,6 +103,7 @@ impl Directory<Text> {
     pub(super) fn path(
         &self,
         line: &str,
+        shell: &dyn Shell,
         in_folder: bool,
         host: &dyn Host,
     ) -> Result<Option<String>> {
@@ -113,7 +115,11 @@ impl Directory<Text> {
             .folder
             .find(written.unwrap_or("."))
             .map_err(|it| it.about("cwd"))?;
-        self.folder.find_from(&directory, literal_start(program))?;
+        let literal = match shell.name() {
+            "shell" => literal_start(program),
+            _ => program,
+        };
+        self.folder.find_from(&directory, literal)?;
         Ok(Some(directory))
     }
 
@@ -161,13 +167,13 @@ fn program_path(line: &str) -> &str {
 }
 
 /// A path up to the name that a shell makes something else of: a variable, an assignment, a home
-/// directory or a comment.
+/// directory, a comment or an operator.
 fn literal_start(word: &str) -> &str {
     let (first, _) = word.split_once('/').unwrap_or_default();
     if word.starts_with(['~', '#']) || first.contains('=') {
         return ".";
     }
-    match word.split_once(['$', '`']) {
+    match word.split_once(['$', '`', '&', '|', '<', '>']) {
         Some((start, _)) => start.rsplit_once('/').map_or(".", |(path, _)| path),
         None => word,
     }
