@@ -177,30 +177,37 @@ impl<'a> Batch<'a> {
         let again = || self.take_turn(first.resource, resolved, stage);
         let again = known.drafts.refusing(refusal, again);
         let outcome = again.begun.event.outcome;
+        let is_reused = resolved.is_some();
+        let replace = |first: Member<'a>, mut again: Member<'a>| {
+            // Its templates have warned only in the first turn.
+            if is_reused {
+                again.add_messages(first.messages.into_iter().filter(Message::is_warning));
+            }
+            again
+        };
         if !first.begun.event.outcome.changed {
-            return again;
+            return replace(first, again);
         }
         if outcome.changed {
             return first;
         }
-        if outcome != Outcome::default() && again.pending.is_empty() && !first.effects.on_machine {
+        let may_have_effect = is_on_disk || first.effects.on_machine;
+        if outcome != Outcome::default() && again.pending.is_empty() && !may_have_effect {
             let pending = core::mem::take(&mut first.pending);
             stage.session.pending.undo_earlier_change(pending);
         }
         // A write can fail after it has had its effect, when it is flushed. And what else is wrong
         // with an entry of a refused file follows from that.
-        let is_of_write = outcome == Outcome::default() || self.report.refusal.is_some();
+        let is_of_write = if outcome.skipped {
+            is_on_disk
+        } else {
+            outcome == Outcome::default() || self.report.refusal.is_some()
+        };
         match &self.report.error {
-            Some(error) if first.effects.on_draft && is_of_write && !outcome.skipped => {
-                first.fail(error);
-            }
-            _ if outcome != Outcome::default() => return again,
+            Some(error) if first.effects.on_draft && is_of_write => first.fail(error),
+            _ if outcome != Outcome::default() => return replace(first, again),
             // The real file can show more than its draft, such as that it has no mode.
-            _ => {
-                let mut new = again.messages;
-                new.retain(|it| !first.messages.iter().any(|old| old.is_same_warning(it)));
-                first.messages.append(&mut new);
-            }
+            _ => first.add_messages(again.messages.into_iter()),
         }
         first
     }
@@ -253,6 +260,15 @@ impl Member<'_> {
             && common.register_when_stable.is_empty()
     }
 
+    /// Adds the messages of another turn, but no warning twice.
+    fn add_messages(&mut self, messages: impl Iterator<Item = Message>) {
+        for message in messages {
+            if !self.messages.iter().any(|it| it.is_same_warning(&message)) {
+                self.messages.push(message);
+            }
+        }
+    }
+
     /// Turns its change into a failure.
     fn fail(&mut self, error: &Error) {
         let event = &mut self.begun.event;
@@ -263,6 +279,10 @@ impl Member<'_> {
 }
 
 impl Message {
+    fn is_warning(&self) -> bool {
+        matches!(self, Self::Warning { .. })
+    }
+
     fn is_same_warning(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Warning { text, .. }, Self::Warning { text: other, .. }) => text == other,

@@ -266,12 +266,10 @@ fn write_block(
         file.change(&Revision::of(change), check, known, host)?;
         return Ok(Written::Atomically);
     }
-    let edit = |before: Option<&[u8]>| {
-        match block::changed(wanted, common, before)? {
-            After::Same => Ok(before.unwrap_or_default().to_vec()),
-            After::Bytes(bytes) => text_file::readable(path, bytes),
-            After::Gone => Ok(Vec::new()),
-        }
+    let edit = |before: Option<&[u8]>| match block::changed(wanted, common, before)? {
+        After::Same => Ok(before.unwrap_or_default().to_vec()),
+        After::Bytes(bytes) => text_file::readable(path, bytes),
+        After::Gone => Ok(Vec::new()),
     };
     host.write_checked(path, Content::Edited(&edit), &attributes, check)
 }
