@@ -18,6 +18,9 @@ pub struct Case {
     pub writes: Writes,
     /// What follows a run with a journal. Such a case has another promise.
     pub story: Option<Story>,
+    /// Whether several resources share one write. Calls then fail only once that write has begun:
+    /// an earlier one fails just its own resource, and the run goes on with the others.
+    pub shares_a_write: bool,
     /// Whether `--quick` leaves the case out.
     pub is_slow: bool,
 }
@@ -62,6 +65,7 @@ pub const CASE: Case = Case {
     mount_point: None,
     writes: Writes::Files,
     story: None,
+    shares_a_write: false,
     is_slow: false,
 };
 
@@ -343,6 +347,7 @@ pub const CASES: &[Case] = &[
         manifest: "uci: {name: network.bridge, kind: device, options: {name: br-guest}}
                    uci: {name: network.guest, kind: interface, options: {device: br-guest}}
                    uci: {name: network.lan.mtu, value: '1400'}",
+        shares_a_write: true,
         ..CASE
     },
     Case {

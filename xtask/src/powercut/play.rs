@@ -215,7 +215,8 @@ impl<'a> Run<'a> {
             self.finish(Event::Restart, "power cut", report)?;
         }
         let points = &self.recording.points;
-        for point in points {
+        let may_fail = |point: &&Point| !self.case.shares_a_write || point.changes > 0;
+        for point in points.iter().filter(may_fail) {
             for error in errors(&point.name) {
                 self.fail(point, error, report)?;
             }
