@@ -156,12 +156,15 @@ impl Pieces {
 impl Order {
     /// The ids below a number, each at its own position.
     fn of(count: usize) -> Self {
-        let [ids, positions] = [(); 2].map(|()| {
+        let numbers = || {
             let mut all = with_room(count);
             all.extend(0..count as u32);
             all
-        });
-        Self { ids, positions }
+        };
+        Self {
+            ids: numbers(),
+            positions: numbers(),
+        }
     }
 
     /// The id at a position.
