@@ -220,7 +220,7 @@ impl Order {
     }
 }
 
-/// A vector for some items and a few more. If that of a large file grew, it would be copied.
+/// A vector with room for `count` items and some additions, since growing would copy it.
 fn with_room<T>(count: usize) -> Vec<T> {
     Vec::with_capacity(count + count / 16)
 }

@@ -76,8 +76,8 @@ pub fn run() -> Outcome {
 /// The ratio and the name of every second shape.
 fn measure(half: &str, folder: &Path) -> Result<Vec<(f64, String)>> {
     let counts = folder.join(half);
-    // callgrind writes a file each time the function returns: 0.1, 0.2 and so on. Other tests
-    // may run meanwhile, and some of them have time limits.
+    // callgrind writes a file each time the function returns: 0.1, 0.2 and so on.
+    // `nice` protects the tests with time limits that run meanwhile.
     let runner = format!(
         "target.'cfg(all())'.runner='nice -n 19 valgrind --tool=callgrind \
          --toggle-collect=linear::counted --dump-after=linear::counted --compress-strings=no \

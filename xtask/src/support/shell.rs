@@ -18,7 +18,7 @@ pub fn root() -> PathBuf {
 pub fn cargo() -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.current_dir(root());
-    // `cargo run` has set these for xtask. With them, ring and all that uses it is built again.
+    // `cargo run` has set these for xtask. If they are passed on, cargo rebuilds ring.
     let names = std::env::vars_os().filter_map(|(name, _)| name.into_string().ok());
     for name in names {
         if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {

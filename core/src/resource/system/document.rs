@@ -52,7 +52,7 @@ pub(super) struct Plain(pub(super) Bytes);
 
 /// The new content of a file, until it is written.
 pub(super) struct Prepared {
-    /// The digest of the content that was changed. So a large file is in memory only twice.
+    /// The digest of the old content, which saves a copy of a large file.
     base: [u8; 32],
     new: RefCell<Option<Vec<u8>>>,
 }
@@ -71,7 +71,7 @@ impl Prepared {
         hex(&Sha256::digest(new.as_deref().unwrap_or_default()))
     }
 
-    /// The new content, if the file still has the one that was changed. It is given only once.
+    /// Takes the new content. `None` if `found` is not the old content, and on a second call.
     pub(super) fn take(&self, found: &[u8]) -> Option<Vec<u8>> {
         let new = self.new.take();
         new.filter(|_| Sha256::digest(found)[..] == self.base)

@@ -73,7 +73,7 @@ pub(crate) struct Report {
     pub(crate) warnings: Vec<String>,
     /// Whether a file does not have its changes.
     pub(crate) has_failed: bool,
-    /// Whether the write that has failed has changed a file all the same.
+    /// Whether a file was changed although the write has failed.
     pub(crate) has_reached_disk: bool,
     /// The reason, unless that is a change by another program.
     pub(crate) error: Option<Error>,
