@@ -18,8 +18,8 @@ pub struct Case {
     pub writes: Writes,
     /// What follows a run with a journal. Such a case has another promise.
     pub story: Option<Story>,
-    /// Whether several resources share one write. Calls then fail only once that write has begun:
-    /// an earlier one fails just its own resource, and the run goes on with the others.
+    /// Whether several resources share one write. An error before that write fails only its own
+    /// resource, and the others are written. It must still be reported.
     pub shares_a_write: bool,
     /// Whether `--quick` leaves the case out.
     pub is_slow: bool,

@@ -215,8 +215,7 @@ impl<'a> Run<'a> {
             self.finish(Event::Restart, "power cut", report)?;
         }
         let points = &self.recording.points;
-        let may_fail = |point: &&Point| !self.case.shares_a_write || point.changes > 0;
-        for point in points.iter().filter(may_fail) {
+        for point in points {
             for error in errors(&point.name) {
                 self.fail(point, error, report)?;
             }
@@ -272,6 +271,12 @@ impl<'a> Run<'a> {
             self.machine.disk()?.listing(),
         );
         if output.status.success() && found == self.promise.after {
+            return Ok(());
+        }
+        if self.case.shares_a_write && point.changes == 0 {
+            for problem in self.unreported(&output, &found) {
+                report.add(Event::Error, problem, &when);
+            }
             return Ok(());
         }
         let broken = self.promise.broken(Event::Error, &found);
