@@ -25,6 +25,8 @@ for up in .. web/../.. $far; do
         "archive: [/srv/x.tgz: {ensure: present, url: $up/x.tgz, extract_parent: /srv/a}]" \
         "exec: [./x.sh: {cwd: $up}]" "exec: [$up/x.sh: {}]" "exec: [v=1/../$up/x.sh: {}]" "exec: [$up/v=1/x.sh: {provider: shell}]" \
         "exec: [$up/\$D/x.sh: {provider: shell}]" \
+        "exec: [x: {command: '\"a b/../$up/x.sh\"'}]" "exec: [x: {command: ' a;b/../$up/x.sh'}]" \
+        "exec: [x: {command: '\"a&b=1\"/../$up/x.sh;true', provider: shell}]" \
         "exec: [/bin/true: {health_checks: [goss_rules: {gossfile: {$up/goss.yaml: {}}}]}]"; do
         pack "$resource"; refuses 4 "$leads" www/site.tgz; unused
     done

@@ -14,24 +14,32 @@ use crate::error::{Error, Result};
 /// # Errors
 /// When a quote is not closed, or the line ends with a backslash.
 pub fn split(line: &str) -> Result<Vec<String>> {
-    let mut words = Vec::new();
-    let mut word: Option<String> = None;
     let mut rest = line.chars();
+    core::iter::from_fn(|| next_word(&mut rest, &[]).transpose()).collect()
+}
+
+/// Reads one word. Outside of quotes, it ends at a blank or at one of `operators`.
+pub(crate) fn next_word(
+    rest: &mut core::str::Chars<'_>,
+    operators: &[char],
+) -> Result<Option<String>> {
+    let mut word: Option<String> = None;
     while let Some(next) = rest.next() {
         match next {
-            ' ' | '\t' | '\n' | '\r' => words.extend(word.take()),
-            '\'' => single(&mut rest, word.get_or_insert_default())?,
-            '"' => double(&mut rest, word.get_or_insert_default())?,
+            ' ' | '\t' | '\n' | '\r' if word.is_none() => {}
+            ' ' | '\t' | '\n' | '\r' => break,
+            '\'' => single(rest, word.get_or_insert_default())?,
+            '"' => double(rest, word.get_or_insert_default())?,
             '\\' => match rest.next() {
                 Some('\n') => {}
                 Some(escaped) => word.get_or_insert_default().push(escaped),
                 None => return Err(unterminated("backslash escape")),
             },
+            operator if operators.contains(&operator) => break,
             plain => word.get_or_insert_default().push(plain),
         }
     }
-    words.extend(word);
-    Ok(words)
+    Ok(word)
 }
 
 fn single(rest: &mut core::str::Chars<'_>, word: &mut String) -> Result<()> {

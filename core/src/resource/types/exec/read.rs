@@ -107,17 +107,19 @@ impl Directory<Text> {
         in_folder: bool,
         host: &dyn Host,
     ) -> Result<Option<String>> {
-        let (written, program) = (self.written.as_deref(), program_path(line));
-        if !(in_folder || self.is_unpacked || self.needs_folder(program, host)) {
+        let is_for_shell = shell.name() == "shell";
+        let (written, program) = (self.written.as_deref(), program_path(line, is_for_shell));
+        if !(in_folder || self.is_unpacked || self.needs_folder(&program, host)) {
             return Ok(written.map(Into::into));
         }
         let directory = self
             .folder
             .find(written.unwrap_or("."))
             .map_err(|it| it.about("cwd"))?;
-        let literal = match shell.name() {
-            "shell" => literal_start(program),
-            _ => program,
+        let literal = if is_for_shell {
+            literal_start(&program)
+        } else {
+            &program
         };
         self.folder.find_from(&directory, literal)?;
         Ok(Some(directory))
@@ -157,25 +159,30 @@ impl Directory<Text> {
 }
 
 /// The first word of a command line if it is a path, and otherwise `.`.
-fn program_path(line: &str) -> &str {
-    let first = line
-        .split([' ', '\t', '\n', ';'])
-        .next()
-        .unwrap_or("")
-        .trim_matches(['"', '\'']);
-    if first.contains('/') { first } else { "." }
+fn program_path(line: &str, is_for_shell: bool) -> String {
+    let operators: &[char] = if is_for_shell {
+        &[';', '&', '|', '<', '>']
+    } else {
+        &[]
+    };
+    let first = words::next_word(&mut line.chars(), operators).unwrap_or_default();
+    first
+        .filter(|word| word.contains('/') && !(is_for_shell && has_no_program_first(line)))
+        .unwrap_or_else(|| ".".into())
 }
 
-/// A path up to the name that a shell makes something else of: a variable, an assignment, a home
-/// directory, a comment or an operator.
-fn literal_start(word: &str) -> &str {
-    let (first, _) = word.split_once('/').unwrap_or_default();
-    if word.starts_with(['~', '#']) || first.contains('=') {
-        return ".";
-    }
-    match word.split_once(['$', '`', '&', '|', '<', '>']) {
+/// Whether a line for a shell starts with an assignment, a home directory or a comment.
+fn has_no_program_first(line: &str) -> bool {
+    let line = line.trim_start();
+    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
+    line.starts_with(['~', '#']) || line.trim_start_matches(is_of_name).starts_with('=')
+}
+
+/// A path up to the name in which a shell expands a variable or a command.
+fn literal_start(path: &str) -> &str {
+    match path.split_once(['$', '`']) {
         Some((start, _)) => start.rsplit_once('/').map_or(".", |(path, _)| path),
-        None => word,
+        None => path,
     }
 }
 
