@@ -9,11 +9,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use sha2::{Digest, Sha256};
-
 use crate::engine::Summary;
-use crate::text::hex;
 use crate::text::secret::hide_credentials;
+use crate::text::sha256;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{Map, Value};
 use crate::{Error, Result};
@@ -85,7 +83,7 @@ const MOST_ERRORS: usize = 10;
 /// value as the digest of a version, and an object bucket has it in base64 in each description.
 #[must_use]
 pub fn revision(content: &[u8]) -> String {
-    hex(&Sha256::digest(content))
+    sha256(content)
 }
 
 /// The key of a machine: its host name without the domain, in lower case. Characters that a key

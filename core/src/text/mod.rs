@@ -24,6 +24,8 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
+use sha2::{Digest, Sha256};
+
 pub mod address;
 #[doc(hidden)]
 pub mod bytes;
@@ -76,6 +78,11 @@ pub fn hex(bytes: &[u8]) -> String {
         let _ = write!(text, "{byte:02x}");
     }
     text
+}
+
+/// The SHA-256 of some bytes, in lower-case hexadecimal.
+pub(crate) fn sha256(bytes: &[u8]) -> String {
+    hex(&Sha256::digest(bytes))
 }
 
 pub use cursor::Cursor;

@@ -8,12 +8,10 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 
-use sha2::{Digest, Sha256};
-
 use crate::error::{Cause, Error, Kind, Result};
 use crate::host::Files;
 use crate::span::Source;
-use crate::text::hex;
+use crate::text::sha256;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{Map, NameMap, Text, Value};
 
@@ -216,7 +214,7 @@ fn is_read_only(error: &Error) -> bool {
 }
 
 fn path(directory: &str, manifest: &str) -> String {
-    let name = hex(&Sha256::digest(manifest));
+    let name = sha256(manifest.as_bytes());
     format!("{directory}/{}", name.get(..16).unwrap_or(&name))
 }
 

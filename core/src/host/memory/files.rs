@@ -6,8 +6,6 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use sha2::{Digest, Sha256};
-
 use super::journal::Detail;
 use super::{Memory, parent, refused};
 use crate::error::{Cause, Error, Kind, Result, System};
@@ -15,7 +13,7 @@ use crate::host::{
     Archive, Attributes, Check, Clock, Content, Disks, Download, FileKind, FileVersion, Files,
     Journal, Modeless, Owners, Special, Stat, Survey, Timestamp, Unpack, Written,
 };
-use crate::text::hex;
+use crate::text::sha256;
 
 /// The state directory.
 pub(super) const STATE: &str = "/var/lib/ccm";
@@ -153,9 +151,7 @@ impl Memory {
             return Err(Error::limit("the download is too large"));
         }
         match download.digest {
-            Some(wanted) if hex(&Sha256::digest(bytes)) != wanted => {
-                Err(Error::invalid("checksum mismatch"))
-            }
+            Some(wanted) if sha256(bytes) != wanted => Err(Error::invalid("checksum mismatch")),
             _ => Ok(bytes.to_vec()),
         }
     }
@@ -261,7 +257,7 @@ impl Files for Memory {
     }
 
     fn digest(&self, path: &str) -> Result<String> {
-        Ok(hex(&Sha256::digest(self.bytes(path, true)?)))
+        Ok(sha256(self.bytes(path, true)?))
     }
 
     fn list(&self, path: &str) -> Result<Vec<String>> {

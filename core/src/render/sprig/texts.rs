@@ -5,12 +5,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use base64ct::{Base64, Encoding};
-use sha2::{Digest, Sha256, Sha512};
+use sha2::{Digest, Sha512};
 
 use super::{Arguments, shown};
 use crate::error::{Error, Result};
 use crate::text::pattern::Pattern;
-use crate::text::{hex, path};
+use crate::text::{self, hex, path};
 use crate::value::Value;
 
 /// A test of the second text with the first.
@@ -170,7 +170,7 @@ pub(super) fn from_base64(given: &Arguments<'_>) -> Result<Value> {
 }
 
 pub(super) fn sha256(given: &Arguments<'_>) -> Result<Value> {
-    given.map(|text| hex(&Sha256::digest(text.as_bytes())))
+    given.map(|it| text::sha256(it.as_bytes()))
 }
 
 pub(super) fn sha512(given: &Arguments<'_>) -> Result<Value> {

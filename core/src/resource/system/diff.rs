@@ -5,11 +5,9 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use sha2::{Digest, Sha256};
-
 use crate::host::{FileKind, Host};
 use crate::text::secret::{REDACTED, hide_credentials};
-use crate::text::{diff, hex};
+use crate::text::{diff, sha256};
 
 /// The largest file that is compared line by line.
 pub(crate) const LARGEST: u64 = 1 << 20;
@@ -73,7 +71,7 @@ impl Side {
             0..=LARGEST => Self::Bytes(String::from_utf8_lossy(bytes).as_bytes().into()),
             size => Self::Large {
                 size,
-                digest: hex(&Sha256::digest(bytes)),
+                digest: sha256(bytes),
             },
         }
     }
@@ -92,11 +90,7 @@ impl Side {
         match self {
             Self::Missing => "missing".to_string(),
             Self::Bytes(bytes) => {
-                format!(
-                    "{} bytes, sha256 {}",
-                    bytes.len(),
-                    hex(&Sha256::digest(bytes))
-                )
+                format!("{} bytes, sha256 {}", bytes.len(), sha256(bytes))
             }
             Self::Large { size, digest } => format!("{size} bytes, sha256 {digest}"),
             Self::Remote(address) => format!("the file at {}", hide_credentials(address)),

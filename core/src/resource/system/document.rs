@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 
 use super::text_file::Edit;
 use crate::error::Result;
-use crate::text::hex;
+use crate::text::sha256;
 
 /// The content of a file. A document shares it with the cache, so a large file is not copied.
 pub(crate) type Bytes = Rc<Vec<u8>>;
@@ -68,7 +68,7 @@ impl Prepared {
     /// The digest of the new content, in the form that a host gives for a file.
     pub(super) fn digest(&self) -> String {
         let new = self.new.borrow();
-        hex(&Sha256::digest(new.as_deref().unwrap_or_default()))
+        sha256(new.as_deref().unwrap_or_default())
     }
 
     /// Takes the new content. `None` if `found` is not the old content, and on a second call.

@@ -12,8 +12,6 @@ use alloc::vec::Vec;
 use core::net::IpAddr;
 use core::time::Duration;
 
-use sha2::{Digest, Sha256};
-
 use super::Drafts;
 use crate::error::{Error, Result};
 use crate::host::{
@@ -23,7 +21,7 @@ use crate::host::{
     Unpack, UnpackOptions, Written,
 };
 use crate::text::secret::Secrets;
-use crate::text::{hex, path};
+use crate::text::{path, sha256};
 use crate::value::Value;
 
 /// A machine with the drafts in place of their files.
@@ -117,7 +115,7 @@ impl Files for Preview<'_> {
 
     fn digest(&self, path: &str) -> Result<String> {
         match self.content(path, true) {
-            Some(content) => Ok(hex(&Sha256::digest(content))),
+            Some(content) => Ok(sha256(&content)),
             None => self.host.digest(path),
         }
     }

@@ -6,11 +6,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use sha2::{Digest, Sha256};
-
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
-use crate::text::{hex, path};
+use crate::text::{path, sha256};
 
 /// Copies a file, and returns the path of the copy; `None` if the path is not a regular file.
 pub(crate) fn keep(file: &str, host: &mut dyn Host) -> Result<Option<String>> {
@@ -23,7 +21,7 @@ pub(crate) fn keep(file: &str, host: &mut dyn Host) -> Result<Option<String>> {
     let state = host.volatile_directory();
     let state = state.ok_or_else(|| Error::invalid("neither HOME nor XDG_STATE_HOME is set"))?;
     let content = host.read_unfollowed(file, MAX_BYTES)?;
-    let copy = path::join(&[&state, "backups", &hex(&Sha256::digest(&content))]);
+    let copy = path::join(&[&state, "backups", &sha256(&content)]);
     host.write_state(&copy, &content)?;
     remove_oldest(&copy, host)?;
     Ok(Some(copy))

@@ -3,14 +3,12 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use sha2::{Digest, Sha256};
-
 use super::shared::SharedFile;
 use super::{Bytes, Ensure, File, State, place};
 use crate::host::{FileKind, Host};
 use crate::resource::property::RawText;
 use crate::resource::{Context, Details, member};
-use crate::text::hex;
+use crate::text::sha256;
 
 /// The `metadata` of an event. Reads the whole file for its checksum, unless its content has just
 /// been compared.
@@ -26,7 +24,7 @@ pub(super) fn of(wanted: &File, cx: &Context<'_, File>, seen: &State, host: &dyn
                     && wanted.part.is_none()
                     && wanted.ensure == Ensure::Present =>
             {
-                Some(hex(&Sha256::digest(content.as_bytes())))
+                Some(sha256(content.as_bytes()))
             }
             _ if wanted.part.is_some() && seen.content != Bytes::Unmanaged => {
                 let file = place::followed(wanted, cx.common, host)

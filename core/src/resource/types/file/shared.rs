@@ -9,15 +9,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 
-use sha2::{Digest, Sha256};
-
 use super::block::LIMIT;
 use super::index::{Index, Splice, spliced};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::document::{Bytes, Document};
-use crate::text::{hex, lines};
+use crate::text::{lines, sha256};
 
 /// The content of a file, and what has been computed from it.
 #[derive(Default)]
@@ -46,7 +44,7 @@ impl SharedFile {
     }
 
     pub(super) fn checksum(&self) -> String {
-        let compute = || hex(&Sha256::digest(self.bytes()));
+        let compute = || sha256(self.bytes());
         self.checksum.get_or_init(compute).clone()
     }
 

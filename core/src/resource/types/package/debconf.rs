@@ -11,8 +11,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use sha2::{Digest, Sha256};
-
 use super::change::Change;
 use super::known::{Declared, Scope};
 use super::preseed::Answers;
@@ -23,8 +21,8 @@ use crate::host::{Command, Host, Output};
 use crate::resource::property::PropertyType;
 use crate::resource::system::command;
 use crate::resource::system::optional::{cached, exists};
-use crate::text::hex;
 use crate::text::secret::Secrets;
+use crate::text::{hex, sha256};
 use crate::value::{NameMap, Text};
 
 /// The answers of one resource.
@@ -331,7 +329,7 @@ fn escape(text: &str) -> String {
 }
 
 fn salted(salt: &str, answer: &str) -> String {
-    hex(&Sha256::digest([salt, answer].concat()))
+    sha256([salt, answer].concat().as_bytes())
 }
 
 const SET_SELECTIONS: &str = "debconf-set-selections";

@@ -14,7 +14,7 @@ use crate::error::Result;
 use crate::host::{Files, Host};
 use crate::resource::system::optional::{exists, unless_refused};
 use crate::span::Source;
-use crate::text::{hex, path};
+use crate::text::{hex, path, sha256};
 use crate::value::json::{self, JsonStyle};
 use crate::value::{Map, NameMap, Value};
 
@@ -40,7 +40,7 @@ const LARGEST: u64 = 16 << 20;
 impl Record {
     /// Where the record of a target directory is; `None` if this user keeps no state.
     fn place(target: &str, files: &dyn Files) -> Option<String> {
-        let digest = hex(&Sha256::digest(target.as_bytes()));
+        let digest = sha256(target.as_bytes());
         let name = digest.get(..32)?;
         Some(path::join(&[
             &files.state_directory()?,
@@ -126,7 +126,7 @@ impl Record {
     pub(super) fn set_processed(&mut self, scaffold: &Scaffold, name: &str, file: &Processed<'_>) {
         let digests = Digests {
             rendered: input(scaffold, name),
-            processed: hex(&Sha256::digest(&file.text)),
+            processed: sha256(&file.text),
             mode: file.mode.map(u64::from),
         };
         self.files.insert(name.into(), Some(digests));
