@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use anyhow::{Context, Result, bail};
-use nix::mount::{MsFlags, mount, umount};
+use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sched::{CloneFlags, unshare};
 use nix::unistd::{gethostname, sethostname};
 
@@ -120,7 +120,8 @@ impl Machine {
 
     fn try_boot(&self, disk: &Disk, mount_point: Option<&'static str>) -> io::Result<()> {
         if let Some(path) = self.mounted.take() {
-            umount(&self.path(path))?;
+            // A process that another thread is starting can still have our descriptor of the file.
+            umount2(&self.path(path), MntFlags::MNT_DETACH)?;
         }
         for name in VOLATILE {
             let path = self.path(name);
