@@ -52,7 +52,7 @@ const SYSTEM: &[Part] = &[
     ("compat", &[], compat::run),
     ("nats-clients", &["nats-server"], crates::nats_clients),
     ("fleet", &["mounts", "nats-server", "nats"], || isolation::task("fleet", &["--faults"])),
-    ("packages", &["root", ZIG], || packages::run(read(&[])?)),
+    ("packages", &["root", isolation::NEED, ZIG], || packages::run(read(&[])?)),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),

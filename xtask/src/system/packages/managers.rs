@@ -71,8 +71,9 @@ pub const MANAGERS: &[Manager] = &[
         programs: &[
             (
                 "dnf",
+                // Plugins would come from this machine.
                 "--installroot=ROOT --releasever=1 --setopt=reposdir=ROOT/etc/yum.repos.d \
-                 --setopt=module_platform_id=platform:none",
+                 --setopt=module_platform_id=platform:none --noplugins",
             ),
             ("rpm", "--root=ROOT"),
             ("createrepo_c", "--quiet"),

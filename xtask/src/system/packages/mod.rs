@@ -18,7 +18,7 @@ use sha2::{Digest, Sha256};
 use self::managers::{MANAGERS, Manager};
 use crate::dist::{self, Package, Release};
 use crate::support::flags::choose;
-use crate::support::{left_out, shell};
+use crate::support::{isolation, left_out, shell};
 use crate::{Outcome, cases};
 
 const TARGET: &str = "x86_64-unknown-linux-musl";
@@ -274,9 +274,10 @@ impl Trial<'_> {
     /// must change.
     fn by_ccm(&self, ccm: &Path) -> Outcome {
         let call = |words: &[&str]| {
-            let output = Command::new(ccm)
+            let output = isolation::command("env")
+                .arg(self.rooted("PATH=ROOT/bin"))
+                .arg(ccm)
                 .args(words)
-                .env("PATH", self.root.join("bin"))
                 .output()?;
             anyhow::Ok((
                 output.status.code(),
