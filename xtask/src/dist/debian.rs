@@ -17,6 +17,8 @@ statically-linked-binary
 uses-dpkg-database-directly
 # An agent that cannot be restarted must not fail the upgrade that may repair it.
 maintainer-script-ignores-errors
+# The scripts check the program of this package, not another ccm on the search path.
+command-with-path-in-maintainer-script
 ";
 
 /// The files of a package with this name, from those that all formats have.
