@@ -132,27 +132,23 @@ impl Directory<Text> {
 
     /// Whether the directory or the program is a relative path that exists only in the folder.
     fn needs_folder(&self, program: &str, host: &dyn Host) -> bool {
-        let (usual, needed) = match self.written.as_deref() {
-            Some(written) => (
-                ".",
-                path::resolve(
-                    written,
-                    if path::is_absolute(program) {
-                        "."
-                    } else {
-                        program
-                    },
-                ),
-            ),
-            None => ("/", program.into()),
+        let Some(written) = self.written.as_deref() else {
+            return self.is_only_in_folder(program, "/", host);
         };
+        let is_needed = |it| self.is_only_in_folder(&path::resolve(written, it), ".", host);
+        // The directory alone decides too: only a shell knows which file `$(…)` or `*` means.
+        is_needed(".") || (!path::is_absolute(program) && is_needed(program))
+    }
+
+    /// Whether a path is relative, and leads somewhere from the folder but not from `usual`.
+    fn is_only_in_folder(&self, needed: &str, usual: &str, host: &dyn Host) -> bool {
         let is_in = |folder: &str| {
             matches!(
-                host.stat_target(&path::join(&[folder, &needed])),
+                host.stat_target(&path::join(&[folder, needed])),
                 Ok(Some(_))
             )
         };
-        let is_relative = needed != "." && !path::is_absolute(&needed);
+        let is_relative = needed != "." && !path::is_absolute(needed);
         let folder = self.folder.path();
         is_relative && !folder.is_empty() && !is_in(usual) && is_in(folder)
     }
