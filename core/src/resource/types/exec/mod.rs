@@ -90,7 +90,8 @@ properties! {
         /// show the output while the command runs
         logoutput: bool = false,
         /// the command that takes this one back in `ccm undo`. It must be safe to run twice; "true"
-        /// if nothing is to be done. Without it, a refresh runs again, and any other command stays
+        /// if nothing is to be done. Unless it is "true", a refresh also runs again. Without it,
+        /// any other command stays
         undo: Option<T>,
     }
 }
