@@ -1,7 +1,9 @@
-//! The environment variables that ccm reads.
+//! The environment variables that ccm reads, and its working directory.
 //!
-//! To read another one, add a line to `variables!`: the reference page and the manual pages come
-//! from there. `cargo xtask tidy` refuses to read the environment elsewhere.
+//! To read another variable, add a line to `variables!`: the reference page and the manual pages
+//! come from there. `cargo xtask tidy` refuses to read the environment elsewhere.
+
+use ccm_core::{Error, Result};
 
 /// An environment variable.
 #[derive(Debug, Clone, Copy)]
@@ -41,6 +43,18 @@ pub(crate) fn proxies() -> Vec<String> {
         }
     }
     all
+}
+
+/// The working directory of this process.
+///
+/// # Errors
+/// When it has been removed, or its name is not UTF-8.
+#[doc(hidden)]
+pub fn working_directory() -> Result<String> {
+    let directory = std::env::current_dir()
+        .map_err(|error| Error::invalid(format!("cannot find the working directory: {error}")))?;
+    let name = directory.into_os_string().into_string();
+    name.map_err(|_| Error::invalid("the name of the working directory is not UTF-8"))
 }
 
 macro_rules! variables {

@@ -1,7 +1,8 @@
 //! The name of this machine, and the working directory of this process.
 
+use ccm_core::Result;
 use ccm_core::text::path;
-use ccm_core::{Error, Result};
+use ccm_platform::environment::working_directory;
 use ccm_platform::facts;
 
 /// The host name of this machine, with its domain if it has one.
@@ -16,10 +17,5 @@ pub(crate) fn absolute(name: &str) -> Result<String> {
     if name.is_empty() || path::is_absolute(name) || name.contains("{{") || name.contains("${") {
         return Ok(name.into());
     }
-    let cwd = std::env::current_dir()
-        .map_err(|error| Error::invalid(format!("cannot find the working directory: {error}")))?;
-    let cwd = cwd
-        .to_str()
-        .ok_or_else(|| Error::invalid("the name of the working directory is not UTF-8"))?;
-    Ok(path::join(&[cwd, name]))
+    Ok(path::join(&[&working_directory()?, name]))
 }

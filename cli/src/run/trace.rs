@@ -497,6 +497,10 @@ impl Processes for Traced<'_> {
         self.host.is_offline()
     }
 
+    fn working_directory(&self) -> Result<String> {
+        self.host.working_directory()
+    }
+
     fn proxy_variables(&self) -> Vec<String> {
         self.host.proxy_variables()
     }

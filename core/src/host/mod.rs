@@ -595,6 +595,15 @@ pub trait Processes {
     /// while this number stays the same.
     fn runs(&self) -> u64;
 
+    /// The directory in which relative paths start. It is absolute if the host knows it.
+    ///
+    /// # Errors
+    /// When it has been removed, or its name is not UTF-8.
+    #[doc(hidden)]
+    fn working_directory(&self) -> Result<String> {
+        Ok(".".into())
+    }
+
     /// The proxy settings of this process as `NAME=value`, for commands that download.
     fn proxy_variables(&self) -> Vec<String> {
         Vec::new()

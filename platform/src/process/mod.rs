@@ -53,6 +53,10 @@ impl Processes for Linux {
         self.save(HOST_NAME).is_ok() && nix::unistd::sethostname(name).is_ok()
     }
 
+    fn working_directory(&self) -> Result<String> {
+        environment::working_directory()
+    }
+
     fn is_offline(&self) -> bool {
         root::is_entered()
     }

@@ -233,6 +233,7 @@ impl Processes for Preview<'_> {
         fn find(&self, program: &str) -> Option<String>;
         fn ask(&self, command: &Command) -> Result<Output>;
         fn runs(&self) -> u64;
+        fn working_directory(&self) -> Result<String>;
         fn proxy_variables(&self) -> Vec<String>;
         fn is_in_chroot(&self) -> bool;
         fn is_offline(&self) -> bool;

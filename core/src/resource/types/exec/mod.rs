@@ -53,7 +53,8 @@ properties! {
         /// the command line; by default the name of the resource
         command: CommandLine<T>,
         /// the working directory; / by default, or the folder of a manifest that came in a tarball
-        /// or bundle. A program such as ./setup.sh that exists only beside the manifest runs there too
+        /// or bundle. A program such as ./setup.sh that exists only beside the manifest runs there too,
+        /// with its guards and undo
         cwd: Directory<T>,
         /// run in the folder of the manifest, where a relative cwd then starts
         #[flag("in-folder")]
@@ -74,7 +75,7 @@ properties! {
         unchanged_if: Option<Unchanged>,
         /// the time limit, after which the command and all its processes are ended
         timeout: Option<Time>,
-        /// do not run the command if this path exists
+        /// do not run the command if this path exists; a relative path does not start in cwd
         creates: Option<Path<T>>,
         /// run the command only if this one succeeds
         #[flag("exec-if")]
@@ -90,8 +91,8 @@ properties! {
         /// show the output while the command runs
         logoutput: bool = false,
         /// the command that takes this one back in `ccm undo`. It must be safe to run twice; "true"
-        /// if nothing is to be done. Unless it is "true", a refresh also runs again. Without it,
-        /// any other command stays
+        /// if nothing is to be done. A refresh needs none: the undo runs it again, unless this is
+        /// "true"
         undo: Option<T>,
     }
 }
@@ -172,7 +173,7 @@ impl Resource for Exec {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        observe(self, *cx.provider, cx.occasion, host)
+        observe(self, &cx.common.name, *cx.provider, cx.occasion, host)
     }
 
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -347,7 +348,13 @@ impl Action {
 ///
 /// # Errors
 /// When a guard cannot start, is ended by a signal or takes too long.
-fn observe(wanted: &Exec, shell: &dyn Shell, occasion: Occasion, host: &dyn Host) -> Result<State> {
+fn observe(
+    wanted: &Exec,
+    name: &str,
+    shell: &dyn Shell,
+    occasion: Occasion,
+    host: &dyn Host,
+) -> Result<State> {
     let creates = match &wanted.creates {
         Some(path) => host.stat_target(path)?.is_some(),
         None => false,
@@ -361,10 +368,10 @@ fn observe(wanted: &Exec, shell: &dyn Shell, occasion: Occasion, host: &dyn Host
     if is_decided || !may_run_guards {
         return Ok(state);
     }
-    let ask = |guard: &Option<Text>, name: &'static str| match guard {
-        Some(line) => ask(wanted, line, shell, host)
+    let ask = |guard: &Option<Text>, step: &'static str| match guard {
+        Some(line) => ask(wanted, name, line, shell, host)
             .map(Some)
-            .map_err(|error| error.doing(name)),
+            .map_err(|error| error.doing(step)),
         None => Ok(None),
     };
     state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
@@ -374,8 +381,8 @@ fn observe(wanted: &Exec, shell: &dyn Shell, occasion: Occasion, host: &dyn Host
     Ok(state)
 }
 
-fn ask(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Result<bool> {
-    let output = host.ask(&command(wanted, line, shell, host)?)?;
+fn ask(wanted: &Exec, name: &str, line: &str, shell: &dyn Shell, host: &dyn Host) -> Result<bool> {
+    let output = host.ask(&command(wanted, name, line, shell, host)?)?;
     match host.stop_requested() {
         Some(_) => Err(Error::invalid("interrupted")),
         None => Ok(output.code == 0),
@@ -416,7 +423,7 @@ fn carry_out(
         return Ok(Done::default());
     }
     let line = wanted.command.or(name);
-    let mut command = command(wanted, line, shell, host)?;
+    let mut command = command(wanted, name, line, shell, host)?;
     command.stream = wanted.logoutput;
     if let Some(Unchanged::Output(_)) = wanted.unchanged_if {
         command.keep = SEARCHED;
@@ -459,7 +466,7 @@ fn foresee(
     if action == Action::AskGuard {
         return Ok(());
     }
-    let command = command(wanted, wanted.command.or(name), shell, host)?;
+    let command = command(wanted, name, wanted.command.or(name), shell, host)?;
     if let Some(directory) = &command.directory
         && host.stat_target(directory)?.is_none()
     {
@@ -511,7 +518,13 @@ const KEPT: usize = 16 * TAIL;
 /// Bytes of each stream that `unchanged_if` searches.
 const SEARCHED: usize = 1 << 20;
 
-fn command(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Result<Command> {
+fn command(
+    wanted: &Exec,
+    name: &str,
+    line: &str,
+    shell: &dyn Shell,
+    host: &dyn Host,
+) -> Result<Command> {
     let mut words = shell.words(line)?.into_iter();
     let program = words
         .next()
@@ -533,12 +546,13 @@ fn command(wanted: &Exec, line: &str, shell: &dyn Shell, host: &dyn Host) -> Res
         environment.push(format!("PATH={path}"));
     }
     environment.extend(wanted.environment.iter().map(|entry| entry.0.to_string()));
+    let (main_line, in_folder) = (wanted.command.or(name), wanted.in_folder);
     Ok(Command {
         program,
         arguments: words.collect(),
         environment,
         search: wanted.path.as_deref().map(Into::into),
-        directory: wanted.cwd.path(line, shell, wanted.in_folder, host)?,
+        directory: wanted.cwd.path(line, main_line, shell, in_folder, host)?,
         user: user.filter(|user| *user != host.current().0),
         timeout: wanted
             .timeout

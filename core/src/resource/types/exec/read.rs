@@ -8,7 +8,7 @@ use core::ops::Deref;
 use super::Exec;
 use super::shell::Shell;
 use crate::error::{Error, Result};
-use crate::host::{Host, Output};
+use crate::host::{FileKind, Host, Output};
 use crate::render::{Env, Field};
 use crate::resource::Common;
 use crate::resource::property::read::Input;
@@ -96,20 +96,27 @@ pub struct Directory<T> {
 }
 
 impl Directory<Text> {
-    /// The directory in which a command line runs; `None` for `/`.
+    /// The directory in which a command line runs; `None` for `/`. A guard or `undo` runs where
+    /// the main line of its resource does, unless its own program is a relative path.
     ///
     /// # Errors
     /// If it or the program leads out of the archive of the manifest.
     pub(super) fn path(
         &self,
         line: &str,
+        main_line: &str,
         shell: &dyn Shell,
         in_folder: bool,
         host: &dyn Host,
     ) -> Result<Option<String>> {
         let is_for_shell = shell.name() == "shell";
         let (written, program) = (self.written.as_deref(), program_path(line, is_for_shell));
-        if !(in_folder || self.is_unpacked || self.needs_folder(&program, host)) {
+        let deciding = if is_relative(&program) {
+            &program
+        } else {
+            &program_path(main_line, is_for_shell)
+        };
+        if !(in_folder || self.is_unpacked || self.needs_folder(deciding, host)) {
             return Ok(written.map(Into::into));
         }
         let directory = self
@@ -133,25 +140,39 @@ impl Directory<Text> {
     /// Whether the directory or the program is a relative path that exists only in the folder.
     fn needs_folder(&self, program: &str, host: &dyn Host) -> bool {
         let Some(written) = self.written.as_deref() else {
-            return self.is_only_in_folder(program, "/", host);
+            return self.is_only_in_folder(program, FileKind::Regular, "/", host);
         };
-        let is_needed = |it| self.is_only_in_folder(&path::resolve(written, it), ".", host);
+        let is_needed =
+            |it, kind| self.is_only_in_folder(&path::resolve(written, it), kind, ".", host);
         // The directory alone decides too: only a shell knows which file `$(…)` or `*` means.
-        is_needed(".") || (!path::is_absolute(program) && is_needed(program))
+        is_needed(".", FileKind::Directory)
+            || (is_relative(program) && is_needed(program, FileKind::Regular))
     }
 
-    /// Whether a path is relative, and leads somewhere from the folder but not from `usual`.
-    fn is_only_in_folder(&self, needed: &str, usual: &str, host: &dyn Host) -> bool {
-        let is_in = |folder: &str| {
-            matches!(
-                host.stat_target(&path::join(&[folder, needed])),
-                Ok(Some(_))
-            )
+    /// Whether a path is relative and exists in the folder, and `usual` has no such file of this
+    /// kind. So the directory `/run` does not hide a script `./run`.
+    fn is_only_in_folder(
+        &self,
+        needed: &str,
+        kind: FileKind,
+        usual: &str,
+        host: &dyn Host,
+    ) -> bool {
+        let kind_in = |folder: &str| {
+            let found = host.stat_target(&path::join(&[folder, needed]));
+            found.ok().flatten().map(|it| it.kind)
         };
-        let is_relative = needed != "." && !path::is_absolute(needed);
         let folder = self.folder.path();
-        is_relative && !folder.is_empty() && !is_in(usual) && is_in(folder)
+        is_relative(needed)
+            && !folder.is_empty()
+            && kind_in(usual) != Some(kind)
+            && kind_in(folder).is_some()
     }
+}
+
+/// Whether a path is relative, and more than `.`.
+fn is_relative(path: &str) -> bool {
+    path != "." && !path::is_absolute(path)
 }
 
 /// The first word of a command line if it is a path, and otherwise `.`.

@@ -41,8 +41,13 @@ pub(super) fn plan(
     host: &dyn Host,
 ) -> Result<Undo> {
     let stored = |line: &str, returns| -> Result<(Stored, bool)> {
+        let mut command = command(wanted, name, line, shell, host)?;
+        // An undo may start in any directory.
+        if let Some(relative) = command.directory.take_if(|it| !path::is_absolute(it)) {
+            command.directory = Some(path::join(&[&host.working_directory()?, &relative]));
+        }
         let stored = Stored {
-            command: command(wanted, line, shell, host)?,
+            command,
             returns,
             secret_variables: wanted.environment.len(),
             private: Vec::new(),
