@@ -10,6 +10,7 @@ manifest site/manifest.yaml <<'EOF'
     - ./run made: {unless: test -e made, undo: rm -f made}
     - in both: {cwd: app, command: ./run made, onlyif: /bin/sh -c "test -e run", unless: test -e made, undo: rm -f made}
     - no directory here: {cwd: lib, command: sh run made, unless: test -e made, undo: rm -f made}
+    - ./run late && cp run uninstall: {provider: shell, unless: (/usr/bin/test -e late), undo: ./uninstall undone}
     - ./run never: {unless: usr/bin/test -d etc}
 EOF
 applies --undoable site
@@ -17,5 +18,6 @@ applies --undoable site
 [ ! -e site/never ] || fail "a guard has left the directory of its own program"
 stable site
 ends 0 ccm undo
+[ -e site/undone ] || fail "the program that the command has made did not run beside it"
 [ -e /made ] || fail "the undo has removed /made"
 [ -z "$(find site -name made)" ] || fail "left: $(find site -name made)"

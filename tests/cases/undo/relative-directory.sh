@@ -1,6 +1,7 @@
 # A site is named by a relative path, and its commands run in its folder. The undo starts in another directory.
 # Right: the commands of the undo run where those of the run did, also for a nested manifest and in a trial.
-mkdir -p site/app site/role here elsewhere/site/app elsewhere/here
+mkdir -p site/app site/role here elsewhere/site/app elsewhere/here releases/{1,shared}
+ln -s releases/1 current
 manifest site/role/manifest.yaml <<'EOF'
 - exec: [{nested: {in_folder: true, command: touch made, undo: rm -f made}}]
 EOF
@@ -9,9 +10,10 @@ manifest site/manifest.yaml <<'EOF'
     - folder: {in_folder: true, command: touch made, undo: rm -f made}
     - beside: {cwd: app, command: touch made, undo: rm -f made}
     - caller: {cwd: here, command: touch made, undo: rm -f made}
+    - linked: {cwd: current/../shared, command: touch made, undo: rm -f made}
 - apply: [{role/manifest.yaml: {}}]
 EOF
-ours=({site,site/app,site/role,here}/made) others=(/made elsewhere/{site,site/app,here}/made)
+ours=({site,site/app,site/role,here,releases/shared}/made) others=(/made elsewhere/{site,site/app,here}/made)
 touch "${others[@]}"
 applies --undoable site
 for file in "${ours[@]}"; do [ -e "$file" ] || fail "$file was not made"; done

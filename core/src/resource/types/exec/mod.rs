@@ -53,8 +53,8 @@ properties! {
         /// the command line; by default the name of the resource
         command: CommandLine<T>,
         /// the working directory; / by default, or the folder of a manifest that came in a tarball
-        /// or bundle. A program such as ./setup.sh that exists only beside the manifest runs there too,
-        /// with its guards and undo
+        /// or bundle. A program such as ./setup.sh that exists only beside the manifest runs in
+        /// its folder, with its guards and undo
         cwd: Directory<T>,
         /// run in the folder of the manifest, where a relative cwd then starts
         #[flag("in-folder")]
@@ -75,7 +75,7 @@ properties! {
         unchanged_if: Option<Unchanged>,
         /// the time limit, after which the command and all its processes are ended
         timeout: Option<Time>,
-        /// do not run the command if this path exists; a relative path does not start in cwd
+        /// do not run the command if this path exists; a relative one starts where ccm was called
         creates: Option<Path<T>>,
         /// run the command only if this one succeeds
         #[flag("exec-if")]
@@ -91,8 +91,8 @@ properties! {
         /// show the output while the command runs
         logoutput: bool = false,
         /// the command that takes this one back in `ccm undo`. It must be safe to run twice; "true"
-        /// if nothing is to be done. A refresh needs none: the undo runs it again, unless this is
-        /// "true"
+        /// if nothing is to be done. A refresh is also run again, unless this is "true". Any other
+        /// command is undone only if it has this property
         undo: Option<T>,
     }
 }

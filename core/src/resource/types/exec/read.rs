@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::iter;
 use core::ops::Deref;
 
 use super::Exec;
@@ -97,7 +98,7 @@ pub struct Directory<T> {
 
 impl Directory<Text> {
     /// The directory in which a command line runs; `None` for `/`. A guard or `undo` runs where
-    /// the main line of its resource does, unless its own program is a relative path.
+    /// the main line of its resource does, unless its own program exists only elsewhere.
     ///
     /// # Errors
     /// If it or the program leads out of the archive of the manifest.
@@ -111,12 +112,8 @@ impl Directory<Text> {
     ) -> Result<Option<String>> {
         let is_for_shell = shell.name() == "shell";
         let (written, program) = (self.written.as_deref(), program_path(line, is_for_shell));
-        let deciding = if is_relative(&program) {
-            &program
-        } else {
-            &program_path(main_line, is_for_shell)
-        };
-        if !(in_folder || self.is_unpacked || self.needs_folder(deciding, host)) {
+        let main = program_path(main_line, is_for_shell);
+        if !(in_folder || self.is_unpacked || self.needs_folder([&program, &main], host)) {
             return Ok(written.map(Into::into));
         }
         let directory = self
@@ -137,42 +134,34 @@ impl Directory<Text> {
         self.is_unpacked.then_some(self.folder.path())
     }
 
-    /// Whether the directory or the program is a relative path that exists only in the folder.
-    fn needs_folder(&self, program: &str, host: &dyn Host) -> bool {
-        let Some(written) = self.written.as_deref() else {
-            return self.is_only_in_folder(program, FileKind::Regular, "/", host);
-        };
-        let is_needed =
-            |it, kind| self.is_only_in_folder(&path::resolve(written, it), kind, ".", host);
-        // The directory alone decides too: only a shell knows which file `$(…)` or `*` means.
-        is_needed(".", FileKind::Directory)
-            || (is_relative(program) && is_needed(program, FileKind::Regular))
+    /// Whether relative paths start in the folder. The first path that exists in only one place
+    /// decides: the directory, then each of the programs.
+    fn needs_folder(&self, programs: [&str; 2], host: &dyn Host) -> bool {
+        let written = self.written.as_deref().unwrap_or(".");
+        let programs = programs.into_iter().filter(|it| *it != ".");
+        let programs = programs.map(|it| (path::resolve(written, it), FileKind::Regular));
+        iter::once((path::clean(written), FileKind::Directory))
+            .chain(programs)
+            .find_map(|(needed, kind)| self.is_only_in_folder(&needed, kind, host))
+            .unwrap_or(false)
     }
 
-    /// Whether a path is relative and exists in the folder, and `usual` has no such file of this
-    /// kind. So the directory `/run` does not hide a script `./run`.
-    fn is_only_in_folder(
-        &self,
-        needed: &str,
-        kind: FileKind,
-        usual: &str,
-        host: &dyn Host,
-    ) -> bool {
+    /// Whether a relative path exists only in the folder, or only in the usual place; `None` for
+    /// both and neither. The kind keeps the directory `/run` from hiding a script `./run`.
+    fn is_only_in_folder(&self, needed: &str, kind: FileKind, host: &dyn Host) -> Option<bool> {
+        let folder = self.folder.path();
+        if needed == "." || path::is_absolute(needed) || folder.is_empty() {
+            return None;
+        }
         let kind_in = |folder: &str| {
             let found = host.stat_target(&path::join(&[folder, needed]));
             found.ok().flatten().map(|it| it.kind)
         };
-        let folder = self.folder.path();
-        is_relative(needed)
-            && !folder.is_empty()
-            && kind_in(usual) != Some(kind)
-            && kind_in(folder).is_some()
+        let usual = if self.written.is_some() { "." } else { "/" };
+        let is_in_folder = kind_in(folder).is_some();
+        let is_in_usual = kind_in(usual) == Some(kind);
+        (is_in_folder != is_in_usual).then_some(is_in_folder)
     }
-}
-
-/// Whether a path is relative, and more than `.`.
-fn is_relative(path: &str) -> bool {
-    path != "." && !path::is_absolute(path)
 }
 
 /// The first word of a command line if it is a path, and otherwise `.`.

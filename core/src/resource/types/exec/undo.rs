@@ -44,7 +44,7 @@ pub(super) fn plan(
         let mut command = command(wanted, name, line, shell, host)?;
         // An undo may start in any directory.
         if let Some(relative) = command.directory.take_if(|it| !path::is_absolute(it)) {
-            command.directory = Some(path::join(&[&host.working_directory()?, &relative]));
+            command.directory = Some(absolute(&relative, host)?);
         }
         let stored = Stored {
             command,
@@ -80,6 +80,16 @@ pub(super) fn plan(
     undo.step = Some(step);
     undo.doubt = is_lost.then_some("the command needs a file of the tarball, which is not kept");
     Ok(undo)
+}
+
+/// The absolute form of a relative directory.
+fn absolute(relative: &str, host: &dyn Host) -> Result<String> {
+    let start = host.working_directory()?;
+    if path::clean(relative) == relative {
+        return Ok(path::join(&[&start, relative]));
+    }
+    // Only the kernel knows where `..` leads after a symlink.
+    Ok([&start, relative].join("/"))
 }
 
 fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {
