@@ -1,6 +1,6 @@
 # A script beside the manifest has guards and an undo with relative paths. The machine has other things of the same names.
 # Right: guards and undo run where the script does, unless they name a program elsewhere.
-mkdir -p site/app site/lib app
+mkdir -p site/app site/lib site/usr/bin/test app
 touch lib /made
 for folder in site site/app site/lib; do
     printf '#!/bin/sh\ntouch "$1"\n' >$folder/run; chmod +x $folder/run

@@ -21,6 +21,13 @@ ends 0 env -C elsewhere ccm undo
 for file in "${others[@]}"; do [ -e "$file" ] || fail "the undo has removed $file"; done
 for file in "${ours[@]}"; do [ ! -e "$file" ] || fail "the undo has left $file"; done
 
+manifest <<'EOF'
+- exec: [{above: {cwd: ./../here/, command: touch made, undo: mv made undone}}]
+EOF
+mkdir gone; ends 0 env -C gone ccm apply --undoable ../m.yaml; rmdir gone
+ends 0 ccm undo
+[ -e here/undone ] || fail "the undo needs the directory in which ccm was called"
+
 echo old >/srv/conf
 printf '#!/bin/sh\ncat /srv/conf >>/srv/loaded\n' >reload.sh; chmod +x reload.sh
 manifest <<'EOF'

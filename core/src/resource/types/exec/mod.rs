@@ -75,7 +75,7 @@ properties! {
         unchanged_if: Option<Unchanged>,
         /// the time limit, after which the command and all its processes are ended
         timeout: Option<Time>,
-        /// do not run the command if this path exists; a relative one starts where ccm was called
+        /// do not run the command if this path exists; a relative one does not start in cwd
         creates: Option<Path<T>>,
         /// run the command only if this one succeeds
         #[flag("exec-if")]

@@ -158,9 +158,10 @@ impl Directory<Text> {
             found.ok().flatten().map(|it| it.kind)
         };
         let usual = if self.written.is_some() { "." } else { "/" };
-        let is_in_folder = kind_in(folder).is_some();
-        let is_in_usual = kind_in(usual) == Some(kind);
-        (is_in_folder != is_in_usual).then_some(is_in_folder)
+        if kind_in(usual) == Some(kind) {
+            return (kind_in(folder) != Some(kind)).then_some(false);
+        }
+        kind_in(folder).map(|_| true)
     }
 }
 

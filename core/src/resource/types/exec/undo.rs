@@ -85,11 +85,14 @@ pub(super) fn plan(
 /// The absolute form of a relative directory.
 fn absolute(relative: &str, host: &dyn Host) -> Result<String> {
     let start = host.working_directory()?;
-    if path::clean(relative) == relative {
-        return Ok(path::join(&[&start, relative]));
+    let mut names = relative
+        .split('/')
+        .skip_while(|it| matches!(*it, "" | "." | ".."));
+    // Only the kernel knows where `..` leads after a name, which may be a symlink.
+    if names.any(|it| it == "..") {
+        return Ok([&start, relative].join("/"));
     }
-    // Only the kernel knows where `..` leads after a symlink.
-    Ok([&start, relative].join("/"))
+    Ok(path::join(&[&start, relative]))
 }
 
 fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {
