@@ -82,17 +82,18 @@ pub(super) fn plan(
     Ok(undo)
 }
 
-/// The absolute form of a relative directory.
-fn absolute(relative: &str, host: &dyn Host) -> Result<String> {
-    let start = host.working_directory()?;
-    let mut names = relative
-        .split('/')
-        .skip_while(|it| matches!(*it, "" | "." | ".."));
-    // Only the kernel knows where `..` leads after a name, which may be a symlink.
-    if names.any(|it| it == "..") {
-        return Ok([&start, relative].join("/"));
+/// The absolute form of a relative directory. Only a leading `..` is resolved, so that the result
+/// does not need the working directory. The rest stays as written: it may be a private value, or
+/// have `..` after a symlink.
+fn absolute(mut relative: &str, host: &dyn Host) -> Result<String> {
+    let mut start = host.working_directory()?;
+    loop {
+        let names = relative.trim_start_matches("./");
+        let ("..", rest) = names.split_once('/').unwrap_or((names, "")) else {
+            return Ok([start.trim_end_matches('/'), relative].join("/"));
+        };
+        (start, relative) = (path::join(&[&start, ".."]), rest);
     }
-    Ok(path::join(&[&start, relative]))
 }
 
 fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {
