@@ -1,6 +1,8 @@
 # ccm is upgraded while a trial of the released one is open, and its watcher waits.
 # Right: this ccm lists the trial, keeps other runs away, confirms it or takes it back, and removes its hook.
 need ccm-released systemctl
+# A ccm in /tmp refuses a trial, and the checkout may be there.
+install "$(command -v ccm-released)" /usr/local/bin/
 hook=/etc/systemd/system/ccm-undo.service
 trial() {
     echo "- file: {name: /srv/conf, ensure: present, content: $1}" | manifest
