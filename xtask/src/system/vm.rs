@@ -113,6 +113,11 @@ const LATER: &[&str] = &[
     "== done",
 ];
 
+/// The memory of the MIPS boards, in MiB: one more than the least that boots. At that limit the
+/// kernel may run out of memory in one boot and not in the next.
+const ROUTER: &str = "37";
+const ROUTER_MINI: &str = "34";
+
 const CASES: &[Case] = &[
     Case {
         name: "plain",
@@ -135,7 +140,7 @@ const CASES: &[Case] = &[
         name: "router",
         machine: MALTA,
         edition: &WHOLE,
-        memory: "36",
+        memory: ROUTER,
         extra: &[],
         shows: WORKS,
     },
@@ -143,7 +148,7 @@ const CASES: &[Case] = &[
         name: "router-mini",
         machine: MALTA,
         edition: &MINI,
-        memory: "33",
+        memory: ROUTER_MINI,
         extra: &[],
         shows: WORKS,
     },
@@ -160,7 +165,7 @@ const CASES: &[Case] = &[
         name: "later",
         machine: MALTA,
         edition: &WHOLE,
-        memory: "36",
+        memory: ROUTER,
         extra: &[],
         shows: LATER,
     },
