@@ -5,8 +5,11 @@ need ccm-released
 cp "$(command -v ccm-released)" old
 fleet systemd a b
 first_offer() { offers "$1"; sed -i '/validate:/,$d' modules/ccm/module.yaml; block 'yaml first.yaml' >>modules/ccm/module.yaml; }
-first_offer broken; rolls_out 1; shows 'a undone: '; has old a b
+# The timer of the page restarts the agent 2 s after a change or an undo, which may be after the report.
+no_timer() { local units; units=$(on a systemctl list-units --no-legend --state=active,activating 'run-*') && [ -z "$units" ]; }
+restarted() { within 20 no_timer || fail "the restart of a does not end"; }
+first_offer broken; rolls_out 1; shows 'a undone: '; restarted; has old a b
 first_offer new; ends 0 ccm mesh publish FLEET --key fleet.key --only a --wait 60s
-has new a; has old b
+restarted; has new a; has old b
 ends 0 ccm mesh status FLEET; shows '^a +current .*[0-9]s$'; shows '^b +current .*\(ccm 0.2.0'
 ends 0 ccm-released mesh status FLEET; shows '^2 current'
