@@ -12,7 +12,7 @@
 //! - `owners` sets the owner and group recursively.
 //! - `backup` keeps the old content. `wants` tells other resources what this one enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
-//!   and `ini`, `json` and `words` are the editors of the formats.
+//!   and `formats` lists the editors `ini`, `json` and `words`.
 //! - `shared` caches a file that several resources edit, with an `index` for each format.
 
 use alloc::borrow::Cow;
@@ -43,6 +43,7 @@ pub(crate) mod backup;
 mod block;
 mod decide;
 mod delta;
+mod formats;
 mod index;
 mod ini;
 mod json;

@@ -9,12 +9,11 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::formats::Format;
 use super::index::{Index, Splice};
 use super::shared::SharedFile;
 use super::values::{Setting, unreadable};
-use super::{
-    Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, ini, json, place, words,
-};
+use super::{Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, place, words};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -53,8 +52,7 @@ pub(super) fn cautions(
     known: &Known,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
-    let (Some(values), Some(part @ (Part::Ini | Part::Words))) = (&wanted.values, wanted.part)
-    else {
+    let (Some(values), Some(Part::Ini | Part::Words)) = (&wanted.values, wanted.part) else {
         return Ok(block::caution(wanted, common, known, host)
             .into_iter()
             .collect_small());
@@ -71,20 +69,13 @@ pub(super) fn cautions(
         None => Rc::default(),
     };
     let (old, edit) = (file.text(), Edit::of(wanted, &values.0, path)?);
-    let index = index(wanted, edit, &file);
-    if part == Part::Words {
-        let mut warnings = match index {
-            _ if is_settled => Vec::new(),
-            Some(index) => words::excerpt::warnings(&index, edit),
-            None => words::warnings(old, edit)?,
-        };
-        warnings.extend(words::grub::warning(old, edit, host));
-        return Ok(warnings);
+    let format = Format::of(wanted.part)?;
+    let mut warnings = Vec::new();
+    if !is_settled {
+        warnings = (format.warnings)(old, index(wanted, edit, &file).as_deref(), edit)?;
     }
-    Ok(match index {
-        Some(index) => ini::excerpt::warnings(old, &index, edit),
-        None => ini::warnings(old, edit),
-    })
+    warnings.extend((format.overridden)(old, edit, host));
+    Ok(warnings)
 }
 
 /// Refuses to create a file that would be harmful with only these keys, such as a kernel command
@@ -101,9 +92,9 @@ pub(super) fn require_whole(wanted: &File, path: &str) -> Result<()> {
 /// Refuses values that the format cannot hold. Templates are skipped.
 pub(super) fn check<T>(wanted: &File<T>) -> Result<()> {
     match (&wanted.values, wanted.part) {
-        (Some(values), Some(Part::Ini)) => ini::check(values.0.members()?),
-        (Some(values), Some(Part::Json)) => json::check(values.0.members()?),
-        (Some(values), Some(Part::Words)) => words::check(values.0.members()?),
+        (Some(values), Some(Part::Ini | Part::Json | Part::Words)) => {
+            (Format::of(wanted.part)?.check)(values.0.members()?)
+        }
         (None, _) | (_, None | Some(Part::Block)) => Ok(()),
     }
 }
@@ -120,11 +111,7 @@ pub(super) fn put(
 ) -> Result<Vec<u8>> {
     let edit = Edit::of(wanted, values, path)?;
     let is_json = wanted.part == Some(Part::Json);
-    let put = match wanted.part {
-        Some(Part::Json) => json::put,
-        Some(Part::Words) => words::put,
-        Some(Part::Ini | Part::Block) | None => ini::put,
-    };
+    let put = Format::of(wanted.part)?.put;
     let missing: &[u8] = if is_json { b"{}\n" } else { b"" };
     let (mark, old) = lines::split_mark(before.unwrap_or(missing));
     if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {
@@ -170,25 +157,21 @@ pub(super) fn splices(
     let Some(index) = index(wanted, edit, file) else {
         return Ok(None);
     };
-    match wanted.part {
-        Some(Part::Json) => {
-            let splices = json::splices(text, Some(&index), edit);
-            // Check the round trip on an empty object only: if it succeeds there, it succeeds for
-            // any object.
-            let reads_back = splices.is_empty() || put(wanted, values, path, None).is_ok();
-            Ok(reads_back.then_some(splices))
-        }
-        Some(Part::Words) => Ok(words::excerpt::splices(text, &index, edit)),
-        Some(Part::Ini | Part::Block) | None => ini::excerpt::splices(text, &index, edit),
-    }
+    let splices = (Format::of(wanted.part)?.splices)(text, &index, edit)?;
+    // Check the round trip of JSON on an empty object only: if it succeeds there, it succeeds for
+    // any object.
+    let reads_back = || wanted.part != Some(Part::Json) || put(wanted, values, path, None).is_ok();
+    Ok(splices.filter(|it| it.is_empty() || reads_back()))
 }
 
 fn index(wanted: &File, edit: Edit<'_>, file: &SharedFile) -> Option<Rc<Index>> {
-    file.index(&index_name(wanted, edit.path), &|text| match wanted.part {
-        _ if text.contains(&0) => None,
-        Some(Part::Json) => json::places::index(text),
-        Some(Part::Words) => words::excerpt::index(text, edit),
-        Some(Part::Ini | Part::Block) | None => ini::excerpt::index(text, edit.path),
+    let index = Format::of(wanted.part).ok()?.index;
+    file.index(&index_name(wanted, edit.path), &|text| {
+        if text.contains(&0) {
+            None
+        } else {
+            index(text, edit)
+        }
     })
 }
 

@@ -5,15 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::block::{self, After};
+use super::formats::Format;
 use super::settings::Edit;
-use super::values::Setting;
-use super::{Ensure, File, Part, ini, tree, words};
+use super::{Ensure, File, tree};
 use crate::error::Result;
 use crate::host::{FileKind, Files};
 use crate::resource::conflicts::{self, BLOCK};
-use crate::resource::{Common, Purpose, Wants};
+use crate::resource::{Common, Wants};
 use crate::text::path;
-use crate::value::{Text, show};
 
 pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
     let (path, is_wanted) = (&*common.name, file.ensure != Ensure::Absent);
@@ -138,39 +137,5 @@ fn keys(file: &File, path: &str) -> Result<Vec<(String, String)>> {
         return Ok(Vec::new());
     };
     let edit = Edit::of(file, &values.0, path)?;
-    if file.part == Some(Part::Ini) {
-        return Ok(ini::claims(edit));
-    }
-    if file.part == Some(Part::Words) {
-        return Ok(words::claims(edit));
-    }
-    let mut keys = Vec::new();
-    add_json("", edit.members, edit.removes, &mut keys);
-    Ok(keys)
-}
-
-/// Flattens nested JSON settings into `keys`. Path components are joined with NUL, since names can
-/// contain dots.
-fn add_json(
-    above: &str,
-    members: &[(Text, Setting)],
-    removes: bool,
-    keys: &mut Vec<(String, String)>,
-) {
-    for (name, setting) in members {
-        let key = [above, name].concat();
-        match setting {
-            Setting::Map(inner) => {
-                if !removes {
-                    keys.push((key.clone(), "{}".into()));
-                }
-                add_json(&(key + "\0"), inner, removes, keys);
-            }
-            _ if removes || matches!(setting, Setting::Null) => keys.push((key, String::new())),
-            _ => {
-                let value = setting.to_value(Purpose::Event);
-                keys.push((key, format!("={}", show::text(&value))));
-            }
-        }
-    }
+    Ok((Format::of(file.part)?.claims)(edit))
 }

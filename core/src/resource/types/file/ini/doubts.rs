@@ -291,7 +291,6 @@ pub(super) const COMMENT: &str = "has a # or ; that starts a comment in this fil
 /// Returns the name and desired lines of each setting. Two settings with the same name manage the
 /// same lines of the file.
 pub(in crate::resource::types::file) fn claims(edit: Edit<'_>) -> Vec<(String, String)> {
-    crate::need!("ini", Vec::new());
     let dialect = Dialect::of(edit.path);
     let mut claims = Vec::new();
     for (section_name, section) in sections(edit, dialect, &|name| !name.is_empty()).iter() {

@@ -25,7 +25,6 @@ use crate::text::{region, ssh_config};
 
 /// Indexes the items of a file; `None` if it cannot be parsed.
 pub(in crate::resource::types::file) fn index(file: &[u8], path: &str) -> Option<Index> {
-    crate::need!("ini", None);
     require_lines(path).ok()?;
     let dialect = Dialect::of(path);
     Index::of(
@@ -51,7 +50,6 @@ pub(in crate::resource::types::file) fn splices(
     index: &Index,
     edit: Edit<'_>,
 ) -> Result<Option<Vec<Splice>>> {
-    crate::need!("ini");
     let dialect = Dialect::of(edit.path);
     let (offsets, items) = Picker::excerpt(file, index, edit, dialect);
     let (new, ends) = Editor::of(&items, edit, dialect)?.write(line_end(file).as_bytes());
@@ -72,7 +70,6 @@ pub(in crate::resource::types::file) fn warnings(
     index: &Index,
     edit: Edit<'_>,
 ) -> Vec<String> {
-    crate::need!("ini", Vec::new());
     let dialect = Dialect::of(edit.path);
     let (_, items) = Picker::excerpt(file, index, edit, dialect);
     Editor::of(&items, edit, dialect).map_or(Vec::new(), |editor| editor.warnings)

@@ -42,7 +42,6 @@ pub(super) use wanted::check;
 /// # Errors
 /// The file cannot be parsed, or it is not clear which of its lines is meant.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
-    crate::need!("ini");
     doubts::require_lines(edit.path)?;
     let dialect = Dialect::of(edit.path);
     let items = read::items(edit.path, file, dialect)?;
@@ -53,7 +52,6 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
 
 /// Warnings about what [`put`] writes, and about keys that it does not remove.
 pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Vec<String> {
-    crate::need!("ini", Vec::new());
     let dialect = Dialect::of(edit.path);
     let warnings = read::items(edit.path, file, dialect)
         .and_then(|items| Ok(Editor::of(&items, edit, dialect)?.warnings));

@@ -166,7 +166,6 @@ pub(super) fn named(text: &[u8]) -> Option<(&'static str, u8)> {
 
 /// Rejects names and values that would not parse back unchanged, or would inject another key.
 pub(in crate::resource::types::file) fn check(members: &[(Text, Setting)]) -> Result<()> {
-    crate::need!("ini");
     for (name, setting) in members {
         match setting {
             Setting::Map(keys) => {

@@ -21,13 +21,12 @@ use super::values::{Setting, fault, unreadable};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::Purpose;
-use crate::value::{NameMap, Text, Value, json};
+use crate::value::{NameMap, Text, Value, json, show};
 
 pub(super) mod places;
 
 /// Rejects values that cannot be written as JSON.
 pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
-    crate::need!("json");
     members
         .iter()
         .try_for_each(|(key, value)| check_value(key, value, 1))
@@ -53,13 +52,45 @@ fn check_value(key: &str, value: &Setting, depth: u8) -> Result<()> {
     }
 }
 
+/// Returns the path and the desired value of each key.
+pub(super) fn claims(edit: Edit<'_>) -> Vec<(String, String)> {
+    let mut keys = Vec::new();
+    add_claims("", edit.members, edit.removes, &mut keys);
+    keys
+}
+
+/// Flattens nested JSON settings into `keys`. Path components are joined with NUL, since names can
+/// contain dots.
+fn add_claims(
+    above: &str,
+    members: &[(Text, Setting)],
+    removes: bool,
+    keys: &mut Vec<(String, String)>,
+) {
+    for (name, setting) in members {
+        let key = [above, name].concat();
+        match setting {
+            Setting::Map(inner) => {
+                if !removes {
+                    keys.push((key.clone(), "{}".into()));
+                }
+                add_claims(&(key + "\0"), inner, removes, keys);
+            }
+            _ if removes || matches!(setting, Setting::Null) => keys.push((key, String::new())),
+            _ => {
+                let value = setting.to_value(Purpose::Event);
+                keys.push((key, format!("={}", show::text(&value))));
+            }
+        }
+    }
+}
+
 /// Applies `edit` to a JSON file and returns the new content. An empty file is treated as an empty
 /// object.
 ///
 /// # Errors
 /// The file is not a JSON object.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
-    crate::need!("json");
     if skip_space(file, 0) == file.len() {
         let empty = ["{}", line_end(file)].concat().into_bytes();
         let new = put(&empty, edit)?;
@@ -71,7 +102,6 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
 
 /// Computes the splices that apply `edit` to a JSON object.
 pub(super) fn splices(file: &[u8], index: Option<&Index>, edit: Edit<'_>) -> Vec<Splice> {
-    crate::need!("json", Vec::new());
     let mut editor = Editor {
         file,
         index,

@@ -13,7 +13,6 @@ use crate::value::Text;
 
 /// Indexes a file; `None` if it is not a JSON object.
 pub(in crate::resource::types::file) fn index(file: &[u8]) -> Option<Index> {
-    crate::need!("json", None);
     require_object(file, "").ok()?;
     Index::of(file, 0..file.len(), Rc::new(tag_members))
 }

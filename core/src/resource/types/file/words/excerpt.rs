@@ -17,7 +17,6 @@ use crate::resource::types::file::settings::Edit;
 
 /// Indexes the words of a file; `None` unless they are all in one line or one quoted assignment.
 pub(in crate::resource::types::file) fn index(file: &[u8], edit: Edit<'_>) -> Option<Index> {
-    crate::need!("words", None);
     let holder = Holder::of(file, edit).ok()?;
     let (range, quote) = holder.only_line()?;
     let (start, end) = (range.start, range.end);
@@ -45,7 +44,6 @@ pub(in crate::resource::types::file) fn splices(
     index: &Index,
     edit: Edit<'_>,
 ) -> Option<Vec<Splice>> {
-    crate::need!("words", None);
     let (bounds, words) = (index.places(BOUNDS), index.places(WORD));
     let mut picked = vec![words.first()?, words.last()?];
     let names = edit.members.iter().map(|(name, _)| &**name);

@@ -40,7 +40,6 @@ struct Found {
 /// # Errors
 /// It is not certain which words the file has, or which of them is meant.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
-    crate::need!("words");
     let mut holder = Holder::of(file, edit)?;
     let (found, dashes) = parameters(&holder);
     let mut added = Vec::new();
@@ -183,7 +182,6 @@ fn spell(name: &str, value: Option<&str>, old: Option<&Found>) -> Vec<u8> {
 /// Warns about parts of `edit` that may not have the intended effect, such as a misspelt variable
 /// name.
 pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Result<Vec<String>> {
-    crate::need!("words");
     let holder = Holder::of(file, edit)?;
     let has_hidden = !holder.hidden.is_empty();
     Ok(warnings_for(edit, holder.has_ignored_lines, has_hidden))
@@ -238,7 +236,6 @@ pub(super) fn require_root(edit: Edit<'_>) -> Result<()> {
 
 /// Rejects names and values that would not parse back unchanged, or would inject another word.
 pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
-    crate::need!("words");
     let mut keys = NameMap::default();
     for (name, setting) in members {
         let ends_name = |it: char| it.is_whitespace() || it.is_control() || "=\"".contains(it);
