@@ -17,8 +17,10 @@ pub fn run() -> Outcome {
     tidy::run()?;
     scripts()?;
     clippy(&["--workspace", "--all-targets"])?;
-    // This is `ccm-mini`.
-    clippy(&["--package", "ccm", "--no-default-features"])?;
+    // `ccm-mini` has no features, and a ccm for one site may have only one of the two clients.
+    for features in ["", "http", "nats"] {
+        clippy(&["-p", "ccm", "--no-default-features", "--features", features])?;
+    }
     documentation()?;
     bare()
 }

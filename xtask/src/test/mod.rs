@@ -66,9 +66,10 @@ const SYSTEM: &[Part] = &[
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
     ("ssh", &["overlay", ZIG], || ssh::run(read(&[])?)),
-    ("reduced", &["root", "overlay", ZIG, "xz"], || reduced::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
+    // Last, because its builds replace those of `ccm-mini` in the cache of cargo.
+    ("reduced", &["root", "overlay", ZIG, "xz"], || reduced::run(read(&[])?)),
 ];
 
 const REPLAY: &[&str] = &["root", "mounts", "overlay", "strace"];
