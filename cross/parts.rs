@@ -4,6 +4,7 @@
 //! It is a program of its own, because xtask does not link to ccm, and the editions have no room.
 #![allow(clippy::print_stdout, clippy::print_stderr)]
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -33,8 +34,10 @@ fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     };
     match error.sites().first() {
-        Some(place) => eprintln!("{place}: {error}"),
-        None => eprintln!("{error}"),
+        Some(place) if !error.to_string().contains(&place.to_string()) => {
+            eprintln!("{place}: {error}");
+        }
+        _ => eprintln!("{error}"),
     }
     ExitCode::FAILURE
 }
@@ -44,7 +47,7 @@ fn choose(site: &str, added: &[String]) -> Result<()> {
         .iter()
         .map(|name| part(name))
         .collect::<Result<Vec<_>>>()?;
-    let (host, mut doubts) = (Linux::new(), String::new());
+    let (host, mut doubts) = (Linux::new(), BTreeSet::new());
     for manifest in manifests(site, &host)? {
         let loaded = source::load(&host, &manifest, &Trust::default())?;
         kept.extend(loaded.unpacked.is_some().then_some("unpack"));
@@ -62,7 +65,11 @@ fn choose(site: &str, added: &[String]) -> Result<()> {
                 } else {
                     "; keeping "
                 };
-                doubts += &format!("{}: {doubt}{keeps}{}\n", need.site, need.parts.join(" "));
+                let line = format!("{}: {doubt}{keeps}{}\n", need.site, need.parts.join(" "));
+                doubts.insert(match loaded.unpacked {
+                    Some(_) => line.replace(&format!("{}/", loaded.folder), &format!("{site}:")),
+                    None => line,
+                });
             }
             kept.extend(need.parts);
         }
@@ -71,6 +78,7 @@ fn choose(site: &str, added: &[String]) -> Result<()> {
         kept.extend(kept.contains(&part).then_some(required));
     }
     let (with, without): (Vec<_>, Vec<_>) = parts::all().partition(|it| kept.contains(it));
+    let doubts = String::from_iter(doubts);
     print!(
         "{} {}\n{}\n{doubts}",
         parts::ALWAYS,
@@ -88,19 +96,14 @@ fn part(name: &str) -> Result<&'static str> {
     })
 }
 
-/// The site itself. A folder without a `manifest.yaml` stands for its manifests and mesh modules.
+/// The site itself. A folder without a `manifest.yaml` stands for all manifests below it, and
+/// its mesh modules.
 fn manifests(site: &str, host: &Linux) -> Result<Vec<String>> {
     let Err(error) = source::manifest_of(site) else {
         return Ok(vec![site.to_owned()]);
     };
     let mut found = Vec::new();
-    for name in host.list(site)? {
-        let path = format!("{site}/{name}");
-        let is_yaml = matches!(name.rsplit_once('.'), Some((_, "yaml" | "yml")));
-        if is_yaml && is_manifest(&source::load_data(host, &path)?.into_data()) {
-            found.push(path);
-        }
-    }
+    add_manifests(site, host, &mut found)?;
     for name in host.list(&format!("{site}/modules")).unwrap_or_default() {
         let path = format!("{site}/modules/{name}/module.yaml");
         found.extend(Path::new(&path).exists().then_some(path));
@@ -112,8 +115,39 @@ fn manifests(site: &str, host: &Linux) -> Result<Vec<String>> {
     }
 }
 
-/// Invalid YAML counts as a manifest, so that its error is reported.
+/// Adds the manifests at any depth of a folder, except in hidden folders such as `.git`.
+fn add_manifests(folder: &str, host: &Linux, found: &mut Vec<String>) -> Result<()> {
+    for name in host.list(folder)? {
+        let path = format!("{folder}/{name}");
+        if let Err(error) = add_entry(&path, &name, host, found) {
+            eprintln!("warning: {path} is not searched for manifests: {error}");
+        }
+    }
+    Ok(())
+}
+
+fn add_entry(path: &str, name: &str, host: &Linux, found: &mut Vec<String>) -> Result<()> {
+    if Path::new(path).is_dir() && !name.starts_with('.') {
+        if Path::new(path).is_symlink() {
+            return Err(Error::invalid("it is a link to a folder"));
+        }
+        add_manifests(path, host, found)?;
+    } else if matches!(name.rsplit_once('.'), Some((_, "yaml" | "yml" | "json")))
+        && is_manifest(&source::load_data(host, path)?.into_data())
+    {
+        found.push(path.to_owned());
+    }
+    Ok(())
+}
+
+/// Invalid YAML with a line `ccm:` counts as a manifest, so that its error is reported. Other
+/// invalid files may be templates.
 fn is_manifest(source: &Source) -> bool {
-    let document = yaml::read(source, &Limits::default()).ok();
-    document.is_none_or(|it| it.root().get("ccm").is_some())
+    match yaml::read(source, &Limits::default()) {
+        Ok(document) => document.root().get("ccm").is_some(),
+        Err(_) => source
+            .text()
+            .lines()
+            .any(|it| it.trim_start_matches('\u{feff}').starts_with("ccm:")),
+    }
 }

@@ -86,8 +86,8 @@ fn properties_name_formats_languages_and_clients() {
     finds("scaffold: {source: go, engine: go}", "scaffold gotmpl jet");
     finds("service: {health_checks: [{command: x}]}", "");
     finds(
-        "service: {health_checks: [goss_rules: {http: {}}]}",
-        "goss http",
+        "service: {health_checks: [goss_rules: {http: {}, package: {}}]}",
+        "goss http package",
     );
     let top =
         manifest("service: {name: x}") + "  secrets: [a.age]\n  post_message: ${ jet('[[ 1 ]]') }";
@@ -102,11 +102,17 @@ fn a_property_from_data_keeps_all_that_an_override_can_choose() {
         "scaffold: {source: jet, engine: '{{ Data.a }}'}",
         "scaffold jet? gotmpl?",
     );
-    finds("service: {health_checks: '{{ Data.a }}'}", "goss? http?");
-    finds("service: {health_checks: ['{{ Data.a }}']}", "goss? http?");
+    finds(
+        "service: {health_checks: '{{ Data.a }}'}",
+        "goss? http? package?",
+    );
+    finds(
+        "service: {health_checks: ['{{ Data.a }}']}",
+        "goss? http? package?",
+    );
     finds(
         "service: {health_checks: [goss_rules: {gossfile: {}}]}",
-        "goss http?",
+        "goss http? package?",
     );
 }
 
@@ -138,6 +144,7 @@ fn children_are_followed_or_in_doubt() {
         "{{ Item }}",
         "../{{ Item }}",
         "roles/{{ Item }}.tgz",
+        "roles/{{ Item }}/../../b",
         "role.tgz",
         "missing",
         "/site/roles/a",
@@ -148,11 +155,48 @@ fn children_are_followed_or_in_doubt() {
 }
 
 #[test]
+fn a_computed_child_can_be_any_file_that_its_name_matches() {
+    let top = manifest("apply: {name: 'hosts/{{ Item }}'}");
+    let with = |name: &str, text: &str| {
+        needs(
+            &top,
+            &site().with_file(&format!("/site/hosts/{name}"), text),
+        )
+    };
+    for name in ["a", "a.conf", "a.YAML", "a/manifest.yaml", "a/b/c.yaml"] {
+        assert_eq!(names(&with(name, &manifest("link: {name: x}"))), "? link");
+    }
+    assert_eq!(names(&with("a.tgz", "\0")), "? all?");
+    for name in [".DS_Store", "a/._manifest.yaml", "a/files/b.tgz"] {
+        assert_eq!(names(&with(name, "\0")), "?", "{name}");
+    }
+    assert_eq!(with("a/manifest.yaml", "ccm: [").errors.len(), 1);
+    let skipped = with("a.yaml", "ccm: [").all.pop().unwrap().doubt.unwrap();
+    assert!(skipped.contains("a.yaml is not a valid manifest"));
+}
+
+#[test]
 fn all_branches_of_printed_resources_count() {
     for (template, wanted) in [
         (
             "[[ if a ]]\n- user: {name: [[ a ]]}\n[[ else ]]\n- link: {name: b}\n[[ end ]]",
             "jet ? user link",
+        ),
+        (
+            "- file:\n    source: [[ if a ]]b[[ else ]]http://c[[ end ]]",
+            "jet ? file http? nats?",
+        ),
+        (
+            "- file:\n    into:\n[[ if a ]]\n      ini\n[[ else ]]\n      json\n[[ end ]]",
+            "jet all?",
+        ),
+        (
+            "- apply:\n    name: [[ if a ]]roles/a[[ else ]]b[[ end ]]",
+            "jet ? all?",
+        ),
+        (
+            "- file:\n  - defaults: {into: ini}\n  - a:\n[[ if a ]]\n      into: json\n[[ end ]]",
+            "jet all?",
         ),
         ("- [[ kind ]]: {name: a}", "jet ? all?"),
         ("- user: {name: a}\n[[ Data.more ]]", "jet all?"),

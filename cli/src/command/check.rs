@@ -21,7 +21,7 @@ use crate::exit;
 use crate::run::guard::Guard;
 use crate::run::load::{self, Loader};
 use crate::run::options::Options;
-use crate::run::{inputs, secrets};
+use crate::run::{inputs, parts, secrets};
 
 /// Finds the mistakes of a manifest before it goes to a machine. Runs no command, changes nothing
 /// and needs no root. Exits 1 if there is a mistake.
@@ -115,6 +115,7 @@ impl Check {
         let loader = Loader::new(Guard::for_check(self.key.clone()));
         let load = |directory: &str, name: &str| loader.load(&host, console, directory, name);
         let loaded = load("", manifest)?;
+        parts::require_for_manifest(&loaded, &host)?;
         let mut data = readable_secrets(&loaded, check, &host, console)?;
         if hiera.is_none() {
             let read = |name: &String| load::read(console, name, || load_overlay(&host, name));

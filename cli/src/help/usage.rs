@@ -25,7 +25,9 @@ pub(crate) fn usage(path: &[&'static Command]) -> String {
     } else {
         &[&HELP]
     };
-    let flags = syntax::flags(command).chain(asking.iter().copied());
+    let is_missing = |flag| parts::IS_REDUCED && crate::remote::flags::contains(flag);
+    let flags = syntax::flags(command).filter(|flag| !is_missing(*flag));
+    let flags = flags.chain(asking.iter().copied());
     list(
         &mut text,
         "Options",

@@ -218,7 +218,7 @@ impl Walk<'_, '_> {
             if self.seen.insert(pattern.into(), false).is_some() {
                 return Ok(());
             }
-            for found in self.matching(at.directory, written) {
+            for found in matching(self.files, at.directory, written) {
                 let file = self.manifest_at("", &found);
                 // A manifest that `.ccmignore` lists is not followed.
                 if (self.add)(&file).is_ok() {
@@ -255,27 +255,6 @@ impl Walk<'_, '_> {
             self.seen.insert(path.as_str().into(), always_runs);
             self.waiting.push((path, always_runs));
         }
-    }
-
-    /// Expands a computed path like a glob, treating each template as a wildcard within one path
-    /// component.
-    fn matching(&self, directory: &str, written: &str) -> Vec<String> {
-        let mut found = Vec::from([String::from(directory)]);
-        for part in masked(&masked(written, "{{", "}}"), "${", "}").split('/') {
-            let ends = part.split_once(COMPUTED).zip(part.rsplit_once(COMPUTED));
-            for directory in core::mem::take(&mut found) {
-                let Some(((start, _), (_, end))) = ends else {
-                    found.push(path::join(&[&directory, part]));
-                    continue;
-                };
-                for name in self.files.list(&directory).unwrap_or_default() {
-                    if name.starts_with(start) && name.ends_with(end) {
-                        found.push(path::join(&[&directory, &name]));
-                    }
-                }
-            }
-        }
-        found
     }
 
     /// Adds a relative path to the upload. For a computed path, adds the folder before its first
@@ -369,6 +348,27 @@ impl Walk<'_, '_> {
         let text = String::from_utf8(self.files.read(file, LARGEST).ok()?).ok()?;
         Some(Source::of_file(file.into(), text))
     }
+}
+
+/// Expands a computed path like a glob, treating each template as a wildcard within one path
+/// component.
+pub(super) fn matching(files: &dyn Files, directory: &str, written: &str) -> Vec<String> {
+    let mut found = Vec::from([String::from(directory)]);
+    for part in masked(&masked(written, "{{", "}}"), "${", "}").split('/') {
+        let ends = part.split_once(COMPUTED).zip(part.rsplit_once(COMPUTED));
+        for directory in core::mem::take(&mut found) {
+            let Some(((start, _), (_, end))) = ends else {
+                found.push(path::join(&[&directory, part]));
+                continue;
+            };
+            for name in files.list(&directory).unwrap_or_default() {
+                if name.starts_with(start) && name.ends_with(end) {
+                    found.push(path::join(&[&directory, &name]));
+                }
+            }
+        }
+    }
+    found
 }
 
 pub(super) fn property<'a>(item: &'a Item, key: &str) -> Option<&'a Node> {

@@ -41,6 +41,7 @@ for command in agent bundle check ensure hiera mesh session status; do
     lacks $command $command; lacks $command help $command
     exits 1 grep "^  $command " help.txt || fail "help lists $command"
 done
+$program apply --help >help.txt && exits 1 grep -e '^  --host' help.txt || fail "help lists --host"
 lacks ensure ensure file /srv/changed --mode 0644
 lacks status info file /srv/x
 lacks manual help manifest; lacks manual --completion-script-bash

@@ -8,6 +8,7 @@
 //! and marked as uncertain (a *doubt*). Absolute paths are never read, since their contents differ
 //! between the build machine and the target.
 
+mod children;
 mod templates;
 
 use alloc::format;
@@ -15,7 +16,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use self::templates::{Language, Syntax};
-use super::paths::{MANIFEST, PROPERTIES, folder_of, is_relative, literal_start, property, text};
+use super::paths::{PROPERTIES, literal_start, property, text};
 use super::reads::{LARGEST, MOST_FILES};
 use super::{Document, Item, Items, Resources, SecretFile, Unknown};
 use crate::error::{Error, Result};
@@ -127,8 +128,11 @@ struct Visit {
 /// How the content of a file or folder is interpreted.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Content {
+    /// A child manifest, or its folder.
     Child,
-    /// Any manifest at or below the path, because the child's name is computed.
+    /// A file or folder whose name matches the computed name of a child.
+    Match,
+    /// Any manifest at or below the path, because a computed name can contain slashes.
     PossibleChildren,
     Templates(Syntax),
 }
@@ -175,33 +179,18 @@ impl<'a> Finder<'a> {
     }
 
     fn visit(&mut self, path: &str, content: Content) {
-        if self.kind(path) == Some(FileKind::Directory) {
-            if content == Content::Child {
-                return self.visit_later(path::join(&[path, MANIFEST]), content);
+        let is_recursive = matches!(content, Content::PossibleChildren | Content::Templates(_));
+        if is_recursive && self.kind(path) == Some(FileKind::Directory) {
+            let Ok(names) = self.files.list(path) else {
+                return self.doubt_all(format!("{path} cannot be read"));
+            };
+            for name in names {
+                self.visit_later(path::join(&[path, &name]), content);
             }
-            if let Ok(names) = self.files.list(path) {
-                for name in names {
-                    self.visit_later(path::join(&[path, &name]), content);
-                }
-                return;
-            }
-        }
-        if let Content::Templates(syntax) = content {
-            return self.template_file(path, syntax);
-        }
-        let is_named = content == Content::Child;
-        if !is_named && !has_ending_of_manifest(path) {
-            return;
-        }
-        // Assume that an unreadable or binary file may need any part: an earlier resource may
-        // create the file, and tarballs are not searched.
-        let Some(text) = self.read(path).filter(|text| !text.contains('\0')) else {
-            return self.doubt_all(format!("{path} cannot be read as a manifest"));
-        };
-        let source = Source::of_file(path.into(), text);
-        if is_named || Document::read(&source, Unknown::Warn).is_ok() {
-            self.directory = path::parent(path);
-            self.manifest(&source);
+        } else if let Content::Templates(syntax) = content {
+            self.template_file(path, syntax);
+        } else {
+            self.child_at(path, content);
         }
     }
 
@@ -273,29 +262,10 @@ impl<'a> Finder<'a> {
             if let Some(rules) = check.get("goss_rules") {
                 self.goss(rules);
             } else if check.text().and_then(literal_start).is_some() {
-                self.doubt(&["goss", "http"], "a health check is computed".into());
+                let parts = ["goss", "http", "package"];
+                self.doubt(&parts, "a health check is computed".into());
             }
         }
-    }
-
-    fn child(&mut self, name: &str) {
-        if !is_relative(name) {
-            return self.doubt_all("the child manifest is not a file of the site".into());
-        }
-        let Some(folder) = literal_start(name).map(folder_of) else {
-            return self.visit_later(self.locate(name), Content::Child);
-        };
-        let end = name.rsplit(['}', '/']).next().unwrap_or("");
-        let may_be_archive = end.contains('.') && !has_ending_of_manifest(end);
-        let doubt = "the name of the child manifest is computed";
-        if may_be_archive || !self.is_own_folder(folder) {
-            return self.doubt_all(doubt.into());
-        }
-        self.doubt(
-            &[],
-            format!("{doubt}, so all manifests below {folder} are included"),
-        );
-        self.visit_later(self.locate(folder), Content::PossibleChildren);
     }
 
     fn format(&mut self, into: &str) {
@@ -349,11 +319,13 @@ impl<'a> Finder<'a> {
         for kind in rules.entries().unwrap_or_default() {
             match &*kind.key {
                 "http" | "dns" => self.need("http"),
+                "package" => self.need("package"),
                 name => is_unknown |= name == "gossfile" || literal_start(name).is_some(),
             }
         }
         if is_unknown {
-            self.doubt(&["http"], "some rules are computed or in a file".into());
+            let doubt = "some rules are computed or in a file";
+            self.doubt(&["http", "package"], doubt.into());
         }
     }
 
@@ -385,11 +357,14 @@ impl<'a> Finder<'a> {
         path::join(&[&self.directory, name])
     }
 
-    /// Whether a relative path is a folder other than the manifest's own folder or one of its
-    /// ancestors.
-    fn is_own_folder(&self, name: &str) -> bool {
-        !name.trim_matches(['.', '/']).is_empty()
-            && self.kind(&self.locate(name)) == Some(FileKind::Directory)
+    /// Whether a computed path stays in the folder that it starts with. The manifest's own folder
+    /// and its ancestors do not count.
+    fn stays_in(&self, folder: &str, written: &str) -> bool {
+        !folder.trim_matches(['.', '/']).is_empty()
+            && written
+                .strip_prefix(folder)
+                .is_some_and(|rest| !rest.contains(".."))
+            && self.kind(&self.locate(folder)) == Some(FileKind::Directory)
     }
 
     fn kind(&self, path: &str) -> Option<FileKind> {
@@ -400,10 +375,6 @@ impl<'a> Finder<'a> {
         self.kind(path).filter(|it| *it == FileKind::Regular)?;
         Some(String::from_utf8_lossy(&self.files.read(path, LARGEST).ok()?).into_owned())
     }
-}
-
-fn has_ending_of_manifest(name: &str) -> bool {
-    matches!(name.rsplit_once('.'), Some((_, "yaml" | "yml" | "json")))
 }
 
 fn may_start_address(start: &str) -> bool {

@@ -4,7 +4,8 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Content, Finder};
-use crate::manifest::paths::{COMPUTED, folder_of, is_relative, literal_start, masked};
+use crate::error::Error;
+use crate::manifest::paths::{COMPUTED, folder_of, is_relative, literal_start, masked, text};
 use crate::manifest::reads::{first_argument, is_of_name, next_code, split_name};
 use crate::manifest::{Item, Items};
 use crate::span::Source;
@@ -121,7 +122,7 @@ impl Finder<'_> {
     /// folder is queued.
     pub(super) fn templates(&mut self, written: &str, syntax: Syntax) {
         let folder = literal_start(written).map(folder_of);
-        if folder.is_some_and(|it| !self.is_own_folder(it)) {
+        if folder.is_some_and(|it| !self.stays_in(it, written)) {
             self.doubt(&OF_TEMPLATES, "the template is computed".into());
         } else if is_relative(written) {
             self.visit_later(
@@ -151,7 +152,9 @@ impl Finder<'_> {
     pub(super) fn printed_resources(&mut self, file: &str) {
         self.need("jet");
         let path = self.locate(file);
-        let template = self.read(&path).unwrap_or_default();
+        let Some(template) = self.read(&path) else {
+            return self.doubt_all(format!("{path} cannot be read"));
+        };
         self.text(
             &template,
             Syntax {
@@ -161,37 +164,59 @@ impl Finder<'_> {
         );
         let doubt = "a template prints the resources";
         match all_branches(&path, &template) {
-            Some(items) => {
+            Ok(items) => {
                 self.doubt(&[], format!("{doubt}, so all its branches are included"));
                 self.items(&items);
             }
-            None => self.doubt_all(doubt.into()),
+            Err(line) => self.doubt_all(format!(
+                "{doubt}, and only a run can tell what {path}:{line} gives"
+            )),
         }
     }
 }
 
 /// The resources of all branches of a template, with [`COMPUTED`] for each value that it prints.
-/// `None` if the template may also print resources or properties.
-fn all_branches(path: &str, template: &str) -> Option<Items> {
+///
+/// # Errors
+/// The number of the line at which the branches cannot be joined into one list of resources.
+fn all_branches(path: &str, template: &str) -> Result<Items, u32> {
     let mut text = String::new();
-    for line in template.lines() {
-        let outline = masked(line, "[[", "]]");
+    // An `if` within a line chooses the text after it, so that text is computed too.
+    let marked = format!("{COMPUTED}[[");
+    for (number, line) in (1..).zip(template.lines()) {
+        let outline = masked(&line.replace("[[", &marked), "[[", "]]");
         if !outline
             .chars()
             .all(|it| it == COMPUTED || it.is_whitespace())
         {
             text += &outline;
         } else if !line.split("[[").skip(1).all(is_statement) {
-            return None;
+            return Err(number);
         }
         text.push('\n');
     }
     let source = Source::new(path, text);
-    let document = yaml::read(&source, &Limits::default()).ok()?;
-    let items = Items::printed(document.root(), &source).ok()?;
-    let is_open =
-        |it: &Item| has_computed_keys(&it.body) || it.defaults.iter().any(has_computed_keys);
-    (!items.list.is_empty() && !items.list.iter().any(is_open)).then_some(items)
+    let line_of = |error: Error| error.sites().first().map_or(1, |it| it.position().line);
+    let document = yaml::read(&source, &Limits::default()).map_err(line_of)?;
+    let items = Items::printed(document.root(), &source).map_err(line_of)?;
+    match items.list.iter().find(|it| is_unknown(it)) {
+        Some(item) => Err(source.at(item.span).position().line),
+        None if items.list.is_empty() => Err(1),
+        None => Ok(items),
+    }
+}
+
+/// Whether the parts of a printed resource cannot be told from its outline.
+fn is_unknown(item: &Item) -> bool {
+    // Branches on their own lines merge into one value with line breaks, or hide a default.
+    let has_branches = |key| {
+        let has_key = |map: &Node| map.get(key).is_some();
+        text(item, key).contains('\n') || has_key(&item.body) && item.defaults.iter().any(has_key)
+    };
+    let mut deciding = "name source url into engine health_checks".split(' ');
+    has_computed_keys(&item.body)
+        || item.defaults.iter().any(has_computed_keys)
+        || deciding.any(has_branches)
 }
 
 /// Whether an action prints nothing.
