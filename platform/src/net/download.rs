@@ -39,6 +39,7 @@ fn is_too_slow(received: u64, time: Duration) -> bool {
 
 impl Pipe {
     /// Sets the expected download size for progress reports. Only the first call has an effect.
+    #[cfg_attr(not(feature = "http"), expect(dead_code))]
     pub(crate) fn expect(&self, size: u64) {
         let _ = self.size.set(size);
     }
