@@ -308,6 +308,14 @@ pub(crate) fn running_servers(host: &dyn Host) -> Vec<String> {
     names
 }
 
+/// Whether a service is a running OpenSSH server that could not start again with its current files.
+pub(super) fn restart_locks_out(service: &str, host: &mut dyn Host) -> bool {
+    of_service(service) & SSHD_CONFIG != 0
+        && Services::runs(service, host) == Some(true)
+        && host.find("sshd").is_some()
+        && command::run(&["sshd", "-t"], host).is_err()
+}
+
 /// Whether an ssh server is among these programs.
 pub(crate) fn has_server(programs: Programs) -> bool {
     programs & SSH != 0

@@ -17,7 +17,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{any, leads_somewhere};
 use crate::resource::undo::{Stored, ensure_resource, texts};
-use crate::resource::{Known, Ready, Resource, offer};
+use crate::resource::{Known, Ready, Resource, access, offer};
 use crate::value::{Map, NameMap};
 
 /// The state of a service before a change. A field that the change does not affect is `None`.
@@ -184,7 +184,7 @@ impl Before {
     /// was running.
     fn start(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
         let started = self.ensure(true, self.reloads, known, host);
-        if started.is_err() && self.reloads {
+        if started.is_err() && self.reloads && !access::restart_locks_out(&self.name, host) {
             // Fall back to a restart: a daemon that refuses the reload must not keep the new
             // configuration.
             return self.ensure(true, false, known, host);
@@ -343,6 +343,10 @@ impl Services {
         let properties = format!("{{ensure: running, on_change: {verb}}}");
         let resource = (Service::NAME, name);
         let started = ensure_resource(resource, properties, on_change.is_some(), known, host);
+        // An init script may have no `reload`.
+        if started.is_err() && verb == "reload" && !access::restart_locks_out(name, host) {
+            return self.bring_up(name, Some("restart"), known, host);
+        }
         self.keep_follow_up(name, started, known)
             .map_err(|error| blame(name, error))
     }
