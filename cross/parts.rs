@@ -140,14 +140,51 @@ fn add_entry(path: &str, name: &str, host: &Linux, found: &mut Vec<String>) -> R
     Ok(())
 }
 
-/// Invalid YAML with a line `ccm:` counts as a manifest, so that its error is reported. Other
+/// Invalid YAML with the key `ccm` counts as a manifest, so that its error is reported. Other
 /// invalid files may be templates.
 fn is_manifest(source: &Source) -> bool {
     match yaml::read(source, &Limits::default()) {
         Ok(document) => document.root().get("ccm").is_some(),
-        Err(_) => source
-            .text()
-            .lines()
-            .any(|it| it.trim_start_matches('\u{feff}').starts_with("ccm:")),
+        Err(_) => {
+            source.text().contains("\"ccm\":")
+                || source
+                    .text()
+                    .trim_start_matches('\u{feff}')
+                    .lines()
+                    .any(|it| it.starts_with("ccm:"))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn a_folder_stands_for_its_manifests_at_any_depth() {
+        let site = std::env::temp_dir().join(format!("ccm-parts-{}", std::process::id()));
+        let wanted = [
+            ("broken.yaml", "ccm: ["),
+            ("hosts/db.json", r#"{"ccm": {}}"#),
+            ("hosts/gate/manifest.yaml", "ccm: {}"),
+        ];
+        let others = [
+            (".git/old.yaml", "ccm: {}"),
+            ("._broken.yaml", "\0"),
+            ("data.yaml", "a: b"),
+            ("templates/a.yaml", "[[ if a ]]\nuser: ccm:ccm\n[[ end ]]"),
+        ];
+        for (name, text) in wanted.into_iter().chain(others) {
+            fs::create_dir_all(site.join(name).parent().unwrap()).unwrap();
+            fs::write(site.join(name), text).unwrap();
+        }
+        std::os::unix::fs::symlink(".", site.join("loop")).unwrap();
+        let site = site.to_str().unwrap();
+        let mut found = manifests(site, &Linux::new()).unwrap();
+        fs::remove_dir_all(site).unwrap();
+        found.sort();
+        assert_eq!(found, wanted.map(|(name, _)| format!("{site}/{name}")));
     }
 }

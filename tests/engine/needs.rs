@@ -198,6 +198,14 @@ fn all_branches_of_printed_resources_count() {
             "- file:\n  - defaults: {into: ini}\n  - a:\n[[ if a ]]\n      into: json\n[[ end ]]",
             "jet all?",
         ),
+        (
+            "[[ if a ]]\n- file:\n[[ else ]]\n- link:\n[[ end ]]\n    name: a",
+            "jet all?",
+        ),
+        (
+            "- user:\n[[ range a ]]\n  - b:\n      uid: 1\n[[ end ]]\n  - c: {}",
+            "jet ? user",
+        ),
         ("- [[ kind ]]: {name: a}", "jet ? all?"),
         ("- user: {name: a}\n[[ Data.more ]]", "jet all?"),
         ("- file: {name: a, [[ key ]]: ini}", "jet all?"),

@@ -24,7 +24,8 @@ impl Finder<'_> {
         if may_be_archive || !self.stays_in(folder, name) {
             return self.doubt_all(doubt.into());
         }
-        let doubt = format!("{doubt}, so all manifests below {folder} are included");
+        let doubt =
+            format!("{doubt}, so its matches and the YAML files below {folder} are searched");
         self.doubt(&[], doubt);
         self.visit_later(self.locate(folder), Content::PossibleChildren);
         for path in matching(self.files, &self.directory, name) {

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::{Content, Finder};
 use crate::error::Error;
@@ -175,12 +176,14 @@ impl Finder<'_> {
     }
 }
 
-/// The resources of all branches of a template, with [`COMPUTED`] for each value that it prints.
+/// The text of all branches of a template, with [`COMPUTED`] for each value that it prints.
 ///
 /// # Errors
-/// The number of the line at which the branches cannot be joined into one list of resources.
-fn all_branches(path: &str, template: &str) -> Result<Items, u32> {
+/// The number of a line that may print YAML, or whose meaning depends on the branch before it.
+fn join_branches(template: &str) -> Result<String, u32> {
     let mut text = String::new();
+    // The indentation of the outermost item in each open branch, and in a branch that just ended.
+    let (mut open, mut ended) = (Vec::new(), usize::MAX);
     // An `if` within a line chooses the text after it, so that text is computed too.
     let marked = format!("{COMPUTED}[[");
     for (number, line) in (1..).zip(template.lines()) {
@@ -189,13 +192,40 @@ fn all_branches(path: &str, template: &str) -> Result<Items, u32> {
             .chars()
             .all(|it| it == COMPUTED || it.is_whitespace())
         {
+            let content = outline.trim_start();
+            let indent = outline.len() - content.len();
+            if !content.starts_with('#') && indent > core::mem::replace(&mut ended, usize::MAX) {
+                // The line continues whichever item the branches chose.
+                return Err(number);
+            }
+            if content.starts_with('-') {
+                for least in &mut open {
+                    *least = indent.min(*least);
+                }
+            }
             text += &outline;
-        } else if !line.split("[[").skip(1).all(is_statement) {
-            return Err(number);
+        } else {
+            for action in line.split("[[").skip(1) {
+                match split_name(action.trim_start_matches(['-', ' '])) {
+                    ("if" | "range", _) => open.push(usize::MAX),
+                    ("end", _) => ended = ended.min(open.pop().unwrap_or(usize::MAX)),
+                    ("else", _) => ended = ended.min(open.last().copied().unwrap_or(usize::MAX)),
+                    (_, rest) if rest.trim_start().starts_with(":=") => {}
+                    _ => return Err(number),
+                }
+            }
         }
         text.push('\n');
     }
-    let source = Source::new(path, text);
+    Ok(text)
+}
+
+/// The resources of all branches of a template.
+///
+/// # Errors
+/// The number of the line at which the branches cannot be joined into one list of resources.
+fn all_branches(path: &str, template: &str) -> Result<Items, u32> {
+    let source = Source::new(path, join_branches(template)?);
     let line_of = |error: Error| error.sites().first().map_or(1, |it| it.position().line);
     let document = yaml::read(&source, &Limits::default()).map_err(line_of)?;
     let items = Items::printed(document.root(), &source).map_err(line_of)?;
@@ -217,12 +247,6 @@ fn is_unknown(item: &Item) -> bool {
     has_computed_keys(&item.body)
         || item.defaults.iter().any(has_computed_keys)
         || deciding.any(has_branches)
-}
-
-/// Whether an action prints nothing.
-fn is_statement(action: &str) -> bool {
-    let (word, rest) = split_name(action.trim_start_matches(['-', ' ']));
-    matches!(word, "if" | "else" | "range" | "end") || rest.trim_start().starts_with(":=")
 }
 
 /// Whether the property names of a resource or of its health checks are computed by a template.
