@@ -24,11 +24,11 @@ const ACCOUNTS: &str =
     printf '%s required pam_permit.so\n' auth account session >/etc/pam.d/sshd";
 const SSH: &str = "ssh -q -F /dev/null -i /root/key -o BatchMode=yes -o ConnectTimeout=2 \
     -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null root@192.0.2.2";
-/// Lists the names and the content of the configuration. runit keeps its state in `supervise`, and
-/// `insserv` writes its lists in any order. It disables a service with stop links.
-const FILES: &str = "find /etc /root/.ssh | grep -v -e /supervise -e /K..beacon
+/// Lists the names and the content of the configuration. runit keeps its state in `supervise` and
+/// `.forced-rescan`. `insserv` writes its lists in any order, and disables a service with stop links.
+const FILES: &str = "find /etc /root/.ssh | grep -v -e /supervise -e /.forced-rescan -e /K..beacon
     grep -ls ccm-undo /etc/init.d/.depend.*
-    find /etc /root/.ssh -type f | grep -v -e /supervise -e /.depend | xargs md5sum";
+    find /etc /root/.ssh -type f | grep -v -e /supervise -e /.forced-rescan -e /.depend | xargs md5sum";
 /// Restarts sshd so that OpenRC ends all processes of its control group.
 const CLEANUP: &str = "echo rc_cgroup_cleanup=yes >/etc/conf.d/ssh
     rc-service ssh stop; rc-service ssh start && rm /etc/conf.d/ssh";
