@@ -157,6 +157,7 @@ fn is_manifest(source: &Source) -> bool {
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
     use std::fs;
 
