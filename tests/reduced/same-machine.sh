@@ -3,6 +3,8 @@
 need age age-keygen busybox nginx chronyd postfix sshd unattended-upgrade
 . "$LIB/openwrt.sh"
 cp -r /checkout/examples .
+# The first command of the README may have run on this machine.
+rm -rf /tmp/ccm-first
 # These files have times or random bytes.
 VARYING='\./(var/(log|cache|lib/apt)/|etc/branches/|tmp/ccm-first/reloaded|etc/.*\.db$)'
 files() { find . -printf '%p %y %m %U %G %l\n' | sort; find . -type f | sort | grep -vE "$VARYING" | xargs -rd '\n' sha256sum; }
