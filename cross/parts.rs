@@ -140,18 +140,15 @@ fn add_entry(path: &str, name: &str, host: &Linux, found: &mut Vec<String>) -> R
     Ok(())
 }
 
-/// Invalid YAML with the key `ccm` counts as a manifest, so that its error is reported. Other
+/// Invalid YAML with a top-level key `ccm` counts as a manifest, so that its error is reported. Other
 /// invalid files may be templates.
 fn is_manifest(source: &Source) -> bool {
     match yaml::read(source, &Limits::default()) {
         Ok(document) => document.root().get("ccm").is_some(),
         Err(_) => {
-            source.text().contains("\"ccm\":")
-                || source
-                    .text()
-                    .trim_start_matches('\u{feff}')
-                    .lines()
-                    .any(|it| it.starts_with("ccm:"))
+            let text = source.text().trim_start_matches(['\u{feff}', '{']);
+            text.trim_start().starts_with("\"ccm\":")
+                || text.lines().any(|it| it.starts_with("ccm:"))
         }
     }
 }
@@ -167,6 +164,7 @@ mod tests {
     fn a_folder_stands_for_its_manifests_at_any_depth() {
         let site = std::env::temp_dir().join(format!("ccm-parts-{}", std::process::id()));
         let wanted = [
+            ("broken.json", r#"{ "ccm": {"#),
             ("broken.yaml", "ccm: ["),
             ("hosts/db.json", r#"{"ccm": {}}"#),
             ("hosts/gate/manifest.yaml", "ccm: {}"),
@@ -174,6 +172,7 @@ mod tests {
         let others = [
             (".git/old.yaml", "ccm: {}"),
             ("._broken.yaml", "\0"),
+            ("templates/a.json", r#"[[ a ]]{"users": {"ccm": 1}}"#),
             ("data.yaml", "a: b"),
             ("templates/a.yaml", "[[ if a ]]\nuser: ccm:ccm\n[[ end ]]"),
         ];
