@@ -14,21 +14,20 @@ case $1 in
     reload) rm /case/may-reload && $0 restart ;;
 esac
 END
-listens() { (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 # tries OLD_LINE RESOURCE
 tries() {
     echo 'HostKey /case/host' >/etc/ssh/sshd_config; /etc/init.d/ssh restart
     echo "$1" >>/etc/ssh/sshd_config; touch may-reload
     printf -- '- %s\n' 'file: {name: /etc/ssh/sshd_config, ensure: present, content: "HostKey /case/host\nPort 2222\n"}' "$2" | manifest
     applies --confirm-within 5m m.yaml
-    within 10 listens 2222 || fail "set-up: sshd has not moved"
+    listens 2222
 }
 for resource in "exec: {name: /etc/init.d/ssh reload, undo: 'true'}" \
     "service: {name: ssh, on_change: reload, subscribe: ['file#/etc/ssh/sshd_config']}"; do
     tries 'Port 22' "$resource"
     ends 0 ccm undo
-    within 10 listens 22 || fail "sshd keeps the settings of the trial: $resource"
+    (listens 22) || fail "sshd keeps the settings of the trial: $resource"
     tries 'Misspelt yes' "$resource"
     ends 4 ccm undo
-    listens 2222 || fail "no server is left: $resource"
+    (listens 2222) || fail "no server is left: $resource"
 done
