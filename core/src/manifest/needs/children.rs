@@ -27,6 +27,10 @@ impl Finder<'_> {
         let doubt =
             format!("{doubt}, so its matches and the YAML files below {folder} are searched");
         self.doubt(&[], doubt);
+        // Many roles may use the same computed name, so list its folder only once.
+        if self.seen.insert(self.locate(name).into(), ()).is_some() {
+            return;
+        }
         self.visit_later(self.locate(folder), Content::PossibleChildren);
         for path in matching(self.files, &self.directory, name) {
             self.visit_later(path, Content::Match);
