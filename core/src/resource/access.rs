@@ -308,7 +308,7 @@ pub(crate) fn running_servers(host: &dyn Host) -> Vec<String> {
     names
 }
 
-/// Whether a service is a running OpenSSH server that could not start again with its current files.
+/// Whether a service is a running OpenSSH server whose current files fail `sshd -t`.
 pub(super) fn restart_locks_out(service: &str, host: &mut dyn Host) -> bool {
     of_service(service) & SSHD_CONFIG != 0
         && Services::runs(service, host) == Some(true)
