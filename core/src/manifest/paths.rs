@@ -144,9 +144,9 @@ impl Walk<'_, '_> {
             let before = self.unsent.computed;
             let is_sent = self.path(&written, usage == Use::Read, at)?;
             if is_test && !is_sent && self.unsent.computed > before {
-                let text = "fileExists finds no file for this computed path, since --host cannot \
-                     tell which files to send: start the path with a folder, as in 'files/' + \
-                     name";
+                let text = "if this computed path is relative, fileExists finds no file, since --host \
+                     cannot tell which files to send: start the path with a folder, as in \
+                     'files/' + name or '/' + name";
                 self.refuse(Error::invalid(text), false, at)?;
             }
         }

@@ -58,6 +58,8 @@ impl Reads {
 /// Which parts of a text are expressions or actions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Code {
+    /// Only the parts in `{{ }}` and `${ }` can name files: the text is in the manifest itself.
+    Property,
     /// Only the parts between the usual delimiters.
     Delimited,
     /// Any part may be code: the text is a condition, or has custom delimiters.
@@ -139,7 +141,7 @@ impl<'a> Search<'a> {
             .into_iter()
             .flatten()
         {
-            self.text(&message.text, Code::Delimited);
+            self.text(&message.text, Code::Property);
         }
     }
 
@@ -155,13 +157,14 @@ impl<'a> Search<'a> {
     }
 
     pub(super) fn item(&mut self, item: &Item) {
-        self.text(item.name.as_deref().unwrap_or(""), Code::Delimited);
+        self.text(item.name.as_deref().unwrap_or(""), Code::Property);
         let maps = || [&item.body].into_iter().chain(&item.defaults);
         let property = |key| maps().find_map(|map| map.get(key));
         let is_verbatim = property("template").and_then(Node::text) == Some("false");
         for entry in maps().filter_map(Node::entries).flatten() {
-            if !(is_verbatim && self.paths.is_some() && &*entry.key == "content") {
-                self.entry(entry, Code::Delimited);
+            if !(is_verbatim && self.paths.is_some() && matches!(&*entry.key, "content" | "values"))
+            {
+                self.entry(entry, Code::Property);
             }
         }
         // Search the templates of a scaffold. A scaffold with its own `data` cannot read the
@@ -190,7 +193,7 @@ impl<'a> Search<'a> {
     }
 
     fn entry(&mut self, entry: &Entry, code: Code) {
-        self.text(&entry.key, Code::Delimited);
+        self.text(&entry.key, Code::Property);
         if let (Some(paths), "gossfile") = (&mut self.paths, &*entry.key) {
             for rules in entry.value.entries().unwrap_or_default() {
                 let file = rules.value.get("file").and_then(Node::text);
@@ -257,10 +260,13 @@ impl<'a> Search<'a> {
         // Inside `range` and `with`, the dot is the value of the block, and not the root.
         let has_own_dot = text.contains("range") || text.contains("with");
         let mut rest = text;
-        if code != Code::Delimited {
+        if matches!(code, Code::Anywhere | Code::Resources) {
             self.code(core::mem::take(&mut rest), has_own_dot);
         }
-        while let Some((code, after)) = next_code(rest) {
+        // A search for data also looks into `[[ ]]`, since `jet(Item)` may render such a text.
+        let is_without_jet = code == Code::Property && self.paths.is_some();
+        let pairs = if is_without_jet { &PAIRS[..2] } else { &PAIRS };
+        while let Some((code, after)) = next_between(pairs, rest) {
             self.code(code, has_own_dot);
             rest = after;
         }
@@ -279,8 +285,10 @@ impl<'a> Search<'a> {
         while let Some(start) = rest.find(is_of_name) {
             let (word, after) = split_name(rest.get(start..).unwrap_or(""));
             if self.paths.is_some() && FILE_FUNCTIONS.contains(&word) {
-                let is_first = word.len() + after.len() == code.trim_start().len();
-                self.path(word, after, is_first);
+                let before = code
+                    .get(..code.len() - word.len() - after.len())
+                    .unwrap_or("");
+                self.path(word, before.trim(), after);
             }
             rest = match word {
                 "Data" | "data" => self.members(after),
@@ -291,19 +299,27 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Notes the path in the first argument of a function. `is_first` says that the call starts its
-    /// expression.
-    fn path(&mut self, function: &str, arguments: &str, is_first: bool) {
+    /// Notes the path in the first argument of a function. `before` is the code before its name.
+    fn path(&mut self, function: &str, before: &str, arguments: &str) {
         let is_call = arguments.starts_with('(');
+        let piped = before.strip_suffix('|').filter(|rest| !rest.ends_with('|'));
+        let arguments = match piped {
+            Some(value) => last_string(value.trim_end()).unwrap_or(""),
+            // jet also has the form `fileExists: "path"`.
+            None if before.is_empty() => arguments.strip_prefix(':').unwrap_or(arguments),
+            None => arguments,
+        };
         let path = match first_argument(arguments) {
             Some((start, rest)) if rest.trim_start().starts_with('+') => {
                 format!("{start}{COMPUTED}")
             }
             Some((path, _)) => path.into(),
-            None if is_call => COMPUTED.into(),
+            None if is_call || piped.is_some() => COMPUTED.into(),
+            // Go calls a function without parentheses. No variable is likely to have this name.
+            None if function == "fileExists" && !before.ends_with('.') => COMPUTED.into(),
             None => return,
         };
-        let mut is_required = is_call && is_first;
+        let mut is_required = is_call && before.is_empty();
         if matches!(function, "template" | "jet") {
             // Ignore an argument that is an inline template rather than a path.
             if path.contains(['{', '[', '<', '\n']) {
@@ -390,7 +406,10 @@ impl<'a> Search<'a> {
 /// The next expression or action, and the text after it. The languages end code by different rules,
 /// so the result extends to the last closing delimiter of the line in which it ends.
 pub(super) fn next_code(text: &str) -> Option<(&str, &str)> {
-    let pairs = [("{{", "}}"), ("[[", "]]"), ("${", "}")];
+    next_between(&PAIRS, text)
+}
+
+fn next_between<'t>(pairs: &[(&str, &str)], text: &'t str) -> Option<(&'t str, &'t str)> {
     let (start, close) = text.match_indices(['{', '[', '$']).find_map(|(at, _)| {
         let (_, close) = pairs
             .iter()
@@ -454,6 +473,16 @@ pub(super) fn first_argument(text: &str) -> Option<(&str, &str)> {
     quoted(text.strip_prefix('(').unwrap_or(text).trim_start())
 }
 
+/// The quoted string at the end of `text`, with its quotes, unless it is joined to something.
+fn last_string(text: &str) -> Option<&str> {
+    let quote = text
+        .chars()
+        .next_back()
+        .filter(|mark| "'\"`".contains(*mark))?;
+    let (before, string) = text.split_at(text.strip_suffix(quote)?.rfind(quote)?);
+    (!before.trim_end().ends_with('+')).then_some(string)
+}
+
 /// Splits a leading quoted string into its content and the remaining text. `None` if the string
 /// contains an escape.
 fn quoted(text: &str) -> Option<(&str, &str)> {
@@ -461,6 +490,9 @@ fn quoted(text: &str) -> Option<(&str, &str)> {
     let found = text.get(1..)?.split_once(quote);
     found.filter(|(inner, _)| !inner.contains('\\'))
 }
+
+/// The delimiters of expressions, and then those of jet.
+const PAIRS: [(&str, &str); 3] = [("{{", "}}"), ("${", "}"), ("[[", "]]")];
 
 /// The functions whose first argument can be a path.
 const FILE_FUNCTIONS: [&str; 5] = ["file", "readFile", "fileExists", "template", "jet"];
