@@ -236,11 +236,12 @@ fn nothing_is_purged_while_a_child_cannot_be_read() {
     const CHILD: &str = "apply: {name: /child.yaml}";
     let broken = "ccm: {resources: [file: {name: /t/real, ensure: presnt}]}";
     for purge in PURGES.map(|it| it.replace("DIR", "/t")) {
-        for resources in [[CHILD, &purge], [&purge, CHILD]] {
+        // A later child only holds the purge back, since the run may still repair that child.
+        for (resources, failed) in [([CHILD, &purge], 2), ([&purge, CHILD], 1)] {
             let case = Case::new(&[("m.yaml", &manifest(&resources)), ("/child.yaml", broken)]);
             let mut host = system("debian").with_file("/child.yaml", broken);
             let (tally, told) = case.run(Mode::default(), &mut host).unwrap();
-            assert_eq!((tally.failed, host.text("/t/real")), (2, Some("")));
+            assert_eq!((tally.failed, host.text("/t/real")), (failed, Some("")));
             assert!(
                 told.notes
                     .concat()

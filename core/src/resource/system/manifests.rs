@@ -181,13 +181,12 @@ impl Manifests {
     }
 
     /// The most severe reason why a child manifest is unknown, with the name and position of its
-    /// `apply`. The severity is lowered for a later manifest inside `directory`, which the sweep
-    /// itself may create or repair.
+    /// `apply`. The severity is lowered for a later manifest, which the run may create or repair.
     pub(crate) fn worst_gap(&self, sweep: Sweep, directory: &str) -> Option<(Gap, String)> {
         let children = self.gaps.iter().filter_map(|it| self.children.get(it));
         let gaps = children.filter_map(|child| match child.content {
-            Content::Unknown(gap) if !child.is_final && child.is_in(directory) => {
-                Some((sweep.gap_inside(gap), &child.apply))
+            Content::Unknown(gap) if !child.is_final => {
+                Some((sweep.later_gap(gap, child.is_in(directory)), &child.apply))
             }
             Content::Unknown(gap) => Some((gap, &child.apply)),
             Content::None | Content::Read(_) => None,

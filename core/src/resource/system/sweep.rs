@@ -36,14 +36,18 @@ impl Sweep {
     /// unknown, with its `apply`. `has_failure` is whether any resource of the run has failed.
     ///
     /// # Errors
-    /// When a child manifest is unreadable.
+    /// When an earlier child manifest was unreadable.
     pub(crate) fn gate(self, unknown: Option<(Gap, String)>, has_failure: bool) -> Result<Verdict> {
         let Some((gap, apply)) = unknown else {
             return Ok(Verdict::default());
         };
         let nothing = |why| format!("{}, since the manifest of {apply} {why}", self.nothing());
         let (is_held, text) = match gap {
-            Gap::Unreadable => return Err(Error::invalid(nothing("cannot be read"))),
+            Gap::Unreadable => {
+                return Err(Error::invalid(nothing(
+                    "cannot be read: correct the error of that `apply`",
+                )));
+            }
             Gap::Missing => (true, nothing("cannot be read yet")),
             // Block the sweep after a failure, which may be the reason why the server is
             // unreachable.
@@ -66,13 +70,14 @@ impl Sweep {
         })
     }
 
-    /// Lowers the severity of an unknown child manifest that is inside the directory being swept.
-    pub(super) fn gap_inside(self, gap: Gap) -> Gap {
+    /// Lowers the severity of an unknown child manifest that the run has not reached. `is_inside`
+    /// says that the manifest is in the directory being swept.
+    pub(super) fn later_gap(self, gap: Gap, is_inside: bool) -> Gap {
         match (self, gap) {
-            // Copying the directory may replace the manifest with a readable one.
-            (Self::Files, Gap::Unreadable) => Gap::Missing,
+            // The run may still repair the manifest. If not, its `apply` fails with the reason.
+            (_, Gap::Unreadable) => Gap::Missing,
             // The new owner may be the user who fetches the manifest.
-            (Self::Owners, Gap::Missing) => Gap::Unfetched,
+            (Self::Owners, Gap::Missing) if is_inside => Gap::Unfetched,
             _ => gap,
         }
     }
