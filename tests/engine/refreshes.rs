@@ -16,7 +16,7 @@ ccm:
 ";
 
 /// What is kept after a refresh has failed.
-const DUE: &str = r##"{"changed":{"file#/etc/a":{"all but":[],"in":[""]}},"manifest":"m.yaml"}"##;
+const DUE: &str = r##"{"changed":{"file#/etc/a":{"all but":[],"in":[""],"owed to":["exec#reload"]}},"manifest":"m.yaml"}"##;
 
 /// The refreshes that are due on a machine.
 fn due(host: &Memory) -> Vec<&str> {
@@ -217,13 +217,20 @@ fn a_run_keeps_what_another_run_writes_down_at_the_same_time() {
 }
 
 #[test]
-fn a_refresh_is_forgotten_when_its_manifest_no_longer_has_the_resource() {
+fn a_refresh_waits_only_for_its_own_subscriber_once_that_has_left_the_manifest() {
     let other = r##"{"changed":{"file#/etc/b":{"all but":[]}},"manifest":"other.yaml"}"##;
     let mut host = answers(Reply::exits(1));
     apply(&[("m.yaml", SITE)], &mut host);
     host.place_file(&format!("{STATE}/other"), other);
     let (without, _) = SITE.split_once("    - exec").unwrap();
     apply(&[("m.yaml", without)], &mut host);
+    host.now_answers("/bin/again", Reply::exits(0));
+    let told = apply(&[("m.yaml", &SITE.replace("reload", "new"))], &mut host);
+    assert_eq!(told.lines[1], "exec#new stable");
+    assert_eq!(
+        apply(&[("m.yaml", SITE)], &mut host).lines[1],
+        "exec#reload refreshed"
+    );
     assert_eq!(due(&host), [other]);
 }
 

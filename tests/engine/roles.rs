@@ -60,6 +60,8 @@ fn a_due_refresh_stays_with_its_application_when_the_entries_move() {
             let (role, host) = (manifest("", &[CONFIG, &reload(to)]), &mut host());
             assert_eq!(reloads(&site("a, b"), &role, host), "ab");
             assert_eq!(reloads(&site(ids), &role, host), expected, "{to} {ids}");
+            let returned = if ids == "b" { "a" } else { "" };
+            assert_eq!(reloads(&site("a, b"), &role, host), returned, "{to} {ids}");
             assert!(host.list(STATE).unwrap().is_empty(), "{to} {ids}");
         }
     }
@@ -239,20 +241,103 @@ fn a_due_refresh_follows_its_file_to_an_earlier_role() {
 }
 
 #[test]
-fn a_role_is_warned_of_a_path_that_has_changed_outside_of_it() {
+fn a_path_means_the_same_in_all_roles_and_a_leading_star_does_not() {
     let site = manifest("", &[CERTIFICATE, "apply: {name: web, data: {id: c}}"]);
-    for (to, is_warned) in [("file#/c*", true), ("file#/c", false), ("file#*", false)] {
-        let told = run(
-            &site,
-            &manifest("", &[CONFIG, &reload(to)]),
-            &mut host().with_file("/c", "x"),
-        );
+    for (to, calls, is_warned) in [
+        ("file#/c*", 1, false),
+        ("file#/c", 0, false),
+        ("file#conf*", 0, false),
+        ("file#*", 0, false),
+        ("file#*c*", 0, true),
+    ] {
+        let host = &mut host().with_file("/c", "x");
+        let notes = run(&site, &manifest("", &[CONFIG, &reload(to)]), host)
+            .notes
+            .concat();
+        assert_eq!(host.calls().len(), calls, "{to}");
         assert_eq!(
-            told.notes
-                .concat()
-                .contains("file#/cert has changed outside"),
+            notes.contains("file#/cert has changed outside"),
             is_warned,
             "{to}"
         );
+    }
+}
+
+const TWICE: &str = "apply: {each: [b, c], name: web, data: {id: '{{ Item }}'}}";
+
+#[test]
+fn roles_that_edit_one_file_and_reload_one_daemon_converge_in_one_run() {
+    let line = "line: {name: /conf, line: '{{ Data.id }}'}";
+    for to in ["line#/conf", "line#/c*"] {
+        for (before, expected) in [("", "bb"), ("b\n", "b"), ("c\n", "b")] {
+            let role = manifest("", &[line, &reload(to).replace("{{ Data.id }}", "b")]);
+            let (site, host) = (
+                manifest("", &[TWICE]),
+                &mut host().with_file("/conf", before),
+            );
+            assert_eq!(reloads(&site, &role, host), expected, "{to} {before}");
+            assert_eq!(reloads(&site, &role, host), "", "{to} {before}");
+        }
+    }
+}
+
+#[test]
+fn the_label_of_a_line_belongs_to_its_role() {
+    let line = "line: {name: port, path: '/{{ Data.id }}', line: x}";
+    let host = &mut host().with_file("/b", "").with_file("/c", "x\n");
+    let role = manifest("", &[line, &reload("line#port")]);
+    assert_eq!(reloads(&manifest("", &[TWICE]), &role, host), "b");
+}
+
+#[test]
+fn a_file_of_a_repeated_role_refreshes_each_different_subscriber_once_or_warns() {
+    let shared = CONFIG.replace("{{ Data.id }}", "cert");
+    for (to, daemon, calls, is_warned) in [
+        ("file#/cert", "{{ Data.id }}", 2, false),
+        ("file#/cert", "b", 1, false),
+        ("file#config", "b", 1, false),
+        ("file#config", "{{ Data.id }}", 1, true),
+    ] {
+        let role = manifest("", &[&shared, &reload(to).replace("{{ Data.id }}", daemon)]);
+        let host = &mut host();
+        let notes = run(&manifest("", &[TWICE]), &role, host).notes.concat();
+        assert_eq!(host.calls().len(), calls, "{to} {daemon}");
+        assert_eq!(
+            notes.contains("has changed outside"),
+            is_warned,
+            "{to} {daemon}"
+        );
+    }
+}
+
+#[test]
+fn a_due_refresh_outlasts_runs_without_its_role_or_subscriber_and_a_new_alias() {
+    let (db, web) = (
+        "apply: {name: db, data: {id: b}}",
+        "apply: {name: web, data: {id: a}}",
+    );
+    let (site, role) = (
+        manifest("", &[web, db]),
+        manifest("", &[CONFIG, &reload("file#config")]),
+    );
+    for between in [
+        (&manifest("", &[db]), &role),
+        (&site, &manifest("", &[CONFIG])),
+    ] {
+        for last in [role.clone(), role.replace("config", "settings")] {
+            let runs = [
+                (&site, &role),
+                between,
+                between,
+                (&site, &last),
+                (&site, &last),
+            ];
+            let host = &mut host();
+            assert_eq!(
+                runs.map(|(site, role)| reloads(site, role, host)),
+                ["ab", "", "", "a", ""]
+            );
+            assert!(host.list(STATE).unwrap().is_empty());
+        }
     }
 }

@@ -135,7 +135,7 @@ fn common() -> String {
 
 const WILDCARDS: &str = "
 In `subscribe` and `require`, `file#/etc/nginx/*` means all earlier files below that directory. An exact name wins,
-but `package#*` always means all earlier packages.
+but `package#*` is always a wildcard. In a role, a bare `*` means [the resources of that role](../sites.md#names), if it has any of that type.
 ";
 
 fn table<'a>(rows: impl Iterator<Item = &'a Property>) -> String {

@@ -41,7 +41,7 @@ pub(super) fn make(
     };
     let taken = resource.run_step(step, &mut *stage.host)?;
     if taken.would.is_none() {
-        if let Some(text) = change.session.missed_change(resource) {
+        if let Some(text) = change.session.missed_change(resource, run.mode.noop) {
             change.warn(&text);
         }
         change.cancel(&*stage.host);

@@ -4,9 +4,9 @@
 //! reference matches every resource in the history with that name or alias. It triggers a
 //! `subscribe` if any of them changed, and satisfies a `require` if none failed. As in the Go
 //! implementation, repeating a resource replaces its earlier result in two cases: a whole file that
-//! is reapplied without a change cancels its earlier change, and a resource that succeeds cancels
-//! its own earlier failure. An event from a real run also discards the changes recorded by dry
-//! runs.
+//! one invocation of a manifest reapplies without a change cancels its earlier change, and a
+//! resource that succeeds cancels its own earlier failure. An event from a real run also discards
+//! the changes recorded by dry runs.
 //!
 //! A subscriber that runs twice is refreshed again only if the resource it subscribes to has
 //! changed since, or if that resource's latest event is a change.
@@ -45,6 +45,8 @@ pub(super) struct Past {
     pub(super) index: usize,
     /// Whether this is the name of a resource, not only an alias.
     pub(super) is_name: bool,
+    /// Whether this is the alias of a resource with another name.
+    pub(super) is_alias: bool,
     /// The recorded changes and failures. `None` in the common case that there are neither.
     marks: Option<Box<Marks>>,
 }
@@ -97,7 +99,7 @@ impl History {
             true,
         );
         if let Some(alias) = &record.alias {
-            self.add_to(alias, record, is_dry, identity);
+            self.add_to(alias, record, is_dry, identity).is_alias |= *alias != record.name;
         }
         !is_repeated
     }
@@ -113,6 +115,7 @@ impl History {
             latest: record.id,
             index: self.names.len(),
             is_name: false,
+            is_alias: false,
             marks: None,
         };
         let key = Key::new(record.kind.clone(), name.clone());

@@ -45,6 +45,14 @@ impl Identity {
         }
     }
 
+    /// Makes [`Identity::whole_file`] differ from that in other invocations of a manifest.
+    pub(crate) fn within(self, invocation: u64) -> Self {
+        Self {
+            whole_file: self.whole_file.map(|hash| hash ^ invocation),
+            ..self
+        }
+    }
+
     /// Computes the identity from a saved event, which contains no secrets. A failed call is often
     /// retried with different values, so `attempt` hashes only what is managed, not the values.
     pub(crate) fn of_event(event: &Value) -> Self {

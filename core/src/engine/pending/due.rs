@@ -22,6 +22,9 @@ pub(super) struct Due {
     /// others are waiting. `None` after a failure, since the failed subscriber may be renamed
     /// before the next run.
     pub(super) only: Option<BTreeSet<Text>>,
+    /// The subscribers that are known to need the refresh. Each keeps it while it is left out of the
+    /// manifest, or subscribes to another name.
+    pub(super) owed: BTreeSet<Text>,
 }
 
 impl Due {
@@ -29,6 +32,11 @@ impl Due {
     /// manifest that a name belongs to.
     pub(super) fn is_old(&self) -> bool {
         self.origins.is_empty()
+    }
+
+    /// Whether any subscriber may still need a refresh.
+    pub(super) fn is_open(&self) -> bool {
+        !self.owed.is_empty() || self.only.as_ref().is_none_or(|only| !only.is_empty())
     }
 
     /// Whether [`Due::only`] is unset or contains one of `names`.
@@ -60,7 +68,13 @@ impl Due {
         let mut map = Map::new();
         let origins = Some(&self.origins).filter(|_| !self.is_old());
         let done = Some(&self.done).filter(|it| !it.is_empty() || self.only.is_none());
-        for (key, names) in [(ALL_BUT, done), (IN, origins), (ONLY, self.only.as_ref())] {
+        let owed = Some(&self.owed).filter(|owed| !owed.is_empty());
+        for (key, names) in [
+            (ALL_BUT, done),
+            (IN, origins),
+            (ONLY, self.only.as_ref()),
+            (OWED, owed),
+        ] {
             if let Some(names) = names {
                 let names = names.iter().cloned().map(Value::Text);
                 map.insert(key, Value::list(names.collect_small()));
@@ -84,6 +98,7 @@ impl Due {
             origins: names(IN).unwrap_or_default(),
             done: done.unwrap_or_default(),
             only,
+            owed: names(OWED).unwrap_or_default(),
         })
     }
 }
@@ -105,3 +120,4 @@ pub(super) fn split(scoped: &str) -> (&str, &str) {
 const ALL_BUT: &str = "all but";
 const IN: &str = "in";
 const ONLY: &str = "only";
+const OWED: &str = "owed to";

@@ -28,6 +28,7 @@ mod store;
 mod subscribers;
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -42,7 +43,7 @@ use super::{Event, Note, Observer, Plan, Run, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Files;
-use crate::resource::{Common, Planned, Ready, Reference, Type};
+use crate::resource::{Common, Identity, Planned, Ready, Reference, Type};
 use crate::text::secret::hide_user_info;
 use crate::value::{NameMap, Text};
 
@@ -57,6 +58,8 @@ pub(super) struct Pending {
     /// handled.
     left: Changes,
     index: Index,
+    /// The subscribers that a record of `left` names as owed, and that were not refreshed since.
+    owed: BTreeSet<Text>,
     /// The changes that other top-level manifests have left pending. They apply to subscribers
     /// anywhere in this run.
     others: NameMap<Changes>,
@@ -120,6 +123,8 @@ pub(super) struct Change {
     is_origin: bool,
     /// The subscriptions that were handled after the change.
     done: BTreeSet<Text>,
+    /// The [`Subscriber::served_as`] of those subscriptions.
+    effects: BTreeSet<Text>,
 }
 
 /// The previous values of some keys in `Pending::changed`. `None` means that the key was absent.
@@ -182,6 +187,9 @@ impl Pending {
             }
         }
         self.index = Index::of(&self.left);
+        for (_, due) in self.left.iter() {
+            self.owed.extend(due.owed.iter().cloned());
+        }
         self.gone.insert(EVERYTHING.into());
         result
     }
@@ -259,7 +267,7 @@ impl Pending {
                 .map(|it| it.next(resource))
                 .unwrap_or_default(),
             followed: NameMap::default(),
-            is_served: false,
+            served_as: None,
             is_met: false,
         });
         if self.left.get(EVERYTHING).is_some() {
@@ -356,6 +364,9 @@ impl Pending {
             return false;
         };
         let subscriber = &self.subscribers[at];
+        if self.owed.contains(&subscriber.entry("")) {
+            return true;
+        }
         subscriber.followed.iter().any(|(name, followed)| {
             let others = self.others.iter().map(|(_, changes)| changes);
             let all = others.chain(followed.is_left.then_some(&self.left));
@@ -381,10 +392,10 @@ impl Pending {
     /// to that resource.
     pub(super) fn late_changes(&self) -> NameMap<Text> {
         let mut late = NameMap::default();
-        for subscriber in self.subscribers.iter().filter(|it| it.is_served) {
+        for subscriber in self.subscribers.iter().filter(|it| it.served_as.is_some()) {
             for (name, Followed { scope, .. }) in subscriber.followed.iter() {
                 let change = self.changed.get(&scoped(&scope.route, name));
-                if change.is_some_and(|it| !it.done.contains(&subscriber.entry(&scope.route))) {
+                if change.is_some_and(|change| !subscriber.has_handled(change)) {
                     late.insert(subscriber.name.clone(), name.clone());
                 }
             }
@@ -432,7 +443,7 @@ impl Pending {
             key.clone(),
             Change {
                 is_origin,
-                done: BTreeSet::new(),
+                ..Change::default()
             },
         );
         self.latest.push((key, before));
@@ -495,15 +506,29 @@ impl Pending {
             return Ok(());
         };
         let (subscriber, mut is_first) = (&mut self.subscribers[at], false);
-        subscriber.is_served = true;
+        let effect = Text::from(format!(
+            "{} {}",
+            subscriber.name,
+            Identity::of(resource).subscriber
+        ));
+        subscriber.served_as = Some(effect.clone());
+        let own = subscriber.entry("");
+        let was_owed = self.owed.remove(&own);
         for (name, Followed { scope, is_left }) in subscriber.followed.iter() {
             let scope = &*scope.route;
             let entry = subscriber.entry(scope);
             if let Some(change) = self.changed.get_mut(&scoped(scope, name)) {
                 is_first |= change.done.insert(entry.clone());
+                change.effects.insert(effect.clone());
             }
             if let Some(due) = self.left.get_mut(name).filter(|_| *is_left) {
-                is_first |= subscriber.is_in(due, scope);
+                if subscriber.is_in(due, scope) {
+                    is_first = true;
+                    // This is taken for the subscriber that has failed, under a new name.
+                    if !was_owed && due.owed.len() == 1 && !self.gone.contains(name) {
+                        due.owed.clear();
+                    }
+                }
                 due.done.insert(entry.clone());
             }
             let others = self
@@ -515,10 +540,11 @@ impl Pending {
                 let entry = subscriber.foreign_entry(scope);
                 is_first = true;
                 due.only.iter_mut().for_each(|only| _ = only.remove(&entry));
+                due.owed.remove(&own);
                 due.done.insert(entry.clone());
             }
         }
-        if is_first {
+        if is_first || was_owed {
             self.save_refresh(files)?;
         }
         Ok(())

@@ -74,7 +74,7 @@ impl Pending {
 
     /// Saves the refreshes that are still pending. `may_exist` says whether a resource name may
     /// still be in the manifests. Changes to other names are dropped, unless a wildcard
-    /// subscription matches them.
+    /// subscription matches them, or a subscriber is known to need the refresh.
     ///
     /// # Errors
     /// When a file cannot be written.
@@ -97,7 +97,14 @@ impl Pending {
                 || self.has_failed_child
                 || due.origins.iter().any(|it| is_exact(it))
                 || self.gone.contains(name);
-            if is_kept && let Some(due) = self.rest(name, due.clone()) {
+            let mut due = due.clone();
+            due.owed.retain(|entry| self.owed.contains(entry));
+            if is_kept {
+                due = self.rest(name, due);
+            } else {
+                due.only = Some(BTreeSet::new());
+            }
+            if due.is_open() {
                 rest.insert(name.clone(), due);
             }
         }
@@ -124,8 +131,8 @@ impl Pending {
     }
 
     /// Updates `due`, the record of a change to `name`, with the subscribers that still need a
-    /// refresh. Returns `None` if no subscriber does.
-    fn rest(&self, name: &Text, mut due: Due) -> Option<Due> {
+    /// refresh.
+    fn rest(&self, name: &Text, mut due: Due) -> Due {
         let (mut waiting, mut done) = (BTreeSet::new(), BTreeSet::new());
         // The manifests in which the waiting subscribers resolve `name`.
         let mut scopes = BTreeSet::<Text>::new();
@@ -135,11 +142,18 @@ impl Pending {
             let subscriber = &self.subscribers[*at];
             let followed = subscriber.followed.get(name);
             let scope = followed.map_or("", |it| &it.scope.route);
+            let change = self.changed.get(&scoped(scope, name));
             // Query the index again: a role that ran after the subscriber may have revealed that
             // the resource moved into this scope.
-            let is_concerned = followed.is_none_or(|it| self.index.has(&it.scope, name))
-                || self.changed.contains_key(&scoped(scope, name));
-            if is_concerned && subscriber.is_in(&due, scope) {
+            let is_concerned =
+                followed.is_none_or(|it| self.index.has(&it.scope, name)) || change.is_some();
+            let is_handled = change.is_some_and(|change| subscriber.has_handled(change));
+            if is_concerned && !is_handled && subscriber.is_in(&due, scope) {
+                // A subscriber that the run has not reached may mean another resource of this name.
+                let in_own_manifest = scoped(&subscriber.application.route, name);
+                if followed.is_some() || self.changed.contains_key(&in_own_manifest) {
+                    due.owed.insert(subscriber.entry(""));
+                }
                 is_open |= !subscriber.is_met;
                 waiting.extend(subscriber.waiting_names(&due));
                 scopes.insert(scope.into());
@@ -175,10 +189,7 @@ impl Pending {
             due.only = (!is_open).then_some(waiting);
         }
         due.done.extend(done);
-        due.only
-            .as_ref()
-            .is_none_or(|it| !it.is_empty())
-            .then_some(due)
+        due
     }
 }
 

@@ -111,9 +111,7 @@ impl Store {
         changes: &Changes,
         files: &mut dyn Files,
     ) -> Result<Option<Error>> {
-        let open = changes
-            .iter()
-            .filter(|(_, due)| due.only.as_ref().is_none_or(|it| !it.is_empty()));
+        let open = changes.iter().filter(|(_, due)| due.is_open());
         let changes: Changes = open.map(|(of, due)| (of.clone(), due.clone())).collect();
         let written = self.written.get(manifest);
         if written.map_or(changes.is_empty(), |written| *written == changes) {

@@ -9,6 +9,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::Change;
 use super::due::{Due, scoped};
 use super::route::Application;
 use crate::collect::CollectSmall;
@@ -29,8 +30,9 @@ pub(super) struct Subscriber {
     /// The resolved subscriptions, keyed by resource name. They are filled in when the subscriber
     /// runs.
     pub(super) followed: NameMap<Followed>,
-    /// Whether the subscriber was refreshed, or did not need it.
-    pub(super) is_served: bool,
+    /// Set when the subscriber was refreshed, or did not need it. The text is equal for subscribers
+    /// whose refreshes have the same effect, such as one service in two roles.
+    pub(super) served_as: Option<Text>,
     /// Whether the subscriber has run, without a failure or an unmet requirement.
     pub(super) is_met: bool,
 }
@@ -80,6 +82,13 @@ impl Subscriber {
             .into_iter()
             .chain([own])
             .cloned()
+    }
+
+    /// Whether this subscriber has run, and it or an equal subscriber has handled `change`.
+    pub(super) fn has_handled(&self, change: &Change) -> bool {
+        self.served_as
+            .as_ref()
+            .is_some_and(|effect| change.effects.contains(effect))
     }
 
     /// Whether this subscriber still needs a refresh according to `due`.

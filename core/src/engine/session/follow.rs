@@ -13,7 +13,7 @@ use crate::engine::pending::Resolved;
 use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
 use crate::host::Files;
-use crate::resource::{Identity, Planned, Ready, Reference, Type};
+use crate::resource::{Identity, Planned, Ready, Reference};
 use crate::text::secret::hide_credentials;
 use crate::value::NameMap;
 
@@ -33,18 +33,13 @@ impl Session {
     /// Whether the referenced resource has already run in this session.
     #[must_use]
     pub fn knows(&self, reference: &Reference) -> bool {
-        self.history_of(reference).get(reference).is_some()
-            || self.held.get(reference.as_str()).is_some()
+        self.history_of(reference).get(reference).is_some() || self.held.has(reference.as_str())
     }
 
     fn is_wildcard(&self, reference: &Reference) -> bool {
         // A resource can itself be named `*`, like the one that upgrades all packages. The
         // reference is still a wildcard then, and that resource is just one of its matches.
-        let text = reference.as_str();
-        let has_all = |kind: &Type| kind.behaviour.ensure_of_all.is_some();
-        let is_all =
-            || reference.name() == "*" && Type::from_name(reference.kind()).is_some_and(has_all);
-        wildcard::is_in(text) && (is_all() || !self.knows(reference))
+        wildcard::is_in(reference.as_str()) && (scope::is_all(reference) || !self.knows(reference))
     }
 
     /// Expands each wildcard in `references` to the matching earlier resources that can have an
@@ -114,7 +109,7 @@ impl Session {
         self.history_of(reference)
             .get(reference)
             .map(|past| past.is_met())
-            .or_else(|| self.held.get(reference.as_str()).map(|()| true))
+            .or_else(|| self.held.has(reference.as_str()).then_some(true))
             .ok_or_else(|| no_events(reference))
     }
 
@@ -122,17 +117,18 @@ impl Session {
     /// `false` if the name has an earlier failure, which only recording the event can clear.
     pub(in crate::engine) fn hold(&mut self, resource: &Planned) -> bool {
         let common = &resource.common;
+        self.held
+            .add(resource.kind.name, &common.name, common.alias.as_deref());
         [&common.name].into_iter().chain(&common.alias).all(|name| {
             let name = [resource.kind.name, "#", name].concat();
-            self.held.or_default(&name);
-            let past = self.history_at(self.depth()).named(&name);
+            let past = self.history_at(self.depth_of(&name)).named(&name);
             past.is_none_or(|past| past.is_met())
         })
     }
 
     /// Ends [`Session::hold`] for all resources.
     pub(in crate::engine) fn release_held(&mut self) {
-        self.held = NameMap::default();
+        self.held = scope::Names::default();
     }
 
     /// Whether a `subscribe` is triggered: a resource of that name has changed.
@@ -268,6 +264,7 @@ impl Session {
             refreshed,
             ..
         } = record.outcome;
+        let followed = followed.chain(refreshed.then_some(scope::ANY_REFRESH));
         for to in followed.filter(|_| !skipped && (refreshed || !failed)) {
             let subscription = Subscription {
                 kind: &record.kind,

@@ -32,10 +32,11 @@ use crate::resource::undo::Stored;
 use crate::resource::{Identity, Known, Reference};
 use crate::span::Source;
 use crate::text::secret::Secrets;
+use crate::value::Value;
 use crate::value::json::{self, JsonStyle};
-use crate::value::{NameMap, Value};
 
 pub(super) use follow::Refresh;
+pub(super) use scope::Names;
 
 /// The state accumulated from earlier events, used by later resources and the summary.
 #[derive(Debug, Default)]
@@ -46,8 +47,8 @@ pub struct Session {
     scopes: Vec<scope::Scope>,
     /// How many child manifests have begun.
     children: usize,
-    /// `type#name` of the resources of a batch that have succeeded, and have no event yet.
-    held: NameMap<()>,
+    /// The resources of a batch that have succeeded, and have no event yet.
+    held: Names,
     /// The counters for all events of the session, including those saved by earlier processes.
     summary: Summary,
     /// Counts the events of this process.
@@ -307,10 +308,9 @@ impl Session {
         }
         // Compute the identity at most once, since it hashes all properties.
         let cache = OnceCell::new();
-        let identity = &|| *cache.get_or_init(identity);
-        for scope in &mut self.scopes {
-            scope.add(record, is_dry, identity);
-        }
+        let invocation = self.invocation();
+        let identity = &|| cache.get_or_init(identity).within(invocation);
+        self.add_to_scopes(record, is_dry, identity);
         let first = self.history.add(record, is_dry, identity);
         self.summary.unique += u64::from(first);
         first

@@ -1,8 +1,9 @@
 //! Finds the manifest in which a reference is resolved, so that roles can use the same names.
 //!
-//! A reference is first matched against the earlier resources in the same invocation of its
-//! manifest, including child manifests. If none matches, the calling manifest is tried, and so on
-//! upwards.
+//! A path, or the name of a package, service or the like, means the same in the whole run. An alias,
+//! a label and a wildcard that starts with `*` are first matched against the earlier resources in
+//! the same invocation of their manifest, including child manifests. If none matches, the calling
+//! manifest is tried, and so on upwards.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,11 +11,11 @@ use alloc::vec::Vec;
 
 use super::Session;
 use crate::engine::event::Record;
-use crate::engine::history::History;
+use crate::engine::history::{History, Subscription};
 use crate::engine::wildcard;
 use crate::resource::{Common, Identity, Ready, Reference, Type};
 use crate::text::secret::{hide_credentials, hide_user_info};
-use crate::value::NameMap;
+use crate::value::{NameMap, Text};
 
 /// A child manifest that is running.
 #[derive(Debug, Default)]
@@ -22,20 +23,70 @@ pub(super) struct Scope {
     /// The number of child manifests that started before this one.
     number: usize,
     history: History,
-    /// The `type#name` and `type#alias` of all events in `history`, sorted for wildcard searches.
-    names: NameMap<()>,
+    /// The resources in `history`.
+    names: Names,
+    /// The whole files that were up to date here because another manifest had just written them:
+    /// their `type#name`, by name and by alias.
+    repeated: NameMap<Text>,
 }
 
-impl Scope {
-    pub(super) fn add(&mut self, record: &Record, is_dry: bool, identity: &dyn Fn() -> Identity) {
-        self.history.add(record, is_dry, identity);
-        for name in [&record.name].into_iter().chain(&record.alias) {
-            self.names.or_default(&[&record.kind, "#", name].concat());
+/// The `type#name` and `type#alias` of some resources, sorted for wildcard searches.
+#[derive(Debug, Default)]
+pub(in crate::engine) struct Names {
+    names: NameMap<()>,
+    aliases: NameMap<()>,
+}
+
+impl Names {
+    pub(in crate::engine) fn add(&mut self, kind: &str, name: &str, alias: Option<&str>) {
+        self.names.or_default(&[kind, "#", name].concat());
+        if let Some(alias) = alias {
+            self.aliases.or_default(&[kind, "#", alias].concat());
         }
+    }
+
+    /// Whether a resource has exactly this name or alias.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.names.get(name).or(self.aliases.get(name)).is_some()
     }
 }
 
 impl Session {
+    /// Adds an event to the history of each child manifest that is running.
+    pub(super) fn add_to_scopes(
+        &mut self,
+        record: &Record,
+        is_dry: bool,
+        identity: &dyn Fn() -> Identity,
+    ) {
+        if self.scopes.is_empty() {
+            return;
+        }
+        let qualified = |name: &Text| Text::from([&record.kind, "#", name].concat());
+        let id = qualified(&record.name);
+        let is_repeated = !record.outcome.skipped
+            && self.history.notable.get(&id).is_some()
+            && identity().whole_file.is_some();
+        for scope in &mut self.scopes {
+            scope.history.add(record, is_dry, identity);
+            scope
+                .names
+                .add(&record.kind, &record.name, record.alias.as_deref());
+            if is_repeated {
+                for name in [&record.name].into_iter().chain(&record.alias) {
+                    scope.repeated.insert(qualified(name), id.clone());
+                }
+            }
+        }
+    }
+
+    /// A number for the current invocation of a manifest; 0 for the outermost manifest.
+    pub(super) fn invocation(&self) -> u64 {
+        self.scopes
+            .last()
+            .map_or(0, |scope| scope.number as u64 + 1)
+    }
+
     /// Starts the scope of a child manifest, which receives all events until
     /// [`Session::leave_scope`] is called.
     pub(in crate::engine) fn enter_scope(&mut self) {
@@ -64,45 +115,82 @@ impl Session {
 
     /// The depth of the manifest in which a reference is resolved.
     pub(in crate::engine) fn depth_of(&self, reference: &str) -> usize {
-        let is_in = |names| wildcard::has_match(names, &hide_user_info(reference));
-        if self.scopes.is_empty() || is_in(&self.held) {
-            return self.depth();
-        }
-        self.scopes
-            .iter()
-            .rposition(|it| is_in(&it.names))
-            .map_or(0, |at| at + 1)
+        self.depth_after(&self.held, reference)
     }
 
-    /// Warns if a subscriber that is not refreshed names a path, package or section that another
-    /// role has changed. Unlike an alias or a label, such a name means the same thing in all roles.
-    pub(in crate::engine) fn missed_change(&self, subscriber: &Ready) -> Option<String> {
-        let is_label = |kind: &Type| {
-            kind.behaviour.is_command || kind.behaviour.is_part || kind.name == "apply"
-        };
-        let change = |name: &str| {
+    /// As [`Session::depth_of`], once the resources `coming` of the current manifest have run too.
+    pub(in crate::engine) fn depth_after(&self, coming: &Names, reference: &str) -> usize {
+        if self.scopes.is_empty() {
+            return 0;
+        }
+        let reference = &*hide_user_info(reference);
+        let scopes = self.scopes.iter().enumerate().rev();
+        let scopes = scopes.map(|(at, scope)| (at + 1, &scope.names));
+        for (depth, known) in [(self.depth(), coming)].into_iter().chain(scopes) {
+            if wildcard::has_match(&known.names, reference) {
+                return if self.is_shared(reference) { 0 } else { depth };
+            }
+            if wildcard::has_match(&known.aliases, reference) {
+                return depth;
+            }
+        }
+        0
+    }
+
+    /// Whether a reference that matches the name of a resource means the same in all manifests.
+    fn is_shared(&self, reference: &str) -> bool {
+        // In the history of the whole run, the name would also mean the alias of another role.
+        let is_alias = || {
             self.history
-                .named(name)
-                .filter(|it| it.is_name)?
-                .change_since(None)
+                .named(reference)
+                .is_some_and(|past| past.is_alias)
         };
-        let missed = |to: &Reference| {
-            let is_shared = to.name() != "*" && !Type::from_name(to.kind()).is_none_or(is_label);
-            let depth = Some(self.depth_of(to.as_str())).filter(|depth| is_shared && *depth > 0)?;
-            // Ignore changes older than the subscriber's last refresh, since the other role may
-            // have refreshed it already.
-            let (own, refreshed) = (&self.history_at(depth).notable, change(&subscriber.id()));
-            let mut names = wildcard::matching(&self.history.notable, to.as_str()).take(COMPARED);
-            names
-                .find(|name| own.get(name).is_none() && change(name) > refreshed)
-                .cloned()
+        let starts_with_star = reference
+            .split('#')
+            .nth(1)
+            .is_some_and(|name| name.starts_with('*'));
+        !is_label(reference) && !starts_with_star && !is_alias()
+    }
+
+    /// Warns if a subscriber is not refreshed only because a reference ends at its role, where the
+    /// author may have meant more.
+    pub(in crate::engine) fn missed_change(
+        &self,
+        subscriber: &Ready,
+        is_dry: bool,
+    ) -> Option<String> {
+        // An equal subscriber of another role may have been refreshed since the change.
+        let refreshed = || {
+            self.history.last_step(&Subscription {
+                kind: subscriber.kind.name,
+                name: &subscriber.common.name,
+                identity: Identity::of(subscriber).subscriber,
+                is_dry,
+                to: ANY_REFRESH,
+            })
         };
-        let name = subscriber.common.subscribe.iter().find_map(missed)?;
-        Some(format!(
-            "{} has changed outside of this role, but a role can subscribe only to its own \
-             resources: to trigger a refresh, subscribe in the calling manifest",
-            hide_credentials(&name)
-        ))
+        subscriber.common.subscribe.iter().find_map(|to| {
+            let scope = self.scopes[..self.depth_of(to.as_str())].last()?;
+            let is_own = match to.name() {
+                "*" => !is_all(to),
+                _ => is_label(to.as_str()) || !wildcard::has_match(&scope.names.names, to.as_str()),
+            };
+            let outside = wildcard::matching(&self.history.notable, to.as_str());
+            let outside = outside.take(if is_own { 0 } else { COMPARED });
+            let repeated = wildcard::matching(&scope.repeated, to.as_str()).take(COMPARED);
+            let repeated = repeated.filter_map(|name| scope.repeated.get(name));
+            let name = outside.chain(repeated).find(|name| {
+                let past = self.history.named(name).filter(|past| past.is_name);
+                scope.history.notable.get(name).is_none()
+                    && past.and_then(|past| past.change_since(None)) > refreshed()
+            })?;
+            Some(format!(
+                "{} has changed outside of this role, but {} means only the changes of this role: \
+                 subscribe to the names that you mean",
+                hide_credentials(name),
+                hide_credentials(to.as_str()),
+            ))
+        })
     }
 
     /// The history in which a reference is resolved.
@@ -143,6 +231,24 @@ impl Session {
 pub(super) fn at_depth<'a>(top: &'a History, scopes: &'a [Scope], depth: usize) -> &'a History {
     scopes[..depth].last().map_or(top, |it| &it.history)
 }
+
+/// Whether the name in `type#name` is the author's own choice, and not that of a thing on the machine.
+fn is_label(reference: &str) -> bool {
+    let (kind, name) = reference.split_once('#').unwrap_or_default();
+    Type::from_name(kind).is_none_or(|kind| {
+        let is_labelled_part = kind.behaviour.is_part && !name.starts_with('/');
+        kind.behaviour.is_command || kind.name == "apply" || is_labelled_part
+    })
+}
+
+/// Whether a reference is the `*` of a type in which that name means everything, as in `package#*`.
+pub(super) fn is_all(reference: &Reference) -> bool {
+    let has_all = |kind: &Type| kind.behaviour.ensure_of_all.is_some();
+    reference.name() == "*" && Type::from_name(reference.kind()).is_some_and(has_all)
+}
+
+/// The subscription under which the run's history has the latest refresh of a subscriber.
+pub(super) const ANY_REFRESH: &str = "";
 
 /// The maximum number of changed resources that `missed_change` examines for each subscription.
 const COMPARED: usize = 100;

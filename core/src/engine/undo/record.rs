@@ -9,14 +9,14 @@ use super::network::Snapshot;
 use super::new_files::NewFiles;
 use super::untried::Uses;
 use crate::collect::CollectSmall;
-use crate::engine::{Plan, Run, Session, Stage, control, wildcard};
+use crate::engine::{Plan, Run, Session, Stage, control, session};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::boot;
 use crate::resource::undo::{Step, Undo, texts};
 use crate::resource::{Common, Known, Ready, access, rollback};
 use crate::text::secret::{Secrets, hide_credentials};
-use crate::value::{Map, NameMap};
+use crate::value::Map;
 
 /// The state that a session keeps for writing the journal.
 #[derive(Debug, Default)]
@@ -52,7 +52,7 @@ impl Names {
     pub(in crate::engine) fn of(resource: &Ready, session: &Session) -> Self {
         Self {
             own: session.journal_names(resource.kind.name, &resource.common),
-            follows: follows(&resource.common, &NameMap::default(), session),
+            follows: follows(&resource.common, &session::Names::default(), session),
         }
     }
 }
@@ -234,7 +234,7 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
     let Some(journal) = host.journal().filter(|_| run.mode.changes()) else {
         return;
     };
-    let (env, mut earlier) = (plan.env(host), NameMap::default());
+    let (env, mut earlier) = (plan.env(host), session::Names::default());
     for (index, resource) in plan.resources.iter().enumerate() {
         let common = &*resource.common;
         if !common.subscribe.is_empty()
@@ -249,9 +249,7 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
             entry.insert("step", step.to_value());
             journal.announce(entry.into());
         }
-        for name in [&common.name].into_iter().chain(&common.alias) {
-            earlier.or_default(&[resource.kind.name, "#", name].concat());
-        }
+        earlier.add(resource.kind.name, &common.name, common.alias.as_deref());
     }
 }
 
@@ -282,15 +280,8 @@ fn place(index: usize, session: &Session) -> String {
 
 /// A resource's subscriptions, in the form that the journal stores. `earlier` names the preceding
 /// resources that have not run yet.
-fn follows(common: &Common, earlier: &NameMap<()>, session: &Session) -> Vec<String> {
-    let spell = |to: &str| {
-        let depth = if wildcard::has_match(earlier, to) {
-            session.depth()
-        } else {
-            session.depth_of(to)
-        };
-        session.journal_name(to, depth)
-    };
+fn follows(common: &Common, earlier: &session::Names, session: &Session) -> Vec<String> {
+    let spell = |to: &str| session.journal_name(to, session.depth_after(earlier, to));
     common
         .subscribe
         .iter()
