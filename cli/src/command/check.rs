@@ -12,7 +12,7 @@ use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
-use ccm_platform::source::encrypted::{UNDECRYPTED, load_overlay};
+use ccm_platform::source::encrypted::load_overlay;
 use ccm_platform::{Linux, facts};
 
 use crate::console::logger::Console;
@@ -124,7 +124,7 @@ impl Check {
         for source in hiera.iter().flatten() {
             match source {
                 Ok(source) => data.push(source.clone()),
-                Err(error) if is_locked(error) => check.add_unknown_data(error.copy()),
+                Err(error) if error.is_locked() => check.add_unknown_data(error.copy()),
                 Err(error) => return Err(error.copy()),
             }
         }
@@ -261,15 +261,11 @@ fn readable_secrets(
         let may_be_ignored = !manifest.unpacked && !file.name.ends_with(".age");
         match secrets::load(&file, manifest, host, console) {
             Ok(source) => sources.push(source),
-            Err(error) if is_locked(&error) || may_be_ignored && error.missing().is_some() => {
+            Err(error) if error.is_locked() || may_be_ignored && error.missing().is_some() => {
                 check.add_unknown_data(error);
             }
             Err(error) => return Err(error),
         }
     }
     Ok(sources)
-}
-
-fn is_locked(error: &Error) -> bool {
-    error.property() == Some(UNDECRYPTED)
 }

@@ -146,9 +146,8 @@ impl Check {
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
         if self.lacks_secrets && !is_mistake {
-            // Remove the advice after the semicolon. It suggests adding a default, which a secret
-            // must not have.
-            error = error.reworded(|text| text.split("; ").next().unwrap_or(text).into());
+            // A secret must not have a default.
+            error = error.without_advice();
         }
         let mut key = error.kind().to_string();
         for site in error.sites() {

@@ -42,6 +42,14 @@ struct Inner {
     property: Option<&'static str>,
     /// The output of the command that failed, or a hint. It is printed at the end of the message.
     output: String,
+    /// The other properties that the wrong property does not go with.
+    clashes: &'static [&'static str],
+    /// The message without its advice to give a default.
+    brief: Option<String>,
+    /// Whether a file could not be decrypted for lack of a key or a program.
+    is_locked: bool,
+    /// Whether a source was reached, but its content cannot be used.
+    is_bad_content: bool,
 }
 
 /// The maximum number of positions, and of contexts, that an error keeps. More would only clutter
@@ -134,6 +142,10 @@ impl Error {
             missing: None,
             property: None,
             output: String::new(),
+            clashes: &[],
+            brief: None,
+            is_locked: false,
+            is_bad_content: false,
         }))
     }
 
@@ -170,6 +182,7 @@ impl Error {
         for context in &mut self.0.doing {
             *context = change(context).into();
         }
+        self.0.brief = self.0.brief.as_deref().map(&change);
         self.0.output = change(&self.0.output);
         self
     }
@@ -261,7 +274,64 @@ impl Error {
     }
 }
 
+// Code that decides by an error uses these accessors, so that rewording a message changes no run.
 impl Error {
+    /// Marks a failure to decrypt a file that may be intact.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn locked(mut self) -> Self {
+        self.0.is_locked = true;
+        self
+    }
+
+    /// Whether a file could not be decrypted for lack of a key or a program.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_locked(&self) -> bool {
+        self.0.is_locked
+    }
+
+    /// Marks an error in the content of a source that was reached.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn bad_content(mut self) -> Self {
+        self.0.is_bad_content = true;
+        self
+    }
+
+    /// Whether a source was reached, but its content cannot be used.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_bad_content(&self) -> bool {
+        self.0.is_bad_content
+    }
+
+    /// Records the other properties that the wrong property does not go with.
+    pub(crate) fn clashing_with(mut self, properties: &'static [&'static str]) -> Self {
+        self.0.clashes = properties;
+        self
+    }
+
+    /// Whether the wrong property does not go with `property`.
+    pub(crate) fn clashes_with(&self, property: &str) -> bool {
+        self.0.clashes.contains(&property)
+    }
+
+    /// A missing value, followed by advice that [`Error::without_advice`] can remove.
+    pub(crate) fn advising(text: String, advice: &str) -> Self {
+        let mut error = Self::invalid([&text, "; ", advice].concat());
+        error.0.brief = Some(text);
+        error
+    }
+
+    /// Removes the advice to give a missing value a default.
+    pub(crate) fn without_advice(mut self) -> Self {
+        if let Some(text) = self.0.brief.take() {
+            self.0.kind = Kind::Invalid(text);
+        }
+        self
+    }
+
     /// The innermost position that lies in a named file, narrowed to the failing expression if
     /// there is one.
     pub(crate) fn place(&self) -> Option<Site> {
@@ -328,7 +398,10 @@ impl fmt::Display for Kind {
 impl From<RenderFault> for Error {
     #[cold]
     fn from(fault: RenderFault) -> Self {
-        Self::new(Kind::Render(fault))
+        let brief = fault.missing_value();
+        let mut error = Self::new(Kind::Render(fault));
+        error.0.brief = brief;
+        error
     }
 }
 

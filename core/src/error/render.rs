@@ -1,5 +1,6 @@
 //! Mistakes in the use of template functions, and values that cannot become text.
 
+use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
@@ -52,11 +53,29 @@ pub enum RenderFault {
     },
 }
 
+impl RenderFault {
+    /// The start of the message about a missing value, before the advice.
+    pub(super) fn missing_value(&self) -> Option<String> {
+        match self {
+            Self::LookupMissing { path, .. } => Some(format!("lookup found nothing at {path:?}")),
+            Self::NilInText { expression, .. } => {
+                Some(format!("{expression:?} is null and would print as <nil>"))
+            }
+            Self::ArgumentCount { .. }
+            | Self::ArgumentKind { .. }
+            | Self::Unavailable { .. }
+            | Self::NotText { .. } => None,
+        }
+    }
+}
+
 impl fmt::Display for RenderFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(text) = self.missing_value() {
+            write!(f, "{text}; ")?;
+        }
         match self {
             Self::LookupMissing { path, nearest } => {
-                write!(f, "lookup found nothing at {path:?}; ")?;
                 meant(nearest, f)?;
                 write!(f, "give a default: lookup({path:?}, \"...\")")
             }
@@ -80,7 +99,6 @@ impl fmt::Display for RenderFault {
                 expression,
                 nearest,
             } => {
-                write!(f, "{expression:?} is null and would print as <nil>; ")?;
                 meant(nearest, f)?;
                 write!(
                     f,

@@ -32,10 +32,9 @@ impl Env<'_> {
             Value::Null => {
                 let nearest = self.nearest_to(expression);
                 let hint = nearest.map(|path| format!("did you mean {path}? If not, "));
-                Err(Error::invalid(format!(
-                    "{expression:?} is null; {}give a default with ?? or lookup(key, default)",
-                    hint.unwrap_or_default()
-                )))
+                let advice =
+                    hint.unwrap_or_default() + "give a default with ?? or lookup(key, default)";
+                Err(Error::advising(format!("{expression:?} is null"), &advice))
             }
             Value::List(items) if items.iter().any(|item| matches!(item, Value::Null)) => Err(
                 Error::invalid(format!("{expression:?} has an item that is null")),

@@ -102,7 +102,12 @@ impl Encryption {
         let program = words[0];
         let failed = |reason: &str| {
             let text = format!("cannot decrypt {name} with {program} and {tried}: {reason}");
-            Error::invalid(text).about(UNDECRYPTED)
+            let error = Error::invalid(text).about(UNDECRYPTED);
+            if DAMAGED.iter().any(|sign| reason.contains(sign)) {
+                error
+            } else {
+                error.locked()
+            }
         };
         let path = process::find(program, environment::PATH.value().as_deref());
         let path = path.ok_or_else(|| failed(&format!("{program} is not installed")))?;
@@ -195,3 +200,19 @@ fn one_line(said: &str) -> String {
 }
 
 const AGE_ARMOUR: &[u8] = b"-----BEGIN AGE";
+
+/// What age and sops say of a file that no key can decrypt. age has only one exit code.
+const DAMAGED: [&str; 10] = [
+    // age
+    "failed to read header",
+    "bad header MAC",
+    "failed to read nonce",
+    "chunk",
+    "unexpected EOF",
+    "invalid armor",
+    // sops
+    "MAC mismatch",
+    "decrypt MAC",
+    "Error decrypting tree",
+    "parsing time",
+];

@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use crate::error::{Error, Kind};
+use crate::error::Error;
 use crate::span::{Source, Span};
 use crate::yaml::{Entry, Node};
 
@@ -27,17 +27,9 @@ pub(crate) fn with_origin(
             site.source.name() == source.name() && (start..end).contains(&site.span.start)
         })
     };
-    let text = match error.kind() {
-        Kind::Invalid(text) if CLASHES.iter().any(|it| text.contains(it)) => text,
-        _ => "",
-    };
-    let is_named = |entry: &&Entry| {
-        text.split([' ', ',', ':', '`'])
-            .any(|word| word == &*entry.key)
-    };
     let Some(entry) = inherited()
         .find(is_at)
-        .or_else(|| inherited().find(is_named))
+        .or_else(|| inherited().find(|entry| error.clashes_with(&entry.key)))
     else {
         return error;
     };
@@ -47,6 +39,3 @@ pub(crate) fn with_origin(
     }
     error.with_hint(&hint)
 }
-
-/// Fragments that identify error messages about incompatible properties.
-const CLASHES: [&str; 3] = ["cannot be used", " is only for ", " needs "];

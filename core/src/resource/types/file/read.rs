@@ -32,32 +32,40 @@ impl File<Field<Text>> {
             ));
         }
         if self.content.is_some() && self.source.is_some() {
-            return Err(block.fault("source", "`content` and `source` cannot be used together"));
+            return Err(block
+                .fault("source", "`content` and `source` cannot be used together")
+                .clashing_with(&["content"]));
         }
         self.check_source(block)?;
         self.check_tree(block)?;
         if self.force && self.ensure == Ensure::Present {
             let text = "`force` is only for `ensure: absent` and `ensure: directory`";
-            return Err(block.fault("force", text));
+            return Err(block.fault("force", text).clashing_with(&["ensure"]));
         }
         let writes = self.ensure == Ensure::Present || self.part.is_some();
         if self.validate.is_some() && !writes {
             let text = "`validate` is only for the content of a file";
-            return Err(block.fault("validate", text));
+            return Err(block.fault("validate", text).clashing_with(&["ensure"]));
         }
         if self.force && &*common.name == "/" {
             return Err(block.fault("force", "`force` cannot be used on /"));
         }
         for key in ["comment", "position", "after", "before"] {
             if self.into.is_none() && block.node(key).is_some() {
-                return Err(block.fault(key, format!("`{key}` is only for `into: block`")));
+                return Err(block
+                    .fault(key, format!("`{key}` is only for `into: block`"))
+                    .clashing_with(&["into"]));
             }
         }
         if self.after.is_some() && self.before.is_some() {
-            return Err(block.fault("before", "`after` and `before` cannot be used together"));
+            return Err(block
+                .fault("before", "`after` and `before` cannot be used together")
+                .clashing_with(&["after"]));
         }
         if self.into.is_some() && (self.ensure == Ensure::Directory || self.source.is_some()) {
-            return Err(block.fault("into", "`into: block` is only for the content of a file"));
+            return Err(block
+                .fault("into", "`into: block` is only for the content of a file")
+                .clashing_with(&["ensure", "source"]));
         }
         if self.into.is_some() && self.ensure == Ensure::Present && self.content.is_none() {
             return Err(block.fault("into", "`into: block` needs `content`"));
@@ -80,7 +88,9 @@ impl File<Field<Text>> {
     fn check_values(&mut self, block: &Block<'_>) -> Result<()> {
         if let Some(name) = &self.variable {
             if self.part != Some(Part::Words) {
-                return Err(block.fault("variable", "`variable` needs `into: words`"));
+                return Err(block
+                    .fault("variable", "`variable` needs `into: words`")
+                    .clashing_with(&["into"]));
             }
             if !words::is_variable(name) {
                 let text = "`variable` must be a name without $ or =, such as GRUB_CMDLINE_LINUX";
@@ -89,9 +99,9 @@ impl File<Field<Text>> {
         }
         let Some(part @ (Part::Ini | Part::Json | Part::Words)) = self.part else {
             return match self.values {
-                Some(_) => {
-                    Err(block.fault("values", "`values` needs `into: ini`, `json` or `words`"))
-                }
+                Some(_) => Err(block
+                    .fault("values", "`values` needs `into: ini`, `json` or `words`")
+                    .clashing_with(&["into"])),
                 None => Ok(()),
             };
         };
@@ -136,10 +146,12 @@ impl File<Field<Text>> {
     fn check_source(&self, block: &Block<'_>) -> Result<()> {
         let has_file = self.source.is_some() && self.ensure == Ensure::Present;
         if self.checksum.is_some() && !has_file && self.ensure != Ensure::Absent {
-            return Err(block.fault(
-                "checksum",
-                "`checksum` needs a `source` that is a single file",
-            ));
+            return Err(block
+                .fault(
+                    "checksum",
+                    "`checksum` needs a `source` that is a single file",
+                )
+                .clashing_with(&["ensure", "source"]));
         }
         self.headers
             .as_ref()
@@ -148,29 +160,24 @@ impl File<Field<Text>> {
 
     /// Checks the properties of a directory with `recurse`.
     fn check_tree(&self, block: &Block<'_>) -> Result<()> {
-        let fault = |key: &str, text: &str| Err(block.fault(key, text));
+        if self.purge && (!self.recurse || self.source.is_none()) {
+            let text =
+                "`purge` needs a `source` that contains the files to keep, and `recurse: true`";
+            return Err(block.fault("purge", text).clashing_with(&["recurse"]));
+        }
         let has_task = self.source.is_some() || self.owner.is_some() || self.group.is_some();
         if self.recurse && (self.ensure != Ensure::Directory || !has_task) {
             let text = "`recurse` needs `ensure: directory`, and `source`, `owner` or `group`";
-            return fault("recurse", text);
-        }
-        if self.purge && self.recurse && self.source.is_none() {
-            return fault(
-                "purge",
-                "`purge` needs a `source` that contains the files to keep",
-            );
-        }
-        if self.purge && !self.recurse {
-            return fault("purge", "`purge` needs `recurse: true`");
+            return Err(block.fault("recurse", text).clashing_with(&["ensure"]));
         }
         if let Some(pattern) = self.keep.iter().find(|it| keep::is_unsupported(it)) {
-            return fault(
-                "keep",
-                &format!("`keep` supports *, ? and [a-z], found {pattern}"),
-            );
+            let text = format!("`keep` supports *, ? and [a-z], found {pattern}");
+            return Err(block.fault("keep", text));
         }
         if !self.keep.is_empty() && !self.purge {
-            return fault("keep", "`keep` needs `purge: true`");
+            return Err(block
+                .fault("keep", "`keep` needs `purge: true`")
+                .clashing_with(&["purge"]));
         }
         Ok(())
     }

@@ -158,7 +158,9 @@ impl Resource for Line {
             return Err(block.fault("line", "`line` is required: the text of the line"));
         }
         if read.after.is_some() && read.before.is_some() {
-            return Err(block.fault("before", "`after` and `before` cannot be used together"));
+            return Err(block
+                .fault("before", "`after` and `before` cannot be used together")
+                .clashing_with(&["after"]));
         }
         if read.choice == Choice::All {
             read.matches = Matches::All;

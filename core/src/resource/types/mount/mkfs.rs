@@ -35,7 +35,9 @@ pub(super) fn check(mount: &Mount, block: &Block<'_>) -> Result<()> {
     } else {
         return Ok(());
     };
-    Err(block.fault("mkfs", text))
+    Err(block
+        .fault("mkfs", text)
+        .clashing_with(&["device", "fstype"]))
 }
 
 impl Mount {

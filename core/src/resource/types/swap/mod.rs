@@ -116,7 +116,9 @@ impl Resource for Swap {
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
         let name = &*common.name;
         if name == ALL && read.ensure != Ensure::Absent {
-            return Err(common.name_fault("the name \"*\" needs `ensure: absent`"));
+            return Err(common
+                .name_fault("the name \"*\" needs `ensure: absent`")
+                .clashing_with(&["ensure"]));
         }
         if name != ALL && disk::tag(name).is_none() {
             require_path(common)?;

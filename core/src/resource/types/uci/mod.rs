@@ -215,7 +215,9 @@ impl Resource for Uci {
         }
         let has_value = read.value.is_some() || common.gives("values");
         if read.value.is_some() && !read.values.is_empty() {
-            return Err(block.fault("values", "`value` and `values` cannot be used together"));
+            return Err(block
+                .fault("values", "`value` and `values` cannot be used together")
+                .clashing_with(&["value"]));
         }
         let (key, text) = match (path.option, read.kind.as_deref()) {
             (Some(_), _) if has_options => (
