@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use ccm_core::manifest::SecretFile;
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, Text, Value, json};
@@ -164,6 +165,9 @@ pub(crate) fn resolve_overlay(
         let resolved = resolve(source, facts, environ, host)?;
         if source.is_private() {
             console.private.add(&resolved.data);
+            if let Some(warning) = SecretFile::unquoted(source) {
+                problem::warn(console, &warning);
+            }
         }
         all.merge(&resolved);
         all.levels.extend(resolved.levels);

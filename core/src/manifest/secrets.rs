@@ -10,10 +10,10 @@ use super::document::TOP;
 use crate::error::{Error, Result};
 use crate::hiera;
 use crate::render::{expressions, has_expression};
-use crate::span::{Site, Source};
+use crate::span::{Site, Source, Span};
 use crate::text::address::{NO_DIRECTORY, has_scheme};
 use crate::text::folder::Folder;
-use crate::text::path;
+use crate::text::{lines, path, stand_in};
 use crate::value::Value;
 use crate::yaml::{self, Limits, Node};
 
@@ -90,17 +90,13 @@ impl SecretFile {
     /// If the text is empty, is not a data document, or contains values that a run would
     /// misinterpret.
     pub fn require_data(clear: &Source) -> Result<()> {
-        let root = match hiera::Document::read(clear)? {
-            hiera::Document::Yaml(document) => document.root().to_value(),
-            hiera::Document::Json(_, root) => root,
-        };
+        Self::require_decrypted(clear)?;
+        let root = root_of(clear)?;
         let section = |key| root.as_map()?.get(key);
         let has = |key| matches!(section(key), Some(Value::Map(_)));
-        let fault = if clear.text().contains("ENC[AES256_GCM,") {
-            "is damaged: it has values that sops has encrypted, but no key `sops`"
-        } else if has_stray_braces(&root) {
+        let fault = if any_text(&root, has_stray_braces) {
             "has a value with {{ }} or ${ }, which would be evaluated: to keep it as text, write \
-             \"{{ 'VALUE' }}\""
+             '{{ `VALUE` }}'"
         } else if !(has("data") || has("overrides") && has("hierarchy")) {
             "has no data: write the values below the key `data`"
         } else if any_key(Some(&root), |key, _| {
@@ -116,6 +112,80 @@ impl SecretFile {
         };
         Err(Error::invalid(format!("{} {fault}", clear.name())))
     }
+
+    /// Checks the format of a file of data, before it is decrypted.
+    ///
+    /// # Errors
+    /// If the file has a known format that ccm cannot read.
+    #[doc(hidden)]
+    pub fn require_format(name: &str, content: &[u8]) -> Result<()> {
+        let of_sops = |line: &[u8]| {
+            let mut marks = OTHER_SOPS_FORMATS.iter();
+            let (_, format) = marks.find(|(start, _)| line.starts_with(start.as_bytes()))?;
+            Some(format!(
+                "is in the {format} format of sops: encrypt a .yaml or .json file with the values below `data`"
+            ))
+        };
+        let fault = stand_in::describe(content).map(String::from);
+        let fault = fault.or_else(|| lines::split(content).find_map(of_sops));
+        fault.map_or(Ok(()), |fault| {
+            Err(Error::invalid(format!("{name} {fault}")))
+        })
+    }
+
+    /// Checks that no value is ciphertext of sops. Comments may be, since sops leaves some of them
+    /// encrypted.
+    ///
+    /// # Errors
+    /// If a value is still encrypted.
+    #[doc(hidden)]
+    pub fn require_decrypted(data: &Source) -> Result<()> {
+        let is_encrypted = |text: &str| text.starts_with(CIPHERTEXT);
+        if data.text().contains(CIPHERTEXT) && any_text(&root_of(data)?, is_encrypted) {
+            return Err(Error::invalid(format!(
+                "{} is damaged: it has values that sops has encrypted, but no key `sops`",
+                data.name()
+            )));
+        }
+        Ok(())
+    }
+
+    /// Warns of the first password that YAML has taken for a comment or an anchor.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn unquoted(data: &Source) -> Option<Error> {
+        if !data.text().contains(" #") && !data.text().contains(" &") {
+            return None;
+        }
+        let document = yaml::read(data, &Limits::default()).ok()?;
+        let key = key_of_lost_value(document.root(), data.text())?;
+        let text = "this key has no value: quote a password that starts with # or &, or write null";
+        Some(Error::invalid(text).at(data.at(key)))
+    }
+}
+
+fn root_of(data: &Source) -> Result<Value> {
+    Ok(match hiera::Document::read(data)? {
+        hiera::Document::Yaml(document) => document.root().to_value(),
+        hiera::Document::Json(_, root) => root,
+    })
+}
+
+/// The first key that is followed only by `#word` or `&word`.
+fn key_of_lost_value(node: &Node, text: &str) -> Option<Span> {
+    if let Some(items) = node.items() {
+        return items.iter().find_map(|item| key_of_lost_value(item, text));
+    }
+    node.entries()?.iter().find_map(|entry| {
+        if !entry.value.is_null() {
+            return key_of_lost_value(&entry.value, text);
+        }
+        let after = text
+            .get(entry.span.end as usize..)?
+            .trim_start_matches([':', ' ']);
+        let word = after.strip_prefix(['#', '&'])?;
+        (!word.starts_with(char::is_whitespace)).then_some(entry.span)
+    })
 }
 
 impl Document {
@@ -140,20 +210,23 @@ fn list(document: &yaml::Document) -> Option<&Node> {
 }
 
 /// Whether a value contains braces that look accidental, as in a random password: an expression
-/// without quotes, `Facts` or `Environ`. The nesting limit of documents bounds the recursion.
-fn has_stray_braces(value: &Value) -> bool {
+/// without quotes, `Facts` or `Environ`.
+fn has_stray_braces(text: &str) -> bool {
     let is_meant = |code: &str| {
         ["'", "\"", "`", "Facts", "Environ"]
             .iter()
             .any(|it| code.contains(it))
     };
+    let mut found = expressions(text).unwrap_or_default().into_iter();
+    found.any(|it| !text.get(it.inner).is_some_and(is_meant))
+}
+
+/// Whether a text in `value` passes `test`. The nesting limit of documents bounds the recursion.
+fn any_text(value: &Value, test: fn(&str) -> bool) -> bool {
     match value {
-        Value::Map(map) => map.iter().any(|(_, inner)| has_stray_braces(inner)),
-        Value::List(items) => items.iter().any(has_stray_braces),
-        Value::Text(text) => {
-            let mut found = expressions(text).unwrap_or_default().into_iter();
-            found.any(|it| !text.get(it.inner).is_some_and(is_meant))
-        }
+        Value::Map(map) => map.iter().any(|(_, inner)| any_text(inner, test)),
+        Value::List(items) => items.iter().any(|item| any_text(item, test)),
+        Value::Text(text) => test(text),
         _ => false,
     }
 }
@@ -162,3 +235,13 @@ fn is_literal(path: &str) -> bool {
     let is_special = matches!(path, "" | "-") || path.starts_with('~') || has_scheme(path);
     !is_special && matches!(has_expression(path), Ok(false))
 }
+
+/// The start of a value that sops has encrypted.
+const CIPHERTEXT: &str = "ENC[AES256_GCM,";
+
+/// The start of a line that sops writes only in that format.
+const OTHER_SOPS_FORMATS: [(&str, &str); 3] = [
+    ("sops_mac=ENC[", "dotenv"),
+    ("[sops]", "INI"),
+    ("\t\"data\": \"ENC[", "binary"),
+];

@@ -58,6 +58,7 @@ pub mod secret;
 pub mod shell;
 pub(crate) mod ssh_config;
 pub(crate) mod ssh_key;
+pub(crate) mod stand_in;
 pub mod time;
 pub mod unicode;
 #[doc(hidden)]

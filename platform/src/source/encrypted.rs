@@ -33,9 +33,13 @@ pub fn load_overlay(machine: &Linux, source: &str) -> Result<Source> {
     }
     let mut input = Input::open(machine, source)?;
     let (bytes, name) = (all(&mut input, Vec::new())?, &input.name);
+    SecretFile::require_format(name, &bytes)?;
     match Encryption::of(&bytes) {
         Some(encryption) => private(name, encryption.decrypt(machine, name, &bytes)?),
-        None => Ok(owned_source(name.clone(), decode(name, bytes)?)),
+        None => {
+            let source = owned_source(name.clone(), decode(name, bytes)?);
+            SecretFile::require_decrypted(&source).map(|()| source)
+        }
     }
 }
 
@@ -45,6 +49,7 @@ pub fn load_overlay(machine: &Linux, source: &str) -> Result<Source> {
 /// If the file cannot be read or decrypted, or has no data.
 pub fn load_secret(machine: &Linux, path: &str, name: &str) -> Result<Source> {
     let mut bytes = all(&mut Input::open(machine, path)?, Vec::new())?;
+    SecretFile::require_format(name, &bytes)?;
     if let Some(encryption) = Encryption::of(&bytes) {
         bytes = root::outside(|| encryption.decrypt(machine, name, &bytes))?;
     }

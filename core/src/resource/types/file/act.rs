@@ -130,8 +130,8 @@ pub(super) fn difference(
     Some(FileChange::new(path, old, new, is_private, host).into())
 }
 
-/// The largest source that is searched for expressions.
-const SEARCHED: u64 = 64 << 10;
+/// The largest source that is searched for mistakes.
+pub(super) const SEARCHED: u64 = 64 << 10;
 
 /// Warns if the source contains template expressions, which `source` copies unevaluated. Manifests
 /// and templates are exempt, since they are meant to contain them.

@@ -342,6 +342,12 @@ impl Resource for File {
         if self.owns_tree() {
             return owners::cautions(&seen.owners);
         }
+        if self.source.is_some()
+            && self.decide(cx, seen).is_some()
+            && let Some(warning) = self.stand_in(host)
+        {
+            return [warning].into();
+        }
         // Ignore read errors here; they fail the resource when the file is written.
         settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default()
     }

@@ -4,9 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Ensure, File};
+use super::act::SEARCHED;
+use super::{Ensure, File, tree};
 use crate::error::{Error, Result};
-use crate::host::{Content, Download, Host};
+use crate::host::{Content, Download, FileKind, Host, Stat};
 use crate::render::Env;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, TextValue};
@@ -14,6 +15,7 @@ use crate::resource::system::download::{self, Digest};
 use crate::resource::system::paths::locate_source;
 use crate::resource::system::sources::Copied;
 use crate::text::address::is_remote;
+use crate::text::{path, stand_in};
 use crate::value::{Text, Value};
 
 /// A path relative to the directory of the manifest, or the address of a file on a server.
@@ -91,6 +93,30 @@ impl File {
             checksum: self.checksum.as_ref(),
         };
         copied.check(env)
+    }
+
+    /// Warns of the first local source that only stands in for its content, as an LFS pointer does.
+    pub(super) fn stand_in(&self, host: &dyn Host) -> Option<String> {
+        let source = self.source.as_ref()?;
+        if source.address().is_some() || self.ensure == Ensure::Absent {
+            return None;
+        }
+        let describe = |path: &str, found: &Stat| {
+            if found.kind != FileKind::Regular || found.size > SEARCHED {
+                return None;
+            }
+            let text = stand_in::describe(&host.read(path, SEARCHED).ok()?)?;
+            Some(format!("the source {path} {text}"))
+        };
+        // Errors are reported when the source is copied.
+        let mut warning = describe(&source.0, &host.stat_target(&source.0).ok()??);
+        let mut visit = |below: &str, found: &Stat| {
+            if warning.is_none() {
+                warning = describe(&path::join(&[&source.0, below]), found);
+            }
+        };
+        tree::list(self, host, &mut visit).ok()?;
+        warning
     }
 
     pub(super) fn request_headers(&self) -> Vec<(String, String)> {
