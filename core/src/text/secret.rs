@@ -17,7 +17,7 @@ use super::shell;
 pub const REDACTED: &str = "REDACTED";
 
 /// The minimum length of a secret. Redacting every `no` or `1` would only make messages unreadable.
-const SHORTEST: usize = 4;
+pub(crate) const SHORTEST: usize = 4;
 
 /// Texts that must not be shown, sorted. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]

@@ -1,12 +1,15 @@
 //! Collects secrets from private data, and redacts them in values.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use base64ct::{Base64, Encoding};
+
 use super::{Text, Value, json, show};
+use crate::text::escape;
 use crate::text::escaping::Escaping;
-use crate::text::secret::{REDACTED, Secrets};
+use crate::text::secret::{REDACTED, SHORTEST, Secrets};
 
 impl Secrets {
     /// Adds the texts and numbers of private data. Its keys are not secrets.
@@ -62,10 +65,34 @@ fn collect(value: &Value, texts: &mut Vec<String>) {
             }
             let escaped = Escaping::ALL.map(|it| it.apply(text));
             texts.extend(escaped.into_iter().filter(|it| it.len() > text.len()));
-            texts.push(text.to_string());
+            add_with_encodings(text, texts);
         }
-        Value::Int(_) | Value::Float(_) => texts.push(show::text(value).to_string()),
+        Value::Int(_) | Value::Float(_) => add_with_encodings(&show::text(value), texts),
         Value::Null | Value::Bool(_) => {}
+    }
+}
+
+/// Adds a secret, and what the functions for JSON, HTML, URLs and base64 make of it.
+fn add_with_encodings(text: &str, texts: &mut Vec<String>) {
+    texts.push(text.into());
+    let secret = text.trim();
+    if secret.len() < SHORTEST {
+        return;
+    }
+    let mut in_json = String::new();
+    json::quote(&mut in_json, secret, true);
+    let mut add = |form: &str| texts.extend((form != secret).then(|| form.into()));
+    add(&in_json[1..in_json.len() - 1]);
+    for escape in [escape::html, escape::js, escape::url] {
+        add(&String::from_utf8_lossy(&escape(secret.as_bytes())));
+    }
+    add(&Base64::encode_string(text.as_bytes()));
+    // In a longer text, such as `user:password`, the secret can start at any of the three bytes of
+    // a base64 group. Add the characters that depend on the secret alone.
+    for offset in 0..3 {
+        let shifted = [&"  "[..offset], secret].concat();
+        let encoded = Base64::encode_string(shifted.as_bytes());
+        add(&encoded[(offset * 4).div_ceil(3)..shifted.len() * 4 / 3]);
     }
 }
 
