@@ -9,13 +9,15 @@ use super::Conflicts;
 use super::wants::{MODE, Want, Wants};
 use crate::host::Host;
 use crate::resource::Ready;
+use crate::resource::system::managed::with_parents;
 use crate::resource::system::{diff, real_path};
 use crate::value::NameMap;
 
 /// The modes and symlinks that the resources of a dry run have wanted so far.
 #[derive(Debug, Default)]
 pub(crate) struct PrivateFiles {
-    paths: NameMap<()>,
+    /// The permission bits that a resource has denied, by path.
+    denied: NameMap<u32>,
     /// A [`Conflicts`] that only tracks symlinks.
     links: Conflicts,
 }
@@ -26,22 +28,28 @@ impl PrivateFiles {
     pub(crate) fn add(&mut self, resource: &Ready, host: &dyn Host) {
         let mut wants = Wants::default();
         resource.wants(Some(host), &mut wants);
-        let is_private = |mode: &str| mode.parse().is_ok_and(|bits: u32| bits & 0o004 == 0);
         for want in &wants.0 {
             if let Want::Link(path, target) = want {
                 self.links.link(path, target);
             } else if let Want::Value(setting, mode) = want
                 && setting.name == MODE
-                && is_private(mode)
+                && let Ok(bits) = mode.parse::<u32>()
             {
-                self.paths.insert(self.real(&setting.path, host).into(), ());
+                let path = self.real(&setting.path, host);
+                *self.denied.or_default(&path) |= !bits;
             }
         }
     }
 
     pub(crate) fn contains(&self, path: &str, host: &dyn Host) -> bool {
         let real = self.real(path, host);
-        self.paths.get(&real).is_some() || diff::is_private_file(&real, host)
+        let denies =
+            |path: &str, bit: u32| self.denied.get(path).is_some_and(|bits| bits & bit != 0);
+        denies(&real, 0o004)
+            || with_parents(&real)
+                .skip(1)
+                .any(|directory| denies(directory, 0o001))
+            || diff::is_private_file(&real, host)
     }
 
     fn real(&self, path: &str, host: &dyn Host) -> String {

@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::managed::with_parents;
 use super::{fstab, real_path, uci};
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Host};
@@ -199,9 +200,20 @@ fn list<P>(verb: &str, all: &[P], show: impl FnMut(&P) -> Difference) -> Differe
     Difference::joined(shown)
 }
 
-/// Whether the file at `path` exists and is not world-readable.
+/// Whether the file at `path` is not world-readable, by its own mode or that of a directory.
 pub(crate) fn is_private_file(path: &str, host: &dyn Host) -> bool {
     matches!(host.stat_target(path), Ok(Some(found)) if found.mode & 0o004 == 0)
+        || is_in_private_directory(path, host)
+}
+
+/// Whether some users cannot enter a directory above `path`, which need not exist.
+pub(crate) fn is_in_private_directory(path: &str, host: &dyn Host) -> bool {
+    let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
+    let mut above = with_parents(&real)
+        .skip(1)
+        .filter(|directory| !directory.is_empty());
+    above
+        .any(|directory| matches!(host.stat(directory), Ok(Some(found)) if found.mode & 0o001 == 0))
 }
 
 impl FileChange {

@@ -11,7 +11,7 @@ use super::{Action, Change, Ensure, File, Source, backup, caused_by, owners, set
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
-use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::diff::{Difference, FileChange, Side, is_in_private_directory};
 use crate::resource::system::document::Revision;
 use crate::resource::system::managed::Managed;
 use crate::resource::system::owner;
@@ -222,7 +222,10 @@ fn write(
 ) -> Result<Written> {
     let path = &*common.name;
     let check = |host: &mut dyn Host, new: &str| match &wanted.validate {
-        Some(validate) => validate.check(new, path, wanted.is_private(), host),
+        Some(validate) => {
+            let is_private = wanted.is_private() || is_in_private_directory(path, host);
+            validate.check(new, path, is_private, host)
+        }
         None => Ok(()),
     };
     let check: Option<&Check<'_>> = wanted.validate.as_ref().map(|_| &check as _);

@@ -80,9 +80,19 @@ pub(super) fn difference(
     host: &dyn Host,
 ) -> Result<Difference> {
     let (removed, written) = changes(wanted, top, managed, host)?;
+    // The directories get their modes only after the diff is made.
+    let is_closed = |mode: Option<u32>| mode.is_some_and(|mode| mode & 0o001 == 0);
+    let is_top_closed = host.stat(top)?.is_none() && is_closed(copied_mode(wanted, managed, host)?);
+    let will_be_closed = |directory: &str| {
+        written
+            .iter()
+            .any(|(path, _, attributes)| path == directory && is_closed(attributes.mode))
+    };
     let show = |(path, step, attributes): &(String, Step, Attributes)| match step {
         Step::Copy(source) => {
-            let is_private = attributes.mode.is_some_and(|mode| mode & 0o004 == 0);
+            let is_private = attributes.mode.is_some_and(|mode| mode & 0o004 == 0)
+                || is_top_closed
+                || with_parents(path).skip(1).any(will_be_closed);
             let (old, new) = (Side::of(path, host), Side::of(source, host));
             FileChange::new(path, old, new, is_private, host).into()
         }
