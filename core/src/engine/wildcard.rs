@@ -1,5 +1,6 @@
 //! Wildcard references, in which `*` matches any text, including `/`.
 
+pub(super) use crate::text::wildcard::matches;
 use crate::value::{NameMap, Text};
 
 /// Whether `reference` contains a wildcard.
@@ -24,44 +25,5 @@ pub(super) fn has_match(names: &NameMap<()>, reference: &str) -> bool {
         matching(names, reference).next().is_some()
     } else {
         names.get(reference).is_some()
-    }
-}
-
-/// Whether a name matches a pattern. Each part between two stars is taken where it first occurs,
-/// which needs no backtracking.
-pub(super) fn matches(pattern: &str, name: &str) -> bool {
-    let mut parts = pattern.split('*');
-    let (start, end) = (parts.next().unwrap_or(""), parts.next_back());
-    let Some(end) = end else {
-        return pattern == name;
-    };
-    let middle = name.strip_prefix(start).and_then(|it| it.strip_suffix(end));
-    let rest = parts.fold(middle, |rest, part| Some(rest?.split_once(part)?.1));
-    rest.is_some()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_star_stands_for_any_text_and_nothing_else_is_special() {
-        for (pattern, name) in [
-            ("file#/a/*", "file#/a/b/c"),
-            ("file#*", "file#"),
-            ("a*b*c", "a-b-b-c"),
-            ("a**é", "aé"),
-            ("uci#f.@rule[name=*]", "uci#f.@rule[name=x]"),
-        ] {
-            assert!(matches(pattern, name), "{pattern} {name}");
-        }
-        for (pattern, name) in [
-            ("ab*ba", "aba"),
-            ("a*b*c", "acb"),
-            ("a?*", "ab"),
-            ("a", "ab"),
-        ] {
-            assert!(!matches(pattern, name), "{pattern} {name}");
-        }
     }
 }

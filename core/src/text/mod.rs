@@ -63,6 +63,7 @@ pub mod time;
 pub mod unicode;
 #[doc(hidden)]
 pub mod walk;
+pub(crate) mod wildcard;
 
 /// A text cut to 80 characters, for a message.
 #[must_use]

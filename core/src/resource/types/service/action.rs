@@ -8,9 +8,10 @@ use super::all::Reported;
 use super::init::{Answer, Boots};
 use super::inits::systemd;
 use super::later::{self, Step};
+use super::related::Related;
 use super::state::{State, observe};
 use super::unit::Unit;
-use super::{Ensure, OnChange, Service, boot, links, mark, secrets};
+use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{Context, Done, Occasion};
@@ -146,7 +147,7 @@ pub(super) fn carry_out(
         }
     }
     let mut unit = Unit::find(name, init, host)?;
-    unit.files = secrets::files(cx.common);
+    unit.related = Related::of(cx.common);
     // runit can only start a service that is enabled.
     if matches!(init.boots, Boots::Watched) {
         change_boot(&unit, action.enable.take(), host)?;

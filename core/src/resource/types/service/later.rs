@@ -194,8 +194,9 @@ impl FollowUp {
                     script: unit.script.clone(),
                     ..self.unit.clone()
                 };
-                check(unit, process, later.commands == self.commands, host)
-                    .map_err(|it| super::secrets::redact(it, &unit.name, &unit.files, known, host))
+                check(unit, process, later.commands == self.commands, host).map_err(|it| {
+                    super::secrets::redact(it, &unit.name, &unit.related, known, host)
+                })
             }
         }
     }

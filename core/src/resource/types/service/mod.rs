@@ -43,6 +43,7 @@ mod log;
 mod mark;
 mod own;
 mod process;
+mod related;
 mod script;
 mod secrets;
 mod state;
@@ -90,7 +91,8 @@ properties! {
     ///
     /// A failed service shows up to 20 lines that its daemon has logged, from systemd's journal
     /// or OpenWrt's `logread`. Other init systems show the script's output. Secrets are hidden,
-    /// and so are the lines of private files in `subscribe` or `require`.
+    /// and so are the lines of the private files of all resources that `subscribe` or
+    /// `require` matches.
     ///
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.

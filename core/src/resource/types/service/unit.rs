@@ -10,6 +10,7 @@ use super::action::Verb;
 use super::init::{Answer, Boots, Init, Question, Report, SCRIPTS};
 use super::inits::runit;
 use super::log;
+use super::related::Related;
 use super::script::Script;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output, Timestamp};
@@ -29,9 +30,8 @@ pub(super) struct Unit {
     pub(super) script: String,
     /// The time just before ccm acts on the service. Errors show only the log since then.
     pub(super) since: Timestamp,
-    /// The paths in the resource's `subscribe` and `require`. A daemon may quote these files in its
-    /// log.
-    pub(super) files: Vec<String>,
+    /// The resources whose files the daemon may quote in its log.
+    pub(super) related: Related,
     /// The init script's output, kept for error messages: many scripts exit with 0 although their
     /// daemon has failed.
     pub(super) script_output: RefCell<String>,
@@ -60,7 +60,7 @@ impl Unit {
             may_be_skipped: false,
             script: format!("{SCRIPTS}/{name}"),
             since: host.now(),
-            files: Vec::new(),
+            related: Related::default(),
             script_output: RefCell::default(),
         };
         if init.has_scripts {

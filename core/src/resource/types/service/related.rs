@@ -1,0 +1,101 @@
+//! Finds the files behind a service's `subscribe` and `require`, which its daemon may quote.
+//!
+//! References are matched in all roles, since one file too many only hides its private lines.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::host::{FileKind, Host};
+use crate::resource::{Common, Extent, Known, Planned, Reference};
+use crate::text::{path, wildcard};
+use crate::value::Text;
+
+/// The references of a service.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Related {
+    subscribe: Vec<Reference>,
+    require: Vec<Reference>,
+}
+
+impl Related {
+    pub(super) fn of(common: &Common) -> Self {
+        Self {
+            subscribe: common.subscribe.clone(),
+            require: common.require.clone(),
+        }
+    }
+
+    /// The paths that the related resources manage, and those in a subscribed directory. A directory
+    /// that is only required may hold the daemon's log, whose lines must stay readable.
+    pub(super) fn paths(&self, known: &Known, host: &dyn Host) -> BTreeSet<Text> {
+        let mut paths = BTreeSet::new();
+        for (references, is_subscribed) in [(&self.subscribe, true), (&self.require, false)] {
+            visit_paths(references, known, host, &mut |path, extent| {
+                paths.insert(path.into());
+                if is_subscribed && matches!(extent, Extent::Directory | Extent::Unpacked) {
+                    add_contents(path, &mut paths, host);
+                }
+            });
+        }
+        paths
+    }
+}
+
+/// Visits the paths of the resources that `references` match, and of the children of an `apply`.
+fn visit_paths(
+    references: &[Reference],
+    known: &Known,
+    host: &dyn Host,
+    visit: &mut dyn FnMut(&str, Extent),
+) {
+    // In a session, the resource may belong to an earlier call.
+    for name in references.iter().map(Reference::name) {
+        if path::is_absolute(name) {
+            visit(name, Extent::File);
+        }
+    }
+    let is_named = |resource: &Planned| {
+        references.iter().any(|reference| {
+            let mut names = resource.common.alias.iter().chain([&resource.common.name]);
+            reference.kind() == resource.kind.name
+                && names.any(|name| wildcard::matches(reference.name(), name))
+        })
+    };
+    let mut children = BTreeSet::new();
+    for manifest in &known.run.manifests.borrow().begun {
+        let is_whole = children.contains(&manifest.place);
+        for (index, apply) in &manifest.applies {
+            if is_whole || is_named(apply) {
+                children.insert(manifest.place_of(*index));
+            }
+        }
+        for resource in &manifest.resources {
+            let is_direct = is_named(resource);
+            if is_direct || is_whole {
+                for (path, extent) in resource.writes(&manifest.world, known, host).iter() {
+                    visit(path, if is_direct { extent } else { Extent::File });
+                }
+            }
+        }
+    }
+}
+
+/// Adds the paths below a directory, the nearest first.
+fn add_contents(top: &str, paths: &mut BTreeSet<Text>, host: &dyn Host) {
+    let mut found = Vec::from([String::from(top)]);
+    for at in 0..MOST_CONTENTS {
+        let Some(next) = found.get(at).cloned() else {
+            break;
+        };
+        if matches!(host.stat(&next), Ok(Some(file)) if file.kind == FileKind::Directory) {
+            for name in host.list(&next).unwrap_or_default() {
+                found.push(path::join(&[&next, &name]));
+            }
+        }
+        paths.insert(next.into());
+    }
+}
+
+/// The maximum number of paths that are taken from a directory, besides those that a resource lists.
+const MOST_CONTENTS: usize = 1_000;
