@@ -2,8 +2,9 @@
 //! lists.
 //!
 //! `.ccmignore` is written like `.gitignore`. A pattern with a `/` at its start or in the middle is
-//! a path from the top of the folder, any other one is a name at any depth. A `/` at the end means
-//! folders only, and `!` includes files again that an earlier pattern left out.
+//! a path from the folder of the file, any other one is a name at any depth. A `/` at the end means
+//! folders only, and `!` includes files again that an earlier pattern left out. The file of
+//! a deeper folder wins.
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
@@ -14,7 +15,8 @@ pub(super) const FILE: &str = ".ccmignore";
 
 /// The names of version control metadata. They match files too, because `.git` is a file in a
 /// submodule or linked worktree.
-const VERSION_CONTROL: [&str; 7] = [".git", ".hg", ".svn", ".bzr", ".jj", "_darcs", "CVS"];
+pub(super) const VERSION_CONTROL: [&str; 7] =
+    [".git", ".hg", ".svn", ".bzr", ".jj", "_darcs", "CVS"];
 
 /// The patterns of a `.ccmignore`.
 #[derive(Default)]
@@ -38,7 +40,8 @@ impl Ignored {
             )));
         }
         let is_rule = |line: &str| !line.is_empty() && !line.starts_with('#');
-        let lines = text.lines().map(str::trim_end).enumerate();
+        let text = text.replace("\r\n", "\n");
+        let lines = text.split(['\n', '\r']).map(str::trim_end).enumerate();
         let rules = lines
             .filter(|(_, line)| is_rule(line))
             .map(|(number, line)| {
@@ -49,21 +52,21 @@ impl Ignored {
         rules.collect_small::<Result<_>>().map(Self)
     }
 
-    /// Whether to leave out a file or folder. `path` starts at the top of the folder that is
-    /// packed.
-    pub(super) fn contains(&self, path: &str, is_folder: bool) -> bool {
-        let name = path.rsplit('/').next().unwrap_or(path);
-        // The last pattern that matches decides.
-        let rule = self
-            .0
-            .iter()
-            .rev()
-            .find(|rule| (is_folder || !rule.folders_only) && glob_match(&rule.glob, path));
-        match rule {
-            Some(rule) => !rule.includes,
-            None => VERSION_CONTROL.contains(&name) || path == FILE,
-        }
+    /// Whether the last pattern that matches leaves the path out; `None` if none matches.
+    fn verdict(&self, path: &str, is_folder: bool) -> Option<bool> {
+        let matches =
+            |rule: &&Rule| (is_folder || !rule.folders_only) && glob_match(&rule.glob, path);
+        self.0.iter().rfind(matches).map(|rule| !rule.includes)
     }
+}
+
+/// Whether to leave out a file or folder. `lists` has the patterns of the folders above it, the
+/// outermost first, each with the length of that folder's part of `path`.
+pub(super) fn leaves_out(lists: &[(usize, Ignored)], path: &str, is_folder: bool) -> bool {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    let mut lists = lists.iter().rev();
+    let verdict = lists.find_map(|(start, list)| list.verdict(&path[*start..], is_folder));
+    verdict.unwrap_or(VERSION_CONTROL.contains(&name) || name == FILE)
 }
 
 impl Rule {
@@ -95,7 +98,7 @@ mod tests {
     use super::*;
 
     fn ignored(text: &str, path: &str) -> bool {
-        Ignored::parse(text).unwrap().contains(path, false)
+        leaves_out(&[(0, Ignored::parse(text).unwrap())], path, false)
     }
 
     #[test]
@@ -110,8 +113,8 @@ mod tests {
 
     #[test]
     fn a_slash_at_the_end_means_folders_only() {
-        let ignored = Ignored::parse("build/").unwrap();
-        assert!(ignored.contains("a/build", true) && !ignored.contains("a/build", false));
+        let lists = [(0, Ignored::parse("build/").unwrap())];
+        assert!(leaves_out(&lists, "a/build", true) && !leaves_out(&lists, "a/build", false));
     }
 
     #[test]

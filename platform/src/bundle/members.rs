@@ -2,6 +2,7 @@
 
 use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::Files;
@@ -26,13 +27,12 @@ pub(crate) fn members(
     left_out: &[&str],
     take: &mut Take<'_>,
 ) -> Result<()> {
-    let mut filter = Filter::new(machine, left_out, false);
-    filter.read_patterns(folder, "")?;
+    let mut filter = Filter::new(machine, left_out);
+    filter.start_in(folder)?;
     filter.walk(folder, "", take)
 }
 
-/// Like [`members`], but for one file or folder below `top`. Applies the `.ccmignore` of every
-/// folder along the path.
+/// Like [`members`], but for one file or folder below `top`.
 ///
 /// # Errors
 /// If the file cannot be read, is missing, or is excluded.
@@ -43,9 +43,9 @@ pub(crate) fn named_members(
     left_out: &[&str],
     take: &mut Take<'_>,
 ) -> Result<()> {
-    let mut filter = Filter::new(machine, left_out, true);
+    let mut filter = Filter::new(machine, left_out);
     let (mut from, mut path) = (top.to_owned(), String::new());
-    filter.read_patterns(&from, &path)?;
+    filter.start_in(top)?;
     for (count, name) in (1..).zip(names) {
         from.extend(["/", name]);
         path += name;
@@ -75,21 +75,21 @@ struct Filter<'a> {
     /// The ignore patterns of the current file's ancestor folders, each with the length of the
     /// folder's path.
     ignored: Vec<(usize, Ignored)>,
-    /// Whether `.ccmignore` files in subfolders are applied too.
-    is_nested: bool,
+    /// The real path of the site's folder, with a final slash.
+    top: String,
     /// The device and inode numbers of the files to leave out.
     left_out: Vec<(u64, u64)>,
 }
 
 impl<'a> Filter<'a> {
-    fn new(machine: &'a Linux, left_out: &[&str], is_nested: bool) -> Self {
+    fn new(machine: &'a Linux, left_out: &[&str]) -> Self {
         let found = left_out
             .iter()
             .flat_map(|path| [fs::metadata(path), fs::symlink_metadata(path)]);
         Self {
             machine,
             ignored: Vec::new(),
-            is_nested,
+            top: String::new(),
             left_out: found
                 .flatten()
                 .map(|it| (it.dev(), it.ino()))
@@ -97,22 +97,47 @@ impl<'a> Filter<'a> {
         }
     }
 
+    /// Reads the patterns of the site's folder and of those above it, up to the top of the
+    /// repository. A folder that another user can write to ends the search too.
+    fn start_in(&mut self, folder: &str) -> Result<()> {
+        let fail = |error| io_fault("open", folder, &error);
+        let real = fs::canonicalize(format!("{folder}/")).map_err(fail)?;
+        let owner = fs::metadata(&real).map_err(fail)?.uid();
+        let is_own = |meta: Metadata| meta.uid() == owner && meta.mode() & 0o002 == 0;
+        let with_slash = |path: &Path| path.join("").to_string_lossy().into_owned();
+        for above in real.ancestors() {
+            if above != real && !fs::metadata(above).is_ok_and(is_own) {
+                break;
+            }
+            self.read_patterns(&above.to_string_lossy(), &with_slash(above))?;
+            if ignore::VERSION_CONTROL
+                .iter()
+                .any(|name| above.join(name).exists())
+            {
+                break;
+            }
+        }
+        self.ignored.reverse();
+        self.top = with_slash(&real);
+        Ok(())
+    }
+
     fn read_patterns(&mut self, folder: &str, path: &str) -> Result<()> {
         let file = format!("{folder}/{}", ignore::FILE);
         let ignored = match self.machine.read(&file, PATTERNS) {
             Ok(text) => {
-                Ignored::parse(String::from_utf8_lossy(&text).trim_start_matches('\u{feff}'))?
+                Ignored::parse(String::from_utf8_lossy(&text).trim_start_matches('\u{feff}'))
+                    .map_err(|error| error.doing(format!("in {folder}")))?
             }
             Err(error) if is_missing(&error) => Ignored::default(),
             Err(error) => return Err(error),
         };
-        self.ignored.push((path.len(), ignored));
+        self.ignored.push((self.top.len() + path.len(), ignored));
         Ok(())
     }
 
     fn leaves_out(&self, path: &str, meta: &Metadata) -> bool {
-        let mut lists = self.ignored.iter();
-        lists.any(|(start, ignored)| ignored.contains(&path[*start..], meta.is_dir()))
+        ignore::leaves_out(&self.ignored, &[&self.top, path].concat(), meta.is_dir())
             || self.left_out.contains(&(meta.dev(), meta.ino()))
     }
 
@@ -142,9 +167,7 @@ impl<'a> Filter<'a> {
             take(&from, path.clone(), &meta)?;
             if meta.is_dir() {
                 let (path, around) = (path + "/", self.ignored.len());
-                if self.is_nested {
-                    self.read_patterns(&from, &path)?;
-                }
+                self.read_patterns(&from, &path)?;
                 self.walk(&from, &path, take)?;
                 self.ignored.truncate(around);
             }
