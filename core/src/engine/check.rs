@@ -254,6 +254,10 @@ impl Walk<'_> {
                 ("post_message", document.post_message.take()),
             ];
             let lists = parent.map_or(GivenLists::Join, nested::lists);
+            let data = self
+                .callers
+                .last()
+                .and_then(|caller| caller.common.typed("data"));
             let inputs = nested::inputs(loaded, run, parent, self.host);
             let target = Some(self.target.clone());
             // Collect validation failures instead of returning them, so that the check continues.
@@ -262,7 +266,7 @@ impl Walk<'_> {
                 Ok(())
             };
             Ok((
-                Manifest::resolve_with(document, &inputs, lists, target, enforce)?,
+                Manifest::resolve_with(document, &inputs, lists, data, target, enforce)?,
                 messages,
             ))
         });

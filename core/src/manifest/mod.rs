@@ -43,6 +43,7 @@ use crate::render::{Env, Target, World};
 use crate::span::Source;
 use crate::value::{Map, Value};
 use crate::yaml;
+use crate::yaml::Node;
 
 /// The inputs for resolving a manifest.
 #[derive(Clone, Copy)]
@@ -96,21 +97,24 @@ impl Manifest {
             inputs,
             GivenLists::Join,
             None,
+            None,
             &mut hiera::Resolved::enforce,
         )
     }
 
     /// Like [`Manifest::resolve`], but `lists` chooses how lists from the `apply` resource are
-    /// merged. `enforce` checks the merged data against its rules.
+    /// merged, and `written` is its `data` as typed. `enforce` checks the merged data against its
+    /// rules.
     pub(crate) fn resolve_with(
         document: Document,
         inputs: &Inputs<'_>,
         lists: GivenLists,
+        written: Option<&Node>,
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
         let mut warnings = document.warnings;
-        let mut resolved = data(&document.yaml, inputs, lists)?;
+        let mut resolved = data(&document.yaml, inputs, lists, written)?;
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
@@ -151,6 +155,7 @@ fn data(
     yaml: &crate::yaml::Document,
     inputs: &Inputs<'_>,
     lists: GivenLists,
+    written: Option<&Node>,
 ) -> Result<hiera::Resolved> {
     let world = World::sandbox(inputs.facts.clone()).with_environ(inputs.environ.clone());
     let document = hiera::Document::Yaml(yaml.clone());
@@ -159,7 +164,8 @@ fn data(
         lists.merge(&mut own, given, yaml.source());
     }
     if let Some(overlay) = inputs.overlay {
-        own.data = overlay::merged(&own.data, inputs.given, &overlay.data);
+        let forwarded = inputs.given.map(|given| overlay::forwarded(given, written));
+        own.data = overlay::merged(&own.data, forwarded.as_ref(), &overlay.data);
         own.add_rules(overlay);
     }
     Ok(own)

@@ -10,8 +10,10 @@ use alloc::sync::Arc;
 use once_cell::race::OnceBox;
 
 use crate::collect::CollectSmall;
+use crate::render::has_expression;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{LazyMap, Map, NameMap, Shape, Text, Value, merge};
+use crate::yaml::{Entry, Node};
 
 /// Merges `external` over `own` like [`merge::deep_maps`]. `given` is the part of `own` that came
 /// from the parent manifest. The parent has the same external data, so a list that it forwards is
@@ -28,6 +30,35 @@ pub(super) fn merged(own: &Map, given: Option<&Map>, external: &Map) -> Map {
         all: OnceBox::new(),
     };
     Map::lazy(Arc::new(layers))
+}
+
+/// The part of `given` that may come from the external data. A list that is `written` item by item
+/// does not, unless an expression in it names the list's own key.
+pub(super) fn forwarded(given: &Map, written: Option<&Node>) -> Map {
+    let mut rest = given.clone();
+    let entries = written
+        .filter(|node| !node.is_result())
+        .and_then(Node::entries);
+    for Entry {
+        key, value: node, ..
+    } in entries.unwrap_or_default()
+    {
+        let reads_key = |item: &Node| {
+            item.is_result()
+                || item.text().is_some_and(|text| {
+                    text.contains(&**key) && matches!(has_expression(text), Ok(true))
+                })
+        };
+        if let Some(Value::Map(inner)) = given.get(key) {
+            rest.insert(key.clone(), forwarded(inner, Some(node)));
+        } else if node
+            .items()
+            .is_some_and(|items| !items.iter().any(reads_key))
+        {
+            rest.insert(key.clone(), Value::Null);
+        }
+    }
+    rest
 }
 
 fn merged_value(own: &Value, given: Option<&Value>, external: &Value) -> Value {

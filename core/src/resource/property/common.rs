@@ -76,6 +76,12 @@ impl Common {
         nodes.find(|node| !node.is_null())
     }
 
+    /// A property as its author typed it. `None` also if a template has printed the resource.
+    pub(crate) fn typed(&self, property: &str) -> Option<&Node> {
+        self.node(property)
+            .filter(|_| !self.site.source.is_printed())
+    }
+
     /// A property as written in the resource itself, ignoring `defaults`.
     pub(crate) fn written(&self, property: &str) -> Option<&Node> {
         self.written.first()?.as_ref()?.get(property)
