@@ -7,8 +7,8 @@ use super::Stored;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
 use crate::resource::diff::{Difference, FileChange, LARGEST, Side};
-use crate::resource::file::backup;
 use crate::resource::property;
+use crate::resource::system::backup;
 
 /// Copies a file that an undo is about to replace into the backups, and returns the path of the
 /// copy; `None` if the path is not a regular file.

@@ -1,6 +1,7 @@
 //! System helpers shared by several resource types: files, accounts, commands and processes.
 
 pub(crate) mod accounts;
+pub(crate) mod backup;
 pub(crate) mod boot;
 pub(crate) mod command;
 pub(crate) mod crontabs;

@@ -54,7 +54,10 @@ properties! {
     ///
     /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. Other lines
     /// stay, and the job is then marked with `# ccm NAME`. If /etc/cron.d/NAME has only one
-    /// line, ccm takes that line for the job.
+    /// line, ccm takes that line for the job. Before it replaces a command that it has no
+    /// record of, it keeps the file in /var/lib/ccm/backups, and warns.
+    ///
+    /// If the command has a secret, a file that all users could read gets the mode 0600.
     ///
     /// ccm does not start the daemon. On OpenWrt, add a `service` for cron after the first job.
     ///
@@ -202,7 +205,9 @@ impl Resource for Cron {
         let own = self.own_place(&daemon, cx, host)?;
         let exists = own.has_job() && !self.is_of_another_user(&own, cx);
         let path = own.path.clone();
-        let warning = self.warning(&daemon, &own);
+        // A real run warns when it has made the backup.
+        let takeover = cx.occasion.noop.then(|| own.takeover(host)).flatten();
+        let warning = takeover.or_else(|| self.warning(&daemon, &own));
         let wrong = self.wrong_places(own, &daemon, cx, host)?;
         Ok(State {
             exists: exists || wrong.iter().any(Place::has_job),
@@ -320,6 +325,10 @@ impl Cron {
         }
         self.require_support(daemon, cx, host)?;
         place.job.line = Some(self.line(daemon.dialect, tables.is_none())?);
+        let typed = self.command.as_deref().unwrap_or_default();
+        if host.private_values().hide(typed) != typed {
+            place.make_private();
+        }
         let command = self.command(daemon.dialect)?;
         let length = command.len() + place.table.mark_length(&place.job);
         if daemon.dialect == Dialect::Debian && length > LONGEST_ON_DEBIAN {

@@ -7,14 +7,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::daemon::FOLDER;
-use super::table::{Job, Table};
+use super::table::{Job, Table, command_of};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
+use crate::resource::system::backup;
 use crate::resource::system::crontabs::announce;
 use crate::resource::system::document::Revision;
 use crate::resource::system::optional::{filter, target_optional, unless_refused};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Difference, Known};
+use crate::text::sha256;
 
 /// A crontab file, and the state that one job must have in it.
 pub(super) struct Place<'a> {
@@ -23,6 +25,7 @@ pub(super) struct Place<'a> {
     pub(super) job: Job<'a>,
     pub(super) table: Rc<Table>,
     file: TextFile,
+    has_secret: bool,
     /// The crontab directory and user name, if this is a per-user crontab.
     owner: Option<(&'static str, String)>,
 }
@@ -55,8 +58,42 @@ impl<'a> Place<'a> {
             },
             path,
             file,
+            has_secret: false,
             owner,
         })
+    }
+
+    /// Keeps other users from reading the file, also if it exists already.
+    pub(super) fn make_private(&mut self) {
+        self.has_secret = true;
+        self.file.attributes.mode = Some(0o600);
+    }
+
+    /// A warning if the job replaces another command that ccm is not known to have written.
+    pub(super) fn takeover(&self, host: &dyn Host) -> Option<String> {
+        let (new, old) = (self.job.line.as_ref()?, self.table.lone_command(&self.job)?);
+        let is_recorded = |path: String| {
+            matches!(
+                host.holds(&path, sha256(old.as_bytes()).as_bytes()),
+                Ok(true)
+            )
+        };
+        let is_own = old == command_of(new) || self.record(host).is_some_and(is_recorded);
+        (!is_own).then(|| {
+            format!(
+                "this replaces another job in {}, which may be somebody else's",
+                self.path
+            )
+        })
+    }
+
+    /// The state file with the digest of the command that ccm wrote last. The only line of a file has
+    /// no marker, so nothing else tells it from somebody else's job.
+    fn record(&self, host: &dyn Host) -> Option<String> {
+        let state = host
+            .volatile_directory()
+            .filter(|_| self.job.has_own_file && !host.is_offline())?;
+        Some(format!("{state}/cron/{}", self.job.name))
     }
 
     pub(super) fn has_job(&self) -> bool {
@@ -64,12 +101,14 @@ impl<'a> Place<'a> {
     }
 
     pub(super) fn is_right(&self, host: &dyn Host) -> Result<bool> {
-        Ok(self.table.is_right(&self.job) && !self.is_ignored(host)?)
+        Ok(self.table.is_right(&self.job) && !self.is_too_open(host)?)
     }
 
-    /// Whether cron ignores a wanted job because a user other than root can change the file.
-    fn is_ignored(&self, host: &dyn Host) -> Result<bool> {
-        let is_unsafe = |file: Stat| file.mode & 0o022 != 0 || file.uid != 0;
+    /// Whether cron ignores a wanted job because a user other than root can change the file, or all
+    /// users can read its secret.
+    fn is_too_open(&self, host: &dyn Host) -> Result<bool> {
+        let forbidden = if self.has_secret { 0o026 } else { 0o022 };
+        let is_unsafe = |file: Stat| file.mode & forbidden != 0 || file.uid != 0;
         Ok(self.job.line.is_some() && host.stat(&self.file.path)?.is_some_and(is_unsafe))
     }
 
@@ -84,12 +123,33 @@ impl<'a> Place<'a> {
         if self.is_removed() {
             return Some(Difference::of_content(&self.path, None, false, host));
         }
+        if self.has_secret {
+            let new = Some(self.table.with(&self.job));
+            return Some(Difference::of_content(&self.file.path, new, true, host));
+        }
         self.file
             .difference(&|_| Ok(self.table.with(&self.job)), host)
     }
 
     /// Changes the file, and returns warnings.
     pub(super) fn write(self, known: &Known, host: &mut dyn Host) -> Result<Vec<String>> {
+        let mut warnings = Vec::new();
+        if let Some(text) = self.takeover(host) {
+            let copy = backup::keep(&self.file.path, host)
+                .map_err(|error| error.doing("making a backup"))?;
+            warnings.extend(copy.map(|copy| format!("{text}: the old content is kept in {copy}")));
+        }
+        let (record, command) = (self.record(host), self.job.line.as_deref().map(command_of));
+        warnings.extend(self.change(known, host)?);
+        // Ignore errors: without the record, the next change only warns and keeps a backup.
+        let _ = record.map(|path| match command {
+            Some(command) => host.write_state(&path, sha256(command.as_bytes()).as_bytes()),
+            None => host.remove(&path),
+        });
+        Ok(warnings)
+    }
+
+    fn change(self, known: &Known, host: &mut dyn Host) -> Result<Vec<String>> {
         if self.is_removed() {
             return host.remove(&self.path).map(|()| Vec::new());
         }
@@ -101,7 +161,7 @@ impl<'a> Place<'a> {
             None => Ok(()),
         };
         notify(host)?;
-        if self.is_ignored(host)? {
+        if self.is_too_open(host)? {
             host.set_attributes(&self.file.path, &self.file.attributes)?;
         }
         // Release this reference, so that the table can be changed in place.

@@ -132,6 +132,13 @@ impl Table {
             .map(Into::into)
     }
 
+    /// The command of the file's only line, if that is taken for `job` without a marker.
+    pub(super) fn lone_command(&self, job: &Job<'_>) -> Option<String> {
+        let is_unmarked = job.has_own_file && self.marked.get(job.name).is_none();
+        (is_unmarked && is_lone_job(&self.to_bytes()))
+            .then(|| command_of(&lines::text(self.lines.get(0))))
+    }
+
     /// Whether any line is a job.
     pub(super) fn has_jobs(&self) -> bool {
         (0..self.lines.len()).any(|at| is_job(&lines::text(self.lines.get(at))))
@@ -245,6 +252,12 @@ fn after_schedule(line: &str) -> impl Iterator<Item = &str> {
         5
     };
     line.split_ascii_whitespace().skip(fields)
+}
+
+/// The command of a line in `/etc/cron.d`, with single spaces.
+pub(super) fn command_of(line: &str) -> String {
+    let words: Vec<&str> = after_schedule(line).skip(1).collect_small();
+    words.join(" ")
 }
 
 const MARK: &str = "# ccm ";

@@ -39,7 +39,6 @@ use crate::text::path;
 use crate::value::{Map, Text};
 
 mod act;
-pub(crate) mod backup;
 mod block;
 mod decide;
 mod delta;

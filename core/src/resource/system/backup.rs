@@ -1,4 +1,4 @@
-//! `backup: true`: copies of old content.
+//! Copies of old content, as for `backup: true`.
 //!
 //! Copies are kept in the state directory, because a daemon may load every file beside the
 //! original. They are named by their SHA-256 digest, so the same content is stored once.
