@@ -299,12 +299,36 @@ impl Others<'_> {
         let failure = self.managed.failure().map(|it| format!("{it} has failed"));
         let Some(reason) = failure.or_else(|| self.spellings(below).find_map(|it| reason(&it)))
         else {
+            self.warn_of_archive(below, has_keep);
             return false;
         };
         let directory = path::join(&[&self.tops[0], below]);
         let warning = format!("purge removes nothing from {directory}, since {reason}");
         self.managed.warnings.borrow_mut().insert(warning);
         true
+    }
+
+    /// Warns that files are about to be removed below a directory that an archive unpacks into.
+    fn warn_of_archive(&self, below: &str, has_keep: bool) {
+        let unknown = self.managed.unknown.borrow();
+        let archive_in = |directory: &str| {
+            let mut writers = unknown.get(directory)?.iter();
+            writers.find_map(|(id, extent)| (*extent == Extent::Unpacked).then_some(id))
+        };
+        // In the archive's own directory, `keep` is taken for the list of its files.
+        if has_keep && self.tops.iter().any(|top| archive_in(top).is_some()) {
+            return;
+        }
+        let archive = self
+            .spellings(below)
+            .find_map(|path| with_parents(&path).chain(["/"]).find_map(archive_in));
+        if let Some(id) = archive {
+            self.managed.warnings.borrow_mut().insert(format!(
+                "purge removes files from {} that {id} may have unpacked: a `file` spares those \
+                 that its `keep` names",
+                self.tops[0]
+            ));
+        }
     }
 
     fn spellings(&self, below: &str) -> impl Iterator<Item = String> {

@@ -69,7 +69,7 @@ properties! {
     /// - ccm remembers the last 500 archives that it has unpacked. For any other, a new `url`
     ///   alone changes nothing.
     /// - `purge` of a directory below `extract_parent` removes unpacked files, unless `creates`
-    ///   is among them. Name them in `keep`.
+    ///   is among them. ccm warns of that; name them in `keep`.
     pub struct Archive {
         /// the wanted state
         ensure: Ensure,
