@@ -2,6 +2,7 @@
 //! fresh Debian image has none.
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -39,6 +40,8 @@ pub(super) struct Fetch {
     /// The maximum age of the lists that this attempt did not fetch again.
     age: Duration,
     failure: Option<String>,
+    /// What the manager printed, if it could be run.
+    output: Option<Rc<Output>>,
     /// Whether a package was installed after the fetch failed. It may have added a missing key or
     /// certificate.
     may_succeed_now: bool,
@@ -117,6 +120,11 @@ pub(super) fn blame(error: Error, scope: Scope<'_>) -> Error {
     }
 }
 
+/// The output of this run's latest fetch.
+pub(super) fn output(scope: Scope<'_>) -> Option<Rc<Output>> {
+    latest(scope)?.output
+}
+
 fn latest(scope: Scope<'_>) -> Option<Fetch> {
     scope
         .known
@@ -130,7 +138,12 @@ fn latest(scope: Scope<'_>) -> Option<Fetch> {
 /// on local media.
 fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let Scope { manager, known } = scope;
-    let failure = update(manager, age, host).err();
+    let words = call::words(manager.update, &[], &age.as_secs().to_string());
+    let output = call::run(&words, host);
+    let failure = match &output {
+        Ok(output) => failure_in(output, &words),
+        Err(error) => Some(error.to_string()),
+    };
     let failure =
         failure.map(|why| format!("the package lists may be old: {}", hide_user_info(&why)));
     let seem_new = any(&manager.lists, |it| Ok(it.fetched(host)?.is_some()))?;
@@ -146,28 +159,32 @@ fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
         sources: source_times(manager, host)?,
         age,
         failure,
+        output: output.ok().map(Rc::new),
         may_succeed_now: false,
     }));
     Ok(())
 }
 
-fn update(manager: &Manager, age: Duration, host: &mut dyn Host) -> Result<(), String> {
-    let words = call::words(manager.update, &[], &age.as_secs().to_string());
-    let mut output = call::run(&words, host).map_err(|error| format!("{error}"))?;
+fn failure_in(output: &Output, words: &[String]) -> Option<String> {
     // apt exits with 0 if a server cannot be reached, and apk if a local index is missing.
-    if output.code != 0 || call::says(&output, &["Failed to fetch", "WARNING: opening"]) {
-        // Show only standard error, which has the reasons; apt's standard output just lists each
-        // attempt.
-        if String::from_utf8_lossy(&output.stderr).contains("Failed to fetch") {
-            output.stdout.clear();
-        }
-        return Err(format!(
-            "{} failed{}",
-            words.join(" "),
-            command::said(&output)
-        ));
+    let has_failed =
+        output.code != 0 || call::says(output, &["Failed to fetch", "WARNING: opening"]);
+    has_failed.then(|| format!("{} failed{}", words.join(" "), reasons(output)))
+}
+
+/// The error of an upgrade that has reached no source.
+pub(super) fn unreached(output: &Output) -> Error {
+    Error::invalid("no source of packages could be reached, so upgrades may be missing")
+        .with_output(hide_user_info(&reasons(output)))
+}
+
+fn reasons(output: &Output) -> String {
+    let mut output = output.clone();
+    // Show only standard error, which has the reasons; apt's standard output just lists each attempt.
+    if String::from_utf8_lossy(&output.stderr).contains("Failed to fetch") {
+        output.stdout.clear();
     }
-    Ok(())
+    command::said(&output)
 }
 
 impl Lists {

@@ -15,6 +15,7 @@ use super::lists::Lists;
 use super::marks::Marks;
 use super::replacement::Cache;
 use super::source::Files;
+use super::unreached;
 use super::upgrade::Upgrades;
 use super::{steps, version};
 use crate::resource::offer::Offer;
@@ -187,6 +188,7 @@ pub static MANAGERS: [Manager; 4] = [
             with_autoremove: Some("--autoremove"),
             simulate: "-s -q=1 -o APT::Cmd::Pattern-Only=true",
             read: steps::of_apt,
+            is_unreached: unreached::by_apt,
             keep: "<name>=<version>",
             reject: "<name>-",
             spare: "-oAPT::NeverAutoRemove::=^<pattern>$",
@@ -258,6 +260,7 @@ pub static MANAGERS: [Manager; 4] = [
             with_autoremove: None,
             simulate: "--assumeno",
             read: steps::of_dnf,
+            is_unreached: unreached::by_dnf,
             keep: "--exclude=<name>",
             reject: "--exclude=<name>",
             spare: "--exclude=<name>",
@@ -339,6 +342,7 @@ pub static MANAGERS: [Manager; 4] = [
             with_autoremove: None,
             simulate: "--simulate",
             read: steps::of_apk,
+            is_unreached: unreached::by_apk,
             keep: "--ignore <name>",
             reject: "",
             spare: "",

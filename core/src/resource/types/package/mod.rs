@@ -59,6 +59,7 @@ mod state;
 mod steps;
 mod together;
 mod transaction;
+mod unreached;
 mod upgrade;
 pub mod version;
 
@@ -106,6 +107,8 @@ properties! {
     /// `"*"` with `ensure: latest` upgrades all packages, after fetching lists older than
     /// `refresh` (24h, or as dnf is configured). Configuration files that you have changed
     /// stay. opkg refuses, since OpenWrt advises against it.
+    ///
+    /// If no source at all can be reached and nothing is upgraded, the resource fails.
     ///
     /// ccm skips an upgrade that would change a held or pinned package, or contradict another
     /// `package` resource. With apk, the resource fails instead.

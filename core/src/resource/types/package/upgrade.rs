@@ -21,7 +21,7 @@ use super::known::Scope;
 use super::limits::Limits;
 use super::marks::Marks;
 use super::steps::{self, Step};
-use super::{Ensure, Manager, Package, answers, call, debconf, lists, marks};
+use super::{Ensure, Manager, Package, answers, call, debconf, lists, marks, unreached};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -47,6 +47,7 @@ pub(super) struct Upgrades {
     /// The options that simulate a transaction.
     pub(super) simulate: &'static str,
     pub(super) read: fn(&str) -> Vec<Step>,
+    pub(super) is_unreached: unreached::Test,
     /// The arguments that keep a package at its version.
     pub(super) keep: &'static str,
     /// The arguments that keep a package from being installed.
@@ -127,7 +128,14 @@ impl<'a> Upgrade<'a> {
     /// Whether the lists must be fetched first.
     pub(super) fn is_outdated(self, host: &dyn Host) -> Result<bool> {
         let age = max_age(self.wanted, self.scope.manager);
-        Ok(self.moves_all() && lists::are_due(age, self.scope, host)?)
+        Ok(self.moves_all()
+            && (lists::are_due(age, self.scope, host)? || self.unreached(host).is_some()))
+    }
+
+    /// An error if this is a full upgrade, and the run's latest fetch has reached no source.
+    fn unreached(self, host: &dyn Host) -> Option<Error> {
+        let output = lists::output(self.scope).filter(|_| self.moves_all())?;
+        (self.upgrades.is_unreached)(&output, self.scope, host).then(|| lists::unreached(&output))
     }
 
     /// The transactions that are due, in their order.
@@ -226,6 +234,14 @@ impl<'a> Upgrade<'a> {
         if output.code != 0 && steps.is_empty() {
             return Err(call::failed(self.verb(), self.name, &line, &output));
         }
+        // A manager that checks the age of its lists itself has just tried to fetch them.
+        if self.moves_all()
+            && manager.lists.is_none()
+            && steps.is_empty()
+            && (self.upgrades.is_unreached)(&output, self.scope, host)
+        {
+            return Err(lists::unreached(&output));
+        }
         self.add_old_versions(&mut steps, host)?;
         Ok(steps)
     }
@@ -271,7 +287,10 @@ impl<'a> Upgrade<'a> {
     /// Runs the transactions. Returns their steps, and the end of the manager's output.
     pub(super) fn run(self, host: &mut dyn Host) -> Result<(Vec<Step>, String)> {
         let scope = self.scope;
-        if self.moves_all() {
+        if self.unreached(host).is_some() {
+            // An earlier resource has tried, and may have installed a missing certificate since.
+            lists::renew(scope, host)?;
+        } else if self.moves_all() {
             lists::refresh(max_age(self.wanted, scope.manager), scope, host)?;
         }
         let (mut made, mut said, mut is_renewed) = (Vec::new(), String::new(), false);
@@ -313,6 +332,13 @@ impl<'a> Upgrade<'a> {
             said = command::said(&output);
             made.extend_from_slice(&plan.steps);
             previous = plan;
+        }
+        if made.is_empty()
+            && let Some(error) = self.unreached(host)
+        {
+            // The error replaces the warning about old lists.
+            scope.known.warnings.take();
+            return Err(error);
         }
         Ok((made, said))
     }

@@ -1,0 +1,69 @@
+//! Tells from a package manager's output that it has reached none of its sources.
+//!
+//! Exit codes do not say that: they are the same if only one source of many is down.
+
+use alloc::string::String;
+
+use super::call;
+use super::known::Scope;
+use crate::host::{Host, Output};
+use crate::value::NameMap;
+
+/// Whether the output of a command that fetches the lists shows that no source was reached.
+pub(super) type Test = fn(&Output, Scope<'_>, &dyn Host) -> bool;
+
+/// apt prints lines such as `Get:3 ADDRESS`. The last line with a number says what became of it.
+pub(super) fn by_apt(output: &Output, _: Scope<'_>, _: &dyn Host) -> bool {
+    let mut has_arrived = NameMap::default();
+    for line in String::from_utf8_lossy(&output.stdout).lines() {
+        let first = line.split(' ').next().unwrap_or_default();
+        if let Some((state @ ("Get" | "Hit" | "Ign" | "Err"), number)) = first.split_once(':') {
+            // A list of mirrors is often a local file, and has no packages.
+            let is_list = matches!(state, "Get" | "Hit") && !line.contains(" Mirrorlist");
+            has_arrived.insert(number.into(), is_list);
+        }
+    }
+    call::says(output, &["Err:"]) && !has_arrived.iter().any(|(_, is_there)| *is_there)
+}
+
+/// apk prints `DESCRIPTION [ADDRESS]` for each list that it has, and warns of those that are old.
+pub(super) fn by_apk(output: &Output, _: Scope<'_>, _: &dyn Host) -> bool {
+    let listing = String::from_utf8_lossy(&output.stdout);
+    let mut sources = listing
+        .lines()
+        .filter_map(|line| line.strip_suffix(']')?.rsplit_once(" ["));
+    let warnings = String::from_utf8_lossy(&output.stderr);
+    let is_old = |address| {
+        [":", "/"]
+            .iter()
+            .any(|end| warnings.contains(&[address, *end].concat()))
+    };
+    (output.code != 0 || warnings.contains("WARNING: opening"))
+        && sources.all(|(_, address)| is_old(address))
+}
+
+/// dnf names the sources that it skips, but not those whose lists are recent.
+pub(super) fn by_dnf(output: &Output, scope: Scope<'_>, host: &dyn Host) -> bool {
+    const FAILED: &str = "Failed to download metadata";
+    let ask = |line| scope.database(host).ask_once(line, &[], host).ok();
+    let failures = |output: &Output| {
+        String::from_utf8_lossy(&output.stderr)
+            .matches(FAILED)
+            .count()
+    };
+    let mut failed = failures(output);
+    if failed > 0 && output.code != 0 {
+        // dnf has stopped at the first source that it may not skip.
+        let all =
+            ask("dnf makecache --setopt=*.metadata_expire=0 --setopt=*.skip_if_unavailable=1");
+        failed = all.as_ref().map_or(0, failures);
+    }
+    let are_all = |table: Output| {
+        String::from_utf8_lossy(&table.stdout)
+            .lines()
+            .skip(1)
+            .count()
+            == failed
+    };
+    failed > 0 && ask("dnf repolist -q").is_some_and(are_all)
+}
