@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 
 use super::User;
 use super::login::default_shell;
@@ -9,7 +10,8 @@ use super::password::{NO_PASSWORD, SHADOWED};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::accounts::{File, Rules, Tables};
-use crate::text::passwd::{COMMENT, GID, HOME, ID, MEMBERS, SHELL};
+use crate::text::passwd::{COMMENT, GID, HOME, ID, MEMBERS, NAME, SHELL};
+use crate::value::Text;
 
 impl User {
     /// Creates or updates the account `name` in `tables`, including its password and group
@@ -100,14 +102,16 @@ impl User {
     }
 
     fn join_groups(&self, name: &str, tables: &mut Tables) -> Result<()> {
+        let mut joined: Vec<Text> = Vec::new();
         for group in &self.groups {
-            tables
-                .entry(File::Group, group)
-                .ok_or_else(|| missing_group(group))?;
-            tables.join(group, &[name]);
+            let by_number = || tables.by_id(File::Group, group.parse().ok()?);
+            let entry = tables.entry(File::Group, group).or_else(by_number);
+            let group = Text::from(entry.ok_or_else(|| missing_group(group))?.text(NAME));
+            tables.join(&group, &[name]);
+            joined.push(group);
         }
         if self.only_groups {
-            tables.leave_all(name, &self.groups);
+            tables.leave_all(name, &joined);
         }
         Ok(())
     }

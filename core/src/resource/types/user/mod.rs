@@ -76,7 +76,7 @@ properties! {
         uid: Option<i32>,
         /// the primary group; by default a group of the same name
         group: Option<Text>,
-        /// other groups, which must exist
+        /// other groups by name or number, which must exist
         groups: Vec<Text>,
         /// leave all groups that are not listed
         only_groups: bool = false,

@@ -40,11 +40,13 @@ pub(super) fn list(user: &User, name: &str, to: &mut Wants) {
     if let Some(group) = &user.group {
         to.account("", &format!("`group` of user {name}"), group);
     }
-    for group in &user.groups {
+    // Only the machine knows which name a number stands for.
+    let is_name = |group: &str| group.parse::<u32>().is_err();
+    for group in user.groups.iter().filter(|group| is_name(group)) {
         to.flag(account("group", group), true);
         to.member(&groups_of(name), group, true);
     }
-    if user.only_groups {
+    if user.only_groups && user.groups.iter().all(|group| is_name(group)) {
         to.only(&groups_of(name), user.groups.iter().map(|it| &**it));
     }
     list_keys(user, name, to);
