@@ -109,6 +109,8 @@ variables! {
     HOST_ROOT: "the directory that facts take for the root directory",
     HOST_PROC_MOUNTINFO: "the mount table that facts are read from",
     SSH_CONNECTION: "the ssh connection of this login; `ccm confirm` needs one that is newer than the trial",
+    SUDO_USER: "the account that has logged in, whose keys ccm protects; sudo sets it",
+    DOAS_USER: "the same, from doas",
     SSH_ASKPASS: "the program with which ssh asks for passwords; without it, a display and a terminal, `--host` lets ssh try no password",
     DISPLAY: "the display on which ssh can ask for passwords",
     SHELL: "the shell with which ssh starts the command for a jump host",

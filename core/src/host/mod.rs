@@ -63,6 +63,11 @@ pub trait Accounts {
     fn current(&self) -> (u32, u32);
     /// The home directory of a user.
     fn home(&self, uid: u32) -> Option<String>;
+    /// The account that `--host` has logged in to; `None` in any other run.
+    #[doc(hidden)]
+    fn remote_login(&self) -> Option<String> {
+        None
+    }
     /// Keeps other programs from changing the account files until the lock is dropped.
     ///
     /// # Errors

@@ -16,7 +16,10 @@ use ccm_core::value::NameMap;
 use nix::unistd::{getegid, geteuid};
 
 use crate::Linux;
+use crate::environment::{DOAS_USER, SUDO_USER};
 use crate::os::errno::io_fault;
+use crate::remote::received;
+use crate::root;
 
 /// A cache of `/etc/passwd` and `/etc/group`.
 pub(crate) struct Accounts {
@@ -67,6 +70,12 @@ impl ccm_core::host::Accounts for Linux {
 
     fn current(&self) -> (u32, u32) {
         (geteuid().as_raw(), getegid().as_raw())
+    }
+
+    fn remote_login(&self) -> Option<String> {
+        received::request().filter(|_| !root::is_entered())?;
+        let before_sudo = SUDO_USER.value().or_else(|| DOAS_USER.value());
+        before_sudo.or_else(|| self.user_name(self.current().0))
     }
 
     fn home(&self, uid: u32) -> Option<String> {

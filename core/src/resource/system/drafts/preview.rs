@@ -198,6 +198,7 @@ impl Accounts for Preview<'_> {
         fn user_name(&self, uid: u32) -> Option<String>;
         fn group_name(&self, gid: u32) -> Option<String>;
         fn current(&self) -> (u32, u32);
+        fn remote_login(&self) -> Option<String>;
         fn home(&self, uid: u32) -> Option<String>;
     }
 

@@ -20,7 +20,7 @@ use crate::value::NameMap;
 /// A planned change to an `authorized_keys` file.
 #[derive(Debug, PartialEq)]
 pub(super) struct KeyFile {
-    path: String,
+    pub(super) path: String,
     content: Vec<u8>,
     attributes: Attributes,
     /// The path and attributes of the parent directory, if it must be created or corrected.

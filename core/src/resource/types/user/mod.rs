@@ -28,6 +28,7 @@ mod delta;
 mod home;
 mod key;
 mod key_file;
+mod last_key;
 mod login;
 mod password;
 mod upgrade;
@@ -61,6 +62,10 @@ properties! {
     /// Keys go to ~/.ssh/authorized_keys, or for root on OpenWrt to
     /// /etc/dropbear/authorized_keys. ccm corrects an owner or mode that would make SSH ignore
     /// the file. If the home directory is the cause, the resource fails.
+    ///
+    /// With `only_keys`, ccm warns if an expression gives no key and the last key is removed.
+    /// For the account that `--host` has logged in to, the resource fails instead, unless an
+    /// earlier resource gives another account a key. A literal `[]` always removes all keys.
     ///
     /// ## Limits
     ///
@@ -257,6 +262,7 @@ impl Resource for User {
             state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
             let login = Login::of(name, &wanted);
             state.key_files = self.key_files(&login, cx.known, host)?;
+            self.require_login(cx, &state, host)?;
             state.has_lost_home = self.has_lost_home(&login, cx.known, host)?;
             state.loses_keys = !self.keep_keys(&login, cx.known, host)?.is_empty();
             if !self.authorized_keys.is_empty() && !state.is_homeless {
@@ -317,7 +323,11 @@ impl Resource for User {
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let entry = seen.wanted.entry(File::Passwd, &cx.common.name);
         match self.ensure {
-            Ensure::Present => self.login_warnings(entry.unwrap_or_default().text(SHELL), host),
+            Ensure::Present => {
+                let mut warnings = self.login_warnings(entry.unwrap_or_default().text(SHELL), host);
+                warnings.extend(self.last_key_warning(cx, seen, host));
+                warnings
+            }
             Ensure::Absent => Vec::new(),
         }
     }
