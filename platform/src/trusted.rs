@@ -5,6 +5,7 @@
 
 use std::fs::File;
 use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::fs::MetadataExt;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
@@ -48,6 +49,16 @@ pub fn state() -> Option<String> {
 pub fn text(directory: &str, name: &str, limit: u64) -> Result<Option<String>> {
     let bytes = bytes(directory, name, limit)?;
     utf8(bytes, &format!("{directory}/{name}"))
+}
+
+/// A warning if the file `path`, which ends in `.yaml`, was saved as `.yml`.
+#[doc(hidden)]
+#[must_use]
+pub fn misnamed(path: &str) -> Option<String> {
+    let other = format!("{}.yml", path.strip_suffix(".yaml")?);
+    let inode = |path: &str| std::fs::metadata(path).ok().map(|file| file.ino());
+    (Some(inode(&other)?) != inode(path))
+        .then(|| format!("{other} is ignored: ccm reads only {path}"))
 }
 
 /// As [`text`], in an open directory. `path` is the whole path, for errors.

@@ -4,10 +4,11 @@ use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
 use ccm_core::text::nearest::hint;
 use ccm_core::{Error, Result};
-use ccm_platform::environment;
+use ccm_platform::{environment, trusted};
 
 use crate::agent::{self, Settings};
 use crate::console::logger::{Console, Verbosity};
+use crate::console::problem;
 
 /// Applies manifests at an interval and when they change, and repairs what health checks find.
 #[derive(FromArgs, ArgsInfo)]
@@ -60,6 +61,11 @@ impl Agent {
             return Err(Error::invalid(format!("unexpected argument {word:?}")));
         }
         let file = self.config.as_deref().unwrap_or(CONFIG);
+        if self.config.is_none()
+            && let Some(text) = trusted::misnamed(CONFIG)
+        {
+            problem::warn(console, &Error::invalid(text));
+        }
         let context = self.context.or_else(|| environment::NATS_CONTEXT.value());
         // Only --debug and --info change the log level.
         let asked = console.verbosity.diagnostic;

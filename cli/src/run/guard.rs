@@ -231,10 +231,12 @@ fn is_called(host: &str, name: &str) -> bool {
 impl Policy {
     /// Merges the `policy.yaml` in `directory` into this policy. The stricter setting wins.
     fn with_file_in(mut self, directory: &str, ignored: &mut Vec<Error>) -> Result<Self> {
+        let path = format!("{directory}/policy.yaml");
+        ignored.extend(trusted::misnamed(&path).map(Error::invalid));
         let Some(text) = trusted::text(directory, "policy.yaml", POLICY)? else {
             return Ok(self);
         };
-        let source = Source::new(format!("{directory}/policy.yaml"), text);
+        let source = Source::new(path, text);
         let document = yaml::read(&source, &Limits::default())?;
         ignored.extend(document.ignored());
         let root = document.root();

@@ -87,6 +87,8 @@ impl Merged {
         for name in ["facts.json", "facts.yaml"] {
             self.add(facts, directory, name, format!("{path}/{name}"));
         }
+        self.ignored
+            .extend(trusted::misnamed(&format!("{path}/facts.yaml")));
         match entries(directory) {
             Ok((inner, names)) => {
                 let (names, others): (Vec<_>, Vec<_>) =

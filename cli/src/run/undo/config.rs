@@ -8,6 +8,7 @@ use ccm_platform::journal::Limits;
 use ccm_platform::trusted;
 
 use crate::console::logger::Console;
+use crate::console::problem;
 use crate::run::inputs::read_yaml;
 
 /// The settings of undo.
@@ -25,11 +26,12 @@ impl Config {
     pub(super) fn read(console: &Console) -> Result<Self> {
         let mut config = Self::default();
         for directory in trusted::directories() {
+            let path = format!("{directory}/undo.yaml");
+            if let Some(text) = trusted::misnamed(&path) {
+                problem::warn(console, &Error::invalid(text));
+            }
             match trusted::text(&directory, "undo.yaml", LARGEST) {
-                Ok(Some(text)) => config.add(
-                    &Source::new(format!("{directory}/undo.yaml"), text),
-                    console,
-                )?,
+                Ok(Some(text)) => config.add(&Source::new(path, text), console)?,
                 // Ignore a denied access: the system's directory may be readable only by root.
                 Err(error) if !is_denied(&error) => return Err(error),
                 _ => {}
