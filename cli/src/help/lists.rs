@@ -80,7 +80,11 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/backups/",
-        "old content of files with `backup: true`, named by its SHA-256",
+        "old content of files with `backup: true` and of replaced cron jobs, named by its SHA-256",
+    ),
+    (
+        "/var/lib/ccm/cron/",
+        "the SHA-256 of each command that `cron` wrote to `/etc/cron.d`",
     ),
     (
         "/var/lib/ccm/archives",
@@ -146,7 +150,7 @@ const FILES: &[(&str, &str)] = &[
     (
         "/etc/ccm-state/",
         "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is not RAM and is writable, also by `--remount`, as on OpenWrt; \
-         `backups/`, `downloaded-packages/` and `stale-package-lists` stay in RAM",
+         `backups/`, `cron/`, `downloaded-packages/` and `stale-package-lists` stay in RAM",
     ),
     (
         "/lib/upgrade/keep.d/ccm-files",

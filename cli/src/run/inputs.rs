@@ -228,7 +228,10 @@ fn overlay_source(data: &Data, host: &Linux, console: &Console) -> Result<Option
                 let pairs = [("source", (*name).to_owned())];
                 console.diagnose(Level::Info, "reading", &pairs);
             }
-            Ok(loaded.map(source::Loaded::into_data))
+            let data = loaded.map(source::Loaded::into_data);
+            let checked = data.iter().try_for_each(SecretFile::require_decrypted);
+            checked.map_err(|error| error.with_hint("to decrypt it, name it with --hiera"))?;
+            Ok(data)
         }
     }
 }

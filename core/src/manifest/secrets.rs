@@ -143,7 +143,7 @@ impl SecretFile {
         let is_encrypted = |text: &str| text.starts_with(CIPHERTEXT);
         if data.text().contains(CIPHERTEXT) && any_text(&root_of(data)?, is_encrypted) {
             return Err(Error::invalid(format!(
-                "{} is damaged: it has values that sops has encrypted, but no key `sops`",
+                "{} is damaged or not decrypted: it has values that sops has encrypted",
                 data.name()
             )));
         }

@@ -187,7 +187,10 @@ impl Resource for Group {
     }
 
     fn may_create(name: &str, missing: &str) -> bool {
-        missing.strip_prefix("group ") == Some(name)
+        // A number may be that of any new group.
+        missing
+            .strip_prefix("group ")
+            .is_some_and(|group| group == name || group.parse::<u32>().is_ok())
     }
 
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
