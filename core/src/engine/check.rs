@@ -146,9 +146,8 @@ impl Check {
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
         if self.lacks_secrets && !is_mistake {
-            // Remove the advice after the semicolon. It suggests adding a default, which a secret
-            // must not have.
-            error = error.reworded(|text| text.split("; ").next().unwrap_or(text).into());
+            // A secret must not have a default.
+            error = error.without_advice();
         }
         let mut key = error.kind().to_string();
         for site in error.sites() {
@@ -255,6 +254,10 @@ impl Walk<'_> {
                 ("post_message", document.post_message.take()),
             ];
             let lists = parent.map_or(GivenLists::Join, nested::lists);
+            let data = self
+                .callers
+                .last()
+                .and_then(|caller| caller.common.typed("data"));
             let inputs = nested::inputs(loaded, run, parent, self.host);
             let target = Some(self.target.clone());
             // Collect validation failures instead of returning them, so that the check continues.
@@ -263,7 +266,7 @@ impl Walk<'_> {
                 Ok(())
             };
             Ok((
-                Manifest::resolve_with(document, &inputs, lists, target, enforce)?,
+                Manifest::resolve_with(document, &inputs, lists, data, target, enforce)?,
                 messages,
             ))
         });

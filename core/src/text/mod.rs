@@ -58,10 +58,12 @@ pub mod secret;
 pub mod shell;
 pub(crate) mod ssh_config;
 pub(crate) mod ssh_key;
+pub(crate) mod stand_in;
 pub mod time;
 pub mod unicode;
 #[doc(hidden)]
 pub mod walk;
+pub(crate) mod wildcard;
 
 /// A text cut to 80 characters, for a message.
 #[must_use]

@@ -33,9 +33,13 @@ pub fn load_overlay(machine: &Linux, source: &str) -> Result<Source> {
     }
     let mut input = Input::open(machine, source)?;
     let (bytes, name) = (all(&mut input, Vec::new())?, &input.name);
+    SecretFile::require_format(name, &bytes)?;
     match Encryption::of(&bytes) {
         Some(encryption) => private(name, encryption.decrypt(machine, name, &bytes)?),
-        None => Ok(owned_source(name.clone(), decode(name, bytes)?)),
+        None => {
+            let source = owned_source(name.clone(), decode(name, bytes)?);
+            SecretFile::require_decrypted(&source).map(|()| source)
+        }
     }
 }
 
@@ -45,6 +49,7 @@ pub fn load_overlay(machine: &Linux, source: &str) -> Result<Source> {
 /// If the file cannot be read or decrypted, or has no data.
 pub fn load_secret(machine: &Linux, path: &str, name: &str) -> Result<Source> {
     let mut bytes = all(&mut Input::open(machine, path)?, Vec::new())?;
+    SecretFile::require_format(name, &bytes)?;
     if let Some(encryption) = Encryption::of(&bytes) {
         bytes = root::outside(|| encryption.decrypt(machine, name, &bytes))?;
     }
@@ -102,7 +107,12 @@ impl Encryption {
         let program = words[0];
         let failed = |reason: &str| {
             let text = format!("cannot decrypt {name} with {program} and {tried}: {reason}");
-            Error::invalid(text).about(UNDECRYPTED)
+            let error = Error::invalid(text).about(UNDECRYPTED);
+            if DAMAGED.iter().any(|sign| reason.contains(sign)) {
+                error
+            } else {
+                error.locked()
+            }
         };
         let path = process::find(program, environment::PATH.value().as_deref());
         let path = path.ok_or_else(|| failed(&format!("{program} is not installed")))?;
@@ -195,3 +205,19 @@ fn one_line(said: &str) -> String {
 }
 
 const AGE_ARMOUR: &[u8] = b"-----BEGIN AGE";
+
+/// What age and sops say of a file that no key can decrypt. age has only one exit code.
+const DAMAGED: [&str; 10] = [
+    // age
+    "failed to read header",
+    "bad header MAC",
+    "failed to read nonce",
+    "chunk",
+    "unexpected EOF",
+    "invalid armor",
+    // sops
+    "MAC mismatch",
+    "decrypt MAC",
+    "Error decrypting tree",
+    "parsing time",
+];

@@ -7,11 +7,12 @@ use alloc::vec::Vec;
 use super::block::{self, After};
 use super::look::source_size;
 use super::shared::SharedFile;
-use super::{Action, Change, Ensure, File, Source, backup, caused_by, owners, settings, tree};
+use super::{Action, Change, Ensure, File, Source, caused_by, owners, settings, tree};
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
-use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::backup;
+use crate::resource::system::diff::{Difference, FileChange, Side, is_in_private_directory};
 use crate::resource::system::document::Revision;
 use crate::resource::system::managed::Managed;
 use crate::resource::system::owner;
@@ -130,8 +131,8 @@ pub(super) fn difference(
     Some(FileChange::new(path, old, new, is_private, host).into())
 }
 
-/// The largest source that is searched for expressions.
-const SEARCHED: u64 = 64 << 10;
+/// The largest source that is searched for mistakes.
+pub(super) const SEARCHED: u64 = 64 << 10;
 
 /// Warns if the source contains template expressions, which `source` copies unevaluated. Manifests
 /// and templates are exempt, since they are meant to contain them.
@@ -222,7 +223,10 @@ fn write(
 ) -> Result<Written> {
     let path = &*common.name;
     let check = |host: &mut dyn Host, new: &str| match &wanted.validate {
-        Some(validate) => validate.check(new, path, wanted.is_private(), host),
+        Some(validate) => {
+            let is_private = wanted.is_private() || is_in_private_directory(path, host);
+            validate.check(new, path, is_private, host)
+        }
         None => Ok(()),
     };
     let check: Option<&Check<'_>> = wanted.validate.as_ref().map(|_| &check as _);
