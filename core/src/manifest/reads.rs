@@ -306,7 +306,9 @@ impl<'a> Search<'a> {
         let arguments = match piped {
             Some(value) => last_string(value.trim_end()).unwrap_or(""),
             // jet also has the form `fileExists: "path"`.
-            None if before.is_empty() => arguments.strip_prefix(':').unwrap_or(arguments),
+            None if before.is_empty() || before.trim_end_matches('-').ends_with("[[") => {
+                arguments.strip_prefix(':').unwrap_or(arguments)
+            }
             None => arguments,
         };
         let path = match first_argument(arguments) {
