@@ -145,6 +145,10 @@ impl Check {
 
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
+        if is_mistake && error.is_doubt() {
+            self.warnings.insert(error.to_string().into(), ());
+            return;
+        }
         if self.lacks_secrets && !is_mistake {
             // A secret must not have a default.
             error = error.without_advice();

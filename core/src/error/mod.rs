@@ -42,6 +42,8 @@ struct Inner {
     property: Option<&'static str>,
     /// The output of the command that failed, or a hint. It is printed at the end of the message.
     output: String,
+    /// Whether this is a warning about something that right manifests do too.
+    is_doubt: bool,
     /// The other properties that the wrong property does not go with.
     clashes: &'static [&'static str],
     /// The message without its advice to give a default.
@@ -142,6 +144,7 @@ impl Error {
             missing: None,
             property: None,
             output: String::new(),
+            is_doubt: false,
             clashes: &[],
             brief: None,
             is_locked: false,
@@ -247,6 +250,19 @@ impl Error {
             (None, Kind::System(system)) if system.cause == Cause::NotFound => Some(&system.object),
             _ => None,
         }
+    }
+
+    /// Lowers a warning about a manifest from a mistake to a doubt: right manifests do this too, so
+    /// `ccm check` only warns.
+    #[must_use]
+    pub(crate) fn into_doubt(mut self) -> Self {
+        self.0.is_doubt = true;
+        self
+    }
+
+    /// See [`Error::into_doubt`].
+    pub(crate) fn is_doubt(&self) -> bool {
+        self.0.is_doubt
     }
 
     /// Returns a copy of the error.
