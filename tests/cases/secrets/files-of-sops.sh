@@ -17,3 +17,12 @@ CCM_IDENTITY=ssh.key refuses 1 'cannot decrypt repo/secrets/a.enc with sops' rep
 sed -i '1i more_unencrypted: 1' repo/secrets/a.enc; refuses 1 'MAC mismatch' repo/gate.yaml
 sed -i '/^sops:/,$d' repo/secrets/a.enc; refuses 1 'is damaged' repo/gate.yaml
 secrets '[secrets/b.json]'; CCM_IDENTITY=ssh.key applies repo/gate.yaml; key_is hunter2-json
+
+sed -i 's/"mac": "ENC\[AES256_GCM,data:..../&AAAA/' repo/secrets/b.json
+ends 0 ccm check repo/gate.yaml; CCM_IDENTITY=ssh.key ends 1 ccm check repo/gate.yaml
+secrets '[secrets/a.enc]'
+for format in dotenv INI binary; do
+    { [ $format != INI ] || echo '[data]'; echo key=hunter2; } >clear
+    sops --encrypt --age "$(age-keygen -y "$CCM_IDENTITY")" --{in,out}put-type=${format,,} clear >repo/secrets/a.enc
+    refuses 1 "the $format format of sops" repo/gate.yaml
+done
