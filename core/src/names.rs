@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 
 use crate::error::{Error, Result};
+use crate::span::Site;
 use crate::value::{Map, Text, Value};
 
 /// The name of the variable that holds the current entry of `each`.
@@ -69,15 +70,9 @@ pub trait Functions {
         Ok(())
     }
 
-    /// Called when a jet template prints a field that a map lacks.
+    /// Called when the code at `site` does something that may be a slip of its author.
     #[doc(hidden)]
-    fn check_field(&self, _map: &Map, _name: &str) -> Result<()> {
-        Ok(())
-    }
-
-    /// Called when a Go template prints `<no value>`.
-    #[doc(hidden)]
-    fn check_no_value(&self, _expression: &str) -> Result<()> {
+    fn notice(&self, _notice: Notice<'_>, _site: Site) -> Result<()> {
         Ok(())
     }
 
@@ -87,6 +82,47 @@ pub trait Functions {
     /// As [`Functions::check_printed`].
     fn check_condition(&self, _text: &[u8]) -> Result<()> {
         Ok(())
+    }
+}
+
+/// Something that a language allows, but that may be a slip.
+#[doc(hidden)]
+#[derive(Clone, Copy)]
+pub enum Notice<'a> {
+    /// A member of this map is missing or null.
+    Absent(&'a Map, &'a str, Usage),
+    /// This placeholder is printed for null.
+    Placeholder(&'static str),
+    /// A text is used as a condition.
+    Condition(&'a [u8]),
+    /// A text is compared with a value of another type.
+    Comparison(&'a str, &'a Value),
+    /// A key in brackets has given this text.
+    Indexed(&'a str),
+}
+
+/// What code does with a value that may be absent.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Usage {
+    /// The name is computed, or is in brackets and has a default. It is never taken for a slip.
+    Deliberate,
+    /// The code tests the value, or has a default for it.
+    Optional,
+    /// The code goes on with null or empty text.
+    Read,
+    /// A jet template prints nothing in its place.
+    Printed,
+}
+
+impl<'a> Notice<'a> {
+    /// The notice for `left == right`, if one is a text and the other a boolean or a number.
+    pub(crate) fn of_comparison(left: &'a Value, right: &'a Value) -> Option<Self> {
+        let ((Value::Text(text), other) | (other, Value::Text(text))) = (left, right) else {
+            return None;
+        };
+        let is_typed = matches!(other, Value::Bool(_) | Value::Int(_) | Value::Float(_));
+        is_typed.then_some(Self::Comparison(text, other))
     }
 }
 

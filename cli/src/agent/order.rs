@@ -118,6 +118,8 @@ pub(super) struct Order {
     /// The facts as JSON. If `None`, a worker that needs facts gathers them and includes them in
     /// its report.
     pub(super) facts: Option<String>,
+    /// Whether `facts` serve only while a file of facts is broken.
+    pub(super) has_old_facts: bool,
 }
 
 impl Order {
@@ -128,6 +130,7 @@ impl Order {
         map.insert("source", &*self.source);
         map.insert("config", &*self.settings.text);
         map.insert("config_name", &*self.settings.name);
+        map.insert("has_old_facts", self.has_old_facts);
         map.insert("unready", Value::list(self.unready.clone()));
         if let Some(context) = &self.settings.context {
             map.insert("context", &**context);
@@ -164,6 +167,7 @@ impl Order {
             },
             unready: unready.unwrap_or_default().to_vec(),
             seen: Seen::read(&map),
+            has_old_facts: map.get("has_old_facts") == Some(&Value::Bool(true)),
             facts,
         })
     }
@@ -206,6 +210,7 @@ mod tests {
             },
             unready: vec!["service#web".into()],
             seen: Some(Seen::default()),
+            has_old_facts: true,
             facts: Some("{\"a\":1}".into()),
         };
         let read = Order::decode(&order.encode().unwrap()).unwrap();

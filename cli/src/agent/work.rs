@@ -134,7 +134,7 @@ impl Version {
 fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
     let health_only = order.job == Job::Check;
     let mut metrics = Metrics::default();
-    let (gathered, facts) = facts(order.facts.as_deref(), &mut metrics, console)?;
+    let (gathered, facts) = facts(order, &mut metrics, console)?;
     let options = Options {
         noop: config.noop && !health_only,
         monitor_only: health_only,
@@ -342,13 +342,11 @@ pub(super) fn failed(error: &Error, console: &Console) -> Report {
 
 /// Returns the facts passed in by the agent, or else gathers them. Newly gathered facts are also
 /// returned in encoded form, for the report.
-fn facts(
-    known: Option<&str>,
-    metrics: &mut Metrics,
-    console: &Console,
-) -> Result<(Map, Option<String>)> {
-    if let Some(Value::Map(facts)) = known.map(transfer::decode).transpose()? {
-        return Ok((facts, None));
+fn facts(order: &Order, metrics: &mut Metrics, console: &Console) -> Result<(Map, Option<String>)> {
+    let known = order.facts.as_deref().map(transfer::decode).transpose()?;
+    let known = known.as_ref().and_then(Value::as_map);
+    if let Some(facts) = known.filter(|_| !order.has_old_facts) {
+        return Ok((facts.clone(), None));
     }
     let began = Instant::now();
     let facts = inputs::gathered(console);
@@ -357,6 +355,10 @@ fn facts(
         "agent_facts_resolve_duration_seconds",
     ] {
         metrics.time(name, &[], began.elapsed());
+    }
+    // While a file of facts is broken, the last good facts stay in use.
+    if facts.unread_source().is_some() {
+        return Ok((known.cloned().unwrap_or(facts), None));
     }
     let text = transfer::encode(&facts.clone().into())?;
     Ok((facts, Some(text)))

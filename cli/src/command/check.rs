@@ -12,8 +12,8 @@ use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
+use ccm_platform::Linux;
 use ccm_platform::source::encrypted::load_overlay;
-use ccm_platform::{Linux, facts};
 
 use crate::console::logger::Console;
 use crate::console::problem;
@@ -151,7 +151,7 @@ impl Check {
         let options = Options {
             gathered: Some(match file {
                 Some(_) => Map::new(),
-                None => facts::gather(&facts::Options::default()),
+                None => inputs::gathered(console),
             }),
             facts: file.cloned(),
             fact: self.fact.clone(),

@@ -3,7 +3,6 @@
 use std::time::Instant;
 
 use ccm_core::manifest::SecretFile;
-use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, Text, Value, json};
 use ccm_core::yaml::{self, Limits};
@@ -183,8 +182,7 @@ pub(crate) fn resolve(
     environ: &Map,
     host: &Linux,
 ) -> Result<hiera::Resolved> {
-    let world = World::sandbox(facts.clone()).with_environ(environ.clone());
-    hiera::Document::read(source)?.resolve(&Env::timed(&world, host), &hiera::Options::default())
+    ccm_core::manifest::resolve_data(source, facts, environ, host)
 }
 
 /// Reads the sources of external data.

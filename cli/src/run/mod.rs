@@ -24,10 +24,12 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ccm_core::engine::check::Check;
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
 use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
 use ccm_core::span::Source;
+use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{RunLock, run_directory};
 use ccm_platform::root::outside;
@@ -143,9 +145,6 @@ impl<'a> Setup<'a> {
             data.extend(inputs::overlay_sources(&options.hiera, host, console)?);
             inputs::resolve_overlay(&data, &facts, &environ, host, console)
         })?;
-        for warning in overlay.iter().flat_map(|overlay| &overlay.warnings) {
-            problem::warn(self.console, warning);
-        }
         if let Some(overlay) = &overlay {
             describe_levels(self.console, &overlay.levels);
         }
@@ -169,20 +168,52 @@ impl<'a> Setup<'a> {
         })
     }
 
-    /// Reads a manifest and all its resources.
-    fn plan(&self, loaded: &Loaded, run: &Run, session: &Session) -> Result<Plan> {
-        let plan = Plan::read(loaded, run, &self.host, session)?;
-        for warning in &plan.warnings {
+    /// Reads a manifest and all its resources. With a `loader`, a strict manifest is checked first.
+    fn plan(
+        &self,
+        loaded: &Loaded,
+        run: &Run,
+        session: &Session,
+        loader: Option<&Loader>,
+    ) -> Result<Plan> {
+        let plan = Plan::read(loaded, run, &self.host, session);
+        if let Some(loader) = loader.filter(|_| plan.as_ref().is_ok_and(Plan::is_strict)) {
+            self.require_no_mistake(loaded, run, loader)?;
+        }
+        for warning in run.overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
+        }
+        let plan = plan?;
+        let mut shown = NameMap::default();
+        for warning in &plan.warnings {
+            // The check does not see what depends on the files of the machine.
+            if loader.is_some() && plan.is_strict() {
+                return Err(warning.copy().doing("strict"));
+            }
+            if shown.insert(warning.to_string().into(), ()).is_none() {
+                problem::warn(self.console, warning);
+            }
         }
         describe_plan(self.console, loaded.source.name(), &plan);
         Ok(plan)
     }
 
+    /// Does what `ccm check` does, and fails with the last mistake after showing the others.
+    fn require_no_mistake(&self, loaded: &Loaded, run: &Run, loader: &Loader) -> Result<()> {
+        let load =
+            |directory: &str, name: &str| loader.load(&self.host, self.console, directory, name);
+        let mut mistakes = Check::before_run(loaded, run, &self.host, &load);
+        let last = mistakes.pop();
+        for mistake in mistakes {
+            problem::report(self.console, Level::Error, &mistake.doing("strict"));
+        }
+        last.map_or(Ok(()), |mistake| Err(mistake.doing("strict")))
+    }
+
     /// Reads a manifest without running it, for `--render`.
     pub(crate) fn render(&self, loaded: &Loaded) -> Result<Plan> {
         let run = self.run(loaded)?;
-        let plan = self.plan(loaded, &run, &Session::memory(&self.host))?;
+        let plan = self.plan(loaded, &run, &Session::memory(&self.host), None)?;
         Ok(plan.with_registrations(&self.host))
     }
 
@@ -314,7 +345,12 @@ impl<'a> Setup<'a> {
         session: &mut Session,
     ) -> Result<(Run, Plan, Option<RunLock>)> {
         let run = self.run(loaded)?;
-        let plan = self.plan(loaded, &run, session)?;
+        let plan = self.plan(
+            loaded,
+            &run,
+            session,
+            Some(loader).filter(|_| !run.mode.health_only),
+        )?;
         let lock = lock::take(&self.options, &self.host, self.console)?;
         if self.options.changes()
             && let Err(error) = self.host.recover()

@@ -2,7 +2,8 @@
 //!
 //! The check follows the same steps as a run, up to the point where a resource would inspect the
 //! machine: the data and its rules, properties, `control`, templates, sources and child manifests.
-//! It continues after a mistake, and treats a run's warnings as mistakes too.
+//! It continues after a mistake, and treats a run's warnings as mistakes too, except for doubts.
+//! A manifest with `strict` gets the same check before it runs.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -11,15 +12,17 @@ use alloc::vec::Vec;
 
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
-use super::{Loaded, Run, Session, control, each, health, limit, nested, register};
+use super::{Loaded, Run, Session, Stage, control, each, health, limit, nested, register};
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::manifest::{Document, GivenLists, Items, Manifest, message};
-use crate::render::{Env, Known, Target, World, has_expression};
+use crate::manifest::{Call, Document, Items, Manifest, message, slips};
+use crate::render::{Env, Known, Severity, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
 use crate::resource::{Planned, Ready, offer};
+use crate::span::{Site, Span};
 use crate::text::address::has_scheme;
 use crate::value::NameMap;
 
@@ -37,6 +40,8 @@ pub struct Check {
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
     lacks_secrets: bool,
+    /// Whether the current manifest is strict, so that doubts are mistakes.
+    is_strict: bool,
 }
 
 /// A mistake, or something that could not be checked.
@@ -57,6 +62,9 @@ pub struct Finding {
 
 /// Loads a manifest, given a directory and a path relative to it.
 type Load<'a> = dyn Fn(&str, &str) -> Result<Loaded> + 'a;
+
+/// The `apply` resource of a child manifest.
+type Parent<'a> = (&'a Apply, &'a Call<'a>);
 
 impl Check {
     /// A check for machines whose external data is not known: missing data is not a mistake.
@@ -80,33 +88,65 @@ impl Check {
     ) {
         let mut target = Target::new(has_sample_facts);
         target.has_unknown_data = self.has_unknown_data;
-        let mut walk = Walk {
-            check: self,
-            target: Rc::new(target),
-            earlier: Earlier::default(),
-            conflicts: Conflicts::default(),
-            is_certain: true,
-            size: 0,
-            is_counted: false,
-            callers: Vec::new(),
-            host,
-            load,
-        };
+        let session = Session::default();
+        let mut walk = Walk::new(self, target, &session, (host, load));
         match run {
-            Ok(run) => {
-                let overlay = run.overlay.iter().flat_map(|overlay| &overlay.warnings);
-                let world = World::sandbox(run.facts.clone());
-                overlay.for_each(|warning| walk.warning(warning.copy(), &world));
-                walk.manifest(loaded, &run, None);
-                if walk.only_counts() && walk.size <= limit::MOST {
-                    (walk.earlier, walk.conflicts, walk.size) = Default::default();
-                    walk.is_counted = true;
-                    walk.manifest(loaded, &run, None);
-                }
-            }
+            Ok(run) => walk.all(loaded, &run, None),
             Err(error) => walk.fault(error),
         }
         self.machines += 1;
+    }
+
+    /// The mistakes of a manifest with `strict`, on the machine that is about to run it.
+    #[doc(hidden)]
+    pub fn before_run(loaded: &Loaded, run: &Run, host: &dyn Host, load: &Load<'_>) -> Vec<Error> {
+        Self::on_this_machine(loaded, run, None, &Session::default(), (host, load))
+    }
+
+    /// As [`Check::before_run`], for a child. Fails with its first mistake.
+    pub(super) fn require_clean_child(
+        loaded: &Loaded,
+        run: &Run,
+        parent: Parent<'_>,
+        stage: &Stage<'_>,
+    ) -> Result<()> {
+        let mistakes = Self::on_this_machine(
+            loaded,
+            run,
+            Some(parent),
+            stage.session,
+            (&*stage.host, stage.load),
+        );
+        mistakes
+            .into_iter()
+            .next()
+            .map_or(Ok(()), |first| Err(first.doing("strict")))
+    }
+
+    fn on_this_machine(
+        loaded: &Loaded,
+        run: &Run,
+        parent: Option<Parent<'_>>,
+        session: &Session,
+        machine: (&dyn Host, &Load<'_>),
+    ) -> Vec<Error> {
+        let (mut check, mut target) = (Self::default(), Target::new(false));
+        target.is_local = true;
+        Walk::new(&mut check, target, session, machine).all(loaded, run, parent);
+        let mistakes = check
+            .findings
+            .into_iter()
+            .filter(|finding| finding.is_mistake);
+        let explain = |Finding {
+                           error,
+                           is_missing_fact,
+                           ..
+                       }| match error.missing() {
+            Some(_) if !is_missing_fact => error
+                .with_hint("with `strict`, name a file that the run builds by its absolute path"),
+            _ => error,
+        };
+        mistakes.map(explain).collect_small()
     }
 
     /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
@@ -145,7 +185,7 @@ impl Check {
 
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
-        if is_mistake && error.is_doubt() {
+        if is_mistake && error.is_doubt() && !self.is_strict {
             self.warnings.insert(error.to_string().into(), ());
             return;
         }
@@ -188,6 +228,8 @@ struct Walk<'a> {
     is_counted: bool,
     /// The `apply` resources that enclose the current resource, outermost first.
     callers: Vec<Caller>,
+    /// The events before the checked manifest, which its references may name.
+    session: &'a Session,
     host: &'a dyn Host,
     load: &'a Load<'a>,
 }
@@ -196,11 +238,72 @@ struct Walk<'a> {
 struct Read {
     /// The number of resources that the item produced.
     count: usize,
+    /// Whether `control` reads a field that no entry of `each` has.
+    has_unknown_member: bool,
     error: Option<(Error, bool)>,
     warnings: Vec<Error>,
 }
 
-impl Walk<'_> {
+impl<'a> Walk<'a> {
+    fn new(
+        check: &'a mut Check,
+        target: Target,
+        session: &'a Session,
+        (host, load): (&'a dyn Host, &'a Load<'a>),
+    ) -> Self {
+        Self {
+            check,
+            target: Rc::new(target),
+            earlier: Earlier::default(),
+            conflicts: Conflicts::default(),
+            is_certain: true,
+            size: 0,
+            is_counted: false,
+            callers: Vec::new(),
+            session,
+            host,
+            load,
+        }
+    }
+
+    /// Checks a manifest and its children.
+    fn all(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
+        self.check.is_strict = false;
+        self.manifest(loaded, run, parent);
+        if self.only_counts() && self.size <= limit::MOST {
+            (self.earlier, self.conflicts, self.size) = Default::default();
+            self.is_counted = true;
+            self.manifest(loaded, run, parent);
+        }
+    }
+
+    /// Reports the slips of an evaluation that has started at `site`, and returns its result. A slip
+    /// can turn that result into an error, and can show that an unknown value is misspelt.
+    fn with_slips<T>(&mut self, result: Result<T>, site: &Site, env: &Env<'_>) -> Result<T> {
+        let mut slips = slips::take(&env.world().slips, site, self.host);
+        let error = slips
+            .iter()
+            .position(|slip| slip.severity == Severity::Error);
+        let (mut error, mut is_open) = match (error.map(|at| slips.remove(at)), result) {
+            (Some(slip), _) => (slip.error, slip.is_open),
+            (None, Err(error)) => (error, self.target.take_unknown()),
+            (None, Ok(value)) => {
+                for slip in slips {
+                    self.check.add(slip.error, !slip.is_open, false);
+                }
+                return Ok(value);
+            }
+        };
+        let certain = slips
+            .into_iter()
+            .find(|slip| slip.severity == Severity::Mistake && !slip.is_open);
+        if let Some(slip) = certain.filter(|_| is_open) {
+            (error, is_open) = (slip.error, false);
+        }
+        self.target.set_unknown(is_open);
+        Err(error)
+    }
+
     /// Whether the run is so large that this pass only counts resources, following `apply` but
     /// checking nothing else.
     fn only_counts(&self) -> bool {
@@ -246,10 +349,20 @@ impl Walk<'_> {
         self.check.add(error, !is_open, false);
     }
 
-    fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<&Apply>) {
+    fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
+        let (parent, call) = parent.unzip();
         let mut faults = Vec::new();
         let document = Document::read_all(&loaded.source, &mut faults);
         self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
+        self.check.is_strict |= document
+            .as_ref()
+            .is_ok_and(|(document, _)| document.is_strict());
+        if let (None, Some(overlay)) = (parent, &run.overlay) {
+            let world = World::sandbox(run.facts.clone());
+            for warning in &overlay.warnings {
+                self.warning(warning.copy(), &world);
+            }
+        }
         self.mistakes(faults);
         let mut broken = Vec::new();
         let resolved = document.and_then(|(mut document, _)| {
@@ -257,11 +370,6 @@ impl Walk<'_> {
                 ("pre_message", document.pre_message.take()),
                 ("post_message", document.post_message.take()),
             ];
-            let lists = parent.map_or(GivenLists::Join, nested::lists);
-            let data = self
-                .callers
-                .last()
-                .and_then(|caller| caller.common.typed("data"));
             let inputs = nested::inputs(loaded, run, parent, self.host);
             let target = Some(self.target.clone());
             // Collect validation failures instead of returning them, so that the check continues.
@@ -270,7 +378,7 @@ impl Walk<'_> {
                 Ok(())
             };
             Ok((
-                Manifest::resolve_with(document, &inputs, lists, data, target, enforce)?,
+                Manifest::resolve_with(document, &inputs, call, target, enforce)?,
                 messages,
             ))
         });
@@ -286,8 +394,13 @@ impl Walk<'_> {
             self.warning(warning, &manifest.world);
         }
         let env = Env::new(&manifest.world, self.host);
-        for (key, text) in &messages {
-            if let Err(error) = message(text.as_ref(), key, &env) {
+        let start = loaded.source.at(Span::point(0));
+        let messages = messages
+            .iter()
+            .map(|(key, text)| message(text.as_ref(), key, &env));
+        // The first result stands for the data.
+        for result in [Ok(None)].into_iter().chain(messages) {
+            if let Err(error) = self.with_slips(result, &start, &env) {
                 self.fault(error);
             }
         }
@@ -301,24 +414,30 @@ impl Walk<'_> {
         let reading = Reading::new(&items.source, *env, false);
         let (mut all, mut results) = (Vec::new(), Vec::new());
         let mut reader = each::Reader::new(&items.list, &reading);
-        for at in 0..items.list.len() {
+        for (at, item) in items.list.iter().enumerate() {
             let before = all.len();
-            let error = match reader.read(at, &mut all) {
-                Ok(()) => None,
-                Err(each::Refusal::Own(error)) => Some(error),
+            let read = match reader.read(at, &mut all) {
+                Ok(()) => Ok(()),
+                Err(each::Refusal::Own(error)) => Err(error),
                 Err(each::Refusal::Later(_, error)) => {
                     self.earlier.is_incomplete = true;
                     return self.check.add(error, true, false);
                 }
             };
+            let error = self
+                .with_slips(read, &items.source.at(item.span), env)
+                .err();
             let own = all.get(before..).filter(|_| error.is_none());
-            for unknown in each::unknown_members(own.unwrap_or_default(), env) {
+            let unknown = each::unknown_members(own.unwrap_or_default(), env);
+            let has_unknown_member = !unknown.is_empty();
+            for unknown in unknown {
                 // Report this only if it affects every machine, since another machine's `each`
                 // entries may have the field.
                 self.check.add(unknown, true, true);
             }
             results.push(Read {
                 count: all.len() - before,
+                has_unknown_member,
                 error: error.map(|error| (error, !self.target.take_unknown())),
                 warnings: reading.take_warnings(),
             });
@@ -335,16 +454,16 @@ impl Walk<'_> {
             return self.check.add(error, true, false);
         }
         self.mistakes(same_commands(&all));
-        let (session, mut resources) = (Session::default(), all.iter());
+        let mut resources = all.iter();
         for (item, read) in items.list.iter().zip(results) {
             for resource in resources.by_ref().take(read.count) {
                 self.earlier.is_incomplete |= self.only_counts();
                 if self.only_counts() && resource.kind.name != "apply" {
                     continue;
                 }
-                let unsatisfied = self.earlier.unsatisfied(resource, &all, &session);
+                let unsatisfied = self.earlier.unsatisfied(resource, &all, self.session);
                 self.mistakes(unsatisfied);
-                self.resource(resource, env, run);
+                self.resource(resource, read.has_unknown_member, env, run);
                 self.earlier.add(resource);
                 if self.size > limit::MOST && resource.kind.name == "apply" {
                     return;
@@ -373,29 +492,40 @@ impl Walk<'_> {
         }
     }
 
-    fn resource(&mut self, resource: &Planned, env: &Env<'_>, run: &Run) {
+    fn resource(&mut self, resource: &Planned, has_unknown_member: bool, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
         let provider = common.provider.as_deref();
         let provider = offer::require_known(&(resource.kind.offers)(), provider);
         self.step(resource, provider);
         // If `control` cannot be evaluated here, assume that the resource may run, and keep
         // checking.
-        let is_managed = self.step(resource, control::is_managed(common, env));
+        env.world().slips.clear();
+        let is_managed = control::is_managed(common, env);
+        if has_unknown_member {
+            // That mistake has been reported for all entries together.
+            env.world().slips.clear();
+        }
+        let is_managed = self.with_slips(is_managed, &common.site, env);
+        let is_managed = self.step(resource, is_managed);
         if is_managed == Some(false) {
             return;
         }
-        let ready = self.step(resource, resource.resolve(env));
+        let ready = self.with_slips(resource.resolve(env), &common.site, env);
+        let ready = self.step(resource, ready);
         for text in env.world().take_warnings() {
             let text = format!("in {}: {text} ({})", resource.id(), common.site);
-            self.check.warnings.insert(text.into(), ());
+            self.check
+                .add(Error::invalid(text).into_doubt(), true, false);
         }
         let is_certain = self.is_certain && is_managed == Some(true);
         if is_certain && run.mode.changes() {
             self.compare(resource, ready.as_ref(), env);
         }
-        self.step(resource, register::entries(common, env));
+        env.world().slips.clear();
+        let entries = self.with_slips(register::entries(common, env), &common.site, env);
+        self.step(resource, entries);
         for check in &common.health_checks {
-            let read = health::read(check, &common.env(env));
+            let read = self.with_slips(health::read(check, &common.env(env)), &check.site, env);
             self.step(resource, read.map_err(|it| it.at(check.site.clone())));
         }
         let Some(wanted) = ready.as_ref().and_then(|ready| ready.child()) else {
@@ -420,7 +550,12 @@ impl Walk<'_> {
                 }
                 let around = core::mem::replace(&mut self.is_certain, is_certain);
                 self.callers.push(Caller::new(&resource.common, wanted));
-                self.manifest(&loaded, &run, Some(wanted));
+                let (call, is_strict) = (
+                    nested::call(common, wanted, env.world()),
+                    self.check.is_strict,
+                );
+                self.manifest(&loaded, &run, Some((wanted, &call)));
+                self.check.is_strict = is_strict;
                 self.callers.pop();
                 self.is_certain = around;
             }

@@ -128,6 +128,13 @@ fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Resul
 }
 
 fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
+    let earlier = reading.env.world().slips.len();
+    let resource = read_properties(item, kind, reading)?;
+    super::slips::excuse_if_skipped(&resource, earlier, &reading.env);
+    Ok(resource)
+}
+
+fn read_properties(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
     let name = (item.name.as_ref(), reading.source.at(item.span));
     Planned::read(kind, name, &item.body, item.defaults.as_ref(), reading)
 }

@@ -55,6 +55,7 @@ mod register;
 mod rendered;
 mod secrets;
 pub mod session;
+mod slips;
 mod step;
 pub mod summary;
 mod together;

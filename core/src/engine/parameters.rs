@@ -24,7 +24,7 @@ use crate::value::{Map, Text};
 /// An `apply` resource whose child is being read or run.
 #[derive(Debug)]
 pub(super) struct Caller {
-    pub(super) common: Arc<Common>,
+    common: Arc<Common>,
     data: Map,
 }
 

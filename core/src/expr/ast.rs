@@ -442,7 +442,7 @@ impl Ast {
     }
 
     /// The indices of all nodes, children before their parents.
-    pub(super) fn ids(&self) -> impl Iterator<Item = Id> + use<> {
+    pub(super) fn ids(&self) -> impl DoubleEndedIterator<Item = Id> + use<> {
         (0..u32::try_from(self.nodes.len()).unwrap_or(u32::MAX)).map(Id)
     }
 

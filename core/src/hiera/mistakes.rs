@@ -81,7 +81,7 @@ fn use_of_data(text: &str) -> Option<&str> {
 }
 
 /// Whether an expression has `Data` or `lookup('data.…')` outside of quotes.
-fn reads_data(mut rest: &str) -> bool {
+pub(super) fn reads_data(mut rest: &str) -> bool {
     let ends_path = |letter: char| !letter.is_alphanumeric() && !"._".contains(letter);
     loop {
         let (code, quoted) = rest.split_at(rest.find(['"', '\'', '`']).unwrap_or(rest.len()));

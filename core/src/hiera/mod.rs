@@ -228,6 +228,7 @@ impl Document {
                 continue;
             }
             resolved.note_nils(env, self.source());
+            let slips = env.world().slips.len();
             let filled = env.level(level.text, fuel);
             let filled = filled.map_err(|fault| level.blame(fault))?;
             let (name, counts) = (filled.text, filled.matched);
@@ -237,8 +238,9 @@ impl Document {
                 resolved
                     .warnings
                     .extend(warning.map(|it| it.with_missing(fact)));
-                // Discard the `<nil>` warning for the missing fact, which was just reported.
+                // Discard the other warnings about the missing fact, which was just reported.
                 env.world().take_nils();
+                env.world().slips.truncate(slips);
             }
             if !counts || data_key == Some(name.as_str()) {
                 continue;
@@ -375,6 +377,10 @@ impl Resolved {
 
     fn note_nils(&mut self, env: &Env<'_>, source: &Source) {
         for expression in env.world().take_nils() {
+            // Data that reads data has a warning of its own.
+            if mistakes::reads_data(&expression) {
+                continue;
+            }
             let expression = if source.is_private() {
                 "…"
             } else {

@@ -1,5 +1,4 @@
-//! Tracks a missing map field from its lookup to where it is printed, so that `ccm check` can
-//! report it.
+//! Reports what may be a slip, and tracks a missing map field from its lookup to where it is printed.
 
 use core::cell::Cell;
 
@@ -7,6 +6,7 @@ use super::ast::{Expr, ExprKind, Name};
 use super::render::Runtime;
 use super::value::Val;
 use crate::error::Result;
+use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::value::{Map, NameMap, Text};
 
@@ -77,7 +77,24 @@ impl Runtime<'_> {
         if self.absent.checked.insert(place.into(), ()).is_some() {
             return Ok(());
         }
-        let checked = self.scope.functions.check_field(&map, &name);
-        checked.map_err(|error| error.at(self.template.source.at(span)))
+        self.notice(Notice::Absent(&map, &name, Usage::Printed), span)
+    }
+
+    #[inline(never)]
+    pub(super) fn notice(&self, notice: Notice<'_>, span: Span) -> Result<()> {
+        self.scope
+            .functions
+            .notice(notice, self.template.source.at(span))
+    }
+
+    #[inline(never)]
+    pub(super) fn notice_comparison(&self, left: &Val, right: &Val, span: Span) -> Result<()> {
+        if let (Val::Plain(left) | Val::Inside(left), Val::Plain(right) | Val::Inside(right)) =
+            (left, right)
+            && let Some(notice) = Notice::of_comparison(left, right)
+        {
+            return self.notice(notice, span);
+        }
+        Ok(())
     }
 }

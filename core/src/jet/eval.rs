@@ -11,6 +11,7 @@ use super::render::Runtime;
 use super::value::Val;
 use crate::collect::CollectSmall;
 use crate::error::{JetFault, Result};
+use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::nearest;
 use crate::value::{Int, Value};
@@ -32,7 +33,7 @@ impl<'t> Runtime<'t> {
             ExprKind::Field(names) => {
                 let mut value = self.dot().clone();
                 for name in names {
-                    value = match self.member(&value, name, expr.span)? {
+                    value = match self.member(&value, name, expr.span, Usage::Optional)? {
                         Val::Missing => return Err(self.no_field(name, &value, expr.span)),
                         member => member,
                     };
@@ -156,7 +157,7 @@ impl<'t> Runtime<'t> {
     ) -> Result<Val> {
         let mut value = self.eval(base)?;
         for (at, name) in names.iter().enumerate() {
-            value = match self.member(&value, name, span)? {
+            value = match self.member(&value, name, span, Usage::Optional)? {
                 Val::Missing
                     if at + 1 == names.len()
                         && matches!(
@@ -175,7 +176,7 @@ impl<'t> Runtime<'t> {
 
     /// Looks up the field or method `name` on the value `of`. Returns `Missing` if `of` is a map
     /// without that key.
-    fn member(&self, of: &Val, name: &str, span: Span) -> Result<Val> {
+    fn member(&self, of: &Val, name: &str, span: Span, usage: Usage) -> Result<Val> {
         let mut methods = self.scope.functions.methods().iter();
         if let Some(method) = methods.find(|method| **method == name)
             && let Some(value @ Value::List(_)) = of.data()
@@ -186,6 +187,7 @@ impl<'t> Runtime<'t> {
             Val::NoMap => Ok(Val::Missing),
             Val::Plain(Value::Map(map)) | Val::Inside(Value::Map(map)) => {
                 let Some(value) = map.field(name) else {
+                    self.notice(Notice::Absent(map, name, usage), span)?;
                     self.absent
                         .latest
                         .set(Some((map.clone(), name.into(), span)));
@@ -207,12 +209,12 @@ impl<'t> Runtime<'t> {
     /// Evaluates `base[index]`.
     pub(super) fn index(&self, base: &Val, index: &Val, span: Span) -> Result<Val> {
         if let (Val::Plain(Value::Text(name)), true) = (index, is_map(base)) {
-            return self.member(base, name, span);
+            return self.member(base, name, span, Usage::Deliberate);
         }
         // Convert a numeric index to text, since YAML's `7:` is stored as the key "7". Floats are
         // accepted because number literals in a template are floats.
         if is_map(base) && matches!(index, Val::Plain(Value::Int(_) | Value::Float(_))) {
-            return self.member(base, &index.joined(), span);
+            return self.member(base, &index.joined(), span, Usage::Deliberate);
         }
         let number = |length: usize| -> Result<usize> {
             let at = match index {
@@ -354,6 +356,7 @@ impl<'t> Runtime<'t> {
         let site = |error: crate::Error| error.at(self.template.source.at(right_span));
         match operator {
             Operator::Equal | Operator::NotEqual => {
+                self.notice_comparison(&left, &right, left_span)?;
                 self.look_at(&left)?;
                 return Ok(Val::bool(
                     equal(&left, &right) == (operator == Operator::Equal),

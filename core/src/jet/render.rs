@@ -16,7 +16,7 @@ use super::output::Output;
 use super::value::Val;
 use super::variables::{Slot, Variables};
 use crate::error::{Error, JetFault, Kind, Result};
-use crate::names::Scope;
+use crate::names::{Notice, Scope};
 use crate::span::Span;
 use crate::value::{Map, Shape, Text, Value};
 
@@ -110,9 +110,12 @@ impl<'t> Runtime<'t> {
             self.out.push(before.as_bytes())?;
             let Some(variable) = variable else { continue };
             match self.variables.get(&variable.name) {
-                Some(Slot::Item(items, at)) => {
-                    items.get(*at).map_or(Ok(()), |item| self.out.data(item))?
-                }
+                Some(Slot::Item(items, at)) => match items.get(*at) {
+                    Some(Value::Null) => self.print_null(variable.span)?,
+                    Some(item) => self.out.data(item)?,
+                    None => {}
+                },
+                Some(Slot::Value(Val::Inside(Value::Null))) => self.print_null(variable.span)?,
                 Some(Slot::Value(Val::Missing)) => self.print_missing_variable(&variable.name)?,
                 Some(Slot::Value(value)) => self.out.value(value)?,
                 None => self.print_other(variable)?,
@@ -121,11 +124,17 @@ impl<'t> Runtime<'t> {
         Ok(())
     }
 
+    #[cold]
+    fn print_null(&mut self, span: Span) -> Result<()> {
+        self.notice(Notice::Placeholder("<nil>"), span)?;
+        self.out.data(&Value::Null)
+    }
+
     /// Prints a name that is not a variable: `.` or a function.
     #[inline(never)]
     fn print_other(&mut self, Variable { name, span }: &'t Variable) -> Result<()> {
         if name.id == Id::DOT {
-            return self.out.value(&self.dot().clone());
+            return self.print(&self.dot().clone(), *span);
         }
         let value = self.identifier(name, *span)?;
         self.out.value(&value)
@@ -446,10 +455,14 @@ impl<'t> Runtime<'t> {
         if matches!(value, Some(Val::Missing)) && rest.is_empty() {
             self.print_missing(&first.base)?;
         }
-        if let Some(value) = value {
-            self.out.value(&value)?;
+        value.map_or(Ok(()), |value| self.print(&value, first.base.span))
+    }
+
+    fn print(&mut self, value: &Val, span: Span) -> Result<()> {
+        match value {
+            Val::Inside(Value::Null) => self.print_null(span),
+            other => self.out.value(other),
         }
-        Ok(())
     }
 
     /// Evaluates an expression as a condition.
@@ -458,6 +471,7 @@ impl<'t> Runtime<'t> {
         if let Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) = &value {
             let checked = self.scope.functions.check_condition(text.as_bytes());
             checked.map_err(|error| error.at(self.template.source.at(condition.span)))?;
+            self.notice(Notice::Condition(text.as_bytes()), condition.span)?;
         }
         Ok(value.is_true())
     }
@@ -501,6 +515,9 @@ impl<'t> Runtime<'t> {
     fn escape(&mut self, escape: Escape, value: &Val, span: Span) -> Result<()> {
         if matches!(value, Val::Missing) {
             return Err(self.fault(span, JetFault::InvalidValue("the value to print")));
+        }
+        if matches!(value, Val::Inside(Value::Null)) {
+            self.notice(Notice::Placeholder("<nil>"), span)?;
         }
         let weight = value.data().map_or(0, |data| data.extent().weight);
         // Charge for twice the size: an escaped byte can grow to six bytes, but few bytes need

@@ -91,13 +91,14 @@ pub struct Item {
 }
 
 pub(super) const TOP: [&str; 4] = ["data", "hierarchy", "overrides", "ccm"];
-pub(super) const CCM: [&str; 6] = [
+pub(super) const CCM: [&str; 7] = [
     "pre_message",
     "post_message",
     "fail_on_error",
     "resources",
     "resources_jet_file",
     "secrets",
+    "strict",
 ];
 
 impl Document {
@@ -106,6 +107,16 @@ impl Document {
         let ccm = self.yaml.root().get("ccm");
         let own = ccm.and_then(|ccm| ccm.get("fail_on_error"));
         self.fail_on_error || inherited && own.is_none_or(Node::is_null)
+    }
+
+    /// Whether the manifest has `strict: true`.
+    pub(crate) fn is_strict(&self) -> bool {
+        let strict = self
+            .yaml
+            .root()
+            .get("ccm")
+            .and_then(|ccm| ccm.get("strict"));
+        strict.is_some_and(|node| node.to_value() == Value::Bool(true))
     }
 
     /// Reads the sections of a YAML or JSON text.
@@ -175,6 +186,7 @@ impl Document {
             &source,
             warnings,
         )?;
+        flag(ccm, "strict", &source)?;
         Ok(Self {
             pre_message: message(ccm, "pre_message", &source)?,
             post_message: message(ccm, "post_message", &source)?,

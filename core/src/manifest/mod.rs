@@ -17,6 +17,7 @@ mod overlay;
 mod paths;
 mod reads;
 mod secrets;
+pub(crate) mod slips;
 mod unknown_keys;
 
 use alloc::format;
@@ -32,6 +33,8 @@ pub use needs::{Need, Needs};
 pub use paths::{Unsent, add_named_files};
 #[doc(hidden)]
 pub use secrets::SecretFile;
+#[doc(hidden)]
+pub use slips::resolve_data;
 pub(crate) use unknown_keys::Given;
 
 use crate::error::{Error, Result};
@@ -39,7 +42,7 @@ use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
-use crate::render::{Env, Target, World};
+use crate::render::{Env, Slips, Target, World};
 use crate::span::Source;
 use crate::value::{Map, Value};
 use crate::yaml;
@@ -83,6 +86,15 @@ pub struct Manifest {
     pub warnings: Vec<Error>,
 }
 
+/// What the `apply` resource of a child manifest adds to its [`Inputs`].
+pub(crate) struct Call<'a> {
+    pub(crate) lists: GivenLists,
+    /// The `data` as typed.
+    pub(crate) written: Option<&'a Node>,
+    /// The world of the calling manifest.
+    pub(crate) caller: &'a World,
+}
+
 impl Manifest {
     /// Resolves a document.
     ///
@@ -92,33 +104,30 @@ impl Manifest {
         if inputs.overlay.is_none() {
             document.refuse_secrets()?;
         }
-        Self::resolve_with(
-            document,
-            inputs,
-            GivenLists::Join,
-            None,
-            None,
-            &mut hiera::Resolved::enforce,
-        )
+        Self::resolve_with(document, inputs, None, None, &mut hiera::Resolved::enforce)
     }
 
-    /// Like [`Manifest::resolve`], but `lists` chooses how lists from the `apply` resource are
-    /// merged, and `written` is its `data` as typed. `enforce` checks the merged data against its
-    /// rules.
+    /// Like [`Manifest::resolve`], also for a child or another machine. `enforce` checks the merged
+    /// data against its rules. The slips of the data and the messages are left in the world.
     pub(crate) fn resolve_with(
         document: Document,
         inputs: &Inputs<'_>,
-        lists: GivenLists,
-        written: Option<&Node>,
+        call: Option<&Call<'_>>,
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
+        let slips = slips::begin(
+            &document,
+            inputs,
+            call.map(|call| call.caller.slips.clone()),
+        )?;
         let mut warnings = document.warnings;
-        let mut resolved = data(&document.yaml, inputs, lists, written)?;
+        let mut resolved = data(&document.yaml, inputs, call, &slips)?;
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
-        if target.as_ref().is_some_and(|it| it.has_unknown_data) {
+        if let Some(target) = target.as_ref().filter(|it| it.has_unknown_data) {
+            target.add_unset(&resolved.data);
             resolved.remove_unset();
         }
         warnings.extend(resolved.warnings);
@@ -129,7 +138,8 @@ impl Manifest {
         )
         .in_directory(inputs.directory)
         .with_unpacked(inputs.unpacked)
-        .for_target(target);
+        .for_target(target)
+        .with_slips(slips);
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
@@ -154,16 +164,20 @@ impl Manifest {
 fn data(
     yaml: &crate::yaml::Document,
     inputs: &Inputs<'_>,
-    lists: GivenLists,
-    written: Option<&Node>,
+    call: Option<&Call<'_>>,
+    slips: &Rc<Slips>,
 ) -> Result<hiera::Resolved> {
-    let world = World::sandbox(inputs.facts.clone()).with_environ(inputs.environ.clone());
+    let world = World::sandbox(inputs.facts.clone())
+        .with_environ(inputs.environ.clone())
+        .with_slips(slips.clone());
     let document = hiera::Document::Yaml(yaml.clone());
     let mut own = document.resolve(&Env::timed(&world, inputs.host), &hiera::Options::default())?;
     if let Some(given) = inputs.given {
+        let lists = call.map_or(GivenLists::Join, |call| call.lists);
         lists.merge(&mut own, given, yaml.source());
     }
     if let Some(overlay) = inputs.overlay {
+        let written = call.and_then(|call| call.written);
         let forwarded = inputs.given.map(|given| overlay::forwarded(given, written));
         own.data = overlay::merged(&own.data, forwarded.as_ref(), &overlay.data);
         own.add_rules(overlay);

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::reads::{LARGEST, Search, Use};
+use super::reads::{LARGEST, Search, Use, add_words, next_code};
 use super::{Document, Item, Items, Resources, Unknown};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
@@ -46,23 +46,20 @@ pub fn add_named_files(
     files: &dyn Files,
     add: &mut Add<'_>,
 ) -> Result<Unsent> {
-    let mut walk = Walk {
-        top: directory,
-        is_top_whole: is_whole,
-        files,
-        add,
-        waiting: Vec::new(),
-        seen: NameMap::default(),
-        added: NameMap::default(),
-        unsent: Unsent::default(),
-    };
-    walk.manifest(&manifest, directory, true)?;
-    while let Some((path, always_runs)) = walk.waiting.pop() {
-        if let Some(child) = walk.read(&path) {
-            walk.manifest(&child, &path::parent(&path), always_runs)?;
-        }
-    }
+    let mut walk = Walk::new(directory, files, add);
+    walk.is_top_whole = is_whole;
+    walk.all(&manifest, true)?;
     Ok(walk.unsent)
+}
+
+/// The names in the code of a file of data, or of a manifest with its templates and children.
+pub(super) fn words(source: &Source, directory: &str, files: &dyn Files) -> NameMap<()> {
+    let add: &mut Add<'_> = &mut |_| Ok(());
+    let mut walk = Walk::new(directory, files, add);
+    walk.words = Some(NameMap::default());
+    // Only a file that every run needs can cause an error.
+    let _ = walk.all(source, false);
+    walk.words.unwrap_or_default()
 }
 
 struct Walk<'a, 'b> {
@@ -78,6 +75,8 @@ struct Walk<'a, 'b> {
     /// The files and folders that were added whole.
     added: NameMap<()>,
     unsent: Unsent,
+    /// See [`Search::words`].
+    words: Option<NameMap<()>>,
 }
 
 /// The context in which a manifest mentions a path.
@@ -90,13 +89,60 @@ struct Mention<'a> {
     follows_command: bool,
 }
 
-impl Walk<'_, '_> {
+impl<'a, 'b> Walk<'a, 'b> {
+    fn new(top: &'a str, files: &'a dyn Files, add: &'a mut Add<'b>) -> Self {
+        Self {
+            top,
+            is_top_whole: false,
+            files,
+            add,
+            waiting: Vec::new(),
+            seen: NameMap::default(),
+            added: NameMap::default(),
+            unsent: Unsent::default(),
+            words: None,
+        }
+    }
+
+    fn all(&mut self, manifest: &Source, always_runs: bool) -> Result<()> {
+        self.manifest(manifest, self.top, always_runs)?;
+        while let Some((path, always_runs)) = self.waiting.pop() {
+            if let Some(child) = self.read(&path) {
+                self.manifest(&child, &path::parent(&path), always_runs)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the names in the expressions of `data`, `hierarchy` and `overrides`.
+    fn words_of_data(&mut self, source: &Source) -> Option<()> {
+        let words = self.words.as_mut()?;
+        let document = yaml::read(source, &Limits::default()).ok()?;
+        for section in document
+            .root()
+            .entries()?
+            .iter()
+            .filter(|entry| &*entry.key != "ccm")
+        {
+            section.value.each_scalar(&mut |scalar| {
+                let mut rest = scalar.text().unwrap_or("");
+                while let Some((code, after)) = next_code(rest) {
+                    add_words(code, words);
+                    rest = after;
+                }
+            });
+        }
+        Some(())
+    }
+
     fn manifest(&mut self, source: &Source, directory: &str, always_runs: bool) -> Result<()> {
+        self.words_of_data(source);
         let Ok(document) = Document::read(source, Unknown::Warn) else {
             return Ok(());
         };
         let folder = Folder::new(directory, false);
         let mut search = Search::for_paths(&folder, self.files);
+        search.words = self.words.take();
         let mut at = Mention {
             directory,
             site: source.at(document.yaml.root().span),
@@ -130,6 +176,7 @@ impl Walk<'_, '_> {
             self.arguments(&mut search, &at)?;
             at.follows_command |= &*item.kind == "exec" && self.has_all_of(directory);
         }
+        self.words = search.words;
         Ok(())
     }
 

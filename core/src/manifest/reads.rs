@@ -13,8 +13,10 @@ use super::paths::{COMPUTED, folder_of, literal_start};
 use super::{Document, Item, Resources};
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Files};
+use crate::render::variable_of;
 use crate::text::folder::Folder;
 use crate::text::path;
+use crate::value::NameMap;
 use crate::yaml::{Entry, Node};
 
 /// The paths in `Data` that a manifest can read. Each includes everything below it, so the empty
@@ -90,6 +92,8 @@ pub(super) struct Search<'a> {
     /// The file paths found so far, such as arguments of file functions. `None` if this search does
     /// not collect paths.
     paths: Option<Vec<(String, Use)>>,
+    /// The names in all code so far, if they are collected: see [`add_words`].
+    pub(super) words: Option<NameMap<()>>,
 }
 
 impl<'a> Search<'a> {
@@ -101,6 +105,7 @@ impl<'a> Search<'a> {
             seen: BTreeSet::new(),
             waiting: Vec::new(),
             paths: None,
+            words: None,
         }
     }
 
@@ -273,6 +278,9 @@ impl<'a> Search<'a> {
     }
 
     fn code(&mut self, code: &str, has_own_dot: bool) {
+        if let Some(words) = &mut self.words {
+            add_words(code, words);
+        }
         let is_call =
             code.contains("render") || code.contains("template") || code.contains("include");
         let is_root = |word: &str| word == "$" || word == "." && !has_own_dot;
@@ -402,6 +410,31 @@ impl<'a> Search<'a> {
             None => self.reads.add_all(),
         }
         arguments
+    }
+}
+
+/// Adds the names in `code`. A member of a variable is added only with that variable, as in
+/// `facts.rack`, and then so is its whole path.
+pub(super) fn add_words(code: &str, words: &mut NameMap<()>) {
+    // A `-` is a part of a name in `lookup`, and an operator elsewhere.
+    for marks in [".?", ".?-"] {
+        for path in code.split(|letter| !is_of_name(letter) && !marks.contains(letter)) {
+            let mut names: Vec<&str> = path
+                .split(['.', '?'])
+                .filter(|name| !name.is_empty())
+                .collect_small();
+            if let [first, member, ..] = names[..]
+                && let Some(root) = variable_of(first)
+            {
+                words.or_default(&[root, member].join("."));
+                names[0] = root;
+                words.or_default(&names.join("."));
+                names.drain(..2);
+            }
+            for name in names {
+                words.or_default(name);
+            }
+        }
     }
 }
 

@@ -1,70 +1,266 @@
-//! Decides for `ccm check` whether it is a mistake that a template prints a missing value.
+//! The rules for a name that is missing or null, in all three languages.
 
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Env;
+use super::slips::{Severity, Slip};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::text::nearest::hint;
-use crate::value::{Map, Value};
+use crate::names::Usage;
+use crate::span::{Site, Source, Span};
+use crate::text::nearest::{hint, is_typo, nearest};
+use crate::value::{Map, Shape, Value};
 
 impl Env<'_> {
-    /// Rejects a missing map field, unless a sibling entry has that field, which suggests that it
-    /// is optional.
-    pub(super) fn refuse_unknown_field(&self, map: &Map, name: &str) -> Result<()> {
-        let Some(target) = &self.world.target else {
+    /// Notes that the code at `site` reads a member that `map` lacks, or that is null.
+    pub(super) fn absent_member(
+        &self,
+        map: &Map,
+        name: &str,
+        usage: Usage,
+        site: Site,
+    ) -> Result<()> {
+        let parent = parent_path(&site, name);
+        self.absent(map, parent, name, usage, &|error| error.at(site.clone()))
+    }
+
+    /// Notes that `lookup` has found no value at `path`.
+    pub(super) fn absent_path(&self, path: &str, usage: Usage) -> Result<()> {
+        let is_plain = |name: &&str| name.chars().all(is_of_path);
+        let mut names = path.split('.').take_while(is_plain);
+        let Some(root) = names.next().filter(|_| path.len() <= LONGEST) else {
             return Ok(());
         };
-        let (entry, mut root) = (Value::Map(map.clone()), None);
+        let placed = |error: Error| error.at(Source::anonymous(path).at(Span::new(0, path.len())));
+        let variable = ROOTS
+            .iter()
+            .position(|known| *known == root || root == "env" && *known == "environ");
+        let Some((_, top)) = variable.and_then(|at| self.variables().get(at)) else {
+            if variable.is_none() && self.world.slips.may_examine() {
+                let text = format!(
+                    "lookup never finds {path}: a path starts with facts, data, environ or item{}",
+                    hint(root, ROOTS)
+                );
+                self.slip(Severity::Mistake, placed(Error::invalid(text)));
+            }
+            return Ok(());
+        };
+        let (mut value, mut end) = (top, root.len());
+        for name in names {
+            let Some(map) = value.as_map() else { break };
+            match map.field(name) {
+                None | Some(Value::Null) => {
+                    return self.absent(map, &path[..end], name, usage, &placed);
+                }
+                Some(member) => (value, end) = (member, end + 1 + name.len()),
+            }
+        }
+        Ok(())
+    }
+
+    /// `parent` is the path of `map` as the code spells it, and `placed` adds the position.
+    fn absent(
+        &self,
+        map: &Map,
+        parent: &str,
+        name: &str,
+        usage: Usage,
+        placed: &dyn Fn(Error) -> Error,
+    ) -> Result<()> {
+        let is_null = map.field(name).is_some();
+        let mut root = root_of(parent);
+        if !is_null {
+            self.require_all_facts(map, root, name).map_err(placed)?;
+        }
+        let is_allowed = usage == Usage::Deliberate || usage == Usage::Optional && is_null;
+        // Data that reads data has a warning of its own.
+        if is_allowed
+            || matches!(map.shape(), Shape::Absent)
+            || name.len() > LONGEST
+            || !self.world.slips.may_examine()
+        {
+            return Ok(());
+        }
+        let keys = || {
+            map.outline()
+                .iter()
+                .take(if is_null { 0 } else { COMPARED })
+                .map(|(key, _)| key)
+        };
+        let near = keys().find(|key| is_typo(name, key));
+        let mut similar = near.map(|key| &**key);
+        let (severity, remedy) = match usage {
+            Usage::Optional | Usage::Deliberate if near.is_none() => return Ok(()),
+            Usage::Optional | Usage::Deliberate => (
+                Severity::Silent,
+                "write the name as an index, such as Data[\"name\"]",
+            ),
+            Usage::Read => (
+                Severity::Doubt,
+                "give a default with ?? or lookup(key, default)",
+            ),
+            Usage::Printed => {
+                similar = nearest(name, keys().map(|key| &**key));
+                // A lower-case root is a variable of the template, such as the entry of a loop.
+                let is_mistake = root.starts_with(char::is_uppercase)
+                    || self.is_unknown_field(map, name, similar.is_some(), &mut root);
+                (
+                    if is_mistake {
+                        Severity::Mistake
+                    } else {
+                        Severity::Doubt
+                    },
+                    "put it inside of an if",
+                )
+            }
+        };
+        let state = match usage {
+            _ if is_null => "is null",
+            Usage::Printed => "does not exist and prints nothing",
+            Usage::Deliberate | Usage::Optional | Usage::Read => "does not exist",
+        };
+        let hint = similar.map_or_else(String::new, |key| {
+            format!("did you mean {parent}.{key}? If not, ")
+        });
+        let error = Error::advising(format!("{parent}.{name} {state}"), &(hint + remedy));
+        let mut slip = Slip::new(severity, placed(error));
+        slip.near = near.map(
+            |key| match variable_of(parent.trim_start_matches(['$', '.'])) {
+                Some(variable) => format!("{variable}.{key}").into(),
+                None => key.clone(),
+            },
+        );
+        if let Some(target) = &self.world.target {
+            slip.is_open = target.may_have(root, similar.is_some());
+            slip.near
+                .take_if(|_| slip.is_open && target.expects(root, name));
+        }
+        self.world.slips.add(slip);
+        Ok(())
+    }
+
+    /// Refuses to go on without a fact that a broken file of facts may hold.
+    fn require_all_facts(&self, map: &Map, root: &str, name: &str) -> Result<()> {
+        let facts = self
+            .world
+            .facts()
+            .as_map()
+            .filter(|_| root.eq_ignore_ascii_case("facts"));
+        let Some(file) = facts
+            .unwrap_or(map)
+            .unread_source()
+            .filter(|_| name != "offline")
+        else {
+            return Ok(());
+        };
+        let error = Error::invalid(format!(
+            "the fact {name} is unknown while {file} cannot be used: correct that file"
+        ));
+        // jet's `isset` and `try` catch errors.
+        self.slip(Severity::Error, error.copy());
+        Err(error)
+    }
+
+    /// Whether no entry beside `map` has the field `name`, which would show that the field is
+    /// optional. Sets `root` to the variable that holds the map.
+    fn is_unknown_field(&self, map: &Map, name: &str, has_similar: bool, root: &mut &str) -> bool {
+        // The search takes long, and a run warns in either case.
+        if !self.is_for_target() {
+            return false;
+        }
+        let (entry, mut holder) = (Value::Map(map.clone()), None);
         // Search the facts last, and only if needed, because searching them gathers every fact.
         for (variable, all) in self.variables().iter().rev() {
-            if root.is_some() && *variable == "Facts" {
+            if holder.is_some() && *variable == "Facts" {
                 break;
             }
             for top in members(all) {
                 match has_peer_with(name, &entry, top) {
-                    Some(true) => return Ok(()),
-                    Some(false) => root = Some(*variable),
+                    Some(true) => return false,
+                    Some(false) => holder = Some(*variable),
                     None => {}
                 }
             }
-            root = root.or((*all == entry).then_some(*variable));
+            holder = holder.or((*all == entry).then_some(*variable));
         }
-        let hint = hint(name, map.iter().map(|(key, _)| &**key));
-        // The template built this map itself, so its siblings are unknown. Accept the field unless
-        // it looks misspelt.
-        if root.is_none() && hint.is_empty() {
-            return Ok(());
-        }
-        target.add_missing(root.unwrap_or_default(), !hint.is_empty());
-        Err(Error::invalid(format!(
-            "no entry has the field {name}, so it prints nothing: wrap it in an `if`{hint}"
-        )))
+        *root = holder.unwrap_or_default();
+        // If the template has built the map itself, the other entries are unknown.
+        holder.is_some() || has_similar
     }
 
-    /// Refuses an expression of a Go template that has no value.
-    pub(super) fn refuse_no_value(&self, expression: &str) -> Result<()> {
-        let Some(target) = &self.world.target else {
-            return Ok(());
-        };
-        let path = expression.trim().trim_start_matches(['$', '.']);
-        // Find the root variable by substring, since an expression such as `index .Environ "A"` is
-        // not a plain path.
-        let lower = path.to_ascii_lowercase();
-        let root = ["environ", "facts"]
-            .into_iter()
-            .find(|it| lower.contains(it));
-        target.add_missing(root.unwrap_or("data"), false);
-        let hint = self
-            .nearest_to(path)
-            .map(|it| format!("did you mean .{it}? If not, "));
-        Err(Error::invalid(format!(
-            "{} prints <no value>; {}put it inside of an if",
-            expression.trim(),
-            hint.unwrap_or_default()
-        )))
+    /// Notes that the template at `site` prints `<nil>` or `<no value>`.
+    pub(super) fn placeholder(&self, placeholder: &str, site: Site) {
+        let expression = site.span.of(site.source.text()).trim();
+        self.printed_null(&|| {
+            let path = expression.trim_start_matches(['$', '.']);
+            if let Some(target) = &self.world.target {
+                // Find the root variable by substring, since an expression such as
+                // `index .Environ "A"` is not a plain path.
+                let lower = path.to_ascii_lowercase();
+                let root = ["environ", "facts"]
+                    .into_iter()
+                    .find(|root| lower.contains(root));
+                target.add_missing(root.unwrap_or("data"), false);
+            }
+            let dot = &expression[..expression.len() - path.len()];
+            let hint = self
+                .nearest_to(path)
+                .map(|path| format!("did you mean {dot}{path}? If not, "));
+            let advice = hint.unwrap_or_default() + "put it inside of an if";
+            Error::advising(format!("{expression} prints {placeholder}"), &advice).at(site.clone())
+        });
     }
+
+    /// Notes the first null that a template prints. The resource fails unless it writes nothing.
+    pub(super) fn printed_null(&self, error: &dyn Fn() -> Error) {
+        if !self.world.slips.has_error() {
+            let mut slip = Slip::new(Severity::Error, error());
+            slip.is_open = self
+                .world
+                .target
+                .as_ref()
+                .is_some_and(|target| target.take_unknown());
+            self.world.slips.add(slip);
+        }
+    }
+}
+
+/// The code before the member `name` at `site`: `Data.web` for `Data.web.port`.
+fn parent_path<'s>(site: &'s Site, name: &str) -> &'s str {
+    let (text, start) = (site.source.text(), site.span.start as usize);
+    let end = start + site.span.of(text).rfind(name).unwrap_or(0);
+    let before = text
+        .get(..end)
+        .unwrap_or("")
+        .trim_end_matches(['.', '?', '[', '"', '\'']);
+    let path = before
+        .chars()
+        .rev()
+        .take(LONGEST)
+        .take_while(|letter| is_of_path(*letter) || "?$#".contains(*letter));
+    &before[before.len() - path.map(char::len_utf8).sum::<usize>()..]
+}
+
+/// `facts`, `data` or `environ`, if `name` is a spelling of that variable.
+pub(crate) fn variable_of(name: &str) -> Option<&'static str> {
+    let name = if name == "env" { "environ" } else { name };
+    ROOTS[..3]
+        .iter()
+        .copied()
+        .find(|root| root.eq_ignore_ascii_case(name))
+}
+
+/// The variable that a path starts with.
+fn root_of(path: &str) -> &str {
+    path.split(['.', '?', '$'])
+        .find(|name| !name.is_empty())
+        .unwrap_or("")
+}
+
+fn is_of_path(letter: char) -> bool {
+    letter.is_alphanumeric() || "._-".contains(letter)
 }
 
 /// Whether any map at the same depth as `entry` inside `top` has the field `name`. `None` if `top`
@@ -88,3 +284,12 @@ fn members(value: &Value) -> Vec<&Value> {
         None => value.as_list().unwrap_or_default().iter().collect_small(),
     }
 }
+
+/// The names of the variables in the paths of `lookup`.
+const ROOTS: [&str; 5] = ["facts", "data", "environ", "item", "key"];
+
+/// The maximum length of a path that is examined.
+const LONGEST: usize = 200;
+
+/// The maximum number of keys that are compared with a missing name.
+const COMPARED: usize = 1_000;

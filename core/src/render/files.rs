@@ -10,8 +10,8 @@ use super::{Env, sprig};
 use crate::error::{Error, Result};
 use crate::gotmpl;
 use crate::jet::{self, Delimiters};
-use crate::names::{Fuel, Functions, Scope, Signature};
-use crate::span::Source;
+use crate::names::{Fuel, Functions, Notice, Scope, Signature};
+use crate::span::{Site, Source};
 use crate::text::path;
 use crate::value::{Map, Value};
 
@@ -32,6 +32,8 @@ pub struct FileTemplates<'a> {
     directory: &'a str,
     offered: Offered<'a>,
     signatures: Vec<Signature>,
+    /// The template that is being rendered.
+    current: RefCell<Source>,
     written: RefCell<Vec<(String, String)>>,
 }
 
@@ -65,6 +67,7 @@ impl<'a> FileTemplates<'a> {
             directory,
             offered,
             signatures,
+            current: Source::anonymous("").into(),
             written: RefCell::default(),
         }
     }
@@ -75,7 +78,9 @@ impl<'a> FileTemplates<'a> {
     /// The error of the template with its position.
     pub fn render(&self, name: &str, text: &str) -> Result<String> {
         let source = Source::new(name, text);
-        self.render_with(&source, None, &Fuel::new())
+        let text = self.render_with(&source, None, &Fuel::new())?;
+        self.env.world.slips.ciphertext.refuse_in(&text)?;
+        Ok(text)
     }
 
     /// Takes the names and contents of the files that templates have written since the last call.
@@ -86,6 +91,13 @@ impl<'a> FileTemplates<'a> {
     /// Renders a template with `data` as the value of `.`. By default, `.` is a map of all
     /// variables.
     fn render_with(&self, source: &Source, data: Option<&Value>, fuel: &Fuel) -> Result<String> {
+        let outer = self.current.replace(source.clone());
+        let rendered = self.render_current(source, data, fuel);
+        self.current.replace(outer);
+        rendered
+    }
+
+    fn render_current(&self, source: &Source, data: Option<&Value>, fuel: &Fuel) -> Result<String> {
         let (left, right) = self.delimiters;
         match self.language {
             Language::Jet => {
@@ -170,6 +182,10 @@ impl Functions for FileTemplates<'_> {
     fn call(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         match name {
             "render" => self.partial(arguments, fuel),
+            "template" | "jet" => self
+                .env
+                .in_code(self.current.borrow().text())
+                .call(name, arguments, fuel),
             "write" => self.write(arguments, fuel),
             _ => match sprig::call(name, arguments, &self.offered, fuel) {
                 Some(result) if self.language == Language::Go => result,
@@ -190,19 +206,7 @@ impl Functions for FileTemplates<'_> {
         self.offered.now()
     }
 
-    fn check_printed(&self, expression: &str) -> Result<()> {
-        self.offered.check_printed(expression)
-    }
-
-    fn check_field(&self, map: &Map, name: &str) -> Result<()> {
-        self.offered.check_field(map, name)
-    }
-
-    fn check_no_value(&self, expression: &str) -> Result<()> {
-        self.offered.check_no_value(expression)
-    }
-
-    fn check_condition(&self, text: &[u8]) -> Result<()> {
-        self.offered.check_condition(text)
+    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+        self.offered.notice(notice, site)
     }
 }

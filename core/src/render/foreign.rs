@@ -4,11 +4,11 @@
 //! such as `${1}` are valid expressions, so they produce a warning instead.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 
-use super::Env;
 use super::scan::{Found, expressions, is_plain, literal};
-use crate::error::{Error, Result};
+use super::{Env, Severity};
+use crate::error::Error;
 use crate::span::{Site, Source, Span};
 
 /// The kind of text that an expression is in.
@@ -94,21 +94,16 @@ pub(crate) fn argument_warning(outer: &str, kind: TextKind, site: Option<Site>) 
 }
 
 impl Env<'_> {
-    /// Warns about a positional shell parameter such as `${1}` in a template file. In `ccm check`,
-    /// this is an error.
-    pub(super) fn warn_of_argument(&self, file: &Source) -> Result<()> {
+    /// Warns about a positional shell parameter such as `${1}` in a template file.
+    pub(super) fn warn_of_argument(&self, file: &Source) {
         let valid = |outer: &&str| self.compile_text(outer).is_ok();
         let Some(outer) = script_argument(file.text()).filter(valid) else {
-            return Ok(());
+            return;
         };
         let at = file.text().find(outer).unwrap_or(0);
         let site = file.at(Span::new(at, at + outer.len()));
         let warning = argument_warning(outer, TextKind::Other, Some(site));
-        if self.is_for_target() {
-            return Err(warning);
-        }
-        self.warn(warning.to_string());
-        Ok(())
+        self.slip(Severity::Mistake, warning);
     }
 
     /// Adds a warning about the current resource. `ccm check` does not treat it as an error.

@@ -5,15 +5,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Env, Known, Missing, Pass, Printed, reboot, registrations};
+use super::template_name::extension;
+use super::{Env, Missing, Pass, Printed, reboot, registrations};
 use crate::error::{Error, RenderFault, Result};
-use crate::host::FileKind;
 use crate::jet::{self, Delimiters};
-use crate::names::{Fuel, Functions, Scope, Signature};
-use crate::span::{Source, Span};
+use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
+use crate::span::{Site, Source, Span};
 use crate::text::address::{PARTLY_SENT, SENT};
 use crate::text::shell;
-use crate::value::{Map, Value, lookup, show};
+use crate::value::{Value, lookup, show};
 
 /// A function with any number of arguments. As in the reference, their number is checked when it is
 /// called.
@@ -86,38 +86,8 @@ impl Functions for Env<'_> {
             .map(|now| (now.seconds, now.nanos))
     }
 
-    fn check_printed(&self, expression: &str) -> Result<()> {
-        // Skip lowercase names, which are the template's own variables.
-        let is_checked = self.is_for_target() && expression.starts_with(char::is_uppercase);
-        if !is_checked || matches!(self.known_path(expression), Known::Fine) {
-            return Ok(());
-        }
-        let hint = match self.nearest_to(expression) {
-            Some(path) => format!("did you mean {path}? If not, "),
-            None => String::new(),
-        };
-        Err(Error::invalid(format!(
-            "{expression} does not exist and prints nothing; {hint}put it inside of an if"
-        )))
-    }
-
-    fn check_field(&self, map: &Map, name: &str) -> Result<()> {
-        self.refuse_unknown_field(map, name)
-    }
-
-    fn check_no_value(&self, expression: &str) -> Result<()> {
-        self.refuse_no_value(expression)
-    }
-
-    fn check_condition(&self, text: &[u8]) -> Result<()> {
-        let is_denial = text.eq_ignore_ascii_case(b"no") || text.eq_ignore_ascii_case(b"off");
-        if is_denial && self.is_for_target() {
-            return Err(Error::invalid(
-                "no and off are strings, so a condition treats them as true: write false in the \
-                 data, or compare the text",
-            ));
-        }
-        Ok(())
+    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+        self.examine(notice, site)
     }
 }
 
@@ -139,7 +109,19 @@ impl Env<'_> {
         // result.
         let nodes = nodes as u64;
         fuel.step(nodes.saturating_mul(2))?;
+        let has_default = arguments.len() == 2;
+        if found.is_none() {
+            self.absent_path(
+                path,
+                if has_default {
+                    Usage::Optional
+                } else {
+                    Usage::Read
+                },
+            )?;
+        }
         if let Some(value) = found {
+            self.world.slips.ciphertext.refuse_in_value(&value)?;
             let made = value
                 .most_bytes()
                 .min(nodes.saturating_mul(size_of::<Value>() as u64));
@@ -217,20 +199,14 @@ impl Env<'_> {
             return self.jet(&[Value::from(given)], fuel);
         }
         let _level = fuel.enter()?;
-        // `ccm check` rejects a printed null. A real run prints `<nil>`, as the reference does.
-        let null = if self.is_for_target() {
-            Printed::Refused
-        } else {
-            Printed::AsNil
-        };
-        let pass = Pass::of_other(fuel, null);
-        if !self.names_template(given, ".templ") {
+        let pass = Pass::of_other(fuel, Printed::Slip);
+        if !self.names_template(given, ".templ", fuel)? {
             return self
                 .typed_with(given, &pass)
                 .map_err(|fault| fault.doing("in template()"));
         }
         let source = self.template_file(given, fuel)?;
-        self.warn_of_argument(&source)?;
+        self.warn_of_argument(&source);
         self.typed_with(
             source.text(),
             &Pass {
@@ -259,7 +235,12 @@ impl Env<'_> {
         };
         let given = text("jet", arguments, 0)?;
         let _level = fuel.enter()?;
-        let source = if self.names_template(given, ".jet") {
+        let left = arguments
+            .get(1)
+            .and_then(Value::as_text)
+            .filter(|left| !left.is_empty());
+        let is_inline = left.is_some_and(|left| given.contains(left)) && extension(given) != ".jet";
+        let source = if !is_inline && self.names_template(given, ".jet", fuel)? {
             self.template_file(given, fuel)?
         } else {
             Source::anonymous(given)
@@ -267,28 +248,6 @@ impl Env<'_> {
         self.jet_text(&source, &delimiters, fuel)
             .map(Value::from)
             .map_err(|fault| fault.doing("in jet()"))
-    }
-
-    /// Whether an argument is a file name rather than inline template text. It is a file name if it
-    /// has a template extension, or if it has no delimiters and names a file in the manifest's
-    /// directory.
-    fn names_template(&self, given: &str, own_ending: &str) -> bool {
-        if extension(given) == own_ending {
-            return true;
-        }
-        if given.contains(['{', '[', '<', '\n']) {
-            return false;
-        }
-        if is_template_name(given) {
-            return true;
-        }
-        // Only look inside the manifest's directory, so that data which happens to be the path of
-        // some other file is still treated as text.
-        let is_beside =
-            !given.starts_with(['/', '~']) && !given.split('/').any(|part| part == "..");
-        let files = self.files.filter(|_| is_beside);
-        let found = files.and_then(|files| files.stat_target(&self.locate(given)).ok()?);
-        found.is_some_and(|found| found.kind == FileKind::Regular)
     }
 
     /// Reads a template file. Rejects Jinja and ERB statements, which would otherwise be copied to
@@ -320,7 +279,7 @@ impl Env<'_> {
     ) -> Result<String> {
         crate::need!("jet");
         let template = jet::Template::parse(source, delimiters)?;
-        let offered = self.for_jet();
+        let offered = self.in_code(source.text()).for_jet();
         template.render(&Scope {
             variables: self.variables(),
             functions: &offered,
@@ -369,34 +328,6 @@ fn shell_quote(arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         ));
     }
     Ok(shell::quoted(&word).into())
-}
-
-/// Common template file extensions. A name that ends in one is treated as a file, even if the file
-/// does not exist.
-const ENDINGS: [&str; 10] = [
-    ".templ",
-    ".tmpl",
-    ".tpl",
-    ".template",
-    ".gotmpl",
-    ".j2",
-    ".jinja",
-    ".jinja2",
-    ".erb",
-    ".epp",
-];
-
-/// Whether an argument of `template` or `jet` names a file, even if that file is missing.
-pub(crate) fn is_template_name(given: &str) -> bool {
-    ENDINGS.contains(&extension(given)) && !given.contains([' ', ':', '='])
-}
-
-/// The extension of a file name, with its dot.
-fn extension(given: &str) -> &str {
-    let name = given.rsplit('/').next().unwrap_or(given);
-    name.rfind('.')
-        .and_then(|dot| name.get(dot..))
-        .unwrap_or("")
 }
 
 /// The functions of an environment that a template language can call.
@@ -480,20 +411,8 @@ impl Functions for Offered<'_> {
         self.env.now()
     }
 
-    fn check_printed(&self, expression: &str) -> Result<()> {
-        self.env.check_printed(expression)
-    }
-
-    fn check_field(&self, map: &Map, name: &str) -> Result<()> {
-        self.env.check_field(map, name)
-    }
-
-    fn check_no_value(&self, expression: &str) -> Result<()> {
-        self.env.check_no_value(expression)
-    }
-
-    fn check_condition(&self, text: &[u8]) -> Result<()> {
-        self.env.check_condition(text)
+    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+        self.env.notice(notice, site)
     }
 }
 

@@ -24,22 +24,26 @@ use alloc::borrow::ToOwned;
 use alloc::format;
 use alloc::string::String;
 
+pub(crate) use absent::variable_of;
+pub(crate) use ciphertext::Ciphertext;
 pub(crate) use each::Entry;
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub use functions::Offered;
-pub(crate) use functions::is_template_name;
 pub use nearest::Known;
 pub(crate) use reboot::running_kernel;
 pub(crate) use scan::is_plain;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
+pub(crate) use slips::{Severity, Slip, Slips};
 pub(crate) use target::Target;
+pub(crate) use template_name::is_template_name;
 pub use tree::literals;
 pub(crate) use whole::whole_expression;
 pub use world::{Missing, World};
 
 use self::compile::cached;
+use self::template_name::Caller;
 use self::world::Nil;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, RenderFault, Result};
@@ -52,6 +56,7 @@ use crate::value::Value;
 use crate::value::show::{append_bounded, reserve};
 
 mod absent;
+mod ciphertext;
 mod compile;
 mod each;
 mod field;
@@ -62,8 +67,10 @@ mod nearest;
 mod reboot;
 mod registrations;
 mod scan;
+mod slips;
 mod sprig;
 mod target;
+mod template_name;
 mod tree;
 mod whole;
 mod world;
@@ -74,6 +81,7 @@ mod world;
 pub struct Env<'a> {
     world: &'a World,
     entry: Option<&'a Entry>,
+    caller: Caller<'a>,
     files: Option<&'a dyn Files>,
     network: Option<&'a dyn Network>,
     clock: Option<&'a dyn Clock>,
@@ -88,6 +96,7 @@ impl<'a> Env<'a> {
         Self {
             world,
             entry: None,
+            caller: Caller::default(),
             files: Some(host),
             network: Some(host),
             clock: Some(host),
@@ -139,6 +148,7 @@ impl<'a> Env<'a> {
         Self {
             world,
             entry: None,
+            caller: Caller::default(),
             files: None,
             network: None,
             clock: None,
@@ -153,6 +163,7 @@ impl<'a> Env<'a> {
         Self {
             world,
             entry: None,
+            caller: Caller::default(),
             files: None,
             network: None,
             clock: Some(clock),
@@ -272,7 +283,8 @@ impl<'a> Env<'a> {
     }
 
     fn evaluate_with(&self, expression: &str, fuel: &Fuel) -> Result<Value> {
-        let scope = self.scope(fuel);
+        let env = self.in_code(expression);
+        let scope = env.scope(fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
         cached(&self.compiled().programs, expression, compile)?
             .evaluate_value(&scope)
@@ -327,11 +339,12 @@ impl<'a> Env<'a> {
             pass.fuel.grow(from, to)
         };
         for expression in found {
+            let earlier = self.world.slips.len();
             let value = self.evaluate_found(text, expression, pass)?;
             let before = text.get(plain..expression.outer.start).unwrap_or("");
             plain = expression.outer.end;
             match &value {
-                Value::Null => self.null_in_text(text, expression, pass)?,
+                Value::Null => self.null_in_text(text, expression, pass, earlier)?,
                 Value::List(_) | Value::Map(_) if pass.null == Printed::OnlyScalars => {
                     whole::as_text(&value)?;
                 }
@@ -363,7 +376,18 @@ impl<'a> Env<'a> {
         pass: &Pass<'_>,
     ) -> Result<Value> {
         let inner = text.get(expression.inner.clone()).unwrap_or("");
-        self.evaluate_with(inner, pass.fuel).map_err(|fault| {
+        let slips = &self.world.slips;
+        let earlier = slips.len();
+        let result = self.evaluate_with(inner, pass.fuel);
+        if let Ok(value) = &result {
+            slips.ciphertext.refuse_in_value(value)?;
+        }
+        if pass.origin.is_some() {
+            slips.amend(earlier, &|slip| {
+                slip.error = pass.sited(slip.error.copy(), expression)
+            });
+        }
+        result.map_err(|fault| {
             let fault = pass.sited(fault, expression);
             let outer = text.get(expression.outer.clone()).unwrap_or("");
             match foreign::hint(outer, pass.kind) {
@@ -376,18 +400,32 @@ impl<'a> Env<'a> {
         })
     }
 
-    /// Refuses a null that would be printed, or remembers it for a warning.
-    fn null_in_text(&self, text: &str, expression: &scan::Found, pass: &Pass<'_>) -> Result<()> {
+    /// Refuses a null that would be printed, or remembers it. `earlier` is the number of slips before
+    /// the expression.
+    fn null_in_text(
+        &self,
+        text: &str,
+        expression: &scan::Found,
+        pass: &Pass<'_>,
+        earlier: usize,
+    ) -> Result<()> {
         let inner = text.get(expression.inner.clone()).unwrap_or("");
-        if pass.null != Printed::AsNil {
+        let error = || {
             let fault = RenderFault::NilInText {
                 expression: inner.into(),
                 nearest: self.nearest_to(inner),
             };
-            return Err(pass.sited(fault.into(), expression));
-        }
-        if let Nil::Noted(noted) = &self.world.nil {
-            noted.borrow_mut().push(inner.to_owned());
+            pass.sited(fault.into(), expression)
+        };
+        match (pass.null, &self.world.nil) {
+            (Printed::Refused | Printed::OnlyScalars, _) => return Err(error()),
+            (Printed::Slip, _) => self.printed_null(&error),
+            (Printed::AsNil, Nil::Noted(noted)) => {
+                // One warning is enough.
+                self.world.slips.truncate(earlier);
+                noted.borrow_mut().push(inner.to_owned());
+            }
+            (Printed::AsNil, Nil::Printed) => {}
         }
         Ok(())
     }
@@ -409,6 +447,8 @@ impl<'a> Env<'a> {
 enum Printed {
     /// Print `<nil>`.
     AsNil,
+    /// Print `<nil>`, and note an error for the case that the text is used.
+    Slip,
     /// Return an error.
     Refused,
     /// Return an error, also for a list or a map.

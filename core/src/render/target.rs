@@ -13,7 +13,7 @@ use super::{Env, Known, World};
 use crate::error::{Error, Result};
 use crate::text::path;
 use crate::text::secret::hide_credentials;
-use crate::value::NameMap;
+use crate::value::{Map, NameMap, Value};
 
 /// What is known of the machine that a manifest is checked for.
 #[derive(Debug, Default)]
@@ -23,6 +23,10 @@ pub(crate) struct Target {
     pub(crate) has_sample_facts: bool,
     /// Whether the target may receive data that is not available to the check.
     pub(crate) has_unknown_data: bool,
+    /// Whether the target is this process, whose environment and files are known: see `strict`.
+    pub(crate) is_local: bool,
+    /// The names of the keys that a manifest declares without a value.
+    unset: RefCell<NameMap<()>>,
     /// The full paths of files that were named relative to a manifest.
     beside: RefCell<NameMap<()>>,
     /// Whether the latest error was caused by information that only the target has.
@@ -46,6 +50,22 @@ impl Target {
         self.is_unknown.take()
     }
 
+    pub(crate) fn set_unknown(&self, is_unknown: bool) {
+        self.is_unknown.set(is_unknown);
+    }
+
+    /// Notes the keys that are declared without a value. The nesting limit of documents bounds the
+    /// recursion.
+    pub(crate) fn add_unset(&self, data: &Map) {
+        for (key, value) in data.iter() {
+            if let Some(inner) = value.as_map() {
+                self.add_unset(inner);
+            } else if matches!(value, Value::Null) || value.as_text() == Some("") {
+                self.unset.borrow_mut().insert(key.clone(), ());
+            }
+        }
+    }
+
     pub(super) fn add_beside(&self, full: &str) {
         self.beside.borrow_mut().insert(full.into(), ());
     }
@@ -64,11 +84,23 @@ impl Target {
     /// are samples and none has a similar name.
     pub(super) fn add_missing(&self, path: &str, has_similar: bool) {
         let root = path.split('.').next().unwrap_or(path);
-        let is_open = root.eq_ignore_ascii_case("environ")
-            || root.eq_ignore_ascii_case("data") && self.has_unknown_data
-            || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar;
-        self.is_unknown.set(is_open);
+        self.is_unknown.set(self.may_have(root, has_similar));
     }
+
+    pub(super) fn may_have(&self, root: &str, has_similar: bool) -> bool {
+        is_environment(root) && !self.is_local
+            || root.eq_ignore_ascii_case("data") && self.has_unknown_data
+            || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar
+    }
+
+    /// Whether a similar name on this machine is no evidence that `name` is misspelt.
+    pub(super) fn expects(&self, root: &str, name: &str) -> bool {
+        is_environment(root) || self.unset.borrow().get(name).is_some()
+    }
+}
+
+fn is_environment(root: &str) -> bool {
+    super::variable_of(root) == Some("environ")
 }
 
 impl World {
@@ -83,6 +115,14 @@ impl Env<'_> {
     /// Whether templates are evaluated for another machine.
     pub(crate) fn is_for_target(&self) -> bool {
         self.world.target.is_some()
+    }
+
+    /// Whether templates are evaluated for the machine whose files they can read.
+    pub(crate) fn is_local(&self) -> bool {
+        self.world
+            .target
+            .as_ref()
+            .is_none_or(|target| target.is_local)
     }
 
     /// Clears the target's `is_unknown` flag after an error was discarded, so that the flag does

@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::Target;
 use super::compile::Compiled;
+use super::{Slips, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
 use crate::value::{Map, Shape, Value};
@@ -29,6 +29,7 @@ pub struct World {
     pub(super) nil: Nil,
     /// Warnings about the template files that were evaluated.
     pub(super) warnings: RefCell<Vec<String>>,
+    pub(crate) slips: Rc<Slips>,
     /// The machine that templates are evaluated for. `None` for the local machine.
     pub(super) target: Option<Rc<Target>>,
     /// Whether evaluation only serves to find the paths of resources, so that content can be
@@ -95,6 +96,7 @@ impl World {
             missing,
             nil: Nil::Printed,
             warnings: RefCell::default(),
+            slips: Rc::default(),
             target: None,
             is_for_paths: false,
             compiled: Compiled::default(),
@@ -128,6 +130,10 @@ impl World {
         self
     }
 
+    pub(crate) fn with_slips(self, slips: Rc<Slips>) -> Self {
+        Self { slips, ..self }
+    }
+
     /// Sets the result of `lookup` without a default for a missing path.
     #[must_use]
     pub fn with_missing(mut self, missing: Missing) -> Self {
@@ -142,6 +148,7 @@ impl World {
         Self {
             folder: self.folder.clone(),
             unpacked: self.unpacked,
+            slips: self.slips.clone(),
             target: self.target.clone(),
             ..Self::of(facts, data, environ, self.missing)
         }

@@ -50,6 +50,31 @@ pub fn hint<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> alloc::
     })
 }
 
+/// Whether two names differ only in case and by at most one edit or swap. Very short names, and
+/// names that differ in a digit, such as `eth0` and `eth1`, are taken as different.
+pub(crate) fn is_typo(name: &str, other: &str) -> bool {
+    if name.len().abs_diff(other.len()) > 1 {
+        return false;
+    }
+    let (mut a, mut b) = (name.as_bytes(), other.as_bytes());
+    while let ([x, rest @ ..], [y, others @ ..]) = (a, b)
+        && x.eq_ignore_ascii_case(y)
+    {
+        (a, b) = (rest, others);
+    }
+    while let ([rest @ .., x], [others @ .., y]) = (a, b)
+        && x.eq_ignore_ascii_case(y)
+    {
+        (a, b) = (rest, others);
+    }
+    match (a, b) {
+        ([], []) => true,
+        _ if a.iter().chain(b).all(u8::is_ascii_digit) => false,
+        ([w, x], [y, z]) => w.eq_ignore_ascii_case(z) && x.eq_ignore_ascii_case(y),
+        _ => a.len().max(b.len()) == 1 && name.len().max(other.len()) > 2,
+    }
+}
+
 fn folded(name: &str) -> Option<Vec<char>> {
     let letters: Vec<char> = name
         .chars()

@@ -17,6 +17,16 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
 
     /// All entries, in a plain map.
     fn all(&self) -> &Map;
+
+    /// All keys, with null in place of the values that would have to be computed.
+    fn outline(&self) -> &Map {
+        self.all()
+    }
+
+    /// The name of a source of entries that could not be read.
+    fn unread_source(&self) -> Option<&str> {
+        None
+    }
 }
 
 impl Map {
@@ -25,6 +35,24 @@ impl Map {
     #[doc(hidden)]
     pub fn lazy(source: Arc<dyn LazyMap>) -> Self {
         Self(Arc::new(Content::Lazy(source)))
+    }
+
+    /// See [`LazyMap::outline`]. Any other map is its own outline.
+    pub(crate) fn outline(&self) -> &Self {
+        match &*self.0 {
+            Content::Stored(_) => self,
+            Content::Lazy(source) => source.outline(),
+        }
+    }
+
+    /// See [`LazyMap::unread_source`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn unread_source(&self) -> Option<&str> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.unread_source(),
+        }
     }
 }
 

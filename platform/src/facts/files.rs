@@ -3,7 +3,8 @@
 //!
 //! Later files are merged deeply over earlier ones. Files that another user may have put there are
 //! refused: symlinks, special files, and files that others own or can write. A file that is refused
-//! or not valid gives a warning, and the others are still used.
+//! or not valid gives a warning, and the others are still used. The facts then name that file, so
+//! that no default takes the place of a fact that the file may hold.
 
 use std::os::fd::OwnedFd;
 
@@ -89,7 +90,11 @@ impl Merged {
         }
         self.ignored
             .extend(trusted::misnamed(&format!("{path}/facts.yaml")));
-        match entries(directory) {
+        let listed = entries(directory);
+        if listed.as_ref().is_err_and(|errno| *errno != Errno::ENOENT) {
+            facts.unread.get_or_insert(format!("{path}/facts.d"));
+        }
+        match listed {
             Ok((inner, names)) => {
                 let (names, others): (Vec<_>, Vec<_>) =
                     names.into_iter().partition(|name| has_facts(name));
@@ -123,7 +128,10 @@ impl Merged {
                 self.files.push(path);
             }
             Ok(None) => {}
-            Err(error) => self.warnings.push(error.doing("facts file is skipped")),
+            Err(error) => {
+                facts.unread.get_or_insert(path);
+                self.warnings.push(error.doing("facts file is skipped"));
+            }
         }
     }
 }

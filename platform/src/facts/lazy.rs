@@ -23,6 +23,8 @@ pub struct Lazy {
     known: Map,
     /// The source of the other families.
     system: Option<Arc<System>>,
+    /// The first file of facts that is broken or was refused.
+    pub(super) unread: Option<String>,
 }
 
 impl Lazy {
@@ -42,6 +44,7 @@ impl Lazy {
         Self {
             known: Map::new(),
             system: Some(system),
+            unread: None,
         }
     }
 
@@ -68,14 +71,14 @@ impl Lazy {
     /// The facts as a map.
     #[must_use]
     pub fn into_map(self) -> Map {
-        match self.system {
-            Some(system) => Map::lazy(Arc::new(Layers {
-                known: self.known,
-                system,
-                all: OnceLock::new(),
-            })),
-            None => self.known,
+        if self.system.is_none() && self.unread.is_none() {
+            return self.known;
         }
+        Map::lazy(Arc::new(Layers {
+            facts: self,
+            all: OnceLock::new(),
+            outline: OnceLock::new(),
+        }))
     }
 }
 
@@ -83,6 +86,7 @@ impl Lazy {
 impl From<Map> for Lazy {
     fn from(known: Map) -> Self {
         Self {
+            unread: known.unread_source().map(Into::into),
             known,
             system: None,
         }
@@ -129,18 +133,42 @@ impl System {
 /// The known facts layered over those of the system.
 #[derive(Debug)]
 struct Layers {
-    known: Map,
-    system: Arc<System>,
+    facts: Lazy,
     all: OnceLock<Map>,
+    outline: OnceLock<Map>,
+}
+
+impl Layers {
+    fn over(&self, families: fn(&System) -> Map) -> Map {
+        let families = self.facts.system.as_deref().map(families);
+        merge::shallow(families.unwrap_or_default(), self.facts.known.clone())
+    }
 }
 
 impl LazyMap for Layers {
     fn get(&self, key: &str) -> Option<&Value> {
-        self.known.get(key).or_else(|| self.system.get(key))
+        self.facts
+            .known
+            .get(key)
+            .or_else(|| self.facts.system.as_ref()?.get(key))
     }
 
     fn all(&self) -> &Map {
-        let merged = || merge::shallow(self.system.all(), self.known.clone());
-        self.all.get_or_init(merged)
+        self.all.get_or_init(|| self.over(System::all))
+    }
+
+    fn outline(&self) -> &Map {
+        let names = |_: &System| {
+            Map::from_entries(
+                Family::ALL
+                    .map(|family| (family.key().into(), Value::Null))
+                    .into(),
+            )
+        };
+        self.outline.get_or_init(|| self.over(names))
+    }
+
+    fn unread_source(&self) -> Option<&str> {
+        self.facts.unread.as_deref()
     }
 }

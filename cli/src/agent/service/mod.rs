@@ -46,6 +46,8 @@ pub(super) struct Service<'a> {
     watcher: Watcher,
     /// The facts of the machine as JSON.
     facts: Option<String>,
+    /// Whether the next worker must gather the facts again.
+    has_old_facts: bool,
     /// Why the last attempt to fetch the external data failed.
     data_error: Option<String>,
     /// Why the agent is paused.
@@ -175,6 +177,7 @@ impl<'a> Service<'a> {
             started: now(),
             workers: Vec::new(),
             facts: None,
+            has_old_facts: false,
             data_error: None,
             paused: None,
             restart_by: None,
@@ -356,9 +359,7 @@ impl<'a> Service<'a> {
                 reason,
                 gather,
             } => {
-                if gather {
-                    self.facts = None;
-                }
+                self.has_old_facts |= gather;
                 let applied = &mut self.manifests[manifest];
                 applied.trying.clone_from(&applied.view.stored);
                 applied.is_awaited = std::mem::take(&mut applied.view.is_requested);
@@ -401,6 +402,7 @@ impl<'a> Service<'a> {
                 | Work::Report => None,
             },
             facts: self.facts.clone().filter(|_| is_run),
+            has_old_facts: self.has_old_facts,
         };
         let started = order.encode().and_then(|input| {
             self.supervisor.start(&Task {

@@ -36,6 +36,7 @@ impl Service<'_> {
     /// Handles the report of a finished worker.
     pub(super) fn finished(&mut self, work: Work, began: Instant, report: Result<Report>) {
         let mut report = report.unwrap_or_else(Report::failed);
+        self.has_old_facts &= report.facts.is_none();
         self.facts = report.facts.take().or(self.facts.take());
         if let Some(samples) = &report.samples {
             self.metrics.merge(samples);

@@ -32,8 +32,8 @@ use crate::resource::undo::Stored;
 use crate::resource::{Identity, Known, Reference};
 use crate::span::Source;
 use crate::text::secret::Secrets;
-use crate::value::Value;
 use crate::value::json::{self, JsonStyle};
+use crate::value::{NameMap, Value};
 
 pub(super) use follow::Refresh;
 pub(super) use scope::Names;
@@ -74,6 +74,8 @@ pub struct Session {
     pub(super) private: Secrets,
     /// Whether the user was told that health checks and registrations are left out.
     pub(super) has_left_out: bool,
+    /// The warnings about manifests that were shown.
+    pub(super) warned: NameMap<()>,
     /// The `apply` resources that enclose the current resource, the outermost first.
     pub(super) callers: Vec<Caller>,
     /// The index of the current resource in its manifest.
@@ -331,7 +333,7 @@ impl Session {
     pub(super) fn begin_run(&mut self) {
         self.history.begin_run(self.last);
         self.pending = self.pending.unread_copy();
-        (self.read_ahead, self.limit) = Default::default();
+        (self.read_ahead, self.limit, self.warned) = Default::default();
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {
             known.run = Default::default();

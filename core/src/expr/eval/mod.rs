@@ -10,11 +10,12 @@
 //! Operators are evaluated in `operators`, and builtins with a predicate in [`super::loops`].
 
 use alloc::vec::Vec;
+use core::cell::OnceCell;
 
 use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Result};
-use crate::names::{Level, Scope, Signature};
+use crate::names::{Level, Notice, Scope, Signature};
 use crate::span::Source;
 use crate::text::pattern::Pattern;
 use crate::value::{Text, Value};
@@ -26,6 +27,7 @@ use super::loops::Frame;
 use super::val::Val;
 use super::{ops, show};
 
+mod absent;
 mod operators;
 
 /// A memory budget that mirrors the Go implementation's. It counts the items of all lists and maps
@@ -73,6 +75,8 @@ pub(super) struct Evaluator<'a> {
     pattern: Option<(Text, Pattern)>,
     /// Whether a `?.` has found nil. The rest of its chain is then skipped.
     ended: bool,
+    /// Computed when the first member is absent.
+    guards: OnceCell<Vec<absent::Guard>>,
 }
 
 /// An intermediate value while evaluating `a.b.c`. It is borrowed where possible, to avoid copies.
@@ -109,6 +113,7 @@ impl<'a> Evaluator<'a> {
             spine: Vec::new(),
             pattern: None,
             ended: false,
+            guards: OnceCell::new(),
         }
     }
 
@@ -269,6 +274,7 @@ impl<'a> Evaluator<'a> {
     fn step_into(&self, id: Id, held: Held<'a>, name: &str) -> Result<Held<'a>> {
         if let Held::Borrowed(Value::Map(map)) = &held
             && let Some(value) = map.field(name)
+            && !matches!(value, Value::Null)
         {
             return Ok(Held::Borrowed(value));
         }
@@ -278,7 +284,7 @@ impl<'a> Evaluator<'a> {
     fn member(&self, id: Id, base: &Val, name: &str) -> Result<Val> {
         match base {
             Val::Plain(Value::Map(map)) => match access::member(map, name) {
-                Some(value) => Ok(value.into()),
+                Some(value) => self.fetched(id, base, name, value.into()),
                 None => self.fault(id, ExprFault::Fetch(name.into(), base.kind())),
             },
             Val::Env => match self.scope.variable(name) {
@@ -312,9 +318,18 @@ impl<'a> Evaluator<'a> {
             self.scope.fuel.compare(name)?;
         }
         match (&base, key.as_text()) {
-            (Val::Env, Some(name)) => self.member(id, &base, name),
+            (Val::Env | Val::Plain(Value::Map(_)), Some(name)) => self.keyed(id, &base, name),
             _ => access::fetch(&base, &key).map_err(|error| self.site(id, error)),
         }
+    }
+
+    #[inline(never)]
+    fn keyed(&self, id: Id, base: &Val, name: &str) -> Result<Val> {
+        let value = self.member(id, base, name)?;
+        if let Some(text) = value.as_text() {
+            self.notice(id, Notice::Indexed(text))?;
+        }
+        Ok(value)
     }
 
     /// Evaluates a slice. The end bound defaults to the length and, as in the Go implementation, is
@@ -367,6 +382,9 @@ impl<'a> Evaluator<'a> {
         function: fn(&mut Call<'_>) -> Result<Val>,
         arguments: &[Val],
     ) -> Result<Val> {
+        if let ("get", [base, key]) = (name, arguments) {
+            self.asked(id, base, key)?;
+        }
         let scope = self.scope;
         let mut call = Call {
             name,

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Result};
-use crate::names::Fuel;
+use crate::names::{Fuel, Notice};
 use crate::text::pattern::Pattern;
 use crate::value::Value;
 
@@ -68,6 +68,15 @@ impl Evaluator<'_> {
             return Ok(left);
         }
         let right = self.eval(right)?;
+        if let (Binary::Equal | Binary::NotEqual, Val::Plain(left), Val::Plain(right)) =
+            (operator, &left, &right)
+            && let Some(notice) = Notice::of_comparison(left, right)
+        {
+            self.notice(id, notice)?;
+        }
+        if operator == Binary::In {
+            self.asked(id, &right, &left)?;
+        }
         match operator {
             Binary::And | Binary::AndAnd | Binary::Or | Binary::OrOr | Binary::Coalesce => {
                 Ok(right)

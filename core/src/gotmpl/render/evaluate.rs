@@ -9,6 +9,7 @@ use crate::error::Result;
 use crate::gotmpl::ast::{Command, Field, Function, Operand, OperandKind, Pipeline, Variable};
 use crate::gotmpl::builtins::Builtin;
 use crate::gotmpl::val::{Bytes, Val};
+use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::{brief, nearest};
 use crate::value::Shape;
@@ -174,7 +175,10 @@ impl<'a> Renderer<'a> {
                     Fault::NotFunction(field.span.of(self.text).into()),
                     field.span,
                 ),
-                _ => Ok(Val::Absent),
+                _ => {
+                    let absent = Notice::Absent(map.map(), &field.name, Usage::Optional);
+                    self.notice(absent, field.span).map(|()| Val::Absent)
+                }
             },
             Val::Absent => Ok(Val::Absent),
             Val::Nil => {
@@ -249,6 +253,13 @@ impl<'a> Renderer<'a> {
             }
         }
         values.extend(last);
+        // As in `index`, `hasKey` and `get`.
+        if let [Val::Map(map), Val::Text(key), ..] = &values[..]
+            && let Ok(key) = str::from_utf8(key.as_slice())
+            && map.map().field(key).is_none()
+        {
+            self.notice(Notice::Absent(map.map(), key, Usage::Deliberate), span)?;
+        }
         match function {
             Function::Builtin(builtin) => builtin
                 .apply(&values, self.fuel)

@@ -14,7 +14,7 @@ use super::scope::Scopes;
 use super::val::{Dict, List, Val};
 use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
-use crate::names::{Fuel, Functions};
+use crate::names::{Fuel, Functions, Notice};
 use crate::span::{Source, Span};
 use crate::value::{Int, Value};
 
@@ -120,6 +120,10 @@ impl<'a> Renderer<'a> {
     #[cold]
     fn place(&self, error: Error, span: Span) -> Error {
         error.at(self.source.at(span))
+    }
+
+    fn notice(&self, notice: Notice<'_>, span: Span) -> Result<()> {
+        self.functions.notice(notice, self.source.at(span))
     }
 
     fn push(&mut self, body: &'a [Node], then: Then<'a>) {
@@ -231,8 +235,7 @@ impl<'a> Renderer<'a> {
         match value {
             Val::Text(text) => self.write(text.as_slice()),
             Val::Absent | Val::Nil => {
-                let checked = self.functions.check_no_value(span.of(self.text));
-                checked.map_err(|error| self.place(error, span))?;
+                self.notice(Notice::Placeholder("<no value>"), span)?;
                 self.write(b"<no value>")
             }
             Val::Int(int) => self.write(Int::from(*int).digits().as_bytes()),
@@ -311,6 +314,7 @@ impl<'a> Renderer<'a> {
             if let (Val::Text(text), false) = (&value, with) {
                 let checked = self.functions.check_condition(text.as_slice());
                 checked.map_err(|error| self.place(error, condition.span))?;
+                self.notice(Notice::Condition(text.as_slice()), condition.span)?;
             }
             if value.is_true() {
                 let then = if with {

@@ -63,7 +63,7 @@ impl PropertyType for Field<Text> {
         // reference, only `content` may evaluate to a list or a map.
         let text = match key {
             _ if key != "source" && env.world().is_for_paths() => Ok(self.as_ref().into()),
-            "content" => Self::resolve(self, env),
+            "content" => Self::resolve(self, &env.for_content(self.as_ref())),
             _ => self.scalar(env),
         };
         text.map_err(|error| error.doing(resolving(key)))

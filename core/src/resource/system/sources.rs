@@ -30,7 +30,7 @@ impl Copied<'_> {
         env.require_readable(source)
             .map_err(|error| error.about(property))?;
         let wrong = match files.stat_target(source)?.map(|found| found.kind) {
-            None => "does not exist",
+            None => return Err(fault("does not exist").about(property).with_missing(source)),
             Some(FileKind::Directory) if self.is_directory => return Ok(()),
             Some(_) if self.is_directory => "is not a directory",
             Some(FileKind::Regular) => match self.checksum {

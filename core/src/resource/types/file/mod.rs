@@ -264,7 +264,8 @@ impl Resource for File {
         !has_template && read.source.is_none() && read.values.is_none()
     }
 
-    fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
+    fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
+        self.excuse_unwritten(&common.name, env);
         settings::check(self)?;
         self.check_copied(env)
     }

@@ -80,6 +80,25 @@ impl Source<Text> {
 }
 
 impl File {
+    /// Drops the slips of a content that is not written, such as a token for the first run.
+    pub(super) fn excuse_unwritten(&self, path: &str, env: &Env<'_>) {
+        let slips = &env.world().slips;
+        if slips.len() == 0 || self.content.is_none() || !env.is_local() {
+            return;
+        }
+        let exists = || {
+            env.files()
+                .is_some_and(|files| matches!(files.stat_target(path), Ok(Some(_))))
+        };
+        let is_kept = !self.replace && exists();
+        if self.ensure != Ensure::Present || is_kept && self.into.is_none() {
+            slips.clear();
+        } else if is_kept {
+            // Whether the file has the block is not known yet.
+            slips.only_warn(0);
+        }
+    }
+
     /// Checks the source of a file or directory that is copied; see [`Copied::check`].
     pub(super) fn check_copied(&self, env: &Env<'_>) -> Result<()> {
         let is_copied = self.ensure == Ensure::Present || self.is_tree();

@@ -9,7 +9,7 @@ use super::record::Record;
 use super::{Engine, Ensure, Scaffold};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
-use crate::render::{Env, FileTemplates, Language};
+use crate::render::{Env, FileTemplates, Language, Severity};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::paths::locate_source;
@@ -89,7 +89,7 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
     if scaffold.ensure == Ensure::Present {
         return render_source(scaffold, files, env);
     }
-    if scaffold.source.is_missing() {
+    let rendered = if scaffold.source.is_missing() {
         Ok(())
     } else if env.is_for_target() {
         // `ccm check` renders the files only to detect conflicts. Ignore errors, since the target
@@ -99,7 +99,10 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
         Ok(())
     } else {
         render_source(scaffold, files, env)
-    }
+    };
+    // Only the names of the files are used.
+    env.world().slips.clear();
+    rendered
 }
 
 fn render_source(scaffold: &mut Scaffold, files: &dyn Files, env: &Env<'_>) -> Result<()> {
@@ -116,6 +119,13 @@ fn render_source(scaffold: &mut Scaffold, files: &dyn Files, env: &Env<'_>) -> R
             let text = format!("source {directory} does not exist");
             return Err(Error::invalid(text).with_missing(&directory));
         }
+    }
+    if scaffold.purge && files.list(&directory)?.is_empty() {
+        let text = format!(
+            "source {directory} is empty, so `purge` removes all files; to empty a directory on \
+             purpose, use `file` with `purge`"
+        );
+        env.slip(Severity::Mistake, Error::invalid(text));
     }
     let (own, entry);
     let env = match &scaffold.data {

@@ -1,0 +1,70 @@
+//! Reports the slips of the author during a run: as warnings, or with `strict` as errors.
+
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use super::{Note, Plan, Stage, control};
+use crate::error::{Error, Result};
+use crate::manifest::slips;
+use crate::render::Env;
+use crate::resource::{Common, Planned};
+
+impl Stage<'_> {
+    /// Reports the slips in what was just evaluated for a resource.
+    ///
+    /// # Errors
+    /// If the resource must not act.
+    pub(super) fn report_slips(&mut self, resource: &Common, plan: &Plan) -> Result<()> {
+        if plan.world.slips.len() == 0 {
+            return Ok(());
+        }
+        let mut warnings = Vec::new();
+        slips::warn(
+            &plan.world.slips,
+            &resource.site,
+            &*self.host,
+            &mut warnings,
+        )?;
+        self.report_warnings(&warnings, plan.is_strict())
+    }
+
+    /// Shows the warnings about a manifest that this run has not shown yet.
+    ///
+    /// # Errors
+    /// With `is_strict`, the first warning.
+    pub(super) fn report_warnings(&mut self, warnings: &[Error], is_strict: bool) -> Result<()> {
+        for warning in warnings {
+            if is_strict {
+                return Err(warning.copy().doing("strict"));
+            }
+            if self
+                .session
+                .warned
+                .insert(warning.to_string().into(), ())
+                .is_none()
+            {
+                self.observer.note(&Note::Fault(warning));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Drops the slips that reading a resource has added to the `earlier` slips, if `control` skips the
+/// resource. If that depends on the state of the machine, they are only warnings.
+pub(super) fn excuse_if_skipped(resource: &Planned, earlier: usize, env: &Env<'_>) {
+    let (world, count) = (env.world(), env.world().slips.len());
+    if count == earlier {
+        return;
+    }
+    world.take_has_looked();
+    let is_skipped = matches!(control::is_managed(&resource.common, env), Ok(false));
+    env.forget_error();
+    // The slips of `control` itself are reported at the resource's turn.
+    world.slips.truncate(count);
+    match (is_skipped, world.take_has_looked()) {
+        (true, false) => world.slips.truncate(earlier),
+        (true, true) => world.slips.only_warn(earlier),
+        (false, _) => {}
+    }
+}

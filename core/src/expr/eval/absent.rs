@@ -1,0 +1,122 @@
+//! Reports members that are missing or null, and whether the expression allows for that.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::Evaluator;
+use crate::error::Result;
+use crate::expr::ast::{Ast, Binary, Id, Node};
+use crate::expr::val::Val;
+use crate::names::{Notice, Usage};
+use crate::value::Value;
+
+/// How the expression around a node treats an absent value.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Guard {
+    None,
+    /// `== nil`, `!= ''`, `?.`, `type()` or `let`.
+    Test,
+    /// `??`
+    Default,
+}
+
+impl Evaluator<'_> {
+    /// Returns `value`, which the node `id` has read as the member `name` of `base`, after reporting
+    /// an absent member. Before `??`, an unset variable of the environment is nil, not empty text.
+    #[inline(never)]
+    pub(super) fn fetched(&self, id: Id, base: &Val, name: &str, value: Val) -> Result<Val> {
+        let Val::Plain(Value::Map(map)) = base else {
+            return Ok(value);
+        };
+        let is_empty = matches!(value, Val::Plain(Value::Null)) || value.as_text() == Some("");
+        if !is_empty || !matches!(map.field(name), None | Some(Value::Null)) {
+            return Ok(value);
+        }
+        let guard = self.guards.get_or_init(|| guards(self.ast))[id.index()];
+        let usage = match (self.ast.node(id), guard) {
+            (Node::Index { key, .. }, Guard::None)
+                if matches!(self.ast.node(*key), Node::Text(_)) =>
+            {
+                Usage::Read
+            }
+            (Node::Index { .. }, _) => Usage::Deliberate,
+            (_, Guard::None) => Usage::Read,
+            (_, Guard::Test | Guard::Default) => Usage::Optional,
+        };
+        self.notice(id, Notice::Absent(map, name, usage))?;
+        Ok(if guard == Guard::Default {
+            Val::NIL
+        } else {
+            value
+        })
+    }
+
+    /// Reports that `in` or `get` asks for a key that a map lacks.
+    #[inline(never)]
+    pub(super) fn asked(&self, id: Id, base: &Val, key: &Val) -> Result<()> {
+        match (base, key.as_text()) {
+            (Val::Plain(Value::Map(map)), Some(name)) if map.field(name).is_none() => {
+                self.notice(id, Notice::Absent(map, name, Usage::Deliberate))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn notice(&self, id: Id, notice: Notice<'_>) -> Result<()> {
+        self.scope
+            .functions
+            .notice(notice, self.source.at(self.ast.span(id)))
+    }
+}
+
+/// The guard of each node.
+fn guards(ast: &Ast) -> Vec<Guard> {
+    let mut guards = vec![Guard::None; ast.len()];
+    let is_nothing = |id: Id| match ast.node(id) {
+        Node::Text(text) => text.is_empty(),
+        other => matches!(other, Node::Nil),
+    };
+    // In this order, parents come before their children.
+    for id in ast.ids().rev() {
+        let own = guards[id.index()];
+        let mut set = |child: Id, guard| guards[child.index()] = guard;
+        match *ast.node(id) {
+            Node::Binary(Binary::Coalesce, left, right) => {
+                set(left, Guard::Default);
+                set(right, own);
+            }
+            Node::Binary(
+                Binary::Equal | Binary::NotEqual | Binary::EqualTexts | Binary::NotEqualTexts,
+                left,
+                right,
+            ) if is_nothing(left) || is_nothing(right) => {
+                set(left, Guard::Test);
+                set(right, Guard::Test);
+            }
+            Node::If { yes, no, .. } => {
+                set(yes, own);
+                set(no, own);
+            }
+            Node::Chain(inside) => set(inside, own.max(Guard::Test)),
+            Node::Field {
+                base,
+                optional: true,
+                ..
+            }
+            | Node::Index {
+                base,
+                optional: true,
+                ..
+            }
+            | Node::Let { value: base, .. } => set(base, Guard::Test),
+            Node::Builtin(builtin, arguments) if builtin.name == "type" => {
+                for argument in ast.list(arguments) {
+                    set(*argument, Guard::Test);
+                }
+            }
+            _ => {}
+        }
+    }
+    guards
+}

@@ -1,0 +1,162 @@
+//! Judges the slips that an evaluation has collected: see `render::slips`.
+//!
+//! This needs the whole site, since a missing name is only a mistake if a similar name exists that
+//! nothing reads. The site is searched only when that question comes up.
+
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Document, Inputs, paths};
+use crate::error::{Error, Result};
+use crate::hiera;
+use crate::host::{Files, Host};
+use crate::render::{Ciphertext, Env, Severity, Slip, Slips, World};
+use crate::span::{Site, Source, Span};
+use crate::value::{Map, Value};
+
+/// Prepares to collect the slips of a manifest.
+///
+/// # Errors
+/// If the site names a fact or a variable that is still encrypted.
+pub(super) fn begin(
+    document: &Document,
+    inputs: &Inputs<'_>,
+    caller: Option<Rc<Slips>>,
+) -> Result<Rc<Slips>> {
+    let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
+    slips.is_strict = document.is_strict();
+    if let Some(caller) = &slips.caller {
+        slips.is_strict |= caller.is_strict;
+        slips.ciphertext = caller.ciphertext.clone();
+    } else {
+        slips.ciphertext = Ciphertext::find(inputs.facts, inputs.environ).into();
+        let is_named = |path: &str| is_read(&slips, path, inputs.host);
+        slips.ciphertext.refuse_named(&is_named)?;
+    }
+    Ok(slips.into())
+}
+
+/// Takes the slips that are to be reported. `site` is the start of what was evaluated.
+pub(crate) fn take(slips: &Slips, site: &Site, files: &dyn Files) -> Vec<Slip> {
+    let mut all = slips.take();
+    for slip in &mut all {
+        // A template with a computed name is not among those of the site.
+        let own = slip
+            .error
+            .place()
+            .filter(|own| own.source.name() != site.source.name());
+        let is_used = |path: &str| {
+            let name = path.rsplit('.').next().unwrap_or(path);
+            own.iter().any(|own| has_member(own.source.text(), name))
+                || is_read(slips, path, files)
+                || is_read(slips, name, files)
+        };
+        if slip.near.as_ref().is_some_and(|near| !is_used(near)) {
+            (slip.severity, slip.is_open) = (slip.severity.max(Severity::Mistake), false);
+        }
+    }
+    all.retain(|slip| slip.severity != Severity::Silent);
+    for slip in &mut all {
+        slip.error = placed(slip.error.copy(), site);
+        if slip.severity == Severity::Doubt {
+            slip.error = slip.error.copy().into_doubt();
+        }
+    }
+    all
+}
+
+/// As [`take`], but adds the slips to the warnings of a run.
+///
+/// # Errors
+/// If a slip is an error.
+pub(crate) fn warn(
+    slips: &Slips,
+    site: &Site,
+    files: &dyn Files,
+    warnings: &mut Vec<Error>,
+) -> Result<()> {
+    if slips.len() == 0 {
+        slips.clear();
+        return Ok(());
+    }
+    for slip in take(slips, site, files) {
+        if slip.severity == Severity::Error {
+            return Err(slip.error);
+        }
+        warnings.push(slip.error);
+    }
+    Ok(())
+}
+
+/// Resolves a file of external data with its hierarchy, and adds its slips to its warnings.
+///
+/// # Errors
+/// As [`hiera::Document::resolve`].
+pub fn resolve_data(
+    source: &Source,
+    facts: &Value,
+    environ: &Map,
+    host: &dyn Host,
+) -> Result<hiera::Resolved> {
+    let mut slips = Slips::of(source, "", None);
+    slips.ciphertext = Ciphertext::find(facts, environ).into();
+    let world = World::sandbox(facts.clone())
+        .with_environ(environ.clone())
+        .with_slips(slips.into());
+    let document = hiera::Document::read(source)?;
+    let mut resolved = document.resolve(&Env::timed(&world, host), &hiera::Options::default())?;
+    warn(
+        &world.slips,
+        &source.at(Span::point(0)),
+        host,
+        &mut resolved.warnings,
+    )?;
+    Ok(resolved)
+}
+
+/// Whether the code of the site has this name. The nesting limit of `apply` bounds the recursion.
+fn is_read(slips: &Slips, name: &str, files: &dyn Files) -> bool {
+    let in_own = |(source, directory): &(Source, String)| {
+        slips
+            .words
+            .get_or_init(|| paths::words(source, directory, files))
+            .get(name)
+            .is_some()
+    };
+    slips
+        .caller
+        .as_ref()
+        .is_some_and(|caller| is_read(caller, name, files))
+        || slips.manifest.as_ref().is_some_and(in_own)
+}
+
+/// Whether a text has `.name`.
+fn has_member(text: &str, name: &str) -> bool {
+    text.split('.')
+        .skip(1)
+        .any(|rest| super::reads::split_name(rest).0 == name)
+}
+
+/// Gives an error in an expression its position in the file: the first from `start` on.
+fn placed(mut error: Error, start: &Site) -> Error {
+    if error.place().is_some() {
+        return error;
+    }
+    let (text, from) = (start.source.text(), start.span.start as usize);
+    let found = error.sites().last().and_then(|inner| {
+        let expression = inner.source.text();
+        let ahead = text.get(from..)?.find(expression).map(|at| from + at);
+        // `defaults` and anchors come before the resource.
+        let at = ahead.or_else(|| text.get(..from)?.rfind(expression))?;
+        Some(start.source.at(Span::new(at, at + expression.len())))
+    });
+    if start.source.is_private() {
+        error = error.reworded(|_| {
+            "an expression reads a missing name, or compares different types \
+             (not shown because the file is private)"
+                .into()
+        });
+    }
+    error.at(found.unwrap_or_else(|| start.clone()))
+}

@@ -1,0 +1,74 @@
+//! Refuses the use of facts and variables that sops or Ansible's vault has encrypted.
+//!
+//! Files of facts and `.env` often serve other programs too, so an encrypted value does no harm until
+//! a manifest reads it.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::value::{Map, Text, Value};
+
+/// The encrypted values: the path of each, and a part of its text that no escaping changes.
+#[derive(Debug, Default)]
+pub(crate) struct Ciphertext(Vec<(String, Text)>);
+
+impl Ciphertext {
+    pub(crate) fn find(facts: &Value, environ: &Map) -> Self {
+        let mut found = Self::default();
+        found.search(facts, &mut Vec::from(["facts"]));
+        found.search(&environ.clone().into(), &mut Vec::from(["environ"]));
+        found
+    }
+
+    /// The nesting limit of documents bounds the recursion.
+    fn search<'a>(&mut self, value: &'a Value, path: &mut Vec<&'a str>) {
+        if let Some(text) = value
+            .as_text()
+            .filter(|text| STARTS.iter().any(|start| text.starts_with(start)))
+        {
+            let longest = text.split_whitespace().max_by_key(|word| word.len());
+            self.0
+                .push((path.join("."), longest.unwrap_or(text).into()));
+        }
+        for item in value.as_list().unwrap_or_default() {
+            self.search(item, path);
+        }
+        for (key, member) in value
+            .as_map()
+            .map_or(&[][..], |map| map.outline().entries())
+        {
+            path.push(key);
+            self.search(member, path);
+            path.pop();
+        }
+    }
+
+    /// Fails if `is_named` accepts the path of an encrypted value.
+    pub(crate) fn refuse_named(&self, is_named: &dyn Fn(&str) -> bool) -> Result<()> {
+        refuse(self.0.iter().find(|(path, _)| is_named(path)))
+    }
+
+    /// Fails if a text contains an encrypted value.
+    pub(super) fn refuse_in(&self, text: &str) -> Result<()> {
+        refuse(self.0.iter().find(|(_, part)| text.contains(&**part)))
+    }
+
+    pub(super) fn refuse_in_value(&self, value: &Value) -> Result<()> {
+        if self.0.is_empty() {
+            return Ok(());
+        }
+        self.refuse_in(&crate::value::show::text(value))
+    }
+}
+
+fn refuse(found: Option<&(String, Text)>) -> Result<()> {
+    found.map_or(Ok(()), |(path, _)| Err(Error::invalid(format!(
+        "{path} is encrypted, and ccm decrypts neither .env nor facts: move the value into a file \
+         of `secrets`"
+    ))))
+}
+
+/// How a value of sops and of Ansible's vault starts.
+const STARTS: [&str; 2] = ["ENC[AES256_GCM,", "$ANSIBLE_VAULT;"];

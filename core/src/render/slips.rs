@@ -1,0 +1,251 @@
+//! Collects the slips of the author that show while expressions and templates are evaluated.
+//!
+//! Evaluation goes on after a slip, in runs and in `ccm check` alike. Whoever has started the
+//! evaluation takes the slips afterwards, with `manifest::slips`. `absent` has the rules for missing
+//! names, and `ciphertext` those for values that are still encrypted.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::{Cell, OnceCell, RefCell};
+use core::panic::RefUnwindSafe;
+
+use super::Env;
+use super::ciphertext::Ciphertext;
+use crate::error::{Error, Result};
+use crate::names::Notice;
+use crate::span::{Site, Source};
+use crate::text::nearest::is_typo;
+use crate::value::{NameMap, Text, Value};
+
+/// How sure ccm is that the author has made a slip.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Severity {
+    /// Nothing is reported.
+    Silent,
+    /// Right manifests do this too. A run and `ccm check` warn.
+    Doubt,
+    /// There is evidence of a slip. A run warns, and `ccm check` fails.
+    Mistake,
+    /// Nobody can have wanted the result. The resource fails.
+    Error,
+}
+
+/// Something that the author may not have meant.
+#[derive(Debug)]
+pub(crate) struct Slip {
+    pub(crate) error: Error,
+    pub(crate) severity: Severity,
+    /// An existing name that is one edit away from a missing name, such as `data.port` or a field
+    /// `port`. If nothing reads the existing name, the slip is a mistake.
+    pub(crate) near: Option<Text>,
+    /// In `ccm check`: whether the target may have the missing value.
+    pub(crate) is_open: bool,
+}
+
+impl Slip {
+    pub(crate) fn new(severity: Severity, error: Error) -> Self {
+        Self {
+            error,
+            severity,
+            near: None,
+            is_open: false,
+        }
+    }
+
+    fn is_at(&self, other: &Self) -> bool {
+        match (self.error.sites().first(), other.error.sites().first()) {
+            (Some(a), Some(b)) => a.span == b.span && a.source.text() == b.source.text(),
+            _ => self.error.kind() == other.error.kind(),
+        }
+    }
+}
+
+/// The slips of one invocation of a manifest, with what is needed to judge them.
+#[derive(Debug, Default)]
+pub(crate) struct Slips {
+    list: RefCell<Vec<Slip>>,
+    /// The notices that were examined since the slips were last taken.
+    examined: Cell<usize>,
+    /// The manifest and its directory.
+    pub(crate) manifest: Option<(Source, String)>,
+    /// The names in the code of the manifest, its templates and its children.
+    pub(crate) words: OnceCell<NameMap<()>>,
+    pub(crate) caller: Option<Rc<Self>>,
+    /// Whether every slip is an error.
+    pub(crate) is_strict: bool,
+    pub(crate) ciphertext: Rc<Ciphertext>,
+}
+
+// `World` must stay `UnwindSafe`. No invariant spans several cells.
+impl RefUnwindSafe for Slips {}
+
+impl Slips {
+    /// The slips of a manifest that `caller` applies, if it is a child.
+    pub(crate) fn of(source: &Source, directory: &str, caller: Option<Rc<Self>>) -> Self {
+        Self {
+            manifest: Some((source.clone(), directory.into())),
+            caller,
+            ..Self::default()
+        }
+    }
+
+    /// Adds a slip. Of several at one place, the most severe is kept.
+    pub(crate) fn add(&self, slip: Slip) {
+        let mut list = self.list.borrow_mut();
+        let is_full = list.len() >= MOST;
+        let rank = |slip: &Slip| (slip.severity, slip.near.is_some());
+        let rival = match list.iter().position(|known| known.is_at(&slip)) {
+            None if is_full => list.last_mut(),
+            at => at.map(|at| &mut list[at]),
+        };
+        match rival {
+            Some(known) if rank(known) < rank(&slip) => *known = slip,
+            Some(_) => {}
+            None => list.push(slip),
+        }
+    }
+
+    pub(crate) fn take(&self) -> Vec<Slip> {
+        self.examined.set(0);
+        self.list.take()
+    }
+
+    /// Forgets the slips of evaluations whose results were not used.
+    pub(crate) fn clear(&self) {
+        self.examined.set(0);
+        self.truncate(0);
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.list.borrow().len()
+    }
+
+    /// Forgets all slips but the first `count`.
+    pub(crate) fn truncate(&self, count: usize) {
+        self.list.borrow_mut().truncate(count);
+    }
+
+    /// Changes all slips but the first `count`.
+    pub(crate) fn amend(&self, count: usize, change: &dyn Fn(&mut Slip)) {
+        self.list
+            .borrow_mut()
+            .iter_mut()
+            .skip(count)
+            .for_each(change);
+    }
+
+    /// Turns the errors among all slips but the first `count` into mistakes.
+    pub(crate) fn only_warn(&self, count: usize) {
+        self.amend(count, &|slip| {
+            slip.severity = slip.severity.min(Severity::Mistake)
+        });
+    }
+
+    /// Counts a notice, and says whether there is still time to examine it.
+    pub(super) fn may_examine(&self) -> bool {
+        self.examined.replace(self.examined.get().saturating_add(1)) < EXAMINED
+    }
+
+    pub(super) fn has_error(&self) -> bool {
+        self.list
+            .borrow()
+            .iter()
+            .any(|slip| slip.severity == Severity::Error)
+    }
+}
+
+impl Env<'_> {
+    pub(crate) fn slip(&self, severity: Severity, error: Error) {
+        self.world.slips.add(Slip::new(severity, error));
+    }
+
+    /// Applies the rule for what a language has noticed.
+    pub(super) fn examine(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+        match notice {
+            Notice::Absent(map, name, usage) => return self.absent_member(map, name, usage, site),
+            Notice::Indexed(text) => return self.world.slips.ciphertext.refuse_in(text),
+            Notice::Placeholder(placeholder) => self.placeholder(placeholder, site),
+            Notice::Condition(text) => self.text_as_condition(text, site),
+            Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
+        }
+        Ok(())
+    }
+
+    fn text_as_condition(&self, text: &[u8], site: Site) {
+        let short = Some(text).filter(|text| text.len() <= 6);
+        let text = short
+            .and_then(|text| str::from_utf8(text).ok())
+            .unwrap_or("");
+        if meant_boolean(text) != Some(false) || !self.world.slips.may_examine() {
+            return;
+        }
+        // As in `if Data.dns`, followed by `UseDNS [[ Data.dns ]]`.
+        let is_also_printed = || {
+            let all = site.source.text();
+            let body = nearby(all, site.span.end as usize).split(" end").next();
+            body.unwrap_or("").contains(site.span.of(all).trim())
+        };
+        let is_doubt = text.eq_ignore_ascii_case("false") && is_also_printed();
+        let severity = if is_doubt {
+            Severity::Doubt
+        } else {
+            Severity::Mistake
+        };
+        let text = "no, off and \"false\" are strings, so a condition treats them as true: write \
+            false without quotes in the data, or compare the text, as with != \"\"";
+        self.slip(severity, Error::invalid(text).at(site));
+    }
+
+    fn text_in_comparison(&self, text: &str, other: &Value, site: Site) {
+        let looks_equal = text.len() <= 24
+            && match other {
+                Value::Bool(truth) => meant_boolean(text) == Some(*truth),
+                number => *crate::value::show::text(number) == *text,
+            };
+        if !looks_equal || !self.world.slips.may_examine() {
+            return;
+        }
+        // Code such as `x == true || x == 'true'` allows for both types.
+        let line = nearby(site.line(), 0);
+        if line.matches("= ").count() > 1 && line.matches(text).count() > 1 {
+            return;
+        }
+        let text = format!(
+            "a text is compared with a {}, so the two are never equal: correct the quotes, or \
+             convert a side, as in string(x) == 'true'",
+            if matches!(other, Value::Bool(_)) {
+                "boolean"
+            } else {
+                "number"
+            }
+        );
+        self.slip(Severity::Mistake, Error::invalid(text).at(site));
+    }
+}
+
+/// The boolean that a text looks like.
+fn meant_boolean(text: &str) -> Option<bool> {
+    let looks_like = |word, others: [&str; 2]| {
+        is_typo(text, word) || others.iter().any(|other| text.eq_ignore_ascii_case(other))
+    };
+    if looks_like("false", ["no", "off"]) {
+        return Some(false);
+    }
+    looks_like("true", ["yes", "on"]).then_some(true)
+}
+
+/// The next thousand characters of `text` from `start` on.
+fn nearby(text: &str, start: usize) -> &str {
+    let rest = text.get(start..).unwrap_or("");
+    rest.char_indices()
+        .nth(1000)
+        .map_or(rest, |(end, _)| &rest[..end])
+}
+
+/// The maximum number of slips of one resource.
+const MOST: usize = 32;
+
+/// The maximum number of notices that are examined for one resource. Loops repeat them.
+const EXAMINED: usize = 10_000;

@@ -1,0 +1,33 @@
+# A template file reads a missing name, or takes a text for a condition.
+# Right: no placeholder for null is written, and each other slip has its level.
+. "$LIB/levels.sh"
+data='relay: mx, unset: null, listing: "false", dns: no, rules: [{in: lan}, {in: wan, extra: log}]'
+templ() { echo "$1" >t.templ; writes "content: \"{{ template('t.templ') }}\""; }
+jet() { echo "$1" >t.jet; writes "content: \"{{ jet('t.jet') }}\""; }
+mkdir go
+go() { echo "$1" >go/t; manifest <<<'- scaffold: [/srv/go: {ensure: present, source: go, engine: go}]'; echo "data: {$data}" >>m.yaml; }
+
+templ 'relayhost = {{ Data.realy }}'; echo working >/srv/out; is error Data.realy; wrote working
+jet '[[ Data.unset ]]'; is error 't.jet:1'
+go '{{ .data.realy }}'; is error 'no value'
+[ ! -e /srv/out ] && [ ! -e /srv/go/t ] || fail "a placeholder was written"
+
+jet '[[ Data.other ]]'; is mistake 'prints nothing'
+jet '[[ if Data.realy ]]on[[ end ]]'; is mistake Data.relay
+jet '[[ if isset(Data.realy) ]]on[[ end ]]'; is mistake Data.relay
+go '{{ range .data.rulse }}x{{ end }}'; is mistake .data.rules
+jet '[[ range _, rule := Data.rules ]][[ rule.extra ]][[ end ]]'; is doubt rule.extra
+jet '[[ if Data.other || Data.unset || Data["realy"] ]]on[[ end ]]'; is silent ''
+go '{{ if .data.other }}on{{ end }}{{ .data.unset | default 1 }}'; is silent ''
+
+jet '[[ if Data.listing ]]autoindex on;[[ end ]]'; is mistake t.jet:1
+go '{{ if .data.dns }}on{{ end }}'; is mistake 'are strings'
+jet '[[ if Data.listing ]]listing [[ Data.listing ]][[ end ]]'; is doubt t.jet:1
+jet '[[ if Data.dns != "" ]]UseDNS [[ Data.dns ]][[ end ]]'; is silent ''
+
+templ 'listen {{ Data.relay };'; is mistake t.templ:1
+jet '{% if Data.relay %}on{% endif %}'; is mistake '{%'
+go '{ .data.relay }}'; is mistake go/t:1
+
+rm go/t; manifest <<<'- scaffold: [/srv/go: {ensure: present, source: go, purge: true}]'
+is mistake 'is empty'
