@@ -132,6 +132,7 @@ impl Check {
         let run = |file| {
             let facts = self.facts_of(file, &host, console)?;
             let overlay = inputs::resolve_overlay(&data, &facts, &environ, &host, console)?;
+            let overlay = inputs::with_misspelt_keys(overlay, &data, &loaded, &host);
             Ok(Run {
                 overlay: overlay.map(Arc::new),
                 environ: environ.clone(),

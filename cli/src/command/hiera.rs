@@ -52,6 +52,9 @@ struct Parse {
     /// a YAML or JSON file of data merged over the result
     #[argh(option, arg_name = "FILE")]
     data_file: Option<String>,
+    /// a fact, as after the document; may be repeated
+    #[argh(option, arg_name = "K=V")]
+    fact: Vec<String>,
     /// a YAML or JSON file of facts
     #[argh(option, arg_name = "FILE")]
     facts: Option<String>,
@@ -119,6 +122,7 @@ impl Parse {
         let host = Linux::new().with_nats_context(self.context.clone());
         console.follow(&host);
         let (input, facts) = (input(&self.input)?, self.input.get(1..).unwrap_or_default());
+        let facts = &[facts, &self.fact].concat();
         let mut hiera = self.hiera.clone();
         // Read CCM_HIERA_DATA only with `--explain`. Scripts that set it for `ccm ensure` expect
         // this command to print only the document's data.

@@ -2,7 +2,8 @@
 
 use std::time::Instant;
 
-use ccm_core::manifest::SecretFile;
+use ccm_core::engine::Loaded;
+use ccm_core::manifest::{SecretFile, misspelt_keys};
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, Text, Value, json};
@@ -123,11 +124,11 @@ pub(crate) fn map_of(source: &Source, console: &Console) -> Result<Map> {
     }
 }
 
-/// Reads YAML, and warns of a second document.
+/// Reads YAML, and warns of a second document and of slips.
 pub(crate) fn read_yaml(source: &Source, console: &Console) -> Result<yaml::Document> {
     let document = yaml::read(source, &Limits::default())?;
-    if let Some(warning) = document.ignored() {
-        problem::warn(console, &warning);
+    for warning in document.ignored().iter().chain(&document.slips_in_facts()?) {
+        problem::warn(console, warning);
     }
     Ok(document)
 }
@@ -174,6 +175,23 @@ pub(crate) fn resolve_overlay(
         all.warnings.extend(resolved.warnings);
     }
     Ok((!sources.is_empty()).then_some(all))
+}
+
+/// Adds warnings about the keys in `sources` that look like misspelt keys of the manifest.
+pub(crate) fn with_misspelt_keys(
+    overlay: Option<hiera::Resolved>,
+    sources: &[Source],
+    loaded: &Loaded,
+    host: &Linux,
+) -> Option<hiera::Resolved> {
+    let mut overlay = overlay?;
+    overlay.warnings.extend(misspelt_keys(
+        sources,
+        &loaded.source,
+        &loaded.directory,
+        host,
+    ));
+    Some(overlay)
 }
 
 /// Resolves a document of data with its hierarchy.

@@ -143,6 +143,7 @@ impl<'a> Setup<'a> {
             data.extend(inputs::overlay_sources(&options.hiera, host, console)?);
             inputs::resolve_overlay(&data, &facts, &environ, host, console)
         })?;
+        let overlay = inputs::with_misspelt_keys(overlay, &data, loaded, host);
         for warning in overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
         }

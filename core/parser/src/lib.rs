@@ -137,6 +137,8 @@ pub struct Events<'t> {
     /// The number of the last anchor with each name.
     anchors: BTreeMap<&'t str, u32>,
     anchor_count: u32,
+    /// The start and end of each tag so far.
+    tags: Vec<(usize, usize)>,
     /// Maps each tag handle to the index of its prefix in `prefixes`.
     handles: BTreeMap<&'t str, u32>,
     prefixes: Vec<&'t str>,
@@ -255,6 +257,7 @@ impl<'t> Events<'t> {
             properties: Properties::default(),
             anchors: BTreeMap::new(),
             anchor_count: 0,
+            tags: Vec::new(),
             handles: BTreeMap::new(),
             prefixes: Vec::new(),
             has_version: false,
@@ -301,6 +304,15 @@ impl<'t> Events<'t> {
             self.text
         };
         all.get(range).unwrap_or("")
+    }
+
+    /// The start and end of the tag of a scalar that has one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn tag_of(&self, event: &Event) -> (usize, usize) {
+        let mut tags = self.tags.iter().copied();
+        tags.rfind(|(start, _)| *start <= event.start as usize)
+            .unwrap_or_default()
     }
 
     /// Parses the next part of the text, which adds any number of events to the queue.

@@ -218,6 +218,7 @@ impl<'t> Events<'t> {
             (prefix, suffix, word.len())
         };
         self.consume(width);
+        self.tags.push((start, self.at));
         // A node may consist of only a tag, so in a flow collection a comma or closing bracket may
         // follow it directly.
         let next = self.peek(0);

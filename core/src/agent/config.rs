@@ -368,10 +368,11 @@ impl Config {
             return Err(Error::invalid(text).at(root.site(&document)));
         }
         let (mut splay, mut warnings) = (None, Vec::from_iter(document.ignored()));
+        warnings.extend(document.slips()?);
         for entry in entries {
             let known = KEYS.iter().find(|key| *key.name == *entry.key);
             match known {
-                // A key without a value has its default.
+                Some(_) if entry.value.is_blank() => warnings.push(entry.without_value(source)),
                 Some(_) if entry.value.is_null() => {}
                 Some(key) => {
                     let site = || entry.value.site(&document);

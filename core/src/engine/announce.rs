@@ -46,6 +46,7 @@ pub(super) fn unreadable(error: &Error, run: &Run, stage: &Stage<'_>) {
     // In a dry run, a manifest may be missing only because an earlier resource did not really write
     // it.
     let is_missing = run.mode.noop && error.missing().is_some();
+    stage.session.unresolved.borrow_mut().has_waiting_child |= is_missing;
     let gap = if is_missing {
         Gap::Missing
     } else {

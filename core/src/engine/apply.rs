@@ -6,7 +6,7 @@ use core::time::Duration;
 use super::batch::Batch;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
-use super::{announce, control, ending, pending, step, undo};
+use super::{announce, control, ending, pending, references, step, undo};
 use crate::resource::Planned;
 
 /// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
@@ -40,6 +40,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         stop.count(&event);
         tally.count(&event);
         stage.session.end_step(resource, at, &event);
+        references::warn_of_wildcards(resource, &event, stage);
         report_step(resource, &event, run, stage);
         if event.outcome.failed && ends_after_failure(plan, run, stage) {
             break;

@@ -104,6 +104,11 @@ impl History {
         !is_repeated
     }
 
+    /// Whether a wildcard matches any name or alias.
+    pub(super) fn has_match(&self, wildcard: &Reference) -> bool {
+        self.names.keys().any(|key| key.matches(wildcard))
+    }
+
     fn add_to(
         &mut self,
         name: &Text,

@@ -24,6 +24,11 @@ impl Key {
         let hash = hash(hash(FIRST, &kind), &name);
         Self { hash, kind, name }
     }
+
+    pub(super) fn matches(&self, wildcard: &Reference) -> bool {
+        let matches = super::wildcard::matches;
+        matches(wildcard.kind(), &self.kind) && matches(wildcard.name(), &self.name)
+    }
 }
 
 impl From<&Reference> for Key {

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Session, wildcard};
+use super::{Event, Note, Session, Stage, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::resource::{Planned, Reference};
@@ -22,6 +22,8 @@ pub(super) struct Earlier {
     emptied: Vec<Text>,
     /// Whether `names` may lack some earlier resources, such as those of a child manifest.
     pub(super) is_incomplete: bool,
+    /// Whether an earlier `apply` has resources that only the run will know.
+    pub(super) is_after_apply: bool,
     reported: usize,
 }
 
@@ -71,11 +73,74 @@ impl Earlier {
     fn has(&self, reference: &Reference, session: &Session) -> bool {
         let text = reference.as_str();
         if !wildcard::is_in(text) {
-            return self.names.get(text).is_some() || session.knows(reference);
+            return self.is_after_apply
+                || self.names.get(text).is_some()
+                || session.knows(reference);
         }
-        session.summary().total > 0
-            || self.emptied.iter().any(|kind| **kind == *reference.kind())
-            || wildcard::matching(&self.names, text).next().is_some()
+        if self.emptied.iter().any(|kind| **kind == *reference.kind())
+            || wildcard::has_match(&self.names, text)
+        {
+            return true;
+        }
+        let is_open = self.is_after_apply || session.summary().total > 0;
+        if is_open {
+            session.unresolved.borrow_mut().wildcards.or_default(text);
+        }
+        is_open
+    }
+
+    /// Tells the session of the types with an empty `each`, for the wildcards of other manifests.
+    pub(super) fn share_emptied(&self, session: &Session) {
+        for kind in &self.emptied {
+            session.unresolved.borrow_mut().emptied.or_default(kind);
+        }
+    }
+}
+
+/// What a run knows about references to resources of other manifests.
+#[derive(Debug, Default)]
+pub(super) struct Unresolved {
+    /// The wildcards that match nothing in their own manifest, and whether each was searched for.
+    wildcards: NameMap<bool>,
+    searches: usize,
+    /// See [`Earlier::emptied`].
+    emptied: NameMap<()>,
+    /// Whether a child manifest was skipped or has failed, so that its resources are not known.
+    is_incomplete: bool,
+    /// Whether a dry run could not read a child manifest, because a file does not exist yet.
+    pub(super) has_waiting_child: bool,
+}
+
+/// Warns of the wildcards of a resource that have matched nothing in the whole run so far.
+pub(super) fn warn_of_wildcards(resource: &Planned, event: &Event, stage: &mut Stage<'_>) {
+    let (common, session) = (&resource.common, &*stage.session);
+    let mut open = session.unresolved.borrow_mut();
+    if event.outcome.skipped || event.outcome.failed {
+        open.is_incomplete |= resource.kind.name == "apply";
+        return;
+    }
+    if open.wildcards.is_empty()
+        || open.is_incomplete
+        || open.has_waiting_child
+        || session.keeps_events()
+    {
+        return;
+    }
+    for (word, references) in [
+        ("require", &common.require),
+        ("subscribe", &common.subscribe),
+    ] {
+        for reference in references {
+            if open.wildcards.get(reference.as_str()) == Some(&false) && open.searches < MOST {
+                *open.wildcards.or_default(reference.as_str()) = true;
+                open.searches += 1;
+                if open.emptied.get(reference.kind()).is_none() && !session.has_match(reference) {
+                    stage
+                        .observer
+                        .note(&Note::Fault(&unmet(word, reference, resource, &[])));
+                }
+            }
+        }
     }
 }
 

@@ -92,6 +92,14 @@ impl Hierarchy<'_> {
 }
 
 impl Level<'_> {
+    /// Whether the level can evaluate to `name` on some machine.
+    pub(super) fn can_be(&self, name: &str) -> bool {
+        match self.text.split_once(['{', '$']) {
+            Some((fixed, _)) => name.starts_with(fixed.trim_start()),
+            None => name == self.text,
+        }
+    }
+
     /// If this level refers to a fact that does not exist on this machine, returns the fact's path
     /// and a warning message.
     pub(super) fn unknown_path(&self, world: &World) -> Option<(&str, String)> {

@@ -4,7 +4,10 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Part, Resolved};
-use crate::render::{TextKind, argument_warning, expressions, probable_mistake, script_argument};
+use crate::render::{
+    TextKind, argument_warning, expressions, mistake_in, script_argument, value_mistake,
+};
+use crate::span::Source;
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
 use crate::yaml::{Node, Style};
 
@@ -50,12 +53,12 @@ fn mistake(part: Part<'_>) -> Option<String> {
         ));
     }
     match part {
-        Part::Yaml(_, node) => in_yaml(node, is_private),
-        Part::Json(..) => None,
+        Part::Yaml(_, node) => in_yaml(node, part.source()),
+        Part::Json(..) => value_mistake(part.text()?, is_private),
     }
 }
 
-fn in_yaml(node: &Node, is_private: bool) -> Option<String> {
+fn in_yaml(node: &Node, source: &Source) -> Option<String> {
     if is_changed_number(node) {
         return Some(CHANGED_NUMBER.into());
     }
@@ -64,12 +67,7 @@ fn in_yaml(node: &Node, is_private: bool) -> Option<String> {
     {
         return Some(mistake);
     }
-    let mistake = probable_mistake(node)?;
-    Some(if is_private {
-        "the braces or typographic quotes in this value are taken as text".into()
-    } else {
-        mistake
-    })
+    mistake_in(node, source)
 }
 
 /// Finds the first expression in `text` that refers to `Data`.

@@ -30,6 +30,7 @@
 
 mod checks;
 mod hierarchy;
+mod layout;
 mod mistakes;
 mod origins;
 mod part;
@@ -170,6 +171,10 @@ impl Document {
     /// A [`HieraFault`], or the error of an expression.
     pub fn resolve(&self, env: &Env<'_>, options: &Options) -> Result<Resolved> {
         let root = self.root()?;
+        let slips = match self {
+            Self::Yaml(document) => document.slips()?,
+            Self::Json(..) => Vec::new(),
+        };
         let hierarchy = Hierarchy::read(root)?;
         // An empty key falls back to `data`, but disables rules (test vector
         // hiera/annotations-285).
@@ -190,6 +195,17 @@ impl Document {
             base.map(|_| data_key),
         )?;
         resolved.note_nils(env, self.source());
+        // An earlier warning about a level already explains why its override is not used.
+        if resolved
+            .warnings
+            .iter()
+            .all(|warning| warning.missing().is_some())
+        {
+            resolved.warn_of_names(root, &hierarchy);
+        }
+        if data_key == DATA {
+            resolved.warn_of_layout(root);
+        }
         resolved.overlay(options.data_overrides.clone());
         resolved.check_extent()?;
         for section in [data_key, "overrides"]
@@ -200,10 +216,10 @@ impl Document {
         }
         if let Self::Yaml(document) = self {
             rules::collect(document, asked, &mut resolved);
-            // Warn that a second YAML document in the file is ignored. Skip manifests, since the
-            // manifest parser gives that warning itself.
+            // The parser of manifests gives these warnings itself.
             if root.get("ccm").is_none() {
                 resolved.warnings.extend(document.ignored());
+                resolved.warnings.extend(slips);
             }
         }
         Ok(resolved)
@@ -474,7 +490,7 @@ mod tests {
             "no data, hierarchy or overrides: this document is ignored; put \"data:\" above servers (h.yaml:1:1)"
         );
         assert_eq!(warnings("{\"servers\": []}").len(), 1);
-        for fine in ["{}", "data: {}\nx: 1\n", "ccm: {resources: []}\n"] {
+        for fine in ["{}", "data: {}\nx-a: 1\n", "ccm: {resources: []}\n"] {
             assert!(warnings(fine).is_empty(), "{fine}");
         }
     }
@@ -531,7 +547,7 @@ mod tests {
         let resolved = resolve("data: {a: \"{{ Facts.x }\"}\n", "{}").unwrap();
         assert_eq!(
             resolved.warnings[0].to_string(),
-            "{{ Facts.x } is treated as plain text: an expression must be between {{ and }} (h.yaml:1:11)"
+            "{{ Facts.x } is treated as plain text: an expression must be between {{ and }}; to keep it, write {{ `TEXT` }} (h.yaml:1:11)"
         );
     }
 

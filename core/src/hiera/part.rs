@@ -6,10 +6,11 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::expr::ExprFault;
+use crate::error::{Error, Kind, Result};
 use crate::names::Fuel;
-use crate::render::Env;
-use crate::span::{Site, Source};
+use crate::render::{Env, is_function};
+use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, json, show};
 use crate::yaml::{self, Node};
 
@@ -92,6 +93,26 @@ impl<'a> Part<'a> {
         }
     }
 
+    /// The position of a key of this map. For JSON, that of the first key with this name.
+    pub(super) fn key_site(self, key: &str) -> Option<Site> {
+        match self {
+            Self::Yaml(document, node) => Some(node.entry(key)?.site(document)),
+            Self::Json(source, _) => {
+                let at = source.text().find(&format!("\"{key}\""));
+                Some(source.at(Span::point(at.unwrap_or(0))))
+            }
+        }
+    }
+
+    /// A key for a message, unless the source is private.
+    pub(super) fn shown_key(self, key: &str) -> &str {
+        if self.source().is_private() {
+            "this key"
+        } else {
+            key
+        }
+    }
+
     pub(super) fn source(self) -> &'a Source {
         match self {
             Self::Yaml(document, _) => document.source(),
@@ -160,6 +181,13 @@ impl<'a> Part<'a> {
     }
 
     fn blame(self, mut fault: Error, trail: &Trail<'_>) -> Error {
+        if let Kind::Expr(ExprFault::UnknownName(name, _)) = fault.kind()
+            && is_function(name)
+        {
+            fault = Error::invalid(format!(
+                "data cannot use {name}(): call it in the resource that needs the value"
+            ));
+        }
         // Replace the error for a private file: a password with braces looks like an expression,
         // and the error would quote it.
         if self.source().is_private() {

@@ -9,7 +9,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Resolved, checks};
+use super::{DATA, Resolved, checks};
 use crate::collect::CollectSmall;
 use crate::names::Fuel;
 use crate::span::Site;
@@ -173,9 +173,11 @@ impl Rule {
 /// look like rules.
 pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolved) {
     let mut rules: Vec<Rule> = Vec::new();
-    for Annotation { path, comment } in
-        document.annotations(data_key, |text| text.trim_start().starts_with('@'))
-    {
+    let annotations = document.annotations(data_key, |text| text.trim_start().starts_with('@'));
+    if data_key == DATA {
+        warn_of_unbound(document, &annotations, resolved);
+    }
+    for Annotation { path, comment } in annotations {
         let site = document.source().at(comment.span);
         let text = comment.text(document.source().text()).trim();
         let key = shown(&path);
@@ -211,8 +213,34 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
     rules.sort_by(|a, b| a.key.cmp(&b.key).then_with(|| a.path.cmp(&b.path)));
     for rule in rules {
         match resolved.rules.last_mut() {
-            Some(last) if last.path == rule.path => last.merge(rule),
+            Some(last) if last.path == rule.path => {
+                let is_lost = !last.validation.is_empty()
+                    && !rule.validation.is_empty()
+                    && last.validation != rule.validation;
+                let site = rule.site.clone();
+                last.merge(rule);
+                if is_lost {
+                    let text = "this @validate replaces the one before it: join both with && in one comment";
+                    resolved.warn(text.into(), Some(site));
+                }
+            }
             _ => resolved.rules.push(rule),
+        }
+    }
+}
+
+/// Warns of the first rule that belongs to no key of `data`. `bound` is in source order.
+fn warn_of_unbound(document: &Document, bound: &[Annotation], resolved: &mut Resolved) {
+    let (source, mut bound) = (document.source(), bound.iter().peekable());
+    for comment in document.comments() {
+        if bound
+            .next_if(|annotation| annotation.comment == *comment)
+            .is_none()
+            && Parsed::read(comment.text(source.text()).trim()).is_some()
+        {
+            let text = "@require and @validate work only on keys of data, outside of lists: move \
+                        this rule there, or start the comment with ##";
+            return resolved.warn(text.into(), Some(source.at(comment.span)));
         }
     }
 }

@@ -137,6 +137,16 @@ impl Parser<'_> {
     }
 
     pub(super) fn unexpected<T>(&self, token: &Token, wanted: &'static str) -> Result<T> {
+        let before = self
+            .source
+            .text()
+            .get(..token.span.end as usize)
+            .unwrap_or("");
+        let wanted = if before.ends_with("??") {
+            "a value; for a default write isset(Data.port) ? Data.port : 80"
+        } else {
+            wanted
+        };
         let written = || format!("`{}`", brief(token.span.of(self.source.text())));
         Err(self.fault(
             token.span,

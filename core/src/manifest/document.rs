@@ -143,6 +143,7 @@ impl Document {
         if let Some(warning) = yaml.ignored() {
             warnings.push(warning);
         }
+        warnings.extend(yaml.slips()?);
         let source = yaml.source().clone();
         let at = |span| source.at(span);
         let root = yaml.root();

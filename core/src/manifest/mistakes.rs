@@ -3,10 +3,10 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::document::{CCM, TOP};
+use super::document::{CCM, Items, TOP};
 use crate::error::Error;
 use crate::span::Source;
-use crate::text::nearest::hint;
+use crate::text::nearest::{hint, is_one_edit};
 use crate::yaml::pitfalls::{odd_space, odd_space_hint};
 use crate::yaml::{Entry, Node};
 
@@ -200,4 +200,23 @@ pub(super) fn remedy(key: &str, names: &[&'static str]) -> String {
         hint if hint.is_empty() => format!("; the keys here are {}", names.join(", ")),
         hint => hint,
     }
+}
+
+/// Warns of a resource with a name such as `default`, in a list of several that has no `defaults`.
+pub(super) fn misspelt_defaults(items: &Items) -> Option<Error> {
+    let (_, item) = items.list.iter().enumerate().find(|(at, item)| {
+        let is_sibling = |at| {
+            items
+                .list
+                .get::<usize>(at)
+                .is_some_and(|other| other.number == item.number)
+        };
+        matches!(item.name.as_deref().map(str::len), Some(7..=9))
+            && item.defaults.is_none()
+            && is_one_edit(item.span.of(items.source.text()), "defaults")
+            && (is_sibling(at + 1) || is_sibling(at.wrapping_sub(1)))
+    })?;
+    let text =
+        "this is the name of a resource: write `defaults` for shared properties, or quote the name";
+    Some(Error::invalid(text).at(items.source.at(item.span)))
 }

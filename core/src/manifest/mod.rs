@@ -18,6 +18,7 @@ mod paths;
 mod reads;
 mod secrets;
 mod unknown_keys;
+mod unused_keys;
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -33,6 +34,8 @@ pub use paths::{Unsent, add_named_files};
 #[doc(hidden)]
 pub use secrets::SecretFile;
 pub(crate) use unknown_keys::Given;
+#[doc(hidden)]
+pub use unused_keys::misspelt_keys;
 
 use crate::error::{Error, Result};
 use crate::hiera;
@@ -113,7 +116,9 @@ impl Manifest {
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
+        let unused = unused_keys::in_overrides(&document, inputs);
         let mut warnings = document.warnings;
+        warnings.extend(unused);
         let mut resolved = data(&document.yaml, inputs, lists, written)?;
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
@@ -138,6 +143,7 @@ impl Manifest {
             Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)
                 .map_err(|error| error.at(site).doing("creating the list of resources"))?,
         };
+        warnings.extend(mistakes::misspelt_defaults(&items));
         Ok(Self {
             world,
             pre_message,
@@ -199,6 +205,7 @@ fn printed(
     let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
     warnings.extend(document.ignored());
+    warnings.extend(document.slips()?);
     Items::printed(document.root(), &source)
 }
 

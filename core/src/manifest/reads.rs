@@ -20,7 +20,7 @@ use crate::yaml::{Entry, Node};
 /// The paths in `Data` that a manifest can read. Each includes everything below it, so the empty
 /// path means all data.
 #[derive(Default)]
-pub(super) struct Reads(BTreeSet<Vec<String>>);
+pub(super) struct Reads(pub(super) BTreeSet<Vec<String>>);
 
 impl Reads {
     /// Searches a manifest, and the templates in its directory that it names.

@@ -36,6 +36,11 @@ const ALL: &[Signature] = &[
     any("rebootRequired"),
 ];
 
+/// Whether resources can call a function of this module by that name.
+pub(crate) fn is_function(name: &str) -> bool {
+    ALL.iter().any(|function| function.name == name)
+}
+
 impl Functions for Env<'_> {
     fn signatures(&self) -> &[Signature] {
         match self.files {

@@ -29,13 +29,15 @@ pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub use functions::Offered;
+pub(crate) use functions::is_function;
 pub(crate) use functions::is_template_name;
 pub use nearest::Known;
 pub(crate) use reboot::running_kernel;
-pub(crate) use scan::is_plain;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
+pub(crate) use scan::{is_plain, mistake_in};
 pub(crate) use target::Target;
 pub use tree::literals;
+pub(crate) use unevaluated::value_mistake;
 pub(crate) use whole::whole_expression;
 pub use world::{Missing, World};
 
@@ -65,6 +67,7 @@ mod scan;
 mod sprig;
 mod target;
 mod tree;
+mod unevaluated;
 mod whole;
 mod world;
 

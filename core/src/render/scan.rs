@@ -10,7 +10,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::unevaluated::value_mistake;
 use crate::error::{Error, Result};
+use crate::span::Source;
 use crate::text::quote::{Quoting, quote};
 use crate::text::{brief, bytes};
 use crate::yaml::{Node, Style};
@@ -119,6 +121,14 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
         Some("for a condition write {{ Data.on ? 'yes' : 'no' }}, or use a .jet template")
     } else if expression.contains("| default(") {
         Some("for a default write {{ Data.port ?? 80 }}")
+    } else if expression.contains(" is defined") || expression.contains(" is not defined") {
+        Some("to test for a value write {{ Data.port != nil }}")
+    } else if expression
+        .split(" | ")
+        .skip(1)
+        .any(|filter| !filter.contains('('))
+    {
+        Some("a function needs parentheses: write {{ Data.name | upper() }}")
     } else {
         None
     }
@@ -129,12 +139,8 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
 #[must_use]
 pub fn probable_mistake(node: &Node) -> Option<String> {
     let text = node.text()?;
-    if let Some(open) = unclosed(text) {
-        let open = text.get(open).unwrap_or("{{");
-        return Some(format!(
-            "{open} is treated as plain text: an expression must be between {{{{ and \
-             }}}}"
-        ));
+    if let Some(mistake) = value_mistake(text, false) {
+        return Some(mistake);
     }
     let is_typographic = |letter: char| "“”„‘’«»".contains(letter);
     let is_quoted = text.starts_with(is_typographic) && text.ends_with(is_typographic);
@@ -146,36 +152,14 @@ pub fn probable_mistake(node: &Node) -> Option<String> {
     })
 }
 
-/// Finds the first apparent expression with unbalanced braces, such as `{{ Data.port }`,
-/// `{ Data.port }}` or `${ Data.port`. The range extends to the end of the line.
-fn unclosed(text: &str) -> Option<Range<usize>> {
-    if !text.contains('{') {
-        return None;
-    }
-    let found = expressions(text).ok()?;
-    let mut known = found.iter().map(|found| &found.outer).peekable();
-    let (mut line_end, mut last_closing) = (0, None);
-    for (at, _) in text.match_indices('{') {
-        while known.next_if(|known| known.end <= at).is_some() {}
-        let before = text.get(..at)?;
-        if known.peek().is_some_and(|known| known.contains(&at)) || before.ends_with('{') {
-            continue;
-        }
-        if at >= line_end {
-            let line = text.get(at..)?.lines().next()?;
-            line_end = at.saturating_add(line.len());
-            last_closing = line.rfind('}').map(|closing| at.saturating_add(closing));
-        }
-        let rest = text.get(at..line_end)?;
-        let inner = rest.trim_start_matches('{').trim_start();
-        let begins = ["Data.", "Facts.", "Environ.", "lookup("];
-        let is_expression = begins.iter().any(|begin| inner.starts_with(begin));
-        if is_expression || rest.starts_with("{{") && last_closing > Some(at) {
-            let dollar = usize::from(before.ends_with('$'));
-            return Some(at - dollar..at + rest.trim_end().len());
-        }
-    }
-    None
+/// As [`probable_mistake`], but does not quote a private source.
+pub(crate) fn mistake_in(node: &Node, source: &Source) -> Option<String> {
+    let mistake = probable_mistake(node)?;
+    Some(if source.is_private() {
+        "the braces or typographic quotes in this value are taken as text; to keep them, write {{ `TEXT` }}".into()
+    } else {
+        mistake
+    })
 }
 
 /// The position of the next `{{` or `${`. The `$` in `${{` is plain text.
@@ -240,7 +224,6 @@ fn trimmed(text: &str, range: Range<usize>) -> Range<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use alloc::borrow::ToOwned;
 
     fn inner(text: &str) -> Vec<&str> {
         expressions(text)
@@ -273,18 +256,6 @@ mod tests {
     fn opening_braces_without_closing_ones_are_text() {
         assert!(inner("{{ x ${ y").is_empty());
         assert_eq!(inner("{{ 'x ${ y }"), ["y"]);
-    }
-
-    #[test]
-    fn an_expression_with_one_brace_missing_is_noticed() {
-        let found = |text: &str| unclosed(text).map(|range| text[range].to_owned());
-        assert_eq!(found("a {{ Data.port }").unwrap(), "{{ Data.port }");
-        assert_eq!(found("{{ Data.port\nx").unwrap(), "{{ Data.port");
-        assert_eq!(found("a { Data.port }} b").unwrap(), "{ Data.port }} b");
-        assert_eq!(found("{{ 1 }} ${Data.port").unwrap(), "${Data.port");
-        assert_eq!(found("{{ Data.port }}"), None);
-        assert_eq!(found("{\"a\": {\"b\": 1}} {{ Data.port }}"), None);
-        assert_eq!(found("a {{ b"), None);
     }
 
     #[test]

@@ -21,7 +21,7 @@ impl<'d> Strict<'d> {
     pub(super) fn new(document: &'d Document) -> Self {
         Self {
             document,
-            faults: Vec::new(),
+            faults: Vec::from_iter(document.slips().err()),
         }
     }
 

@@ -50,6 +50,21 @@ pub fn hint<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> alloc::
     })
 }
 
+/// Whether two names differ only in case, or by one edit or swap. Numbered names, such as `dns1`
+/// and `dns2`, and single letters differ on purpose.
+pub(crate) fn is_one_edit(one: &str, other: &str) -> bool {
+    let is_letter = |byte: &u8| !byte.is_ascii_digit();
+    one.len().abs_diff(other.len()) <= 1
+        && one.len().min(other.len()) > 1
+        && one
+            .bytes()
+            .filter(is_letter)
+            .ne(other.bytes().filter(is_letter))
+        && folded(one)
+            .zip(folded(other))
+            .is_some_and(|(a, b)| distance(&a, &b) <= 1)
+}
+
 fn folded(name: &str) -> Option<Vec<char>> {
     let letters: Vec<char> = name
         .chars()

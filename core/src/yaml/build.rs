@@ -12,6 +12,7 @@ use ccm_parser as parser;
 use parser::Event;
 
 use super::read::too_many;
+use super::slips::Slips;
 use super::{Comment, Content, Document, Entry, Limits, Node, Placement, Style, Tag, scalar};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Kind, Result, YamlFault};
@@ -65,6 +66,7 @@ pub(super) struct Builder<'a> {
     anchors: Vec<Option<Anchored>>,
     comments: Vec<Comment>,
     merges: Vec<u32>,
+    slips: Slips,
     keys: Recent,
     values: Recent,
     root: Option<Node>,
@@ -114,6 +116,7 @@ impl<'a> Builder<'a> {
             anchors: Vec::new(),
             comments: Vec::new(),
             merges: Vec::new(),
+            slips: Slips::default(),
             keys: Recent::EMPTY,
             values: Recent::EMPTY,
             root: None,
@@ -133,12 +136,18 @@ impl<'a> Builder<'a> {
                 tag: Tag::None,
             },
         };
+        let anchors = self.anchors.iter().flatten();
+        let anchors: Vec<u32> = anchors
+            .map(|anchored| anchored.node.span.start)
+            .collect_small();
         Document {
             source: self.source.clone(),
             root: self.root.unwrap_or_else(empty),
             comments: self.comments.into(),
             merges: self.merges.into(),
             ignored,
+            anchors: anchors.into(),
+            slips: self.slips,
         }
     }
 
@@ -152,7 +161,21 @@ impl<'a> Builder<'a> {
             end: event.end,
         };
         match event.kind {
-            parser::Kind::Scalar(style) => self.scalar(events.text_of(event), style, event, span),
+            parser::Kind::Scalar(style) => {
+                let text = events.text_of(event);
+                if matches!(event.tag, parser::Tag::Other) {
+                    let (start, end) = events.tag_of(event);
+                    self.slips
+                        .tag(self.source, Span::new(start, end), text, style);
+                } else if Slips::is_suspect(text, style, span) {
+                    let is_item = self
+                        .frames
+                        .last()
+                        .is_some_and(|frame| matches!(frame.kind, FrameKind::List));
+                    self.slips.scalar(self.source, span, style, is_item);
+                }
+                self.scalar(text, style, event, span)
+            }
             parser::Kind::ListStart => self.open(span, event, FrameKind::List),
             parser::Kind::MapStart => self.open(
                 span,
@@ -492,11 +515,16 @@ impl<'a> Builder<'a> {
                         *key = Expected::Value(text, node.span);
                     }
                 }
-                Expected::Value(key, span) => self.entries.push(Entry {
-                    key,
-                    span,
-                    value: node,
-                }),
+                Expected::Value(key, span) => {
+                    if node.span.start != span.end.wrapping_add(2) {
+                        self.slips.entry(self.source, span, &node);
+                    }
+                    self.entries.push(Entry {
+                        key,
+                        span,
+                        value: node,
+                    });
+                }
                 Expected::MergeValue => {
                     let one = core::slice::from_ref(&node);
                     if node

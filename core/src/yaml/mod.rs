@@ -29,6 +29,7 @@ mod diagnosis;
 pub(crate) mod pitfalls;
 mod read;
 mod scalar;
+mod slips;
 mod write;
 
 use alloc::sync::Arc;
@@ -79,6 +80,9 @@ pub struct Document {
     merges: Arc<[u32]>,
     /// The position of the first scalar in the ignored documents after the first.
     ignored: Option<Span>,
+    /// The positions of the nodes with anchors, in source order.
+    anchors: Arc<[u32]>,
+    slips: slips::Slips,
 }
 
 impl Document {

@@ -173,7 +173,10 @@ fn parse(source: &Source, is_json: bool) -> Result<(Map, Option<Error>)> {
         json::read(source).map(|value| (value, None))
     } else {
         let document = yaml::read(source, &yaml::Limits::default());
-        document.map(|document| (document.root().to_value(), document.ignored()))
+        document.and_then(|document| {
+            let slip = document.slips_in_facts()?.into_iter().next();
+            Ok((document.root().to_value(), document.ignored().or(slip)))
+        })
     };
     let (value, ignored) =
         read.map_err(|error| error.doing(format!("reading {}", source.name())))?;

@@ -69,6 +69,13 @@ impl MeshFiles {
             Some(warning) => problem::warn(console, &warning),
             None => {}
         }
+        for warning in document
+            .slips()?
+            .iter()
+            .chain(&document.blank_keys("machines", 2))
+        {
+            problem::warn(console, warning);
+        }
         let known = self.names(host)?;
         let mesh = Record::read_with_logins(&document).and_then(|(record, logins)| {
             let modules = self.used(&record, &known, host, console)?;
@@ -111,7 +118,12 @@ impl MeshFiles {
         for name in used {
             let manifest = self.manifest(name, host).map_err(|error| vec![error]);
             let read = |source| match inputs::read_yaml(&source, console) {
-                Ok(document) => Module::read(name, &document),
+                Ok(document) => {
+                    for warning in &document.blank_keys("resources", 1) {
+                        problem::warn(console, warning);
+                    }
+                    Module::read(name, &document)
+                }
                 Err(error) => Err(vec![error.doing(format!("module {name}"))]),
             };
             match manifest.and_then(read) {

@@ -36,6 +36,16 @@ impl Session {
         self.history_of(reference).get(reference).is_some() || self.held.has(reference.as_str())
     }
 
+    /// Whether a wildcard matches any resource of the run so far. This is a linear search.
+    pub(in crate::engine) fn has_match(&self, wildcard: &Reference) -> bool {
+        self.history.has_match(wildcard)
+    }
+
+    /// Whether a reference may mean a resource of a child manifest that a dry run could not read.
+    pub(in crate::engine) fn is_awaited(&self, reference: &Reference, is_dry: bool) -> bool {
+        is_dry && self.unresolved.borrow().has_waiting_child && !self.knows(reference)
+    }
+
     fn is_wildcard(&self, reference: &Reference) -> bool {
         // A resource can itself be named `*`, like the one that upgrades all packages. The
         // reference is still a wildcard then, and that resource is just one of its matches.
@@ -195,7 +205,8 @@ impl Session {
         let (followed, mut has_failed) = (self.followed(subscriber, is_dry), false);
         let (mut events, mut causes) = (NameMap::default(), Vec::new());
         for (reference, turn) in &followed {
-            changed |= self.has_changed_since(reference, *turn)?;
+            changed |=
+                self.is_awaited(reference, is_dry) || self.has_changed_since(reference, *turn)?;
             let past = self.history_of(reference).get(reference);
             has_failed |= past.is_some_and(|past| !past.is_met());
             // Count each event once: a `*` can match the name and the alias of one resource.

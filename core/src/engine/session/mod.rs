@@ -11,7 +11,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::cell::OnceCell;
+use core::cell::{OnceCell, RefCell};
 use core::time::Duration;
 
 use super::announce::ReadAhead;
@@ -23,6 +23,7 @@ use super::limit::Limit;
 use super::parameters::Caller;
 use super::pending::Pending;
 use super::predicted::PredictedState;
+use super::references::Unresolved;
 use super::summary::Summary;
 use super::undo::Policy;
 use super::undo::record::Recorder;
@@ -80,6 +81,7 @@ pub struct Session {
     pub(super) index: usize,
     pub(super) read_ahead: ReadAhead,
     pub(super) limit: Limit,
+    pub(super) unresolved: RefCell<Unresolved>,
     /// The state for writing the journal.
     pub(super) recorder: Recorder,
     /// Whether this session only looks for changes that cannot be undone.

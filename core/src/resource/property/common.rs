@@ -287,6 +287,7 @@ impl Condition {
             control.flag(key)?;
         }
         let Some(text) = control.literal(key)?.filter(|text| !text.is_empty()) else {
+            control.warn_of_empty(key);
             return Ok(None);
         };
         let expression = whole_expression(&text).map_or_else(|| text.clone(), Text::from);

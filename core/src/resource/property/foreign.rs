@@ -45,6 +45,7 @@ const COUNTERPARTS: &[(&str, &[&str])] = &[
     ("ensure", &["state", "status", "action"]),
     ("environment", &["env", "environ"]),
     ("exec", &["command", "shell", "cmd", "script", "run"]),
+    ("extract_parent", &["dest", "destination", "extract_path"]),
     (
         "file",
         &[

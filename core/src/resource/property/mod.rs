@@ -405,6 +405,7 @@ pub(crate) fn read<K: PropertyType>(
         if !given.is_empty() {
             return Ok(given);
         }
+        block.warn_of_empty(key);
     }
     default()
         .or_else(K::missing)

@@ -9,6 +9,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
+use crate::span::Site;
 use crate::text::{address, path};
 use crate::value::Text;
 
@@ -23,10 +24,33 @@ pub(crate) fn require_path(common: &Common) -> Result<()> {
         return Err(common.name_fault(format!("file path must be absolute, found {name}{hint}")));
     }
     if !path::is_clean(name) {
-        let clean = path::clean(name);
-        return Err(common.name_fault(format!("file path must be canonical: {clean}, not {name}")));
+        return Err(not_canonical("file path", name, common.place("name")));
     }
     Ok(())
+}
+
+/// The error for a path that is not clean. If an expression may have left a part empty, the clean
+/// path is not suggested, since it is a parent of what was meant.
+#[cold]
+pub(crate) fn not_canonical(what: &str, path: &str, site: Site) -> Error {
+    let written = site.span.of(site.source.text()).trim_matches(['"', '\'']);
+    let has_gap = |path: &str| path.ends_with('/') || path.contains("//");
+    let text = if has_gap(path) && !has_gap(written) && written.contains('{') {
+        let written = if !site.source.is_private() && !site.source.is_printed() {
+            written
+        } else {
+            "it"
+        };
+        format!(
+            "{what} must be canonical, not {path}: a value in {written} is empty, or has an extra /"
+        )
+    } else {
+        format!(
+            "{what} must be canonical: {}, not {path}",
+            path::clean(path)
+        )
+    };
+    Error::invalid(text).at(site)
 }
 
 /// Whether a path is absolute, or starts with a `~name` that will make it absolute once that user

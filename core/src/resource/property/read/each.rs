@@ -117,7 +117,7 @@ impl Block<'_> {
     /// Evaluates the value of `each`. An item that evaluates to a list is spliced in. `None` if a
     /// range or the spliced list would be longer than `most`.
     fn value_of_each(&self, node: &Node, most: usize) -> Result<Option<Value>> {
-        self.warn_of_numbers(node);
+        self.warn_of_data("each", node);
         let is_long_range = |node: &Node, most| {
             let length = node.text().and_then(|it| self.reading.env.range_length(it));
             length.is_some_and(|length| length > most)

@@ -13,7 +13,7 @@ use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
 use crate::resource::property::tables::HEALTH_CHECK;
 use crate::span::Site;
 use crate::text::secret::Secrets;
-use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space_hint};
+use crate::yaml::pitfalls::odd_space_hint;
 use crate::yaml::{Entry, Node, Style};
 
 impl Block<'_> {
@@ -33,7 +33,11 @@ impl Block<'_> {
             return format!("; a space is missing after {name}:");
         }
         let is_resource = entry.value.entries().is_some() || entry.value.is_null();
-        if is_resource && known.has("name") && self.node("name").is_none() {
+        let is_path = entry.key.contains('/');
+        let may_be_name = known.has("name")
+            && self.node("name").is_none()
+            && (is_path || self.own.first().is_some_and(|first| !known.has(&first.key)));
+        if is_resource && may_be_name {
             return format!(
                 "; if it is a name, start it with \"- \": \"- {}:\"",
                 entry.key
@@ -44,9 +48,9 @@ impl Block<'_> {
         if hint.is_empty() && is_of_check && known.has("health_checks") {
             return "; it belongs to a health check: indent it like `command`".into();
         }
-        let has_name = !known.has("name") || self.node("name").is_some();
+        let is_state = |text| state(text).is_some() && text != "yes" || text == "latest";
         match entry.value.text() {
-            Some(_) if hint.is_empty() && !has_name => {
+            Some(text) if hint.is_empty() && may_be_name && (is_path || is_state(text)) => {
                 format!(
                     "; if it is a name, write \"- {}: {{ensure: …}}\"",
                     entry.key
@@ -56,6 +60,7 @@ impl Block<'_> {
                 Some(state) => format!("{hint}: {state}"),
                 None => hint,
             },
+            _ if hint.is_empty() => format!("; the properties are {}", known.names().join(", ")),
             _ => hint,
         }
     }
@@ -122,16 +127,6 @@ impl Block<'_> {
         beneath.filter(|entry| super::find(self.own, &entry.key).is_none())
     }
 
-    /// Warns about numbers in a data map that lose digits when they are parsed.
-    pub(super) fn warn_of_numbers(&self, node: &Node) {
-        node.each_scalar(&mut |scalar| {
-            if is_changed_number(scalar) {
-                let site = self.reading.site(scalar.span);
-                self.reading.warn(Error::invalid(CHANGED_NUMBER).at(site));
-            }
-        });
-    }
-
     /// The error for a value of the wrong type.
     #[cold]
     pub(super) fn wrong(&self, key: &str, node: &Node, wanted: &str) -> Error {
@@ -141,6 +136,9 @@ impl Block<'_> {
             Some("no" | "off" | "0") if wanted == "true or false" => "; write false".into(),
             Some(text) => typographic_quotes(text).into(),
             None if wanted == "a list" => "; start each item with \"- \"".into(),
+            None if key == "content" && self.node("into").is_some() => {
+                "; with `into`, write the map in `values`".into()
+            }
             None => String::new(),
         };
         let text = format!("{key} must be {wanted}, found {}{hint}", kind(node));

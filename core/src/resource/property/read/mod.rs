@@ -18,7 +18,8 @@ use core::time::Duration;
 use self::hints::{kind, meant_reference};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::render::{self, Env, Field, Template, has_expression, is_plain, probable_mistake};
+use crate::render::{self, Env, Field, Template, has_expression, is_plain, value_mistake};
+use crate::resource::property::Schema;
 use crate::resource::{Property, Reference, Type};
 use crate::span::{Site, Source, Span};
 use crate::text::time::duration;
@@ -28,6 +29,7 @@ use crate::yaml::{Entry, Node};
 pub(crate) mod each;
 mod hints;
 mod input;
+mod slips;
 mod typed;
 
 pub use self::Keys as Known;
@@ -124,6 +126,11 @@ pub trait Keys {
     fn has(&self, key: &str) -> bool;
     /// All known keys.
     fn names(&self) -> Vec<&'static str>;
+    /// The type of a key's value, if it is known.
+    #[doc(hidden)]
+    fn schema(&self, _key: &str) -> Option<Schema> {
+        None
+    }
 }
 
 impl Keys for &'static [Property] {
@@ -132,6 +139,9 @@ impl Keys for &'static [Property] {
     }
     fn names(&self) -> Vec<&'static str> {
         self.iter().map(|property| property.name).collect_small()
+    }
+    fn schema(&self, key: &str) -> Option<Schema> {
+        Some(self.iter().find(|property| property.name == key)?.schema)
     }
 }
 
@@ -174,6 +184,8 @@ impl<'a> Block<'a> {
                     block.remedy(entry, known)
                 );
                 reading.break_rule(Error::invalid(text).at(reading.site(entry.span)))?;
+            } else if entry.value.is_blank() {
+                block.warn_of_omitted(entry, known.schema(&entry.key));
             }
         }
         Ok(block)
@@ -238,6 +250,12 @@ impl<'a> Block<'a> {
     /// # Errors
     /// When an expression fails.
     pub fn key_text(&self, text: &Text, site: &Site) -> Result<Text> {
+        if !self.reading.is_repeated
+            && slips::may_have_code(text)
+            && let Some(mistake) = value_mistake(text, site.source.is_private())
+        {
+            self.reading.warn(Error::invalid(mistake).at(site.clone()));
+        }
         self.evaluated("name", text, &|error| {
             error.at(site.clone()).doing(resolving("name"))
         })
@@ -248,7 +266,13 @@ impl<'a> Block<'a> {
     /// # Errors
     /// As [`Block::text`].
     pub fn filled(&self, key: &str) -> Result<Option<Text>> {
-        Ok(self.text(key)?.filter(|text| !text.is_empty()))
+        match self.text(key)? {
+            Some(text) if text.is_empty() => {
+                self.warn_of_empty(key);
+                Ok(None)
+            }
+            text => Ok(text),
+        }
     }
 
     /// Reads the property `key` as text whose templates are evaluated when the resource runs.
@@ -422,7 +446,7 @@ impl<'a> Block<'a> {
             .into_iter()
             .flatten()
         {
-            self.warn_of_numbers(node);
+            self.warn_of_data(key, node);
             for (key, value) in self.templates(key, node)?.into_entries() {
                 merged.insert(key, value);
             }
@@ -437,20 +461,11 @@ impl<'a> Block<'a> {
         let text = node
             .shared_text()
             .ok_or_else(|| self.wrong(key, node, "text"))?;
-        if node.is_result() || is_plain(text) {
+        if node.is_result() || !slips::may_have_code(text) {
             return Ok(text.clone());
         }
-        self.warn_of_mistake(node);
+        self.warn_of_mistake(key, node);
         self.evaluated(key, text, &|error| self.failed(key, node, error))
-    }
-
-    fn warn_of_mistake(&self, node: &Node) {
-        if (!self.reading.is_repeated || node.is_result())
-            && let Some(mistake) = probable_mistake(node)
-        {
-            let site = self.reading.site(node.span);
-            self.reading.warn(Error::invalid(mistake).at(site));
-        }
     }
 
     /// Evaluates `text`, the value of the property `key`. `placed` adds the property's position to
@@ -480,10 +495,13 @@ impl<'a> Block<'a> {
             .shared_text()
             .ok_or_else(|| self.wrong(key, node, "text"))?
             .clone();
-        if node.is_result() || is_plain(&text) {
+        if node.is_binary() && key == "content" {
+            return Err(self.fault(key, "content is text, so !!binary would write base64: put the bytes into a file, and name it in `source`"));
+        }
+        if node.is_result() || !slips::may_have_code(&text) {
             return Ok(Field::Ready(text));
         }
-        self.warn_of_mistake(node);
+        self.warn_of_mistake(key, node);
         match has_expression(&text) {
             Ok(false) => Ok(Field::Ready(text)),
             Ok(true) | Err(_) => {

@@ -12,7 +12,7 @@ use crate::render::Env;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::download;
-use crate::resource::system::paths::is_anchored;
+use crate::resource::system::paths::{is_anchored, not_canonical};
 use crate::text::address::{file_name, has_scheme};
 use crate::text::path;
 use crate::value::{Text, Value};
@@ -48,8 +48,7 @@ fn check_path(key: &str, path: Option<&str>, block: &Block<'_>) -> Result<()> {
         return Err(block.fault(key, format!("{key} must be an absolute path, found {path}")));
     }
     if !path::is_clean(path) {
-        let text = format!("{key} must be canonical: {}, not {path}", path::clean(path));
-        return Err(block.fault(key, text));
+        return Err(not_canonical(key, path, block.site(key)));
     }
     Ok(())
 }

@@ -172,6 +172,15 @@ impl Resource for Exec {
         }
         for (property, line) in self.lines(common) {
             read::require_closed_quotes(property, line, common)?;
+            if matches!(property, "onlyif" | "unless")
+                && let Some(text) = self.cwd.missing_script(line, env)
+            {
+                // A command that runs in the folder may build the program there.
+                if !self.in_folder && self.cwd.unpacked_folder().is_none() {
+                    return Err(Error::invalid(text).about(property));
+                }
+                env.warn(text);
+            }
         }
         match self.shell_warnings(common, operators::mistake).next() {
             Some((property, text)) => Err(Error::invalid(text)

@@ -130,6 +130,18 @@ impl Directory<Text> {
         Ok(Some(directory))
     }
 
+    /// A warning if a command line without `cwd` starts with a `./script` that the manifest's
+    /// folder lacks.
+    pub(super) fn missing_script(&self, line: &str, env: &Env<'_>) -> Option<String> {
+        let program = program_path(line, true);
+        let is_beside = self.written.is_none()
+            && program.starts_with("./")
+            && literal_start(&program) == program;
+        (is_beside && env.files()?.stat_target(&self.folder.locate(&program)).ok()?.is_none()).then(|| {
+            format!("{program} is not beside the manifest: if the target has it, write its absolute path")
+        })
+    }
+
     /// The value of `cwd`.
     pub(super) fn written(&self) -> Option<&str> {
         self.written.as_deref()

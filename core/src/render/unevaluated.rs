@@ -1,0 +1,229 @@
+//! Finds code that would be copied as text: half a delimiter, and the syntax of another language.
+//!
+//! Other programs use braces and brackets too. So text counts as code only if it names ccm's
+//! variables, or closes more brackets than it has opened.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::scan::expressions;
+use crate::collect::CollectSmall;
+use crate::error::Error;
+use crate::span::{Source, Span};
+use crate::text::bytes;
+
+/// Warns of the first piece of a template file that was probably not meant as text.
+pub(crate) fn text_mistake(source: &Source, delimiters: (&str, &str)) -> Option<Error> {
+    let text = source.text();
+    let conflict = text.starts_with(&CONFLICT[1..]).then_some(0);
+    let range = match conflict.or_else(|| Some(text.find(CONFLICT)? + 1)) {
+        Some(at) => at..at + "<<<<<<<".len(),
+        None => stray_code(text, delimiters)?,
+    };
+    let message = message(text.get(range.clone())?, source.is_private(), delimiters);
+    Some(Error::invalid(message).at(source.at(Span::new(range.start, range.end))))
+}
+
+/// Warns of code in a property or in data that would be copied as text.
+pub(crate) fn value_mistake(text: &str, is_private: bool) -> Option<String> {
+    Some(message(
+        text.get(stray_code(text, BRACES)?)?,
+        is_private,
+        BRACES,
+    ))
+}
+
+#[cold]
+fn message(found: &str, is_private: bool, (left, right): (&str, &str)) -> String {
+    let reason = if found.starts_with("<<<<<<<") {
+        "it marks a merge conflict".into()
+    } else if found.starts_with("{%") {
+        "Jinja's statements are not supported, jet has [[ if … ]] and [[ range … ]]".into()
+    } else {
+        format!("an expression must be between {left} and {right}")
+    };
+    let shown = if is_private { "this" } else { found };
+    format!("{shown} is treated as plain text: {reason}; to keep it, write {left} `TEXT` {right}")
+}
+
+/// The ranges of a text that are evaluated, or are comments of jet.
+fn code_ranges(text: &str, delimiters: (&str, &str)) -> Option<Vec<Range<usize>>> {
+    if delimiters == BRACES {
+        return Some(
+            expressions(text)
+                .ok()?
+                .into_iter()
+                .map(|found| found.outer)
+                .collect_small(),
+        );
+    }
+    let (mut ranges, mut at) = (Vec::new(), 0);
+    while at < text.len() {
+        let (start, rest) = (at, text.get(at..).unwrap_or(""));
+        at += 1;
+        for (left, right) in [delimiters, ("{*", "*}")] {
+            if let Some(inside) = rest.strip_prefix(left) {
+                at = start + left.len() + inside.find(right)? + right.len();
+                ranges.push(start..at);
+            }
+        }
+    }
+    Some(ranges)
+}
+
+/// Finds the first apparent code outside of the delimiters.
+fn stray_code(text: &str, delimiters: (&str, &str)) -> Option<Range<usize>> {
+    let (opening, closing) = (delimiters.0.bytes().next()?, delimiters.1.bytes().last()?);
+    let (mut from, mut depth) = (0, 0_usize);
+    let mut ranges = code_ranges(text, delimiters)?.into_iter();
+    while from < text.len() {
+        let code = ranges.next().unwrap_or(text.len()..text.len());
+        let plain = text.get(from..code.start)?;
+        let has_marks = bytes::has(plain, b'{') || bytes::has(plain, b'}') || opening != b'{';
+        for (at, byte) in if has_marks { plain } else { "" }.bytes().enumerate() {
+            if (byte == opening || byte == b'{' || byte == b'$')
+                && let Some(rest) = plain.get(at..)
+                && let Some(length) = code_length(line_start(rest), depth, delimiters)
+            {
+                return Some(from + at..from + at + length);
+            }
+            depth =
+                (depth + usize::from(byte == opening)).saturating_sub(usize::from(byte == closing));
+        }
+        from = code.end;
+    }
+    None
+}
+
+/// The first line of a text, cut to a length that keeps the search linear.
+fn line_start(text: &str) -> &str {
+    let is_end = |(at, letter): &(usize, char)| *letter == '\n' || *at >= LONGEST;
+    let end = text.char_indices().find(is_end);
+    end.and_then(|(end, _)| text.get(..end)).unwrap_or(text)
+}
+
+/// The length of the code with which `line` starts, if any. `depth` brackets are open before it.
+fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<usize> {
+    let until = |end: &str| {
+        line.find(end)
+            .map_or(line.trim_end().len(), |at| at + end.len())
+    };
+    if line.starts_with("{%") {
+        return names_variable(line.get(..until("%}"))?).then(|| until("%}"));
+    }
+    let is_opened = line.starts_with("{{") || line.starts_with("${");
+    if is_opened && names_variable(line.get(..until("}"))?) {
+        return Some(until("}}"));
+    }
+    if (left, right) == BRACES {
+        let inner = line.trim_start_matches(['$', '{', ' ']);
+        let is_expression = STARTS.iter().any(|start| inner.starts_with(start));
+        // `$Data.name` is a variable of PowerShell.
+        let has_mark = is_opened || line.starts_with('{') || line.starts_with("$ ");
+        let is_go_comment = inner.trim_start_matches(['-', ' ']).starts_with("/*");
+        if is_expression && has_mark
+            || line.starts_with("{{") && line.contains('}') && !is_go_comment
+        {
+            return Some(until("}}"));
+        }
+    }
+    let half = left.get(..1)?;
+    let (inner, _) = line.strip_prefix(half)?.split_once(right)?;
+    let code = inner.trim_start_matches(['-', ' ']);
+    let is_code =
+        code.starts_with(|letter: char| letter.is_alphabetic() || ".$!(".contains(letter));
+    let is_unbalanced = depth == 0 && !inner.ends_with('\\') && !inner.contains(half);
+    (is_code && (is_unbalanced || names_variable(inner))).then(|| until(right))
+}
+
+/// Whether code has a word such as `Data.port` or `Item`. `.Data` belongs to other programs too.
+fn names_variable(code: &str) -> bool {
+    let is_end = |letter: char| !letter.is_alphanumeric() && !"._'\"".contains(letter);
+    let mut words = code.split(is_end);
+    words.any(|word| matches!(word.split('.').next(), Some("Data" | "Facts" | "Item")))
+}
+
+const BRACES: (&str, &str) = ("{{", "}}");
+const CONFLICT: &str = "\n<<<<<<< ";
+
+/// The usual beginnings of an expression.
+const STARTS: [&str; 7] = [
+    "Data.",
+    "Facts.",
+    "Environ.",
+    "Item.",
+    "lookup(",
+    "template('",
+    "jet(",
+];
+
+/// The maximum number of bytes that are examined after a bracket.
+const LONGEST: usize = 160;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use alloc::string::ToString;
+
+    const JET: (&str, &str) = ("[[", "]]");
+
+    fn found<'t>(text: &'t str, delimiters: (&str, &str)) -> Option<&'t str> {
+        let mistake = text_mistake(&Source::new("t", text), delimiters)?;
+        Some(mistake.sites()[0].span.of(text))
+    }
+
+    #[test]
+    fn code_outside_of_the_delimiters_is_found() {
+        for (code, delimiters) in [
+            ("{{ Data.port }", BRACES),
+            ("{{ Data.port", BRACES),
+            ("{ Data.port }}", BRACES),
+            ("${Data.port", BRACES),
+            ("$ Data.port }", BRACES),
+            ("{ template('a') }}", BRACES),
+            ("{ upper(Item) }}", BRACES),
+            ("{ .data.port }}", BRACES),
+            ("{% for a in Data.all %}", BRACES),
+            ("[ Item.name ]]", JET),
+            ("[- lower(site.name) ]]", JET),
+            ("{{ Data.port }}", JET),
+            ("{% if Facts.on %}", JET),
+            ("< port %>", ("<%", "%>")),
+        ] {
+            let text = format!("ä {} 1 {} {code}\nb", delimiters.0, delimiters.1);
+            assert_eq!(found(&text, delimiters), Some(code));
+        }
+        assert_eq!(found("a\n<<<<<<< HEAD\n", JET), Some("<<<<<<<"));
+    }
+
+    #[test]
+    fn the_syntax_of_other_programs_is_text() {
+        for (text, delimiters) in [
+            (
+                r#"{"a": {"port": {{ Data.port }}, "b": {"c": "Data.x"}}}"#,
+                BRACES,
+            ),
+            ("a {\n b { c }}", BRACES),
+            ("a {{ b", BRACES),
+            ("{{/* don't */}}", BRACES),
+            ("{{ `{ Data.port }}` }}", BRACES),
+            ("{% if is_state('a') %}{{ states('b') }}{% endif %}", JET),
+            (
+                r#"[[ "[[" ]] -f a ]] && grep '[^]]' <![CDATA[ a ]]> a[b[c]]"#,
+                JET,
+            ),
+            ("{* was {{ Data.port }} *}", JET),
+            ("[[ `{{ Data.port }}` ]]", JET),
+        ] {
+            assert_eq!(found(text, delimiters), None);
+        }
+    }
+
+    #[test]
+    fn a_private_file_is_not_quoted() {
+        let mistake = text_mistake(&Source::private("t", "{{ hunter2 }"), BRACES);
+        assert!(!mistake.unwrap().to_string().contains("hunter2"));
+    }
+}

@@ -1,0 +1,74 @@
+//! Warnings about properties that are valid, but have lost a value or a brace.
+
+use super::{Block, find};
+use crate::error::Error;
+use crate::render::{is_plain, mistake_in};
+use crate::resource::property::Schema;
+use crate::text::bytes;
+use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number};
+use crate::yaml::{Entry, Node};
+
+/// A fast test whether a text can have an expression, or what is left of one.
+#[inline(always)]
+pub(super) fn may_have_code(text: &str) -> bool {
+    !is_plain(text) || text.len() >= "$ Data.a }".len() && bytes::has(text, b'}')
+}
+
+impl Block<'_> {
+    /// Warns of a property that is written, but counts as omitted.
+    #[cold]
+    pub(super) fn warn_of_omitted(&self, entry: &Entry, schema: Option<Schema>) {
+        let source = self.reading.source;
+        // Scripts pass empty values to `ccm ensure` on purpose.
+        if self.reading.is_repeated || entry.value.is_result() || !source.is_public() {
+            return;
+        }
+        // Items may be commented out, and a template may print an optional value.
+        let is_doubt = matches!(schema, Some(Schema::List(_) | Schema::Map)) || source.is_printed();
+        let warning = entry.without_value(source);
+        self.reading.warn(if is_doubt {
+            warning.into_doubt()
+        } else {
+            warning
+        });
+    }
+
+    /// Warns if a property is a literal `""`, unless that cancels a value of `defaults`.
+    #[cold]
+    pub(crate) fn warn_of_empty(&self, key: &str) {
+        let cancels = find(self.own, key).and(find(self.beneath, key)).is_some();
+        let entry = self
+            .own
+            .iter()
+            .chain(self.beneath)
+            .find(|entry| &*entry.key == key);
+        if let Some(entry) = entry.filter(|entry| !cancels && entry.value.text() == Some("")) {
+            self.warn_of_omitted(entry, None);
+        }
+    }
+
+    /// Warns of half an expression, and of typographic quotes.
+    pub(super) fn warn_of_mistake(&self, key: &str, node: &Node) {
+        if !self.reading.is_repeated
+            && let Some(mistake) = mistake_in(node, self.reading.source)
+            && !(matches!(key, "content" | "values")
+                && matches!(self.flag("template"), Ok(Some(false))))
+        {
+            self.reading
+                .warn(Error::invalid(mistake).at(self.reading.site(node.span)));
+        }
+    }
+
+    /// As [`Block::warn_of_mistake`] for all values in free-form data. Also warns of numbers that
+    /// lose digits when they are parsed.
+    pub(super) fn warn_of_data(&self, key: &str, node: &Node) {
+        node.each_scalar(&mut |scalar| {
+            if is_changed_number(scalar) {
+                let site = self.reading.site(scalar.span);
+                self.reading.warn(Error::invalid(CHANGED_NUMBER).at(site));
+            } else if !scalar.is_result() && scalar.text().is_some_and(may_have_code) {
+                self.warn_of_mistake(key, scalar);
+            }
+        });
+    }
+}
