@@ -145,6 +145,7 @@ impl<'a> Setup<'a> {
             data.extend(inputs::overlay_sources(&options.hiera, host, console)?);
             inputs::resolve_overlay(&data, &facts, &environ, host, console)
         })?;
+        let overlay = inputs::with_misspelt_keys(overlay, &data, loaded, host);
         if let Some(overlay) = &overlay {
             describe_levels(self.console, &overlay.levels);
         }

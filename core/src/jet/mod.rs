@@ -67,6 +67,10 @@ impl Delimiters {
             right: or(right, "}}"),
         }
     }
+
+    pub(crate) fn pair(&self) -> (&str, &str) {
+        (&self.left, &self.right)
+    }
 }
 
 impl Default for Delimiters {

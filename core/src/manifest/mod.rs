@@ -19,6 +19,7 @@ mod reads;
 mod secrets;
 pub(crate) mod slips;
 mod unknown_keys;
+mod unused_keys;
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -36,6 +37,8 @@ pub use secrets::SecretFile;
 #[doc(hidden)]
 pub use slips::resolve_data;
 pub(crate) use unknown_keys::Given;
+#[doc(hidden)]
+pub use unused_keys::misspelt_keys;
 
 use crate::error::{Error, Result};
 use crate::hiera;
@@ -121,7 +124,9 @@ impl Manifest {
             inputs,
             call.map(|call| call.caller.slips.clone()),
         )?;
+        let unused = unused_keys::in_overrides(&document, inputs);
         let mut warnings = document.warnings;
+        warnings.extend(unused);
         let mut resolved = data(&document.yaml, inputs, call, &slips)?;
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
@@ -148,6 +153,7 @@ impl Manifest {
             Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)
                 .map_err(|error| error.at(site).doing("creating the list of resources"))?,
         };
+        warnings.extend(mistakes::misspelt_defaults(&items));
         Ok(Self {
             world,
             pre_message,
@@ -213,6 +219,7 @@ fn printed(
     let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
     warnings.extend(document.ignored());
+    warnings.extend(document.slips()?);
     Items::printed(document.root(), &source)
 }
 

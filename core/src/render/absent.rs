@@ -10,7 +10,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::names::Usage;
 use crate::span::{Site, Source, Span};
-use crate::text::nearest::{hint, is_typo, nearest};
+use crate::text::nearest::{hint, is_one_edit, nearest};
 use crate::value::{Map, Shape, Value};
 
 impl Env<'_> {
@@ -89,7 +89,7 @@ impl Env<'_> {
                 .take(if is_null { 0 } else { COMPARED })
                 .map(|(key, _)| key)
         };
-        let near = keys().find(|key| is_typo(name, key));
+        let near = keys().find(|key| is_one_edit(name, key));
         let mut similar = near.map(|key| &**key);
         let (severity, remedy) = match usage {
             Usage::Optional | Usage::Deliberate if near.is_none() => return Ok(()),

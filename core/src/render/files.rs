@@ -91,6 +91,7 @@ impl<'a> FileTemplates<'a> {
     /// Renders a template with `data` as the value of `.`. By default, `.` is a map of all
     /// variables.
     fn render_with(&self, source: &Source, data: Option<&Value>, fuel: &Fuel) -> Result<String> {
+        self.env.examine_file(source, self.delimiters);
         let outer = self.current.replace(source.clone());
         let rendered = self.render_current(source, data, fuel);
         self.current.replace(outer);

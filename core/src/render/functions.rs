@@ -36,6 +36,11 @@ const ALL: &[Signature] = &[
     any("rebootRequired"),
 ];
 
+/// Whether resources can call a function of this module by that name.
+pub(crate) fn is_function(name: &str) -> bool {
+    ALL.iter().any(|function| function.name == name)
+}
+
 impl Functions for Env<'_> {
     fn signatures(&self) -> &[Signature] {
         match self.files {
@@ -207,6 +212,7 @@ impl Env<'_> {
         }
         let source = self.template_file(given, fuel)?;
         self.warn_of_argument(&source);
+        self.examine_file(&source, ("{{", "}}"));
         self.typed_with(
             source.text(),
             &Pass {
@@ -279,6 +285,7 @@ impl Env<'_> {
     ) -> Result<String> {
         crate::need!("jet");
         let template = jet::Template::parse(source, delimiters)?;
+        self.examine_file(source, delimiters.pair());
         let offered = self.in_code(source.text()).for_jet();
         template.render(&Scope {
             variables: self.variables(),

@@ -13,10 +13,11 @@ use core::panic::RefUnwindSafe;
 
 use super::Env;
 use super::ciphertext::Ciphertext;
+use super::unevaluated::text_mistake;
 use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
-use crate::text::nearest::is_typo;
+use crate::text::nearest::is_one_edit;
 use crate::value::{NameMap, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
@@ -161,6 +162,15 @@ impl Env<'_> {
         self.world.slips.add(Slip::new(severity, error));
     }
 
+    /// Notes text in a template file that was meant to be evaluated.
+    pub(super) fn examine_file(&self, file: &Source, delimiters: (&str, &str)) {
+        if !file.name().is_empty()
+            && let Some(mistake) = text_mistake(file, delimiters)
+        {
+            self.slip(Severity::Mistake, mistake);
+        }
+    }
+
     /// Applies the rule for what a language has noticed.
     pub(super) fn examine(&self, notice: Notice<'_>, site: Site) -> Result<()> {
         match notice {
@@ -228,7 +238,9 @@ impl Env<'_> {
 /// The boolean that a text looks like.
 fn meant_boolean(text: &str) -> Option<bool> {
     let looks_like = |word, others: [&str; 2]| {
-        is_typo(text, word) || others.iter().any(|other| text.eq_ignore_ascii_case(other))
+        text == word
+            || is_one_edit(text, word)
+            || others.iter().any(|other| text.eq_ignore_ascii_case(other))
     };
     if looks_like("false", ["no", "off"]) {
         return Some(false);

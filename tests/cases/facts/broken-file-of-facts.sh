@@ -13,7 +13,7 @@ refuses 1 'the fact site is unknown while /etc/choria/ccm/facts.yaml'
 stable --fact site=berlin m.yaml
 for read in "Facts.site ?? 'x'" "Facts['site'] ?? 'x'" 'Facts.site?.x ?? 1' "jet('[[ isset(Facts.site) ]]')" "'site' in Facts" "get(Facts, 'site') ?? 1"; do
     manifest other.yaml <<<"- file: [/srv/database: {ensure: present, content: \"{{ $read }}\"}]"
-    refuses 4 'the fact site is unknown' other.yaml
+    refuses 4 'is unknown while' other.yaml
 done
 grep -qx production /srv/database || fail "the machine has got a default"
 manifest repair.yaml <<<'- file: [/etc/choria/ccm/facts.yaml: {ensure: present, content: "site: berlin # {{ Facts.host.info.os }}"}]'
