@@ -170,7 +170,7 @@ fn read_child(
         match may_fetch.then(|| (stage.load)(parent.world.directory(), name)) {
             Some(Ok(loaded)) => ahead.fetched.insert(name.clone(), loaded),
             // The server has answered with something that is not a manifest.
-            Some(Err(error)) if error.property().is_some() => {
+            Some(Err(error)) if error.is_bad_content() => {
                 return Content::Unknown(Gap::Unreadable);
             }
             Some(Err(_)) | None => return Content::Unknown(Gap::Unfetched),

@@ -85,8 +85,7 @@ pub const LARGEST: u64 = 32 << 20;
 /// source is something else.
 pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
     let mut input = Input::open(machine, &manifest_of(source)?)?;
-    // An error about `name` tells the engine that the source was reached, but is invalid.
-    load_input(machine, &mut input, trust).map_err(|error| error.about("name"))
+    load_input(machine, &mut input, trust).map_err(Error::bad_content)
 }
 
 /// As [`load`], for a source that the user has named on the command line. With `--root`, the path
