@@ -11,6 +11,7 @@ mod support;
 
 mod interface;
 mod since_0_3;
+mod since_0_4;
 mod states;
 mod stored;
 
@@ -22,7 +23,7 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
+const RELEASES: [&str; 4] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"];
 
 /// The path of a file that was recorded.
 fn recorded(release: &str, name: &str) -> String {

@@ -18,7 +18,7 @@ cp -R "$top"/machine/{etc,srv,var} "$to/machine"
 on machine '. /compat/print.sh'
 cp -R "$top/machine/printed" "$to"
 for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,runit} agent-{undone,trial} archives job router fleet \
-    network steps aborted refreshes-{all,last} answers runlevels; do
+    network steps aborted refreshes-{all,last} answers runlevels roles-{all,last,skipped} etc-{undo,stays,cut}; do
     on "$state" ". /compat/states.sh; ${state/-/ }"
     mkdir "$to/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"

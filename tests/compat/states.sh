@@ -200,3 +200,52 @@ runlevels() {
     manifest m.yaml <<<'- service: {name: web, enable: false, provider: openrc}'
     with_init apply m.yaml
 }
+
+# Refreshes are due in a role that is applied twice, for each kind of reference. Each adds a line to /srv/ID/KIND.
+# roles all: each has failed. roles last: only those of b have. roles skipped: `control` has skipped those of b.
+roles() {
+    mkdir -p site/instance/inner conf.d certs && touch shared
+    [ "$1" = all ] || mkdir a
+    [ "$1" != skipped ] || touch b.paused
+    subscriber() {
+        echo "- exec: {name: $1, command: 'echo x >>/srv/{{ Data.id }}/$1', provider: shell, refreshonly: true, subscribe: ['$2'],"
+        echo "    control: {unless: \"fileExists('/srv/' + Data.id + '.paused')\"}}"
+    }
+    subscriber inner line#/srv/shared | manifest site/instance/inner/manifest.yaml
+    manifest site/instance/manifest.yaml <<M
+- file: {name: "/srv/conf.d/{{ Data.id }}", alias: own, ensure: present, content: new}
+- line: {name: /srv/shared, line: "{{ Data.id }}"}
+$(subscriber alias file#own)
+$(subscriber star 'file#*')
+$(subscriber own-path 'file#/srv/conf.d/{{ Data.id }}')
+$(subscriber site-path file#/srv/conf)
+$(subscriber site-wildcard 'file#/srv/certs/*')
+$(subscriber shared-path line#/srv/shared)
+$(subscriber shared-wildcard 'file#/srv/conf.d/*')
+- apply: {name: inner, data: {id: "{{ Data.id }}"}}
+M
+    manifest site/manifest.yaml <<M
+$change
+- file: {each: [certs, conf.d], name: "/srv/{{ Item }}/site", ensure: present, content: new}
+- line: {name: /srv/shared, line: site}
+- apply: {each: [a, b], name: instance, data: {id: "{{ Item }}"}}
+M
+    if [ "$1" = skipped ]; then ccm apply site; else ends 4 ccm apply site; fi
+}
+
+# An open trial has saved what a command has changed below /etc.
+# etc undo: the command has an `undo`. etc stays: it has none. etc cut: the power has failed during a second command.
+etc() {
+    init_system systemd
+    mkdir -p /etc/pam.d/gone
+    echo old | tee /etc/pam.d/{edited,gone/key} && chmod 640 /etc/pam.d/gone/key && chown 7:8 /etc/pam.d/gone/key
+    ln -s edited /etc/pam.d/link
+    echo 'cd /etc/pam.d; echo new >edited; echo new >made; /bin/rm -r gone; /bin/ln -sf made link' >new.sh
+    manifest m.yaml <<<"- exec: {name: /bin/sh /srv/new.sh$([ "$1" = stays ] || echo ', undo: /bin/true')}"
+    if [ "$1" = cut ]; then
+        echo '    - exec: {name: echo >/etc/half; /bin/sleep 60, provider: shell, undo: /bin/true}' >>m.yaml
+        one_boot 'with_init apply --confirm-within 1h m.yaml & soon test -e /etc/half'
+    else
+        one_boot 'with_init apply --confirm-within 1h --allow-irreversible m.yaml'
+    fi
+}

@@ -120,7 +120,7 @@ fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
     for case in cases {
         text += &with_sourced(case)?;
     }
-    for release in [tools::FIRST, tools::SECOND, tools::RELEASED] {
+    for release in [tools::FIRST, tools::SECOND, tools::THIRD, tools::RELEASED] {
         release.remove_stale(&shell::tools())?;
         if wants_all && text.contains(release.program) {
             needs::get(release.program);

@@ -58,6 +58,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("sops", Go(&tools::SOPS)),
     (tools::FIRST.program, History(&tools::FIRST)),
     (tools::SECOND.program, History(&tools::SECOND)),
+    (tools::THIRD.program, History(&tools::THIRD)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("age", Package("age")),
     ("busybox", Package("busybox-static")),

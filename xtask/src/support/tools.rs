@@ -86,6 +86,12 @@ pub struct Release {
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "08106dfd60c03d88673a81206a4c2ad69fda4caa",
+};
+
+/// The third release.
+pub const THIRD: Release = Release {
+    program: "ccm-0.3.0",
     commit: "10e4b815772f77406add9cc3c28fcb3652ff6ad5",
 };
 
