@@ -13,6 +13,7 @@ mod docs;
 mod fuzz;
 mod lint;
 mod powercut;
+mod regressions;
 mod scenarios;
 #[path = "../../tests/support/signals.rs"]
 mod signals;
@@ -40,6 +41,8 @@ const USAGE: &str = "usage: cargo xtask TASK
   cases [--ccm BIN] [-v] [--slow | --system] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
   compat                   the Rust interface of the libraries, against that of the last release
+  regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N]
+                           generated sites with the last release and this ccm: files, refreshes and exit codes
   bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN] | --ssh [--ccm BIN]]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;
@@ -133,6 +136,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "reboot" => system::reboot::run(flags::read(rest)?),
         "reduced" => system::reduced::run(flags::read(rest)?),
         "reference" => flags::none(rest).and_then(|()| docs::reference::run()),
+        "regressions" => regressions::run(flags::read(rest)?),
         "release" => dist::release::run(flags::read(rest)?),
         "rescue" => system::rescue::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),

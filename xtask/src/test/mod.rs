@@ -16,7 +16,7 @@ use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, passed};
 use crate::system::{initramfs, inits, lockouts, packages, reboot, reduced, rescue, ssh, vm};
-use crate::{Outcome, cases, compat, powercut, scenarios};
+use crate::{Outcome, cases, compat, powercut, regressions, scenarios};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -58,6 +58,7 @@ const SYSTEM: &[Part] = &[
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
     ("compat", &[], compat::run),
+    ("regressions", regressions::NEEDS, || regressions::run(read(&[])?)),
     ("nats-clients", &["nats-server"], crates::nats_clients),
     ("fleet", &["mounts", "nats-server", "nats"], || isolation::task("fleet", &["--faults"])),
     ("packages", &["root", isolation::NEED, ZIG], || packages::run(read(&[])?)),

@@ -1,0 +1,98 @@
+//! Plays a site with one binary in a throw-away machine, and records the result of each run.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+
+use super::site::Site;
+use crate::support::shell;
+
+/// One call of ccm.
+#[derive(Default)]
+pub struct Run {
+    pub arguments: String,
+    /// What is compared, as lines: the `exit` code, the calls of each `mark` command, and the
+    /// attributes and content of each path.
+    pub results: BTreeMap<String, Vec<String>>,
+    /// Events and messages are not compared. They only explain a difference.
+    pub events: Vec<Value>,
+    pub messages: String,
+}
+
+impl Run {
+    pub fn get(&self, key: &str) -> &[String] {
+        self.results.get(key).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn is_trial(&self) -> bool {
+        self.arguments.contains("--confirm-within")
+    }
+
+    /// Whether this is `ccm undo`, or a run that has undone itself.
+    pub fn has_undone(&self) -> bool {
+        let undoes_itself = self.is_trial() || self.arguments.contains("--undo-on-failure");
+        self.arguments == "undo" || undoes_itself && self.get("exit") == ["4"]
+    }
+
+    fn read(&mut self, line: &str) -> Result<()> {
+        let mut add = |key: &str, value: &str| {
+            self.results
+                .entry(key.into())
+                .or_default()
+                .push(value.into());
+        };
+        match line.split_once(' ') {
+            Some(("event", json)) => self.events.push(serde_json::from_str(json)?),
+            Some(("says", message)) => self.messages += &format!("{message}\n"),
+            Some(("mark", _)) => add(line, "ran"),
+            Some(("exit", code)) => {
+                let (arguments, messages) = (&self.arguments, &self.messages);
+                let is_expected = matches!(code, "0" | "1" | "4");
+                ensure!(is_expected, "`ccm {arguments}` exits {code}\n{messages}");
+                add("exit", code);
+            }
+            _ => {
+                let (path, text) = line.split_once(':').context(line.to_owned())?;
+                add(path, text);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The first run is `--version`, which shows the machine at the start. A crash is an error.
+pub fn play(site: &Site, ccm: &Path) -> Result<Vec<Run>> {
+    let folder = shell::target().join("regressions");
+    fs::create_dir_all(&folder)?;
+    let mut command = Command::new("unshare");
+    command.env("PATH", std::env::join_paths(shell::search_path())?);
+    command.args(["--mount", "sh", "-ec", ENTER]);
+    command.args([&folder, &shell::root().join("tests"), ccm]);
+    let output = shell::output(command.arg(format!("{}{site}", include_str!("machine.sh"))))?;
+
+    let mut runs = Vec::new();
+    for line in output.lines() {
+        if let Some(arguments) = line.strip_prefix("run ") {
+            runs.push(Run {
+                arguments: arguments.trim().into(),
+                ..Run::default()
+            });
+        } else if let Some(run) = runs.last_mut() {
+            run.read(line).with_context(|| ccm.display().to_string())?;
+        }
+    }
+    Ok(runs)
+}
+
+/// Takes a mount point, the folder of the tests, ccm and a script. A trial refuses a state
+/// directory on tmpfs, so the machine is an overlay.
+const ENTER: &str = r#"
+    mount -t tmpfs none "$0"; cd "$0"; umask 022; mkdir -p lower/tmp upper work root
+    cp "$1/combinations/tools.sh" lower/tmp
+    mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work overlay root
+    exec bash "$1/compat/machine.sh" root "$2" "$3"
+"#;
