@@ -72,13 +72,16 @@ pub(crate) fn foresees(machine: &mut impl Machine, site: &Site) -> Verdict {
 
 /// A subscriber is refreshed once if anything that it names has changed, and otherwise not.
 pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
-    // If a manifest has the same whole file twice, only the last one counts, as in the reference.
-    let all = site.all();
-    let is_whole = |it: &Resource| it.kind == "file" && !it.has("into");
-    let site = site.rewritten(|at, resource| {
-        let is_same = |other: &&Resource| is_whole(other) && other.name() == resource.name();
-        !is_whole(resource) || !all[..at].iter().any(is_same)
+    // If one manifest has the same whole file twice, only the last one counts, as in the reference.
+    let drop_repeated = |resources: &mut Vec<Resource>| {
+        let mut seen = BTreeSet::new();
+        resources.retain(|file| file.kind != "file" || file.has("into") || seen.insert(file.id()));
+    };
+    let mut site = site.rewritten(|_, resource| {
+        drop_repeated(&mut resource.children);
+        true
     });
+    drop_repeated(&mut site.resources);
     let (site, run) = without_failures(machine, &site, Mode::Plain);
     let (all, state) = (site.all(), machine.state());
     for (at, subscriber) in all.iter().enumerate() {
@@ -86,7 +89,8 @@ pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
         let is_named = |it: &Resource| references.iter().any(|reference| it.is(reference));
         let is_due = (0..at).any(|before| is_named(all[before]) && run.has(before, "changed"));
         let is_right = if subscriber.has("refreshonly") {
-            let ticks = state.get(&format!("/var/ticks/{}", subscriber.name()));
+            let name = run.events[at]["name"].as_str().unwrap();
+            let ticks = state.get(&format!("/var/ticks/{name}"));
             ticks.map_or(0, |text| text.matches("tick").count()) == usize::from(is_due)
         } else if is_due && subscriber.text("ensure") == Some("running") {
             // A service that is started needs no restart.

@@ -18,6 +18,7 @@ mod output;
 mod real;
 mod roles;
 mod secrets;
+mod sharing;
 mod site;
 #[path = "../support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]
@@ -51,6 +52,16 @@ in_memory! {
     purge_spares_what_other_resources_write: laws::owns, 600;
     loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
     an_undo_restores_the_machine_in_memory: laws::undoes, 600;
+}
+
+#[test]
+fn a_change_of_a_shared_file_refreshes_its_subscribers_in_all_roles() {
+    let machine = &mut InMemory::default();
+    let seen = holds_for(sharing::site, machine, laws::refreshes, 100);
+    let has_all = ["line", "file", "exec"]
+        .iter()
+        .all(|kind| seen.contains(*kind));
+    assert!(has_all || chosen_seeds().is_some(), "only {seen:?} changed");
 }
 
 #[test]
