@@ -39,7 +39,6 @@ use crate::text::path;
 use crate::value::{Map, Text};
 
 mod act;
-pub(crate) mod backup;
 mod block;
 mod decide;
 mod delta;
@@ -341,6 +340,12 @@ impl Resource for File {
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         if self.owns_tree() {
             return owners::cautions(&seen.owners);
+        }
+        if self.source.is_some()
+            && self.decide(cx, seen).is_some()
+            && let Some(warning) = self.stand_in(host)
+        {
+            return [warning].into();
         }
         // Ignore read errors here; they fail the resource when the file is written.
         settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default()
