@@ -6,6 +6,7 @@
 use std::fs;
 use std::time::Duration;
 
+use ccm_core::host::Accounts;
 use procfs::process::{Process, all_processes};
 
 use crate::environment;
@@ -50,6 +51,33 @@ impl Login {
             is_detached: true,
         })
     }
+}
+
+/// This process's user, and the users that have become it through sudo, doas or su.
+pub(crate) fn users(accounts: &dyn Accounts) -> Vec<u32> {
+    let mut users = vec![accounts.current().0];
+    let mut add = |uid: Option<u32>| {
+        let new = uid.filter(|uid| !users.contains(uid));
+        users.extend(new);
+    };
+    let own = Member::of(std::process::id().cast_signed());
+    for member in std::iter::successors(own, |child| Member::of(child.parent)).take(MAX_ANCESTORS) {
+        let status = member.read("status");
+        let ids = status.split_once("\nUid:\t").unwrap_or_default().1;
+        add(ids.split('\t').next().and_then(|real| real.parse().ok()));
+        // A detached run has no parents of its login.
+        add(member
+            .read("loginuid")
+            .parse()
+            .ok()
+            .filter(|uid| *uid != u32::MAX));
+        for variable in member.read("environ").split('\0') {
+            if let Some(("SUDO_USER" | "DOAS_USER", name)) = variable.split_once('=') {
+                add(accounts.user(name).ok().flatten());
+            }
+        }
+    }
+    users
 }
 
 /// The start time of the oldest process of the login that this process has detached from. Without

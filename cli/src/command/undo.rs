@@ -1,7 +1,7 @@
 //! `ccm undo`: reverts the latest run.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::engine::undo::{self, Reason, Stored};
+use ccm_core::engine::undo::{Reason, Redaction, Stored};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State};
@@ -166,7 +166,7 @@ fn find(again: bool) -> Result<Run> {
 }
 
 fn refuse_if_changed(record: &Record) -> Result<()> {
-    let changed = record.contents.changed_since(false);
+    let changed = record.changed_since(false);
     if changed.is_empty() {
         return Ok(());
     }
@@ -189,6 +189,7 @@ fn show(record: &Record, noop: bool, diff: bool, host: &Linux, console: &Console
     let verb = if noop { "Would undo" } else { "Undoing" };
     let (number, manifest) = (record.run.number, record.header("manifest"));
     problem::print(console, &format!("{verb} run {number} of {manifest}:\n"));
+    let redaction = Redaction::read(record.contents.entries());
     for change in record.changes.all.iter().rev() {
         let action = match (&change.irreversible, change.action()) {
             (Some(reason), _) => format!("stays: {reason}"),
@@ -203,7 +204,7 @@ fn show(record: &Record, noop: bool, diff: bool, host: &Linux, console: &Console
                 && !record.contents.is_as_before(at)
             {
                 let content = |limit| record.contents.content(at, limit);
-                console.diff(&undo::difference(Stored::new(entry), &content, host));
+                console.diff(&redaction.difference(Stored::new(entry), &content, host));
             }
         }
     }

@@ -30,8 +30,9 @@ pub trait Journal {
 
     /// Until the end of the resource's step, saves what each program changes below `/etc`, and
     /// flushes the journal before the program starts. `false` if the host cannot do that.
+    /// Of a command that stays after an undo, only what a login needs is saved.
     #[doc(hidden)]
-    fn watch_commands(&self) -> bool {
+    fn watch_commands(&self, _stays: bool) -> bool {
         false
     }
 

@@ -111,6 +111,14 @@ const FIREWALLS: Programs = 0b11_1111 << 8;
 pub(super) const SERVERS: &str = "ssh.socket,sshd.socket,dropbear.socket,ssh,sshd,dropbear";
 /// Path fragments that identify the symlinks which enable a service at boot.
 const START_LINKS: &str = ".wants/,.requires/,/rc*.d/S,/runlevels/,/runsvdir/,/etc/service/";
+/// What a login needs below `/etc`, besides the files of `PROGRAMS` and the start links.
+const LOGIN_FILES: &str = "passwd,passwd-,shadow,shadow-,group,group-,gshadow,gshadow-,subuid*,subgid*,\
+                           shells,pam.conf,pam.d/*,authselect/*,security/*,sudoers,sudoers.d/*,\
+                           doas.conf,doas.d/*,nsswitch.conf,nologin,hosts.allow,hosts.deny,fstab,\
+                           ssh/ssh_host_*,dropbear/authorized_keys";
+/// Words and programs that accompany a check, and reload nothing.
+const BESIDE_CHECKS: &str = "echo,printf,logger,grep,tee,cat,cp,mv,rm,mkdir,install,touch,test,[,\
+                             exit,set,true,false,fi,},1,2";
 /// Fragments of commands that validate or store settings without applying them.
 const CHECKS: &str = "sshd -t,sshd -T,nft -c,nft --check,-restore --test,fw4 check,netplan generate,\
                       daemon-reload,nmcli c*load,nmcli* mod,uci commit,--permanent,--dry-run";
@@ -133,6 +141,8 @@ pub(crate) struct Effect {
     pub(crate) enables: Programs,
     /// Whether the change disables, for the next boot, a running program that login depends on.
     pub(crate) disables: bool,
+    /// Whether the change puts the lines of fstab to use.
+    pub(crate) mounts: bool,
 }
 
 impl Effect {
@@ -140,10 +150,13 @@ impl Effect {
         let mut effect = Self::default();
         if let Some(line) = command_line(resource) {
             let mut stopped = 0;
-            for command in line.split([';', '&', '|', '\n']) {
+            let commands = line.split([';', '&', '|', '\n']);
+            let has_check = commands.clone().any(is_check);
+            effect.mounts = has_part(line, "mount *-a,swapon *-a");
+            for command in commands {
                 // Skip the pieces that splitting `&&`, `2>&1` and `|| true` leaves behind.
                 let is_empty = matches!(command.trim(), "" | "1" | "true" | "exit 1");
-                if is_empty || has_part(command, CHECKS) {
+                if is_empty || is_check(command) {
                     continue;
                 }
                 let named = named_by(command, &|_| true);
@@ -153,7 +166,7 @@ impl Effect {
                 if named == 0 || has_part(command, RELOADS) || !has_part(command, " start, enable")
                 {
                     effect.reads |= read_by(command);
-                    effect.is_trusted = true;
+                    effect.is_trusted |= !(has_check && is_beside_check(command));
                 } else {
                     effect.reads |= started_by(command, stopped, host);
                 }
@@ -173,6 +186,33 @@ impl Effect {
     }
 }
 
+fn is_check(command: &str) -> bool {
+    has_part(command, CHECKS) || checks_sshd(command) && !has_part(command, RELOADS)
+}
+
+/// Whether a command calls `sshd` with a flag that only tests its files.
+pub(super) fn checks_sshd(command: &str) -> bool {
+    let is_test = |flags: &str| {
+        let flags = flags.trim_start_matches(['4', '6', 'd', 'e', 'q', 'D']);
+        flags.starts_with(['t', 'T', 'G'])
+    };
+    let mut words = words(command);
+    words.any(|word| word == "sshd")
+        && words.any(|word| word.strip_prefix('-').is_some_and(is_test))
+}
+
+fn is_beside_check(command: &str) -> bool {
+    let is_syntax = |word| matches!(word, "" | "sh" | "bash" | "-c" | "then" | "else" | "{");
+    let program = words(command).find(|word| !is_syntax(*word));
+    program.is_none_or(|program| is_among(program, BESIDE_CHECKS))
+}
+
+/// The words of a command, with paths reduced to their last part.
+fn words(command: &str) -> impl Iterator<Item = &str> {
+    let words = command.split([' ', '\t', '"', '\'', '(', ')']);
+    words.map(|word| word.rsplit_once('/').map_or(word, |(_, name)| name))
+}
+
 /// The command line of `resource` if it is an `exec`.
 pub(crate) fn command_line(resource: &Ready) -> Option<&str> {
     Some(resource.own::<Exec>()?.command.or(&resource.common.name))
@@ -183,11 +223,33 @@ pub(crate) fn of_file(path: &str) -> Programs {
     let Some(name) = path.strip_prefix("/etc/") else {
         return 0;
     };
-    let matches = |pattern: &str| match pattern.split_once('*') {
-        Some((start, end)) => name.starts_with(start) && name.ends_with(end),
-        None => name == pattern,
+    all(&|program| is_among(name, program.files))
+}
+
+/// Whether a name matches one of the comma-separated patterns.
+fn is_among(name: &str, patterns: &str) -> bool {
+    patterns
+        .split(',')
+        .any(|pattern| match pattern.split_once('*') {
+            Some((start, end)) => name.starts_with(start) && name.ends_with(end),
+            None => name == pattern,
+        })
+}
+
+/// Whether a login may depend on a path below `/etc`, now or after the next boot.
+#[must_use]
+pub fn is_for_login(path: &str) -> bool {
+    let Some(name) = path.strip_prefix("/etc/") else {
+        return false;
     };
-    all(&|program| program.files.split(',').any(matches))
+    let service = name
+        .strip_prefix("systemd/system/")
+        .or(name.strip_prefix("init.d/"));
+    is_among(name, LOGIN_FILES)
+        || of_file(path) != 0
+        || service.is_some_and(|service| of_service(service) != 0)
+        || has_part(path, START_LINKS)
+        || has_part(path, "/rc*.d/K")
 }
 
 /// Whether a change to `path` takes effect only when a program in `PROGRAMS` reloads the file.
@@ -321,11 +383,14 @@ pub(crate) fn has_server(programs: Programs) -> bool {
     programs & SSH != 0
 }
 
+/// Whether a program of the network or a firewall is among these programs.
+pub(crate) fn has_network(programs: Programs) -> bool {
+    programs & !SSH != 0
+}
+
 /// The warning, if any, for a trial that changed these resources without running a command or
 /// reloading a service.
 pub(crate) fn idle_warning(resources: &[&str]) -> Option<&'static str> {
-    // The types that only change files, which a running program does not notice by itself.
-    const ONLY_FILES: [&str; 5] = ["archive#", "file#", "line#", "link#", "scaffold#"];
     if resources.iter().any(|it| it.starts_with("uci#")) {
         return Some(
             "the trial has reloaded nothing, so its uci settings are not in use. If you run \
@@ -333,11 +398,15 @@ pub(crate) fn idle_warning(resources: &[&str]) -> Option<&'static str> {
              with `ccm ensure uci --reload` or a service that subscribes to the settings",
         );
     }
-    let is_file = |id: &&str| ONLY_FILES.iter().any(|kind| id.starts_with(kind));
-    resources.iter().all(is_file).then_some(
+    resources.iter().all(|id| only_writes_files(id)).then_some(
         "the trial has changed only files and has reloaded nothing, so running programs may still \
          use the old files. If you reload a program yourself, reload it again after an undo",
     )
+}
+
+/// Whether a resource only changes files, which a running program does not notice by itself.
+pub(crate) fn only_writes_files(id: &str) -> bool {
+    is_among(id, "archive#*,file#*,line#*,link#*,scaffold#*")
 }
 
 #[cfg(test)]

@@ -172,6 +172,11 @@ impl Step {
         matches!(self, Self::Refresh(command) if !command.was_offline)
     }
 
+    /// Whether the step repeats a refresh that calls `sshd -t`.
+    pub(crate) fn checks_sshd(&self) -> bool {
+        matches!(self, Self::Refresh(command) if access::checks_sshd(&command.line()))
+    }
+
     /// As [`Passes::backwards`], on a system that does not run yet.
     pub(crate) fn roll_back_offline(&self, host: &mut dyn Host) -> Result<()> {
         let before = self.service();

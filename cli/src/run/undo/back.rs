@@ -182,7 +182,7 @@ fn carry_out(
     fault::panic_for_tests("undo");
     let has_rebooted = has_rebooted(record, cause);
     let (mut files, mut host, displaced) = prepare(record, cause, console);
-    let mut has_failed = false;
+    let (mut has_failed, mut warnings) = (false, Vec::new());
     let mut restore = |at| {
         if let Some(disks) = &mut disks {
             disks.before_restore(at, record);
@@ -191,7 +191,7 @@ fn carry_out(
         let restored =
             restored.and_then(|()| record.contents.restore(at, has_rebooted, &mut files));
         has_failed |= restored.is_err();
-        restored?.inspect(|text| console.diagnose(Level::Warn, text, &[]));
+        warnings.extend(restored?);
         Ok(())
     };
     // Only restore the network of an open run: once a run is kept, its snapshot is out of date.
@@ -235,7 +235,9 @@ fn carry_out(
     }
     // Make the journals writable again: a command of the undo may have made the disk read-only.
     let _writable = disks::for_journals();
-    for warning in &undone.warnings {
+    undone.warnings.append(&mut warnings);
+    for warning in &mut undone.warnings {
+        *warning = console.private.hide(warning);
         console.diagnose(Level::Warn, warning, &[]);
     }
     // A reboot only helps if the old files were restored.
@@ -281,7 +283,10 @@ fn prepare(record: &Record, cause: RollbackCause, console: &Console) -> (Linux, 
     // since. A trial is the exception, as its watcher undoes it at once.
     let may_be_old =
         cause == RollbackCause::Later && (record.trial().is_none() || record.is_completed);
-    let changed = record.contents.changed_since(may_be_old);
+    let changed = match cause {
+        RollbackCause::AtOnce => record.contents.changed_since(false),
+        _ => record.changed_since(may_be_old),
+    };
     let displaced = Displaced::keep(record, &changed, &mut files);
     for note in &displaced.notes {
         console.diagnose(Level::Warn, note, &[]);

@@ -51,6 +51,7 @@ impl Displaced {
                     undo::back_up(path, files)
                 };
             let start = format!("{path} may have changed since the run");
+            let is_account_file = undo::account_entry(path, b"", b"").is_some();
             match copy {
                 Ok(copy) => {
                     bytes += large;
@@ -60,8 +61,8 @@ impl Displaced {
                         .push(format!("{start}: it was backed up as {copy}"));
                 }
                 // In a trial, restore a small file even though its backup failed: regaining access
-                // to the machine matters more.
-                Err(error) if size <= SMALL && record.trial().is_some() => {
+                // to the machine matters more. The account files must agree, so none of them can stay.
+                Err(error) if size <= SMALL && record.trial().is_some() || is_account_file => {
                     displaced
                         .notes
                         .push(format!("{start}, and could not be backed up: {error}"));

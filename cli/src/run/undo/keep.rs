@@ -30,6 +30,8 @@ pub(in crate::run) struct OpenJournal {
     max_runs: usize,
     /// The trial's configuration changes that no running service has reloaded.
     unread: Vec<String>,
+    /// Warnings about changes that may not have been reloaded.
+    doubts: Vec<String>,
 }
 
 /// An observer that discards all events, used for the dry run before a trial.
@@ -132,6 +134,7 @@ impl Setup<'_> {
             policy,
             max_runs,
             unread: Vec::new(),
+            doubts: Vec::new(),
         });
         if has_commands && let Err(error) = self.host.copy_etc() {
             return Err(Error::invalid(format!(
@@ -151,6 +154,9 @@ impl Setup<'_> {
             let run = run.filter(|it| it.state == State::Running);
             let record = run.and_then(|it| Record::read(it).ok());
             open_journal.unread = session.unread(record.as_ref().map(|it| &it.changes), &self.host);
+            if let Some(record) = record {
+                open_journal.doubts = session.doubts(&record.changes);
+            }
         }
     }
 
@@ -244,12 +250,10 @@ impl Setup<'_> {
                 (record.run, Reason::Other(text))
             }
             (Ending::Undo(reason), Some(record)) => (record.run, reason),
-            (Ending::AwaitConfirmation, Some(record)) => {
-                match unread::judge(&open_journal.unread, policy, console) {
-                    Some(reason) => (record.run, reason),
-                    None => return self.keep(record, time),
-                }
-            }
+            (Ending::AwaitConfirmation, Some(record)) => match self.judge(open_journal, &record) {
+                Some(reason) => (record.run, reason),
+                None => return self.keep(record, time),
+            },
             (_, Some(record)) => return self.keep(record, None),
         };
         reject(run, &reason)?;
@@ -262,6 +266,19 @@ impl Setup<'_> {
         let result = back::roll_back_claimed(run.number, RollbackCause::AtOnce, console);
         drop(writer);
         result.map(drop)
+    }
+
+    /// Returns why a trial must not be confirmed, or warns of what it has not tested.
+    fn judge(&self, open_journal: &OpenJournal, record: &Record) -> Option<Reason> {
+        let console = self.console;
+        let saved = |at, limit| record.contents.content(at, limit);
+        if let Some(text) = record.changes.missing_device(&saved, &self.host) {
+            return Some(Reason::Other(console.private.hide(&text)));
+        }
+        for text in &open_journal.doubts {
+            console.diagnose(Level::Warn, &console.private.hide(text), &[]);
+        }
+        unread::judge(&open_journal.unread, open_journal.policy, console)
     }
 
     /// Removes the journal of a run that has changed nothing.
@@ -291,7 +308,7 @@ impl Setup<'_> {
     /// Keeps the run's changes, either permanently or, if `time` is set, on trial for that long.
     fn keep(&mut self, record: Record, time: Option<Duration>) -> Result<()> {
         let mut run = record.run;
-        if let Err(error) = run.seal(&record.contents) {
+        if let Err(error) = record.seal(&self.console.private.secrets(), &self.host) {
             let error = error.doing("an undo will not notice later changes to the files");
             problem::warn(self.console, &error);
         }
@@ -303,6 +320,7 @@ impl Setup<'_> {
         if let Some(text) = record.changes.untried() {
             self.console.diagnose(Level::Warn, text, &[]);
         }
+        record.changes.forget_neighbours(&mut self.host);
         run.turn(State::Trial)?;
         fault::set_outlook(Outlook::Unconfirmed(run.number));
         self.trial = Some(run.number);

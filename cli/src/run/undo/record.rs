@@ -6,7 +6,7 @@ use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Changes, Policy, Reason, Stored, texts};
 use ccm_core::host::Files;
-use ccm_core::text::secret::hide_credentials;
+use ccm_core::text::secret::{Secrets, hide_credentials};
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::{Map, Value};
 use ccm_platform::Linux;
@@ -143,6 +143,27 @@ impl Record {
             contents,
             is_completed: false,
         })
+    }
+
+    /// Adds to the journal how the run has left the machine.
+    pub(super) fn seal(&self, secrets: &Secrets, host: &Linux) -> Result<()> {
+        self.run.seal(&self.contents)?;
+        let saved = |at, limit| self.contents.content(at, limit);
+        let entries = [
+            self.changes.own_edits_entry(host),
+            self.changes.secrets_entry(secrets, &saved, host),
+        ];
+        entries
+            .iter()
+            .flatten()
+            .try_for_each(|entry| self.run.note(entry))
+    }
+
+    /// As [`Contents::changed_since`], with the account files.
+    pub(crate) fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
+        let mut paths = self.contents.changed_since(if_unknown);
+        paths.extend(self.changes.edited_accounts(&Linux::new()));
+        paths
     }
 
     /// Returns the text field `key` of the journal's header, or an empty string if it is missing.

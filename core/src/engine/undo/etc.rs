@@ -3,13 +3,15 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
-use super::{Change, Changes, Stored};
+use super::{Change, Changes, Stored, texts};
 use crate::error::{Error, Result};
 use crate::resource::access;
 use crate::resource::system::accounts::Lines;
+use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::Step;
-use crate::value::{Map, Value};
+use crate::value::{Map, NameMap, Value};
 
 /// The effect of a command on `/etc`.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,14 +29,52 @@ pub enum Etc {
     Open,
 }
 
-/// Calls a function, and reverts its changes below `/etc`.
-pub type Preserve = fn(&mut dyn FnMut()) -> Result<()>;
+/// Why a file that has changed during a command is not restored.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub enum LeftOut {
+    /// The copy of `/etc` had no room for the file.
+    Large,
+    /// A process has the file open for writing.
+    InUse,
+}
+
+impl LeftOut {
+    /// The journal entry for such a file.
+    #[must_use]
+    pub fn to_entry(self, path: &str) -> Value {
+        let key = match self {
+            Self::Large => "large",
+            Self::InUse => "in_use",
+        };
+        entry(key, path.into())
+    }
+
+    /// The message about such a file.
+    #[must_use]
+    pub fn message(self, path: &str) -> String {
+        let reason = match self {
+            Self::Large => "it was too large for the copy of /etc",
+            Self::InUse => "a process had it open for writing",
+        };
+        format!("{path} has changed during a command, and is not restored: {reason}")
+    }
+}
+
+/// Calls a function, and reverts its changes below `/etc` and to the given key files.
+pub type Preserve = fn(&[String], &mut dyn FnMut()) -> Result<()>;
 
 impl Etc {
     /// Converts this state to a journal entry.
     #[must_use]
     pub fn to_entry(self) -> Value {
         entry("etc", self.name().into())
+    }
+
+    /// The entry for the key files that are saved along with `/etc`.
+    #[must_use]
+    pub fn keys(paths: &[String]) -> Value {
+        entry("keys", texts(paths))
     }
 
     /// The entry for a path that has changed, and whose old version cannot be saved.
@@ -48,7 +88,8 @@ impl Etc {
     /// reload.
     #[must_use]
     pub fn written(path: &str, keeps_content: bool) -> Option<Value> {
-        access::needs_reading(path, keeps_content).then(|| entry("written", path.into()))
+        let counts = access::needs_reading(path, keeps_content) || path == FSTAB && !keeps_content;
+        counts.then(|| entry("written", path.into()))
     }
 
     fn name(self) -> &'static str {
@@ -82,6 +123,41 @@ impl Changes {
         paths.fold(0, |all, (path, _)| all | access::of_file(path))
     }
 
+    /// The paths of [`Etc::keys`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn keys(&self) -> &[String] {
+        &self.keys
+    }
+
+    /// Names the files of commands that an undo leaves alone, and those that it takes back although
+    /// their command stays.
+    pub(super) fn name_exceptions(&self, errors: &mut Vec<Error>, warnings: &mut Vec<String>) {
+        // A file that an earlier change has saved does come back.
+        let mut known = NameMap::default();
+        for change in &self.all {
+            let mut is_first = |path: &&String| known.insert(path.as_str().into(), ()).is_none();
+            for path in change.in_use.iter().filter(&mut is_first) {
+                warnings.push(LeftOut::InUse.message(path));
+            }
+            for path in change.large.iter().filter(&mut is_first) {
+                errors.push(change.blame(Error::invalid(LeftOut::Large.message(path))));
+            }
+            let mut restored = String::new();
+            for (path, _) in &change.paths {
+                if is_first(&path) && change.irreversible.is_some() && change.etc == Etc::Changed {
+                    restored.extend([" ", path]);
+                }
+            }
+            if !restored.is_empty() {
+                warnings.push(format!(
+                    "{} stays, but a login may depend on these files, so they are as before:{restored}",
+                    change.resource
+                ));
+            }
+        }
+    }
+
     /// The highest [`Etc`] value of all commands.
     #[must_use]
     #[doc(hidden)]
@@ -102,6 +178,9 @@ impl Change {
         let path = entry.text("written").or(entry.text("path").filter(counts));
         self.written.extend(path.map(String::from));
         self.lost.extend(entry.text("lost").map(String::from));
+        self.large.extend(entry.text("large").map(String::from));
+        self.in_use.extend(entry.text("in_use").map(String::from));
+        self.writes_fstab |= entry.text("path") == Some(FSTAB) && !keeps_content;
     }
 
     /// Whether a program may have read new files, and no step makes it reload the old files.

@@ -27,6 +27,14 @@ pub fn difference(
     content: &dyn Fn(u64) -> Option<Vec<u8>>,
     host: &dyn Host,
 ) -> String {
+    compare(entry, content, host).into_text()
+}
+
+pub(super) fn compare(
+    entry: Stored<'_>,
+    content: &dyn Fn(u64) -> Option<Vec<u8>>,
+    host: &dyn Host,
+) -> Difference {
     let path = entry.text("path").unwrap_or_default();
     let is_private = entry.number("mode").is_some_and(|mode| mode & 0o004 == 0);
     let is_file = matches!(host.stat(path), Ok(Some(it)) if it.kind == FileKind::Regular);
@@ -35,13 +43,12 @@ pub fn difference(
             .redacted(host)
             .into()
     };
-    let difference = match (entry.text("kind"), content(LARGEST)) {
+    match (entry.text("kind"), content(LARGEST)) {
         (_, Some(old)) => change(Side::Bytes(old)),
         (Some("missing"), _) if is_file => change(Side::Missing),
         (Some("missing"), _) => Difference::of_path("remove", path),
         _ => Difference::of_path("restore", path),
-    };
-    difference.into_text()
+    }
 }
 
 /// Parses a size such as `16M` into a number of bytes.

@@ -12,13 +12,17 @@
 //! A step that fails does not stop the others. Every step is idempotent, so an undo that was
 //! interrupted is repeated from its start.
 
+mod accounts;
 mod decide;
 mod etc;
 mod files;
+mod fstab;
+mod keys;
 mod network;
 mod new_files;
 mod reason;
 pub(super) mod record;
+mod redaction;
 mod steps;
 mod untried;
 
@@ -31,19 +35,26 @@ use super::wildcard;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
+use crate::resource::access;
 use crate::resource::rollback::Passes;
 use crate::resource::undo::Step;
 use crate::value::{NameMap, Value};
 
+#[doc(hidden)]
+pub use crate::resource::access::is_for_login;
 pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
 #[doc(hidden)]
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 #[doc(hidden)]
-pub use etc::{Etc, Preserve, account_entry};
+pub use etc::{Etc, LeftOut, Preserve, account_entry};
 pub use files::{back_up, difference, size};
 #[doc(hidden)]
+pub use keys::key_paths;
+#[doc(hidden)]
 pub use reason::Reason;
+#[doc(hidden)]
+pub use redaction::Redaction;
 #[doc(hidden)]
 pub use steps::{Options, Undone, reboot};
 
@@ -86,6 +97,12 @@ pub struct Change {
     lost: Vec<String>,
     /// The changed files that remote logins depend on.
     written: Vec<String>,
+    /// The changed files that were too large for the copy of `/etc`.
+    large: Vec<String>,
+    /// The changed files that a process had open for writing.
+    in_use: Vec<String>,
+    /// Whether the journal shows that the change has written the content of fstab.
+    writes_fstab: bool,
 }
 
 impl Change {
@@ -114,10 +131,18 @@ pub struct Changes {
     network: Option<Snapshot>,
     /// The ssh servers that were running before the trial. `None` unless the trial ran a program.
     servers: Option<Vec<String>>,
+    /// The key files of the login that has started the trial.
+    keys: Vec<String>,
+    /// The digests of the account fields that the run has edited outside its account resources.
+    own_edits: NameMap<()>,
 }
 
 /// Restores the file saved in the journal entry with the given index.
 pub type Restore<'a> = dyn FnMut(usize) -> Result<()> + 'a;
+
+/// Returns the content saved in the journal entry with the given index, up to a size.
+#[doc(hidden)]
+pub type SavedContent<'a> = dyn Fn(usize, u64) -> Option<Vec<u8>> + 'a;
 
 /// Combines a host and a file-restoring callback into a [`Rollback`].
 struct Handles<'a, 'b>(&'a mut dyn Host, &'a mut Restore<'b>);
@@ -146,6 +171,10 @@ impl Changes {
             if let Some(network) = Snapshot::read(entry) {
                 changes.network = Some(network);
                 continue;
+            }
+            changes.keys.extend(entry.texts("keys"));
+            for digest in entry.texts(accounts::OWN_EDITS) {
+                changes.own_edits.or_default(&digest);
             }
             if entry.get("servers").is_some() {
                 changes.servers.get_or_insert(entry.texts("servers"));
@@ -268,6 +297,19 @@ impl Changes {
         let is_of_a_link = |(path, _): &(String, _)| path.starts_with("/proc/sys/net/ipv");
         let acts = |change: &Change| change.acts || change.paths.iter().any(is_of_a_link);
         !self.subscribers.is_empty() || self.all.iter().any(acts)
+    }
+
+    /// If a trial has changed the network, makes the kernel find its neighbours anew, as it must
+    /// after a boot. Call it before the trial can be confirmed.
+    #[doc(hidden)]
+    pub fn forget_neighbours(&self, host: &mut dyn Host) {
+        if let Some(network) = self.network.as_ref().filter(|_| self.acts())
+            && (access::has_network(self.programs())
+                || network.gap().is_some()
+                || !network.compare(host).is_empty())
+        {
+            network::neighbours::forget(host);
+        }
     }
 
     /// The name of an optional feature that the undo needs but this build omits.

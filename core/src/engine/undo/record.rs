@@ -130,7 +130,11 @@ impl Recorder {
             if is_trial && acts && !core::mem::replace(&mut self.has_servers, true) {
                 entry.insert("servers", texts(&access::running_servers(host)));
             }
-            for (key, is_set) in [("acts", acts), ("new_files", has_new_files)] {
+            for (key, is_set) in [
+                ("acts", acts),
+                ("new_files", has_new_files),
+                ("has_secrets", !private.is_empty()),
+            ] {
                 if is_set {
                     entry.insert(key, true);
                 }
@@ -142,7 +146,7 @@ impl Recorder {
                 }
                 entry.insert(key, step.to_value());
             }
-            let is_watched = saves_etc && journal.watch_commands();
+            let is_watched = saves_etc && journal.watch_commands(irreversible.is_some());
             // Flush only if necessary: a watched command, or the first saved file, flushes the
             // entry too.
             let flush = (has_step || irreversible.is_some()) && !is_watched;

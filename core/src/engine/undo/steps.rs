@@ -53,6 +53,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
         options,
         passes,
         left: (0..changes.all.len()).collect_small(),
+        checks: Some(Vec::new()),
         warnings: Vec::new(),
     };
     let mut failed = forwards.take(host);
@@ -90,11 +91,14 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     {
         errors.extend(forwards.passes.restore_servers(ran, stale, host));
     }
+    forwards.left = forwards.checks.take().unwrap_or_default();
+    errors.extend(forwards.take_left(host));
     errors.extend(forwards.passes.finish(host));
     let needs_reboot = !errors.is_empty();
     let gap = network.filter(|_| changes.acts()).and_then(Snapshot::gap);
     errors.extend(gap.map(Error::invalid));
     errors.extend(changes.all.iter().filter_map(Change::unsaved));
+    changes.name_exceptions(&mut errors, &mut forwards.warnings);
     errors.extend(irreversible(&changes.all));
     Undone {
         errors,
@@ -130,11 +134,20 @@ struct Forwards<'a> {
     passes: Passes,
     /// The indices of the changes whose steps still have to run.
     left: Vec<usize>,
+    /// The changes whose `sshd -t` has failed. They are repeated once sshd runs again, because the
+    /// check needs `/run/sshd`, which goes with the service. `None` during that last attempt.
+    checks: Option<Vec<usize>>,
     warnings: Vec<String>,
 }
 
 impl Forwards<'_> {
     fn take(&mut self, host: &mut dyn Host) -> Vec<Error> {
+        let mut errors = self.take_left(host);
+        errors.extend(self.passes.check(host));
+        errors
+    }
+
+    fn take_left(&mut self, host: &mut dyn Host) -> Vec<Error> {
         let mut errors = Vec::new();
         for at in core::mem::take(&mut self.left) {
             let (change, known) = (&self.changes.all[at], errors.len());
@@ -147,6 +160,9 @@ impl Forwards<'_> {
                              once that system has booted): {error}"
                         ));
                     }
+                    Err(_) if self.checks.is_some() && step.checks_sshd() => {
+                        self.checks.get_or_insert_default().push(at);
+                    }
                     Err(_) if change.has_new_files => self.warn_of(change),
                     taken => errors.extend(taken.err().map(|error| change.blame(error))),
                 }
@@ -156,7 +172,6 @@ impl Forwards<'_> {
                 self.left.push(at);
             }
         }
-        errors.extend(self.passes.check(host));
         errors
     }
 
@@ -180,11 +195,13 @@ impl Forwards<'_> {
             // rules or addresses.
             let resource = &change.resource;
             self.warnings.push(format!(
-                "{resource} was not rerun after the reboot, since it writes below /etc or was \
-                 cut short. Its changes outside /etc are not undone"
+                "{resource} was not rerun after the reboot, since it writes below /etc or to the \
+                 login's keys, or was cut short. Its other changes are not undone"
             ));
         } else {
-            let preserved = preserve(&mut || taken = self.passes.forwards(at, step, host));
+            let preserved = preserve(&self.changes.keys, &mut || {
+                taken = self.passes.forwards(at, step, host)
+            });
             errors.extend(preserved.err().map(|error| change.blame(error)));
         }
         taken

@@ -13,6 +13,7 @@ use crate::collect::CollectSmall;
 use crate::engine::{Session, wildcard};
 use crate::host::Host;
 use crate::resource::access::{self, Effect, Programs};
+use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{Ready, Writes};
 use crate::value::NameMap;
@@ -25,6 +26,8 @@ pub(super) struct Uses {
     named: NameMap<Vec<usize>>,
     /// The current resource's ssh, network and firewall configuration files.
     files: Vec<String>,
+    /// Whether the current resource manages fstab.
+    has_fstab: bool,
 }
 
 #[derive(Debug)]
@@ -35,12 +38,15 @@ struct Use {
     /// The earlier changes that the resource subscribes to.
     follows: Vec<usize>,
     effect: Effect,
+    /// Whether the resource writes fstab without putting its lines to use.
+    edits_fstab: bool,
 }
 
 impl Uses {
     pub(super) fn look_at(&mut self, writes: &Writes) {
         let files = writes.files().filter(|it| access::of_file(it) != 0);
         self.files = files.map(String::from).collect_small();
+        self.has_fstab = writes.files().any(|path| path == FSTAB);
     }
 
     /// Records that a resource has changed, and links it to the earlier changes that it subscribes
@@ -68,10 +74,15 @@ impl Uses {
             files: core::mem::take(&mut self.files),
             follows,
             effect: Effect::of(resource, undo, host),
+            edits_fstab: core::mem::take(&mut self.has_fstab)
+                && !undo.keeps_content
+                && access::only_writes_files(id),
         });
     }
 
-    fn unread(&self, journal: Option<&Changes>, host: &dyn Host) -> Vec<String> {
+    /// For each changed file, the programs that have yet to read it; and the programs that have read
+    /// their files. With `trusts`, an unknown subscriber counts as a reload.
+    fn files(&self, journal: Option<&Changes>, trusts: bool) -> (NameMap<Programs>, Programs) {
         // For each change, the programs whose files it has changed or subscribes to.
         let mut concerns = Vec::<Programs>::new();
         let (mut files, mut read) = (NameMap::<Programs>::default(), 0);
@@ -87,7 +98,7 @@ impl Uses {
                 files.insert(path.as_str().into(), programs);
             }
             let Effect { reads, .. } = change.effect;
-            let reads = if change.effect.is_trusted {
+            let reads = if trusts && change.effect.is_trusted {
                 followed
             } else {
                 reads
@@ -97,6 +108,36 @@ impl Uses {
                 files.values_mut().iter_mut().for_each(|it| *it &= !reads);
             }
         }
+        (files, read)
+    }
+
+    fn doubts(&self, journal: &Changes) -> Vec<String> {
+        let (mut all, unread) = (Vec::new(), self.files(Some(journal), true).0);
+        for (path, programs) in self.files(Some(journal), false).0.iter() {
+            if *programs != 0 && unread.get(path) == Some(&0) {
+                all.push(format!(
+                    "{path} changes, and ccm cannot tell whether its subscriber reloads the program \
+                     that reads it. To be sure, let that program's service subscribe to the file"
+                ));
+            }
+        }
+        let mut is_unread = false;
+        for (change, saved) in self.all.iter().zip(&journal.all) {
+            is_unread |= change.edits_fstab && !saved.is_cancelled
+                || saved.written.iter().any(|path| path == FSTAB);
+            is_unread &= !change.effect.mounts;
+        }
+        if is_unread {
+            all.push(format!(
+                "{FSTAB} changes, but nothing has read it, so the trial cannot prove that the next \
+                 boot works. Use the type `mount`, or let `mount -a` subscribe to the file"
+            ));
+        }
+        all
+    }
+
+    fn unread(&self, journal: Option<&Changes>, host: &dyn Host) -> Vec<String> {
+        let (files, read) = self.files(journal, true);
         let files = files.iter().filter(|(_, programs)| **programs != 0);
         let mut all = Vec::from_iter(files.map(|(path, _)| {
             format!("{path} changes, but nothing reloads the program that reads it")
@@ -132,6 +173,14 @@ impl Session {
         all.iter()
             .map(|it| self.private.hide(it).into_owned())
             .collect_small()
+    }
+
+    /// Returns a warning for each change that may not have taken effect during the trial. Right
+    /// manifests get these too, so they are no reason to refuse it.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn doubts(&self, journal: &Changes) -> Vec<String> {
+        self.recorder.uses.doubts(journal)
     }
 
     /// Whether a trial or its dry run has reached a command of the manifest.

@@ -5,14 +5,18 @@ use std::io::Read;
 
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
-use ccm_core::engine::undo::Stored;
+use ccm_core::engine::undo::{Stored, is_for_login};
 use ccm_core::value::{Map, NameMap, Value};
 
+use super::etc::in_use::InUse;
 use super::format::{Fingerprint, Place, Record, Records};
 use super::owners;
 use super::version::{self, Detail};
 use crate::os::errno::io_fault;
 use crate::read_up_to;
+
+/// The journal key for a path that was saved for a command, and that a resource then writes.
+pub(super) const REWRITTEN: &str = "rewritten";
 
 /// The contents of a journal. Saved files stay on the disk until they are needed.
 pub struct Contents {
@@ -23,6 +27,9 @@ pub struct Contents {
     /// For each entry, the fingerprint of its path at the end of the run. Empty if the run was
     /// killed.
     left: Vec<u8>,
+    /// Whether a saved path has been written by commands alone.
+    of_commands: NameMap<bool>,
+    in_use: InUse,
 }
 
 /// A path that a journal has saved.
@@ -61,9 +68,22 @@ impl Contents {
             records,
             first: NameMap::default(),
             left: Vec::new(),
+            of_commands: NameMap::default(),
+            in_use: InUse::default(),
         };
+        let mut is_in_command = false;
         for at in 0..contents.entries().len() {
             let entry = Stored::new(&contents.records.entries[at]);
+            is_in_command = entry
+                .text("etc")
+                .map_or(is_in_command, |mark| mark == "open");
+            if let Some(path) = entry
+                .text("path")
+                .filter(|_| is_in_command)
+                .or(entry.text(REWRITTEN))
+            {
+                contents.of_commands.insert(path.into(), is_in_command);
+            }
             match entry.text("path") {
                 Some(path) if contents.first.get(path).is_none() => {
                     contents.first.insert(path.into(), at);
@@ -87,6 +107,14 @@ impl Contents {
     #[must_use]
     pub fn is_damaged(&self) -> bool {
         self.records.is_damaged
+    }
+
+    /// Whether an undo leaves a command's file alone, because a process has opened it since.
+    pub(super) fn is_in_use(&self, path: &str) -> bool {
+        self.of_commands.get(path) == Some(&true)
+            && path.starts_with("/etc/")
+            && !is_for_login(path)
+            && self.in_use.has(path)
     }
 
     pub(super) fn end(&self) -> u64 {

@@ -3,9 +3,12 @@
 //! Entries are restored from the last to the first. Restoring an entry again later is safe, because
 //! it is only restored into the directory and file system that it was saved from.
 
+use std::fs::{File, Permissions};
 use std::os::fd::AsFd;
+use std::os::unix::fs::{PermissionsExt, fchown};
 
 use ccm_core::collect::CollectSmall;
+use ccm_core::engine::undo::LeftOut;
 use ccm_core::error::Cause;
 use ccm_core::host::{Attributes, FileKind, Files};
 use ccm_core::value::Value;
@@ -22,7 +25,7 @@ use crate::files::replace::{self, NewContent};
 use crate::files::target::Target;
 use crate::files::{kind, remove};
 use crate::open::split;
-use crate::os::errno::fault;
+use crate::os::errno::{fault, io_fault};
 use crate::{Linux, process, root};
 
 impl Contents {
@@ -47,6 +50,9 @@ impl Contents {
                 self.set_in_kernel(saved, machine)?;
             }
             return Ok(None);
+        }
+        if saved.path == "/" {
+            return restore_root(saved).map(|()| None);
         }
         let obstacle = if !self.restore_directories(saved.path, machine)? {
             "its directory is gone".to_owned()
@@ -120,6 +126,9 @@ impl Contents {
         if saved.now() == saved.place.fingerprint {
             return target.flush().map(|()| None);
         }
+        if self.is_in_use(path) {
+            return Ok(Some(LeftOut::InUse.message(path)));
+        }
         let status = target.stat()?;
         let now = status.map(|status| kind(&status));
         // Do not recreate an unchanged FIFO or socket: a program may be using it.
@@ -179,6 +188,18 @@ impl Contents {
         }
         restore_extended(saved, &target).map(|()| None)
     }
+}
+
+/// Restores the owner and mode of `/`, which is not an entry of any directory.
+fn restore_root(saved: Saved<'_>) -> Result<()> {
+    let number = |key| u32::try_from(saved.entry.number(key)?).ok();
+    let restore = || {
+        let root = File::open("/")?;
+        fchown(&root, number("uid"), number("gid"))?;
+        root.set_permissions(Permissions::from_mode(number("mode").unwrap_or(0o755)))?;
+        root.sync_all()
+    };
+    restore().map_err(|error| io_fault("restore", "/", &error))
 }
 
 /// The parent directories of a path, the outermost first, without the root.

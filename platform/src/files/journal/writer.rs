@@ -8,11 +8,12 @@ use std::time::Duration;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Files, Journal, Owners, is_own_state};
-use ccm_core::value::{NameMap, Value};
+use ccm_core::value::{Map, NameMap, Value};
 use ccm_core::{Error, Result};
 use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
 use rustix::io::Errno;
 
+use super::contents::REWRITTEN;
 use super::etc::{Commands, Records};
 use super::format::{self, Record};
 use super::memory::Memory;
@@ -84,6 +85,8 @@ struct Open {
     others: (Vec<Run>, u64),
     /// The saved paths, each prefixed by its mount point, and whether their content was saved too.
     saved: NameMap<bool>,
+    /// Whether a saved path has been written by commands alone.
+    of_commands: NameMap<bool>,
     /// The space that an undo needs to write the saved files again.
     reserve: u64,
     memory: Memory,
@@ -234,6 +237,7 @@ impl Writer {
                 if open.saved.get(&key) != Some(&true) {
                     open.append(record)?;
                     open.saved.insert(key.into(), true);
+                    open.of_commands.insert(path.into(), true);
                 }
             }
             open.flush(self.sync)
@@ -292,6 +296,7 @@ impl Writer {
                 limit: self.limits.size.min(free.saturating_add(used) / 4),
                 others: (others, used),
                 saved: NameMap::default(),
+                of_commands: NameMap::default(),
                 reserve: SPARE,
                 memory: Memory::default(),
                 is_measuring: false,
@@ -330,10 +335,10 @@ impl Journal for Writer {
         open.as_ref()?.as_ref().ok()?.progress.as_ref()?.time()
     }
 
-    fn watch_commands(&self) -> bool {
-        let is_root = nix::unistd::geteuid().is_root();
-        self.commands.are_watched.set(is_root);
-        is_root
+    fn watch_commands(&self, stays: bool) -> bool {
+        self.commands.are_watched.set(true);
+        self.commands.stays.set(stays);
+        true
     }
 
     fn end_turn(&self) {
@@ -364,6 +369,14 @@ impl Open {
             progress.before_change(path);
         }
         let key = [&remove::mount_point_of(split(path).0), "\0", path].concat();
+        if detail == Detail::All
+            && !self.is_measuring
+            && self.of_commands.get_mut(path).is_some_and(std::mem::take)
+        {
+            let mut entry = Map::new();
+            entry.insert(REWRITTEN, path);
+            self.append(Record::of(&entry.into()))?;
+        }
         match self.saved.get(&key) {
             Some(has_content) if *has_content || detail == Detail::Attributes => Ok(()),
             _ => {

@@ -9,6 +9,7 @@
 mod compare;
 mod firewall;
 mod leases;
+pub(super) mod neighbours;
 mod objects;
 mod pair;
 mod parameters;

@@ -68,7 +68,7 @@ pub(super) fn reset_queue(link: &Link) -> NetlinkRequest {
     request(netlink::request(REMOVE, netlink::ACKNOWLEDGE, &body))
 }
 
-fn request(packet: Vec<u8>) -> NetlinkRequest {
+pub(super) fn request(packet: Vec<u8>) -> NetlinkRequest {
     NetlinkRequest {
         is_netfilter: false,
         packet,

@@ -13,6 +13,7 @@ use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::undo::{self, Stored};
 use crate::text::passwd::{Entry, ID, MEMBERS, NAME};
+use crate::text::sha256;
 use crate::value::{Map, NameMap, Text, Value};
 
 /// The lines of an account file that one write has changed. Each character stands for one byte,
@@ -26,6 +27,15 @@ pub(crate) struct Lines {
     added: Vec<String>,
     /// The names that shared their id with a removed entry, as `root` does with `toor`.
     sharing: Vec<String>,
+}
+
+/// A field of an entry, with its values before and after a run.
+struct SetField<'a> {
+    file: File,
+    name: &'a str,
+    number: usize,
+    old: &'a str,
+    new: &'a str,
 }
 
 impl Lines {
@@ -183,6 +193,71 @@ impl Lines {
         }
     }
 
+    fn is_list(&self, field: usize) -> bool {
+        matches!(
+            (self.file, field),
+            (File::Group, MEMBERS) | (File::Gshadow, 2 | MEMBERS)
+        )
+    }
+
+    /// Whether an undo could lose a later edit of this field. Members and ranges are reverted
+    /// singly, and the day of a password's last change follows the password.
+    fn is_replaced(&self, field: usize) -> bool {
+        !self.is_list(field)
+            && !matches!(
+                (self.file, field),
+                (File::Subuid | File::Subgid, _) | (File::Shadow, 2)
+            )
+    }
+
+    /// Finds the fields that the `writes` of a run have set, and that now have neither that value
+    /// nor their old one. Returns the file of each field, and a digest of its place and value.
+    pub(crate) fn edited(writes: &[&Self], host: &dyn Host) -> Vec<(&'static str, String)> {
+        let (mut fields, mut positions) = (Vec::<SetField<'_>>::new(), NameMap::default());
+        for lines in writes {
+            for new in &lines.added {
+                let (file, name) = (lines.file, field(new, NAME));
+                let old = lines.removed.iter().find(|old| field(old, NAME) == name);
+                for (number, new) in new.split(':').enumerate() {
+                    // A new account has such a mark if the run has set no password.
+                    let is_unset = old.is_none() && new.trim_matches(['!', '*']).is_empty();
+                    let old = old.map_or("", |old| field(old, number));
+                    if old == new || is_unset || !lines.is_replaced(number) {
+                        continue;
+                    }
+                    let key = format!("{}:{name}:{number}", file.path());
+                    positions.insert(key.as_str().into(), ());
+                    match positions.index_of(&key).and_then(|at| fields.get_mut(at)) {
+                        Some(earlier) => earlier.new = new,
+                        None => fields.push(SetField {
+                            file,
+                            name,
+                            number,
+                            old,
+                            new,
+                        }),
+                    }
+                }
+            }
+        }
+        let mut edited = Vec::new();
+        if !fields.is_empty()
+            && let Ok(tables) = Tables::read(&Known::default(), host)
+        {
+            for (set, (key, ())) in fields.iter().zip(positions.iter()) {
+                let entry = tables.entry(set.file, set.name);
+                let now = entry.and_then(|entry| entry.fields().nth(set.number));
+                if let Some(now) = now.map(to_text)
+                    && now != set.old
+                    && now != set.new
+                {
+                    edited.push((set.file.path(), sha256(format!("{key}:{now}").as_bytes())));
+                }
+            }
+        }
+        edited
+    }
+
     /// A three-way merge of an entry: keeps its current fields, but reverts those that the run
     /// changed.
     fn merge(&self, old: &str, new: &str, now: &str) -> String {
@@ -192,12 +267,8 @@ impl Lines {
         let (mut old, mut new) = (old.split(':'), new.split(':'));
         let fields = now.split(':').enumerate().map(|(field, now)| {
             let (old, new) = (old.next().unwrap_or(""), new.next().unwrap_or(""));
-            let is_list = matches!(
-                (self.file, field),
-                (File::Group, MEMBERS) | (File::Gshadow, 2 | MEMBERS)
-            );
             match old == new {
-                false if is_list => merge_members(old, new, now),
+                false if self.is_list(field) => merge_members(old, new, now),
                 false => old.into(),
                 true => now.into(),
             }

@@ -8,7 +8,7 @@ use core::time::Duration;
 
 use super::{Action, Exec, KEPT, Shell, bad_exit, command, empty_directory};
 use crate::error::{Error, Result};
-use crate::host::{Command, FileKind, Host};
+use crate::host::{Command, FileKind, Host, Output};
 use crate::resource::system::real_path;
 use crate::resource::undo::{self, Step, Undo};
 use crate::text::path;
@@ -34,6 +34,9 @@ pub(crate) struct Stored {
     given_directory: String,
     /// Whether symlinks in the working directory were resolved during the original run.
     is_real: bool,
+    /// Whether the working directory was to be removed after the run, and the command names nothing
+    /// in it.
+    ignores_directory: bool,
     /// Whether the command has run with `--root`.
     pub(crate) was_offline: bool,
 }
@@ -55,7 +58,8 @@ pub(super) fn plan(
         if let Some(directory) = command.directory.as_mut().filter(|_| is_real) {
             *directory = real(directory, host)?;
         }
-        let stored = Stored {
+        let mut stored = Stored {
+            ignores_directory: false,
             command,
             given_directory,
             is_real,
@@ -69,6 +73,7 @@ pub(super) fn plan(
         let is_sent = stored.given_directory.contains(crate::text::address::SENT);
         let folder = folder.or(is_sent.then_some(&*stored.given_directory));
         let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
+        stored.ignores_directory = folder.is_some() && !is_lost && !line.contains('*');
         Ok((stored, is_lost))
     };
     let refresh = (action == Action::Run { refresh: true }).then(|| {
@@ -154,6 +159,9 @@ impl Stored {
         if self.is_real && command.directory.is_some() {
             map.insert("real_cwd", true);
         }
+        if self.ignores_directory {
+            map.insert("ignores_cwd", true);
+        }
         if self.was_offline {
             map.insert("offline", true);
         }
@@ -185,8 +193,18 @@ impl Stored {
             private: step.texts("private"),
             given_directory: String::new(),
             is_real: step.flag("real_cwd") == Some(true),
+            ignores_directory: step.flag("ignores_cwd") == Some(true),
             was_offline: step.flag("offline") == Some(true),
         })
+    }
+
+    /// The program and its arguments.
+    pub(crate) fn line(&self) -> String {
+        format!(
+            "{} {}",
+            self.command.program,
+            self.command.arguments.join(" ")
+        )
     }
 
     /// Whether `directory` still refers to the original working directory. Relative paths never do:
@@ -209,6 +227,11 @@ impl Stored {
         self.private.iter().for_each(|it| command.secrets.add(it));
         let secrets = command.secrets.clone();
         let hide = |text: &str| secrets.hide(text).into_owned();
+        let allowed: &[i32] = if self.returns.is_empty() {
+            &[0]
+        } else {
+            &self.returns
+        };
         let output = match command.directory.take_if(|it| !self.is_there(it, host)) {
             Some(gone) => {
                 let gone = hide(&gone);
@@ -216,19 +239,17 @@ impl Stored {
                     "{gone} no longer exists, so the commands that used it run in an \
                          empty temporary directory"
                 );
-                if warnings.last() != Some(&text) {
+                let output = empty_directory::run(command, host);
+                let is_fine = |output: &Output| allowed.contains(&output.code);
+                let is_needless = self.ignores_directory && output.as_ref().is_ok_and(is_fine);
+                if !is_needless && warnings.last() != Some(&text) {
                     warnings.push(text);
                 }
-                empty_directory::run(command, host)
+                output
             }
             None => host.run(&command),
         };
         let output = output.map_err(|error| Error::invalid(hide(&error.to_string())))?;
-        let allowed: &[i32] = if self.returns.is_empty() {
-            &[0]
-        } else {
-            &self.returns
-        };
         if allowed.contains(&output.code) {
             return Ok(());
         }

@@ -3,6 +3,10 @@
 //! The file is an append-only sequence of length-prefixed paths and versions. The last version of a
 //! path wins. A version is a journal entry as one line of JSON, followed by the content. A missing
 //! path has an empty version.
+//!
+//! The copy also has the login's key files, and the directories above them without their other
+//! entries. Such a path outside `/etc` is stored with a zero byte at its end. Release 0.4.0 would
+//! otherwise take those other entries for new files, and remove them.
 
 use std::ffi::OsString;
 use std::fs::{self, File, Metadata};
@@ -13,10 +17,12 @@ use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use ccm_core::engine::undo::is_for_login;
 use ccm_core::value::NameMap;
 use ccm_core::value::json::{self, JsonStyle};
 use nix::libc::{O_NOFOLLOW, O_NONBLOCK};
 use nix::sys::statfs::{FUSE_SUPER_MAGIC, NFS_SUPER_MAGIC, statfs};
+use nix::unistd::geteuid;
 
 use super::super::{version, writer};
 use crate::files::extended::Holder;
@@ -27,8 +33,8 @@ use crate::read_up_to;
 pub(super) struct EtcCopy {
     file: File,
     length: u64,
-    /// The maximum size of `/etc` in bytes.
-    limit: u64,
+    /// The real path of `/etc`; `None` for a user, whose copy has only keys.
+    etc: Option<PathBuf>,
     /// The indexed paths. A directory comes before its entries.
     items: Vec<Item>,
     numbers: NameMap<usize>,
@@ -41,6 +47,9 @@ struct Item {
     /// The metadata used to detect changes. `None` if the full versions must be compared instead.
     stamp: Option<Stamp>,
     is_link: bool,
+    /// Whether a login needs the path, or something below it.
+    is_for_login: bool,
+    is_in_etc: bool,
     /// The offset and length of the path's latest version in the copy's file.
     place: (u64, usize),
 }
@@ -52,48 +61,97 @@ type Stamp = (u64, u64, i64, i64);
 pub(super) struct Difference {
     pub(super) path: PathBuf,
     pub(super) old: Vec<u8>,
-    /// The new version. It is not read for a new file.
+    /// The new version. That of a new file has no content.
     pub(super) new: Vec<u8>,
+    pub(super) is_for_login: bool,
 }
 
 impl EtcCopy {
     /// Reads the index of a copy. The file of a new copy is empty.
-    pub(super) fn open(file: File, limit: u64) -> io::Result<Self> {
+    pub(super) fn open(file: File, keys: &[String]) -> io::Result<Self> {
         let (size, mut from) = (file.metadata()?.len(), BufReader::new(file.try_clone()?));
         let mut copy = Self {
             file,
             length: 0,
-            limit,
+            etc: geteuid()
+                .is_root()
+                .then(|| fs::canonicalize("/etc"))
+                .transpose()?,
             items: Vec::new(),
             numbers: NameMap::default(),
         };
-        copy.number(fs::canonicalize("/etc")?, None);
+        if let Some(etc) = copy.etc.clone() {
+            copy.number(etc, None);
+        }
         while copy.length < size {
-            let path = PathBuf::from(OsString::from_vec(read_part(&mut from)?));
+            let mut name = read_part(&mut from)?;
+            name.retain(|byte| *byte != 0);
+            let path = PathBuf::from(OsString::from_vec(name));
             let parent = path.parent().unwrap_or(&path).to_string_lossy();
             let parent = copy.numbers.get(&parent).copied();
             let at = copy.number(path, parent);
             copy.place(at, read_part(&mut from)?.len());
         }
+        for key in keys {
+            copy.add_key(Path::new(key));
+        }
         Ok(copy)
     }
 
-    /// Makes the copy equal to `/etc`. After an error the copy is unusable.
-    pub(super) fn update(&mut self) -> io::Result<()> {
-        let (now, mut size) = (crate::now().seconds, 0_u64);
-        let suspects = self.scan(&mut size)?;
-        if size > self.limit {
-            return Err(io::Error::other(format!(
-                "it has more than {} KiB, which is the limit: the smaller of 64 MiB (`max_size` \
-                 in undo.yaml can raise this) and half of the free space in /run",
-                self.limit >> 10
-            )));
+    /// Marks a key file and its directories as needed for a login. An empty copy first adds those
+    /// that exist: a new file cannot lock anybody out.
+    fn add_key(&mut self, path: &Path) -> Option<usize> {
+        let parent = path.parent().and_then(|parent| self.add_key(parent));
+        if self.length == 0 && fs::symlink_metadata(path).is_ok() {
+            self.number(path.into(), parent);
         }
+        let at = *self.numbers.get(&path.to_string_lossy())?;
+        self.items[at].is_for_login = true;
+        Some(at)
+    }
+
+    /// The order in which items get room in the copy: what a login needs, and then by size.
+    fn rank(&self, at: usize, status: Option<&Metadata>) -> u64 {
+        let is_optional = u64::from(!self.items[at].is_for_login);
+        is_optional << 62 | size(status).min(1 << 40) << 20 | at as u64 & 0xf_ffff
+    }
+
+    /// The highest rank up to which all `suspects` fit into `room` bytes, by binary search.
+    fn last_rank(&self, suspects: &[(usize, Option<Metadata>)], room: u64) -> u64 {
+        let fits = |rank: u64| {
+            let mut needed = suspects.len() as u64 * OVERHEAD;
+            for (at, status) in suspects {
+                if self.rank(*at, status.as_ref()) <= rank {
+                    needed = needed.saturating_add(size(status.as_ref()));
+                }
+            }
+            needed <= room
+        };
+        if fits(u64::MAX) {
+            return u64::MAX;
+        }
+        (0..63).rev().fold(0, |rank, bit| {
+            rank | u64::from(fits(rank | 1 << bit)) << bit
+        })
+    }
+
+    /// Makes the copy equal to `/etc`, except for the largest files if it would grow by more than
+    /// `room` bytes. After an error the copy is unusable.
+    pub(super) fn update(&mut self, room: u64) -> io::Result<()> {
+        let now = crate::now().seconds;
+        let suspects = self.scan()?;
+        let last_rank = self.last_rank(&suspects, room);
         let mut to = BufWriter::with_capacity(64 << 10, self.file.try_clone()?);
         for (at, status) in suspects {
-            let new = self.version(at, status.as_ref());
-            if new != self.stored(at)? {
-                for part in [self.items[at].path.as_os_str().as_bytes(), &new] {
+            let (old, size) = (self.stored(at)?, size(status.as_ref()));
+            let fits = size == 0 || self.rank(at, status.as_ref()) <= last_rank;
+            // A file that the copy has already needs no room.
+            let mut new = self.version(at, status.as_ref(), fits || size < old.len() as u64);
+            if new != old && !fits {
+                new = self.version(at, status.as_ref(), false);
+            }
+            if new != old {
+                for part in [&self.items[at].stored_name(), &new] {
                     to.write_all(&(part.len() as u64).to_le_bytes())?;
                     to.write_all(part)?;
                 }
@@ -112,24 +170,31 @@ impl EtcCopy {
     /// entries.
     pub(super) fn differences(&mut self) -> io::Result<Vec<Difference>> {
         let (mut all, mut mounts) = (Vec::new(), Vec::new());
-        for (at, status) in self.scan(&mut 0)? {
+        for (at, status) in self.scan()? {
             let (path, old) = (self.items[at].path.clone(), self.stored(at)?);
             let is_new_file = old.is_empty() && status.as_ref().is_some_and(Metadata::is_file);
-            let new = self.version(at, status.as_ref().filter(|_| !is_new_file));
+            let reads =
+                left_out_size(&old).is_none() && size(status.as_ref()) <= old.len() as u64 + GROWTH;
+            let new = self.version(at, status.as_ref(), reads && !is_new_file);
             if mount(&old) != mount(&new) {
                 // The mount here has changed, so skip everything below it. Those files only appear
                 // to be new, and an undo must not remove them.
                 mounts.push(path);
-            } else if (is_new_file || old != new) && !mounts.iter().any(|it| path.starts_with(it)) {
-                all.push(Difference { path, old, new });
+            } else if old != new && !mounts.iter().any(|it| path.starts_with(it)) {
+                all.push(Difference {
+                    path,
+                    old,
+                    new,
+                    is_for_login: self.items[at].is_for_login,
+                });
             }
         }
         Ok(all)
     }
 
-    /// Returns the items that may have changed, with their metadata, and adds the scanned bytes to
-    /// `size`. Only directories that may have changed are searched for new entries.
-    fn scan(&mut self, size: &mut u64) -> io::Result<Vec<(usize, Option<Metadata>)>> {
+    /// Returns the items that may have changed, with their metadata. Only directories that may
+    /// have changed are searched for new entries.
+    fn scan(&mut self) -> io::Result<Vec<(usize, Option<Metadata>)>> {
         let (mut suspects, mut is_directory) = (Vec::<(usize, _)>::new(), Vec::new());
         while let Some(item) = self.items.get(is_directory.len()) {
             let at = is_directory.len();
@@ -145,11 +210,10 @@ impl EtcCopy {
             let status = is_reached.then(|| fs::symlink_metadata(&item.path).ok());
             let status = status.flatten();
             is_directory.push(status.as_ref().is_some_and(Metadata::is_dir));
-            *size = size.saturating_add(status.as_ref().map_or(0, |it| it.len() + OVERHEAD));
             if item.stamp == Some(stamp(status.as_ref())) {
                 continue;
             }
-            if is_directory[at] && !is_shared(&item.path) {
+            if is_directory[at] && item.is_in_etc && !is_shared(&item.path) {
                 self.list(at)?;
             }
             suspects.push((at, status));
@@ -181,20 +245,32 @@ impl EtcCopy {
             return *known;
         }
         self.numbers.insert((*text).into(), at);
+        let name = self
+            .etc
+            .as_ref()
+            .and_then(|etc| path.strip_prefix(etc).ok());
+        let is_in_etc = name.is_some();
+        let is_needed = name.is_some_and(|name| is_for_login(&format!("/etc/{}", name.display())));
         self.items.push(Item {
             path,
             parent,
             stamp: None,
             is_link: false,
+            is_for_login: false,
+            is_in_etc,
             place: (0, 0),
         });
+        let mut needed = is_needed.then_some(at);
+        while let Some(item) = needed.and_then(|at| self.items.get_mut(at)) {
+            (item.is_for_login, needed) = (true, item.parent);
+        }
         at
     }
 
     /// Records that the next version in the file belongs to the item `at`.
     fn place(&mut self, at: usize, length: usize) {
         let item = &mut self.items[at];
-        let start = self.length + 16 + item.path.as_os_str().len() as u64;
+        let start = self.length + 16 + item.stored_name().len() as u64;
         (item.place, self.length) = ((start, length), start + length as u64);
     }
 
@@ -205,15 +281,39 @@ impl EtcCopy {
         Ok(version)
     }
 
-    /// The present version of an item. If it cannot be read, the version holds only its stamp.
-    fn version(&self, at: usize, status: Option<&Metadata>) -> Vec<u8> {
+    /// The present version of an item. Without `reads`, or if the item cannot be read, the version
+    /// only serves to notice a change.
+    fn version(&self, at: usize, status: Option<&Metadata>, reads: bool) -> Vec<u8> {
         let Some(status) = status else {
             return Vec::new();
         };
-        let read = (status.len() <= self.limit).then(|| describe(&self.items[at].path, status));
-        let stamp = || format!("{} {}", status.ctime(), status.ctime_nsec()).into();
-        read.flatten().unwrap_or_else(stamp)
+        let stamp = || format!("{} {}", status.ctime(), status.ctime_nsec());
+        if !reads {
+            return format!("{} size {}", stamp(), status.len()).into();
+        }
+        describe(&self.items[at].path, status).unwrap_or_else(|| stamp().into())
     }
+}
+
+impl Item {
+    fn stored_name(&self) -> Vec<u8> {
+        let mut name = self.path.as_os_str().as_bytes().to_vec();
+        name.extend((!self.is_in_etc).then_some(0));
+        name
+    }
+}
+
+/// The size of a regular file; 0 for anything else.
+fn size(status: Option<&Metadata>) -> u64 {
+    status
+        .filter(|status| status.is_file())
+        .map_or(0, Metadata::len)
+}
+
+/// The size of a file, in digits, if its version was made without reading it.
+pub(super) fn left_out_size(version: &[u8]) -> Option<&str> {
+    let stamp = split(version).is_none().then_some(version)?;
+    Some(str::from_utf8(stamp).ok()?.split_once(" size ")?.1)
 }
 
 /// Describes a path with the same keys as [`version::describe`], but with far fewer system calls.
@@ -300,3 +400,5 @@ fn read_part(from: &mut dyn Read) -> io::Result<Vec<u8>> {
 
 /// The approximate number of bytes that the copy needs for a path besides its content.
 const OVERHEAD: u64 = 128;
+/// A file that has grown by more bytes than this is not read for a comparison.
+const GROWTH: u64 = 1 << 20;

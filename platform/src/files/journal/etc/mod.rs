@@ -1,10 +1,11 @@
-//! Saves what the commands of a trial change below `/etc`.
+//! Saves what the commands of a trial change below `/etc`, and in the keys of the login.
 //!
 //! Before each command, a copy of `/etc` in RAM is updated and the marker [`Etc::Open`] is written
 //! to the journal. After the command, the old version of each changed path is written, followed by
 //! a closing marker. If the run dies in between, the undo completes this by calling [`finish`].
 
 mod copy;
+pub(super) mod in_use;
 
 use std::cell::{Cell, RefCell};
 use std::fs::{self, File};
@@ -12,26 +13,29 @@ use std::io::{self, Seek, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::time::Duration;
 
-use ccm_core::engine::undo::{Changes, Etc, account_entry};
-use ccm_core::host::{Files, Output};
+use ccm_core::engine::undo::{Changes, Etc, LeftOut, account_entry, key_paths};
+use ccm_core::host::{Files, Journal, Output};
 use ccm_core::span::Source;
-use ccm_core::value::{Map, Value, json};
+use ccm_core::value::{Map, NameMap, Value, json};
 use ccm_core::{Error, Result};
 use nix::unistd::geteuid;
 
 use self::copy::{Difference, EtcCopy};
+use self::in_use::InUse;
 use super::format::{self, Record};
 use super::{Contents, Run, Writer, owners};
 use crate::files::remove;
 use crate::open::split;
 use crate::os::errno::io_fault;
-use crate::{Linux, lock};
+use crate::{Linux, lock, login};
 
 /// The state with which a [`Writer`] tracks changes made by commands.
 #[derive(Default)]
 pub(super) struct Commands {
     /// Whether the current step runs manifest commands in a trial, so their changes must be saved.
     pub(super) are_watched: Cell<bool>,
+    /// Whether the current command stays after an undo.
+    pub(super) stays: Cell<bool>,
     copy: RefCell<Option<EtcCopy>>,
     /// Whether a command has started whose changes are not yet saved in the journal.
     is_open: Cell<bool>,
@@ -44,7 +48,7 @@ impl Linux {
     /// Makes the copy of `/etc` before the first change of a trial with commands.
     ///
     /// # Errors
-    /// When `/etc` is too large, or the copy cannot be written.
+    /// When the copy cannot be written.
     #[doc(hidden)]
     pub fn copy_etc(&self) -> Result<()> {
         let writer = self.journal.as_ref().filter(|_| geteuid().is_root());
@@ -66,7 +70,10 @@ impl Linux {
         let output = run(self);
         let has_failed = !output.as_ref().is_ok_and(|it| it.code == 0);
         if let Some(copy) = &mut *writer.commands.copy.borrow_mut() {
-            let stored = writer.store(records(copy, has_failed)?);
+            let stored = writer.store(records(
+                changes(copy, writer.commands.stays.get())?,
+                has_failed,
+            ));
             stored.map_err(|error| error.doing("saving what the command has changed in /etc"))?;
         }
         writer.commands.is_open.set(false);
@@ -75,6 +82,13 @@ impl Linux {
 }
 
 impl Writer {
+    fn first_copy(&self) -> Result<EtcCopy> {
+        let host = Linux::new();
+        let keys = key_paths(&login::users(&host), &host);
+        self.announce(Etc::keys(&keys));
+        new_copy(&keys)
+    }
+
     fn update_copy(&self) -> Result<()> {
         if self.commands.is_open.get() {
             return Err(Error::invalid(
@@ -83,8 +97,10 @@ impl Writer {
         }
         let limit = self.limits.size.max(LARGEST);
         let copy = self.commands.copy.take();
-        let mut copy = copy.map_or_else(|| new_copy(limit), Ok)?;
-        copy.update().map_err(fault).inspect_err(|_| forget())?;
+        let mut copy = copy.map_or_else(|| self.first_copy(), Ok)?;
+        copy.update(room().min(limit))
+            .map_err(fault)
+            .inspect_err(|_| forget())?;
         self.commands.copy.replace(Some(copy));
         Ok(())
     }
@@ -102,13 +118,17 @@ pub fn finish(run: Run, contents: &Contents, max_age: Duration) -> Result<()> {
     if updated.map_err(fault)?.elapsed().unwrap_or_default() > max_age {
         return Err(Error::invalid("the copy of /etc is out of date"));
     }
-    let limit = file.metadata().map_err(fault)?.len();
-    let mut copy = EtcCopy::open(file, limit).map_err(fault)?;
+    let journaled = Changes::read(contents.entries());
+    let stays = journaled
+        .all
+        .last()
+        .is_some_and(|change| change.irreversible.is_some());
+    let mut copy = EtcCopy::open(file, journaled.keys()).map_err(fault)?;
     let is_saved = |path: &str| {
         let first = contents.first.get(path).and_then(|at| contents.saved(*at));
         first.is_some_and(|it| !matches!(it.kind, "attributes" | owners::KIND))
     };
-    let mut records = records(&mut copy, true)?;
+    let mut records = records(changes(&mut copy, stays)?, true);
     records.retain(|(path, _)| !path.as_deref().is_some_and(is_saved));
     let size = records.iter().map(|(_, it)| it.size()).sum::<u64>();
     // The undo needs as much free space as the journal does. If there is too little, the files are
@@ -123,22 +143,24 @@ pub fn finish(run: Run, contents: &Contents, max_age: Duration) -> Result<()> {
         return journal.sync_data().map_err(fault);
     }
     journal.set_len(contents.end()).map_err(fault)?;
-    restore(&mut copy)?;
+    for entry in restore(&mut copy, stays)? {
+        run.note(&entry)?;
+    }
     run.note(&Etc::Changed.to_entry())
 }
 
-/// Calls `repeat`, and reverts what it changes below `/etc`.
+/// Calls `repeat`, and reverts what it changes below `/etc` and in the files `keys`.
 ///
 /// # Errors
 /// When no copy can be made, in which case `repeat` is not called, or a file is not restored.
-pub fn preserving(repeat: &mut dyn FnMut()) -> Result<()> {
-    let copy = new_copy(u64::MAX);
+pub fn preserving(keys: &[String], repeat: &mut dyn FnMut()) -> Result<()> {
+    let copy = new_copy(keys);
     // Unlink the copy at once. If this process dies, the journal still has the old files.
     forget();
     let mut copy = copy?;
-    copy.update().map_err(fault)?;
+    copy.update(room()).map_err(fault)?;
     repeat();
-    restore(&mut copy)
+    restore(&mut copy, false).map(drop)
 }
 
 /// Removes the copy.
@@ -163,11 +185,13 @@ pub(super) fn is_account_backup(path: &str) -> bool {
     original.is_some_and(|it| account_entry(it, b"", b"").is_some())
 }
 
-/// Makes `/etc` equal to the copy, by way of a journal in RAM.
-fn restore(copy: &mut EtcCopy) -> Result<()> {
+/// Makes `/etc` equal to the copy, by way of a journal in RAM. Returns [`Changed::left_out`].
+fn restore(copy: &mut EtcCopy, stays: bool) -> Result<Vec<Value>> {
     let (name, mut change) = (path() + "-journal", Map::new());
     change.insert("resource", "/etc");
-    let records = records(copy, false)?;
+    let mut changed = changes(copy, stays)?;
+    let left_out = std::mem::take(&mut changed.left_out);
+    let records = records(changed, false);
     let journal = create(&name).and_then(|mut file| {
         fs::remove_file(&name)?;
         file.write_all(&format::to_bytes(&[change.into()]))?;
@@ -178,12 +202,55 @@ fn restore(copy: &mut EtcCopy) -> Result<()> {
     let mut files = Linux::new();
     let mut restore = |at| contents.restore(at, false, &mut files).map(drop);
     let errors = Changes::read(contents.entries()).undo(&mut restore, &mut Linux::new());
-    errors.into_iter().next().map_or(Ok(()), Err)
+    errors.into_iter().next().map_or(Ok(left_out), Err)
+}
+
+/// What has changed during a command.
+#[derive(Default)]
+struct Changed {
+    /// What an undo restores.
+    differences: Vec<Difference>,
+    /// The journal entries that name the files which it cannot restore.
+    left_out: Vec<Value>,
+}
+
+/// Compares the machine with the copy. If the command `stays`, only what a login needs counts.
+fn changes(copy: &mut EtcCopy, stays: bool) -> Result<Changed> {
+    let (mut changed, in_use) = (Changed::default(), InUse::default());
+    // The paths and sizes of the large files that have changed. They come before all new files.
+    let mut large = NameMap::<()>::default();
+    for found in copy.differences().map_err(fault)? {
+        if stays && !found.is_for_login {
+            continue;
+        }
+        let path = found.path.to_string_lossy();
+        // A large file that was moved or compressed has no other copy than the new file.
+        let stem = path.rsplit_once('.').map(|(stem, _)| stem);
+        let is_large = |key: Option<&str>| key.is_some_and(|key| large.get(key).is_some());
+        let is_moved = is_large(stem) || is_large(copy::left_out_size(&found.new));
+        let reason = if !found.is_for_login && in_use.has(&path) {
+            LeftOut::InUse
+        } else if let Some(size) = copy::left_out_size(&found.old) {
+            large.or_default(size);
+            large.or_default(&path);
+            LeftOut::Large
+        } else if found.old.is_empty() && is_moved {
+            LeftOut::Large
+        } else {
+            changed.differences.push(found);
+            continue;
+        };
+        changed.left_out.push(reason.to_entry(&path));
+    }
+    Ok(changed)
 }
 
 /// Builds records for the old versions of all changed paths, followed by the end-of-command marker.
-fn records(copy: &mut EtcCopy, has_failed: bool) -> Result<Records> {
-    let differences = copy.differences().map_err(fault)?;
+fn records(changed: Changed, has_failed: bool) -> Records {
+    let Changed {
+        differences,
+        left_out,
+    } = changed;
     let mark = match (differences.is_empty(), has_failed) {
         (false, _) => Etc::Changed,
         (true, true) => Etc::Failed,
@@ -204,14 +271,15 @@ fn records(copy: &mut EtcCopy, has_failed: bool) -> Result<Records> {
         records.extend(Etc::written(&path, keeps_content).as_ref().map(plain));
     }
     records.extend(accounts.iter().map(|(_, entry)| plain(entry)));
+    records.extend(left_out.iter().map(plain));
     records.push(plain(&mark.to_entry()));
-    Ok(records)
+    records
 }
 
 /// Adds the old version of a changed path to `to`. The changed lines of an account file go to
 /// `accounts` instead. Returns `None` if a journal cannot store the version.
 fn add(found: &Difference, to: &mut Records, accounts: &mut Vec<(usize, Value)>) -> Option<()> {
-    let Difference { path, old, new } = found;
+    let Difference { path, old, new, .. } = found;
     let (path, mut entry) = (path.to_str()?, Map::new());
     entry.insert("kind", "missing");
     if !old.is_empty() {
@@ -248,12 +316,20 @@ fn write(records: Records, to: &mut File) -> io::Result<()> {
     Ok(())
 }
 
-fn new_copy(limit: u64) -> Result<EtcCopy> {
+fn new_copy(keys: &[String]) -> Result<EtcCopy> {
     let path = path();
     let file = create(&path).map_err(|error| io_fault("write", &*path, &error))?;
+    EtcCopy::open(file, keys).map_err(fault)
+}
+
+/// How many bytes the copy may grow by: half of the free space.
+fn room() -> u64 {
     // Treat zero as unknown, because ramfs does not report its free space.
-    let free = Linux::new().free(split(&path).0).ok().filter(|it| *it > 0);
-    EtcCopy::open(file, limit.min(free.unwrap_or(u64::MAX) / 2)).map_err(fault)
+    let free = Linux::new()
+        .free(split(&path()).0)
+        .ok()
+        .filter(|it| *it > 0);
+    free.unwrap_or(u64::MAX) / 2
 }
 
 /// Creates a private file, replacing any file that a killed run has left.
@@ -265,7 +341,8 @@ fn create(path: &str) -> io::Result<File> {
 }
 
 fn path() -> String {
-    lock::run_directory().unwrap_or_default() + "/ccm-trial-etc"
+    let directory = lock::run_directory().map_or_else(super::directory, Ok);
+    directory.unwrap_or_default() + "/ccm-trial-etc"
 }
 
 #[allow(clippy::needless_pass_by_value, reason = "for `map_err`")]
@@ -275,5 +352,5 @@ fn fault(error: io::Error) -> Error {
     ))
 }
 
-/// The maximum size of `/etc` in bytes, unless the size limit of the journals is higher.
+/// The maximum size of a new copy in bytes, unless the size limit of the journals is higher.
 const LARGEST: u64 = 64 << 20;

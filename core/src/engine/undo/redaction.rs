@@ -1,0 +1,112 @@
+//! Hides in the diff of an undo what the diff of the run has hidden.
+//!
+//! An undo does not load the run's private data. So the run ends by storing the secrets that occur
+//! in its readable files, and the names of the private files.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Changes, SavedContent, Stored, files, texts};
+use crate::host::Host;
+use crate::resource::diff::{LARGEST, Side, is_private_file};
+use crate::text::secret::{REDACTED, Secrets};
+use crate::value::{Map, NameMap, Value};
+
+/// What the diff of an undo must not show.
+#[derive(Debug, Default)]
+pub struct Redaction {
+    secrets: Secrets,
+    /// The files and directories that were private before or after the run.
+    private: NameMap<()>,
+    /// Whether the run had secrets, and ended before it could store them.
+    hides_all: bool,
+}
+
+impl Changes {
+    /// The journal entry from which [`Redaction`] learns the secrets; `None` if there are none.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn secrets_entry(
+        &self,
+        secrets: &Secrets,
+        saved: &SavedContent<'_>,
+        host: &dyn Host,
+    ) -> Option<Value> {
+        if secrets.is_empty() {
+            return None;
+        }
+        let (mut found, mut seen, mut private) = (Vec::new(), NameMap::default(), Vec::new());
+        for (path, at) in self.all.iter().flat_map(|change| &change.paths) {
+            let Some(at) = *at else { continue };
+            let mut bytes = Vec::from(path.as_bytes());
+            if is_private_file(path, host) {
+                private.push(path.clone());
+            } else if let Side::Bytes(new) = Side::of(path, host) {
+                bytes.extend(new);
+            }
+            bytes.extend(saved(at, LARGEST).unwrap_or_default());
+            for secret in secrets.found_in(&String::from_utf8_lossy(&bytes)) {
+                if seen.insert(secret.into(), ()).is_none() {
+                    found.push(secret.into());
+                }
+            }
+        }
+        let mut entry = Map::new();
+        entry.insert("secrets", texts(&found));
+        entry.insert("private_files", texts(&private));
+        Some(entry.into())
+    }
+}
+
+impl Redaction {
+    /// Reads the entries of a journal.
+    #[must_use]
+    pub fn read(entries: &[Value]) -> Self {
+        let mut redaction = Self::default();
+        for entry in entries.iter().map(Stored::new) {
+            redaction.hides_all |= entry.get("has_secrets").is_some();
+            redaction.hides_all &= entry.get("secrets").is_none();
+            let secrets = entry.list("secrets").iter().filter_map(Value::as_text);
+            redaction.secrets.add_all(&Vec::from_iter(secrets));
+            for path in entry.texts("private_files") {
+                redaction.private.or_default(&path);
+            }
+            if entry.text("kind") == Some("directory")
+                && entry.number("mode").is_some_and(|mode| mode & 0o001 == 0)
+                && let Some(path) = entry.text("path")
+            {
+                redaction.private.or_default(&[path, "/"].concat());
+            }
+        }
+        redaction
+    }
+
+    /// As [`files::difference`], without secrets.
+    #[must_use]
+    pub fn difference(
+        &self,
+        entry: Stored<'_>,
+        content: &dyn Fn(u64) -> Option<Vec<u8>>,
+        host: &dyn Host,
+    ) -> String {
+        let is_private = |path: &str| {
+            let above = path.match_indices('/').map(|(end, _)| &path[..=end]);
+            let mut paths = above.chain([path]);
+            self.hides_all || paths.any(|path| self.private.get(path).is_some())
+        };
+        let diff = files::compare(entry, content, host).into_text_without(&is_private);
+        let hidden = self.secrets.hide(&diff);
+        if hidden == diff {
+            return diff;
+        }
+        // The lines that come back in place of a secret hold the old secret.
+        let (mut shown, mut is_replaced) = (String::new(), false);
+        for (at, line) in hidden.split_inclusive('\n').enumerate() {
+            is_replaced &= line.starts_with(['+', '-', '\\']);
+            is_replaced |= at > 0 && line.starts_with('-') && line.contains(REDACTED);
+            let is_old_secret = is_replaced && line.starts_with('+');
+            shown += if is_old_secret { "+REDACTED\n" } else { line };
+        }
+        shown
+    }
+}
