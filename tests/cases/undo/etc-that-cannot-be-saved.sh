@@ -1,13 +1,14 @@
-# The directory /etc is too large, the old file does not fit into the journal, a name is not UTF-8, or the power fails during a command.
-# Right: the trial is refused, the file comes back at once, and the last two runs are undone in part, with the reason.
+# A file is too large for the copy of /etc or for the journal, a name is not UTF-8, or the power fails during a command.
+# Right: a file that does not fit into the journal comes back at once. The other runs are undone in part, with the reason.
 need systemctl unshare
 with() { manifest <<<"- exec: {name: edit, provider: shell, command: '$1', undo: 'true'}"; }
-with 'rm /etc/large'
-truncate -s 65M /etc/large
-refuses 1 '64 MiB' --confirm-within 1m m.yaml
-refuses 4 '64 MiB' --confirm-within 1m --allow-irreversible m.yaml
-[ -e /etc/large ] || fail "the command has run"
+truncate -s 65M /etc/large; seq 300000 | tee list >/etc/list
+with 'mv /etc/large /etc/moved; echo new | tee /etc/list /etc/small'; applies --confirm-within 1m m.yaml
+ends 4 ccm undo; grep -q '/etc/large .*too large' out.txt || fail "the large file is not named: $(cat out.txt)"
+rm /etc/moved || fail "the only copy of the large file is gone"
+cmp list /etc/list && [ ! -e /etc/small ] || fail "the smaller files are not restored"
 
+with 'rm /etc/large'
 truncate -s 200K /etc/large; mkdir -p /etc/choria/ccm; echo 'max_size: 100K' >/etc/choria/ccm/undo.yaml
 refuses 4 max_size --confirm-within 1m m.yaml
 [ "$(stat -c %s /etc/large)" = 204800 ] || fail "the large file is lost"

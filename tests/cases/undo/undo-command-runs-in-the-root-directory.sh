@@ -19,6 +19,7 @@ END
 tar czf site.tgz -C site .; applies --undoable site.tgz; rmdir /srv/build
 ends 0 ccm undo
 [ -e /data/db ] && [ -e /tmp/data/x ] || fail "the undo of a tarball has removed other files"
+exits 1 grep ccm-unpacked out.txt || fail "a warning about a folder that the refresh does not use"
 grep -q old /srv/loaded || fail "the refresh was not repeated"
 [ -z "$(find /tmp -name 'ccm-undo-*')" ] || fail "a temporary directory stays"
 

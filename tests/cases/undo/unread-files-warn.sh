@@ -9,13 +9,20 @@ warnings() {
     printf '%s\n' "${@:2}" | manifest
     applies --confirm-within 1m m.yaml
     [ "$(grep -c 'nothing reloads' out.txt)" = "$1" ] || fail "not $1 for ${*:2}"
-    ends 0 ccm undo
+    mv out.txt run.txt; ends 0 ccm undo
 }
 warnings 2 "$sshd" '- file: {name: /etc/nftables.conf, ensure: present, content: new}'
 warnings 0 "$sshd" "$(follows 'echo own script' 'file#/etc/ssh/*')"
 warnings 0 "$sshd" "$(runs 'echo systemctl reload ssh')"
 warnings 1 "$sshd" "$(runs 'echo systemctl reload ssh')" "$(runs 'sed -i s/new/newer/ /etc/ssh/sshd_config.d/a.conf')"
 warnings 1 "$sshd" "$(follows 'echo sshd -t' file#config)"
+for check in '/usr/sbin/sshd -f /etc/a -t' 'sshd -qt && echo ok' 'sshd -f a -T | grep -q port'; do
+    warnings 1 "$sshd" "$(follows "echo $check" file#config)"
+done
+warnings 0 "$sshd" "$(follows 'echo sshd -f a -t && systemctl reload ssh' file#config)"
+exits 1 grep 'cannot tell' run.txt || fail "a reload is doubted"
+warnings 0 "$sshd" "$(follows 'echo sshd -f a -t && /opt/own-script' file#config)"
+grep -q 'a.conf changes, and ccm cannot tell' run.txt || fail "an unknown command is trusted silently"
 mkdir -p /etc/systemd/network; touch /etc/ssh/{sshd_config,ssh_host_rsa_key} /etc/systemd/network/a.network
 for row in 0:ssh/sshd_config 1:ssh/ssh_host_rsa_key 1:systemd/network/a.network; do
     warnings "${row%:*}" "- file: {name: /etc/${row#*:}, ensure: present, mode: '0640'}" "$(runs "chmod 660 /etc/${row#*:}")"
