@@ -61,7 +61,7 @@ impl Displaced {
                         .push(format!("{start}: it was backed up as {copy}"));
                 }
                 // In a trial, restore a small file even though its backup failed: regaining access
-                // to the machine matters more. The account files must agree, so none of them can stay.
+                // to the machine matters more. The account files must agree, so none can stay.
                 Err(error) if size <= SMALL && record.trial().is_some() || is_account_file => {
                     displaced
                         .notes

@@ -26,7 +26,7 @@ impl Changes {
         paths
     }
 
-    /// The journal entry for the fields that differ already at the end of the run, if there are any.
+    /// The journal entry for the fields that differ already at the end of the run, if any.
     #[must_use]
     #[doc(hidden)]
     pub fn own_edits_entry(&self, host: &dyn Host) -> Option<Value> {

@@ -145,13 +145,16 @@ impl Changes {
             }
             let mut restored = String::new();
             for (path, _) in &change.paths {
-                if is_first(&path) && change.irreversible.is_some() && change.etc == Etc::Changed {
+                let is_named = change.irreversible.is_some() && change.etc == Etc::Changed;
+                // Index no other paths: a removed tree may have very many.
+                if (is_named || path.starts_with("/etc/")) && is_first(&path) && is_named {
                     restored.extend([" ", path]);
                 }
             }
             if !restored.is_empty() {
                 warnings.push(format!(
-                    "{} stays, but a login may depend on these files, so they are as before:{restored}",
+                    "{} stays, but a login may depend on these files, so they are as \
+                     before:{restored}",
                     change.resource
                 ));
             }

@@ -80,8 +80,8 @@ impl Uses {
         });
     }
 
-    /// For each changed file, the programs that have yet to read it; and the programs that have read
-    /// their files. With `trusts`, an unknown subscriber counts as a reload.
+    /// For each changed file, the programs that have yet to read it; and the programs that have
+    /// read their files. With `trusts`, an unknown subscriber counts as a reload.
     fn files(&self, journal: Option<&Changes>, trusts: bool) -> (NameMap<Programs>, Programs) {
         // For each change, the programs whose files it has changed or subscribes to.
         let mut concerns = Vec::<Programs>::new();
@@ -116,8 +116,8 @@ impl Uses {
         for (path, programs) in self.files(Some(journal), false).0.iter() {
             if *programs != 0 && unread.get(path) == Some(&0) {
                 all.push(format!(
-                    "{path} changes, and ccm cannot tell whether its subscriber reloads the program \
-                     that reads it. To be sure, let that program's service subscribe to the file"
+                    "{path} changes, and ccm cannot tell whether its subscriber reloads the \
+                     program that reads it. To be sure, let that program's service subscribe"
                 ));
             }
         }

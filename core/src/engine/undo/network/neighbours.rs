@@ -1,5 +1,5 @@
-//! Empties the caches of ARP and IPv6 neighbour discovery. With their old entries, a login works for
-//! some minutes although the machine can no longer find its router.
+//! Empties the caches of ARP and IPv6 neighbour discovery. With their old entries, a login works
+//! for some minutes although the machine can no longer find its router.
 
 use super::routing::request;
 use crate::host::Host;

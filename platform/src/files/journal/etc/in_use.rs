@@ -1,5 +1,5 @@
-//! Finds the files that a process has open for writing. If an undo replaced such a file, the process
-//! would go on writing to a file that no longer has a name.
+//! Finds the files that a process has open for writing. If an undo replaced such a file, the
+//! process would go on writing to a file that no longer has a name.
 
 use std::cell::OnceCell;
 use std::fs;
