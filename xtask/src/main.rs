@@ -16,6 +16,7 @@ mod powercut;
 mod scenarios;
 #[path = "../../tests/support/signals.rs"]
 mod signals;
+mod slips;
 mod support;
 mod system;
 mod test;
@@ -59,6 +60,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            or the cost of idle agents; or the status of 10,000 machines on a distant server
   powercut [--ccm BIN] [--quick] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
+  slips [SITE] [--ccm BIN] [--strict] [--filter RE] [-v]
+                           plants one slip of the author at a time in a correct site; none may pass silently
   vm [--only CASE]…        boots virtual machines that contain nothing but ccm
   initramfs [--only TOOL]… [--ccm BIN]
                            builds an initramfs with initramfs-tools and dracut, and boots it
@@ -136,6 +139,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "release" => dist::release::run(flags::read(rest)?),
         "rescue" => system::rescue::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
+        "slips" => slips::run(flags::read(rest)?),
         "ssh" => system::ssh::run(flags::read(rest)?),
         "test" => test::run(flags::read(rest)?),
         "vectors" => vectors::run(flags::read(rest)?),

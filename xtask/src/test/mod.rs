@@ -16,7 +16,7 @@ use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, passed};
 use crate::system::{initramfs, inits, lockouts, packages, reboot, reduced, rescue, ssh, vm};
-use crate::{Outcome, cases, compat, powercut, scenarios};
+use crate::{Outcome, cases, compat, powercut, scenarios, slips};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -49,6 +49,8 @@ const USUAL: &[Part] = &[
 const SLOW: &[Part] = &[
     ("linear", &["valgrind"], linear::run),
     ("cases", cases::NEEDS, || cases::run(read(&["--slow"])?)),
+    ("slips", slips::NEEDS, || slips::run(read(&[])?)),
+    ("slips-strict", slips::NEEDS, || slips::run(read(&["--strict"])?)),
 ];
 
 /// The parts of `--system`. They replace usual and slow parts of the same name.
