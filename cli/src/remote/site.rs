@@ -47,6 +47,7 @@ pub(super) fn gather(
             problem::warn(console, warning);
         }
         site.lacks_computed = unsent.computed > 0;
+        site.shown.clone_from(&origin.shown);
     }
     for name in site.files().filter(|_| console.shows(Level::Info)) {
         let file = path::join(&[&origin.shown, name]);
@@ -54,6 +55,18 @@ pub(super) fn gather(
     }
     request.origin = Some(origin);
     Ok(Some(site))
+}
+
+/// Whether a line of output reports a missing file that could have been sent with the site in
+/// `folder`. Any other absolute path is a file of the target.
+pub(super) fn reports_unsent(line: &str, folder: &str) -> bool {
+    let report = line
+        .split_once("no such file")
+        .or_else(|| line.split_once("does not exist"));
+    report.is_some_and(|(before, _)| {
+        let path = before.trim_end().rsplit(' ').next().unwrap_or("");
+        !path.starts_with('/') || folder.starts_with('/') && path.starts_with(folder)
+    })
 }
 
 /// The path of the call's manifest, if that is on this machine.

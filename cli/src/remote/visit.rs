@@ -511,7 +511,10 @@ impl<'a> Visit<'a> {
     fn show(&mut self, lines: Vec<u8>, event: fn(Vec<u8>) -> Event) {
         if !lines.is_empty() {
             let text = String::from_utf8_lossy(&lines);
-            self.lacks_files |= text.contains("no such file") || text.contains("does not exist");
+            let folder = self.site.map_or("", |site| &site.shown);
+            self.lacks_files |= text
+                .lines()
+                .any(|line| super::site::reports_unsent(line, folder));
             self.notices.begin(RUNNING.0, RUNNING.1);
             self.tell(event(lines));
         }

@@ -76,7 +76,7 @@ fn code_ranges(text: &str, delimiters: (&str, &str)) -> Option<Vec<Range<usize>>
 /// Finds the first apparent code outside of the delimiters.
 fn stray_code(text: &str, delimiters: (&str, &str)) -> Option<Range<usize>> {
     let (opening, closing) = (delimiters.0.bytes().next()?, delimiters.1.bytes().last()?);
-    let (mut from, mut depth) = (0, 0_usize);
+    let (mut from, mut depth, mut budget) = (0, 0_usize, 0..MOST_BRACKETS);
     let mut ranges = code_ranges(text, delimiters)?.into_iter();
     while from < text.len() {
         let code = ranges.next().unwrap_or(text.len()..text.len());
@@ -84,6 +84,7 @@ fn stray_code(text: &str, delimiters: (&str, &str)) -> Option<Range<usize>> {
         let has_marks = bytes::has(plain, b'{') || bytes::has(plain, b'}') || opening != b'{';
         for (at, byte) in if has_marks { plain } else { "" }.bytes().enumerate() {
             if (byte == opening || byte == b'{' || byte == b'$')
+                && budget.next().is_some()
                 && let Some(rest) = plain.get(at..)
                 && let Some(length) = code_length(line_start(rest), depth, delimiters)
             {
@@ -161,6 +162,9 @@ const STARTS: [&str; 7] = [
 
 /// The maximum number of bytes that are examined after a bracket.
 const LONGEST: usize = 160;
+
+/// The maximum number of brackets that are examined in one text.
+const MOST_BRACKETS: usize = 10_000;
 
 #[cfg(test)]
 mod tests {

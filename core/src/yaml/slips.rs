@@ -103,8 +103,9 @@ impl Slips {
             let rest = written.strip_suffix(closing);
             rest.is_some_and(|rest| !rest.contains(opening) && !rest.ends_with('\\'))
         };
+        let is_marker = |line: &str| line.trim_start().starts_with("<<<<<<< ");
         let slip = match style {
-            Style::Literal if goes_on_with("<<<<<<< ") => Slip::Conflict,
+            Style::Literal if written.lines().any(is_marker) => Slip::Conflict,
             Style::Literal => return,
             _ if goes_on_with("- ") => Slip::JoinedItem,
             _ if is_unpaired('"', '"') || is_unpaired('[', ']') || is_unpaired('{', '}') => {

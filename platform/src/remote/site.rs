@@ -27,6 +27,9 @@ pub struct Site {
     /// Whether a manifest has a computed path for which nothing is sent.
     #[doc(hidden)]
     pub lacks_computed: bool,
+    /// The folder of the manifest, as messages show it.
+    #[doc(hidden)]
+    pub shown: String,
     /// The names of the entries. `true` means that everything below the entry was added too.
     added: NameMap<bool>,
     /// The temporary folder for piped input that is too large to keep in memory.

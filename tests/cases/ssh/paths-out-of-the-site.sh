@@ -23,3 +23,7 @@ manifest site/manifest.yaml <<<'- file: [/srv/a: {ensure: present, source: ../si
 applies --host gate site
 [ "$(on gate cat /srv/a)" = own ] || fail "the target has: $(on gate cat /srv/a)"
 no_sites gate || fail "the site stays: $(sites gate)"
+# A missing absolute path is a file of the target.
+manifest site/alone.yaml <<<'- file: [/srv/b: {ensure: present, source: "{{ Facts.x }}"}]'
+refuses 4 /srv/missing --fact x=/srv/missing --host gate site/alone.yaml
+exits 1 grep 'may not have been sent' out.txt || fail "the hint is about a file of the target"

@@ -1,0 +1,20 @@
+# The levels of a slip. Each function takes the arguments of `ccm apply`; by default m.yaml.
+has() { grep -qF -- "$1" out.txt || fail "no '$1' in: $(head -n 4 out.txt)"; }
+lacks() { exits 1 grep -F -- "$1" out.txt || fail "'$1' is shown"; }
+# warns TEXT: the run must succeed, with a warning that has this text.
+warns() {
+    local text=$1; shift
+    applies --format report "${@:-m.yaml}"
+    grep -i warn out.txt | grep -qF -- "$text" || fail "no warning has '$text': $(head -n 3 out.txt)"
+}
+# mistake TEXT: the run warns, and the check fails.
+mistake() { local text=$1; warns "$@"; shift; ends 1 ccm check "${@:-m.yaml}"; has "$text"; }
+# doubt TEXT: the run warns, and the check only warns.
+doubt() { local text=$1; warns "$@"; shift; ends 0 ccm check "${@:-m.yaml}"; has "$text"; }
+# silent: the run and the check succeed without a warning.
+silent() {
+    for command in check 'apply --format report'; do
+        ends 0 ccm $command "${@:-m.yaml}"
+        exits 1 grep -i warn out.txt || fail "$command warns: $(grep -im1 warn out.txt)"
+    done
+}
