@@ -184,9 +184,10 @@ impl<'a> Part<'a> {
         if let Kind::Expr(ExprFault::UnknownName(name, _)) = fault.kind()
             && is_function(name)
         {
-            fault = Error::invalid(format!(
-                "data cannot use {name}(): call it in the resource that needs the value"
-            ));
+            let hint =
+                format!("data cannot use {name}(): call it in the resource that needs the value");
+            fault =
+                Error::new(Kind::Expr(ExprFault::UnknownName(name.clone(), None))).with_hint(&hint);
         }
         // Replace the error for a private file: a password with braces looks like an expression,
         // and the error would quote it.
