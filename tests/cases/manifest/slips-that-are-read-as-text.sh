@@ -2,9 +2,10 @@
 # Right: each is reported, and the spelling that the warning names ends it.
 . "$LIB/slips.sh"
 data() { manifest <<<'- file: [/srv/a: {ensure: present}]'; printf 'data:\n  a: %b\n' "$1" >>m.yaml; }
-for slip in 'v2"' 'a, b]' '{tls:true}' '{tls true}' '"{ upper(Facts.x) }}"' '"{% if Facts.x %}"' '|\n    <<<<<<< HEAD'; do
+for slip in 'v2"' 'a, b]' '{tls:true}' '{tls true}' '"{ upper(Facts.x) }}"' '"{% if Facts.x %}"'; do
     data "$slip"; mistake m.yaml:5
 done
+data '|\n    <<<<<<< HEAD'; mistake m.yaml:6
 for slip in '\n    room:east' '\n    - one\n      two'; do data "$slip"; doubt m.yaml:6; done
 for right in "'v2\"'" 'echo "a"' '{a, b}' '\n    https://example.org' '\n    - "one\n      two"' '"{{ `{% if Facts.x %}` }}"'; do
     data "$right"; silent
