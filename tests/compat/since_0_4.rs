@@ -67,8 +67,10 @@ fn due_refreshes_reach_the_application_that_has_missed_them() {
 #[ignore = "needs mounts, netns, ip"]
 fn what_a_command_has_changed_below_etc_comes_back() {
     for (state, code) in [("etc-undo", 0), ("etc-stays", 4)] {
-        let script = format!("init_system systemd; ends {code} with_init undo; etc_is_back");
-        in_state(state, &script);
+        for ccm in ["in_one_boot", "with_init"] {
+            let script = format!("init_system systemd; ends {code} {ccm} undo; etc_is_back");
+            in_state(state, &script);
+        }
     }
 }
 

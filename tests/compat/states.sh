@@ -244,8 +244,8 @@ etc() {
     manifest m.yaml <<<"- exec: {name: /bin/sh /srv/new.sh$([ "$1" = stays ] || echo ', undo: /bin/true')}"
     if [ "$1" = cut ]; then
         echo '    - exec: {name: echo >/etc/half; /bin/sleep 60, provider: shell, undo: /bin/true}' >>m.yaml
-        one_boot 'with_init apply --confirm-within 1h m.yaml & soon test -e /etc/half'
+        one_boot 'mount -t proc proc /proc; in_one_boot apply --confirm-within 1h m.yaml & soon test -e /etc/half'
     else
-        one_boot 'with_init apply --confirm-within 1h --allow-irreversible m.yaml'
+        one_boot 'mount -t proc proc /proc; in_one_boot apply --confirm-within 1h --allow-irreversible m.yaml'
     fi
 }
