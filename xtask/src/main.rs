@@ -41,7 +41,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   cases [--ccm BIN] [-v] [--slow | --system] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
   compat                   the Rust interface of the libraries, against that of the last release
-  regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N]
+  regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
                            generated sites with the last release and this ccm: files, refreshes and exit codes
   bench [--ccm BIN | --count | --linear | --network [--faults] [--ccm BIN] | --site [--ccm BIN] | --ssh [--ccm BIN]]
                            time and memory; instructions of each language; a search for quadratic code;

@@ -23,6 +23,12 @@ pub const ALLOWED: &[Rule] = &[
         diverges: false,
     },
     Rule {
+        name: "refresh on time",
+        reason: "a refresh across roles came only in the run after a failure",
+        covers: is_already_refreshed,
+        diverges: false,
+    },
+    Rule {
         name: "requirement across roles",
         reason: "a failed path or package counts in the whole run",
         covers: is_unmet_requirement,
@@ -100,6 +106,20 @@ impl Difference<'_> {
     }
 }
 
+/// Whether the first failure that only the new run has is a refresh that a rule allows, and that the old run
+/// has not tried. The two runs then take different ways, and cannot be compared.
+pub fn new_refresh_has_failed(old: &[Run], new: &[Run]) -> bool {
+    let mut pairs = last(old).events.iter().zip(&last(new).events);
+    let first = pairs.find(|(was, is)| was["failed"] != is["failed"]);
+    first.is_some_and(|(was, is)| {
+        let key = text(&is["properties"]["command"]);
+        let found = Difference { key, old, new };
+        key.ends_with(" flaky")
+            && !has_acted(was)
+            && ALLOWED.iter().any(|rule| (rule.covers)(&found))
+    })
+}
+
 /// There are more refreshes, and each follows a change that its subscriber had not yet seen.
 fn is_due_refresh(found: &Difference<'_>) -> bool {
     let events: Vec<_> = found.new.iter().flat_map(|run| &run.events).collect();
@@ -124,6 +144,29 @@ fn is_due_refresh(found: &Difference<'_>) -> bool {
         undone.filter(|event| run.has_undone() && found.is_own(event) && has_acted(event));
     let (was, is) = found.values();
     was.len() < is.len() && is.len() <= due + repeated.count()
+}
+
+/// A refresh is missing, but only the new binary did it in an earlier run, after the last change.
+fn is_already_refreshed(found: &Difference<'_>) -> bool {
+    let count = |run: &Run| run.get(found.key).len();
+    let was_earlier = found
+        .old
+        .iter()
+        .zip(found.new)
+        .any(|(old, new)| count(old) < count(new));
+    let events: Vec<_> = found.new.iter().flat_map(|run| &run.events).collect();
+    let turn = events.iter().rposition(|event| found.is_own(event));
+    let is_current = turn.is_some_and(|turn| {
+        let changes = events[..turn]
+            .iter()
+            .filter(|event| event["changed"] == true);
+        let mut relevant =
+            changes.filter(|event| found.is_own(event) || names(events[turn], "subscribe", event));
+        relevant
+            .next_back()
+            .is_some_and(|event| found.is_own(event))
+    });
+    found.is_global("refresh") && found.values().1.is_empty() && was_earlier && is_current
 }
 
 /// A file that the subscriber names has changed, and was then applied again without a change.

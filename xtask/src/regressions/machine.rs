@@ -1,9 +1,9 @@
 //! Plays a site with one binary in a throw-away machine, and records the result of each run.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 use std::process::Command;
+use std::{fmt, fs};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
@@ -61,6 +61,20 @@ impl Run {
             }
         }
         Ok(())
+    }
+}
+
+impl fmt::Display for Run {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "ccm {}", self.arguments)?;
+        for event in &self.events {
+            let outcome = ["failed", "skipped", "changed"]
+                .into_iter()
+                .find(|word| event[word] == true);
+            let name = event["properties"].get("command").unwrap_or(&event["name"]);
+            writeln!(f, "  {:8}{name}", outcome.unwrap_or("stable"))?;
+        }
+        f.write_str(&self.messages)
     }
 }
 

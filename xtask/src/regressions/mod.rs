@@ -35,6 +35,9 @@ pub struct Flags {
     /// for how many kinds of difference a small site is searched
     #[argh(option, default = "1")]
     shrink: usize,
+    /// print each site, and the events of both binaries
+    #[argh(switch, short = 'v')]
+    verbose: bool,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -53,6 +56,13 @@ pub fn run(flags: Flags) -> Outcome {
     let (mut counts, mut kinds) = (BTreeMap::<_, usize>::new(), BTreeSet::new());
     for seed in (flags.from..).take(flags.seeds.try_into()?) {
         let site = Site::of(seed);
+        if flags.verbose {
+            println!("{site}");
+            for ccm in &binaries {
+                println!("== {}", ccm.display());
+                play(&site, ccm)?.iter().for_each(|run| println!("{run}"));
+            }
+        }
         let found = compare(&site, &binaries).with_context(|| format!("\n{site}seed {seed}"))?;
         passed::add(usize::from(found.faults.is_empty()));
         for note in found.notes {
@@ -72,7 +82,11 @@ pub fn run(flags: Flags) -> Outcome {
         kinds.is_empty(),
         "the binaries differ; `--from SEED --seeds 1` repeats a site"
     );
-    ensure!(counts.contains_key(APPLIED), "no site was applied");
+    // One site may be refused in every run, or differ from its first run on.
+    ensure!(
+        flags.seeds == 1 || counts.contains_key(APPLIED),
+        "no site was applied"
+    );
     Ok(())
 }
 
@@ -95,6 +109,7 @@ fn compare(site: &Site, [old, new]: &[PathBuf; 2]) -> Result<Findings> {
     let (old, new) = (old.map_err(|_| anyhow!("a thread has panicked"))??, new?);
     let (mut found, mut has_diverged) = (Findings::default(), false);
     for at in 1..old.len() {
+        has_diverged |= allowed::new_refresh_has_failed(&old[..=at], &new[..=at]);
         if has_diverged {
             found
                 .notes
