@@ -132,6 +132,8 @@ fn holds_for<M>(
         match law(machine, &site) {
             Ok(types) => seen.extend(types),
             Err(reason) => {
+                // Shrinking takes long, and a smaller site may cause a panic.
+                println!("seed {seed} fails: {reason}");
                 let (site, reason) = shrink(site, reason, |site| law(machine, site));
                 failures.push(format!("CCM_SEEDS={seed}..{}: {reason}\n{site}", seed + 1));
             }
