@@ -123,7 +123,8 @@ impl SecretFile {
             let mut marks = OTHER_SOPS_FORMATS.iter();
             let (_, format) = marks.find(|(start, _)| line.starts_with(start.as_bytes()))?;
             Some(format!(
-                "is in the {format} format of sops: encrypt a .yaml or .json file with the values below `data`"
+                "is in the {format} format of sops: encrypt a .yaml or .json file with the \
+                 values below `data`"
             ))
         };
         let fault = stand_in::describe(content).map(String::from);

@@ -87,8 +87,8 @@ impl<'a> Place<'a> {
         })
     }
 
-    /// The state file with the digest of the command that ccm wrote last. The only line of a file has
-    /// no marker, so nothing else tells it from somebody else's job.
+    /// The state file with the digest of the command that ccm wrote last. The only line of a file
+    /// has no marker, so nothing else tells it from somebody else's job.
     fn record(&self, host: &dyn Host) -> Option<String> {
         let state = host
             .volatile_directory()

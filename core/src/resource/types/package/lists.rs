@@ -180,7 +180,8 @@ pub(super) fn unreached(output: &Output) -> Error {
 
 fn reasons(output: &Output) -> String {
     let mut output = output.clone();
-    // Show only standard error, which has the reasons; apt's standard output just lists each attempt.
+    // Show only standard error, which has the reasons; apt's standard output just lists each
+    // attempt.
     if String::from_utf8_lossy(&output.stderr).contains("Failed to fetch") {
         output.stdout.clear();
     }

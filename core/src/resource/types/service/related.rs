@@ -26,8 +26,8 @@ impl Related {
         }
     }
 
-    /// The paths that the related resources manage, and those in a subscribed directory. A directory
-    /// that is only required may hold the daemon's log, whose lines must stay readable.
+    /// The paths that the related resources manage, and those in a subscribed directory. A
+    /// directory that is only required may hold the daemon's log, which must not be hidden.
     pub(super) fn paths(&self, known: &Known, host: &dyn Host) -> BTreeSet<Text> {
         let mut paths = BTreeSet::new();
         for (references, is_subscribed) in [(&self.subscribe, true), (&self.require, false)] {
@@ -97,5 +97,5 @@ fn add_contents(top: &str, paths: &mut BTreeSet<Text>, host: &dyn Host) {
     }
 }
 
-/// The maximum number of paths that are taken from a directory, besides those that a resource lists.
+/// The maximum number of paths that are taken from a directory, besides the managed paths.
 const MOST_CONTENTS: usize = 1_000;

@@ -1,5 +1,5 @@
-//! Guards against an expression that gives no key, as when `--hiera` is forgotten. With `only_keys`,
-//! that would remove every key of the account.
+//! Guards against an expression that gives no key, as when `--hiera` is forgotten. With
+//! `only_keys`, that would remove every key of the account.
 
 use alloc::format;
 use alloc::string::String;
