@@ -213,7 +213,7 @@ fn role(name: &str, levels: usize, dice: &mut Dice) -> Resource {
             1 => (
                 "uci",
                 json!({"name": "net.{{ Data.id }}", "kind": "zone"}),
-                &["uci#net.*"],
+                &["uci#*"],
             ),
             2 => {
                 let creates = dice.pick(&["/var/ticks/{{ Data.id }}", "/etc"]);

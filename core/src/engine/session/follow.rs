@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::{Session, scope};
 use crate::engine::event::{Outcome, Record};
-use crate::engine::history::Subscription;
+use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
 use crate::engine::pending::Resolved;
 use crate::engine::{Event, Plan, wildcard};
@@ -116,7 +116,16 @@ impl Session {
     /// # Errors
     /// When the resource has no event.
     pub fn is_met(&self, reference: &Reference) -> Result<bool> {
-        self.history_of(reference)
+        self.is_match_met(reference, reference)
+    }
+
+    /// As [`Session::is_met`], for one of the resources that `written` matches.
+    pub(in crate::engine) fn is_match_met(
+        &self,
+        reference: &Reference,
+        written: &Reference,
+    ) -> Result<bool> {
+        self.history_of(written)
             .get(reference)
             .map(|past| past.is_met())
             .or_else(|| self.held.has(reference.as_str()).then_some(true))
@@ -146,11 +155,16 @@ impl Session {
     /// # Errors
     /// When the resource has no event, and no unreadable event could belong to it.
     pub fn has_changed(&self, reference: &Reference) -> Result<bool> {
-        self.has_changed_since(reference, None)
+        self.has_changed_since(reference, self.history_of(reference), None)
     }
 
-    fn has_changed_since(&self, reference: &Reference, turn: Option<EventId>) -> Result<bool> {
-        match (self.history_of(reference).get(reference), self.unreadable) {
+    fn has_changed_since(
+        &self,
+        reference: &Reference,
+        history: &History,
+        turn: Option<EventId>,
+    ) -> Result<bool> {
+        match (history.get(reference), self.unreadable) {
             (Some(past), Some(unreadable)) if unreadable > past.latest => Ok(true),
             (Some(past), _) => Ok(past.change_since(turn).is_some()),
             (None, Some(_)) => Ok(true),
@@ -160,7 +174,11 @@ impl Session {
 
     /// Lists the resources that a subscriber subscribes to, each with the subscriber's event from
     /// the last time it handled that subscription.
-    fn followed(&self, subscriber: &Ready, is_dry: bool) -> Vec<(Reference, Option<EventId>)> {
+    fn followed(
+        &self,
+        subscriber: &Ready,
+        is_dry: bool,
+    ) -> Vec<(Reference, &History, Option<EventId>)> {
         let written = &subscriber.common.subscribe;
         if written.is_empty() {
             return Vec::new();
@@ -187,7 +205,9 @@ impl Session {
                 .flat_map(|it| [(it, false), (it, is_dry)]);
             let turn = all.filter_map(turn).max();
             let named = self.named(core::slice::from_ref(to));
-            followed.extend(named.iter().map(|it| (it.clone(), turn)));
+            // The matches of a wildcard count only where the wildcard is resolved.
+            let history = self.history_of(to);
+            followed.extend(named.iter().map(|it| (it.clone(), history, turn)));
         }
         followed
     }
@@ -204,10 +224,10 @@ impl Session {
             self.unreadable.is_some() && written.iter().any(|it| self.is_wildcard(it));
         let (followed, mut has_failed) = (self.followed(subscriber, is_dry), false);
         let (mut events, mut causes) = (NameMap::default(), Vec::new());
-        for (reference, turn) in &followed {
-            changed |=
-                self.is_awaited(reference, is_dry) || self.has_changed_since(reference, *turn)?;
-            let past = self.history_of(reference).get(reference);
+        for (reference, history, turn) in &followed {
+            changed |= self.is_awaited(reference, is_dry)
+                || self.has_changed_since(reference, history, *turn)?;
+            let past = history.get(reference);
             has_failed |= past.is_some_and(|past| !past.is_met());
             // Count each event once: a `*` can match the name and the alias of one resource.
             if let Some(change) = past.and_then(|past| past.change_since(*turn))
