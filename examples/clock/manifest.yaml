@@ -19,6 +19,7 @@ overrides:
   family:alpine: { config: /etc/chrony/chrony.conf }
 
 ccm:
+  strict: true
   resources:
     - package:
         - chrony: { ensure: present }

@@ -7,6 +7,7 @@ data:
       proxy: http://127.0.0.1:3000
 
 ccm:
+  strict: true
   resources:
     - package: {name: nginx, ensure: present}
 

@@ -19,6 +19,7 @@ data:
   read_only: false
 
 ccm:
+  strict: true
   resources:
     # Only these keys change. Comments, other overlays and other boards stay.
     - file:

@@ -1,5 +1,6 @@
 # The router, with OpenWrt.
 ccm:
+  strict: true
   secrets: [secrets/common.age]
   fail_on_error: true
   resources:

@@ -1,5 +1,6 @@
 # The board, with Debian.
 ccm:
+  strict: true
   secrets: [secrets/common.age]
   fail_on_error: true
   resources:

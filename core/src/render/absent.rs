@@ -94,7 +94,15 @@ impl Env<'_> {
         let (severity, remedy) = match usage {
             Usage::Optional | Usage::Deliberate if near.is_none() => return Ok(()),
             Usage::Optional | Usage::Deliberate => (
-                Severity::Silent,
+                // `wan` beside `lan` is usual, but `rakc` beside `rack` is not. Only variables such as
+                // `http_proxy` come in both cases.
+                if similar.is_some_and(|key| has_same_letters(name, key))
+                    && variable_of(root) != Some("environ")
+                {
+                    Severity::Doubt
+                } else {
+                    Severity::Silent
+                },
                 "write the name as an index, such as Data[\"name\"]",
             ),
             Usage::Read => (
@@ -257,6 +265,16 @@ fn root_of(path: &str) -> &str {
     path.split(['.', '?', '$'])
         .find(|name| !name.is_empty())
         .unwrap_or("")
+}
+
+/// Whether two names differ only in the order, the case or the repetition of their letters.
+fn has_same_letters(one: &str, other: &str) -> bool {
+    let letters = |name: &str| {
+        name.bytes().fold(0_u128, |set, byte| {
+            set | 1 << (byte.to_ascii_lowercase() % 128)
+        })
+    };
+    letters(one) == letters(other)
 }
 
 fn is_of_path(letter: char) -> bool {

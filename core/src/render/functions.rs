@@ -251,6 +251,7 @@ impl Env<'_> {
         } else {
             Source::anonymous(given)
         };
+        self.examine_file(&source, delimiters.pair());
         self.jet_text(&source, &delimiters, fuel)
             .map(Value::from)
             .map_err(|fault| fault.doing("in jet()"))
@@ -285,7 +286,6 @@ impl Env<'_> {
     ) -> Result<String> {
         crate::need!("jet");
         let template = jet::Template::parse(source, delimiters)?;
-        self.examine_file(source, delimiters.pair());
         let offered = self.in_code(source.text()).for_jet();
         template.render(&Scope {
             variables: self.variables(),

@@ -14,6 +14,7 @@ for condition in 'Data.wan != nil' 'Data.unset ?? Data.other ?? true' 'Data.othe
     "Environ.NO_SUCH != ''" "Data.port == 80 || Data.port == '80'" 'Data.live != false'; do
     when "$condition"; is silent ''
 done
+when 'Data.lna ?? true'; is doubt Data.lan
 when 'Data.port == 80'; is mistake 'never equal'
 when 'Facts.keep == true'; is mistake 'never equal' --fact keep=true
 

@@ -1,4 +1,4 @@
-# /etc/cron.d/NAME has one line, with another command.
+# The file /etc/cron.d/NAME has one line, with another command.
 # Right: ccm keeps a backup and warns. It changes its own job without either.
 . "$LIB/repository.sh"
 need cron

@@ -1,7 +1,7 @@
 # A template without an ending such as .templ is misspelt, or is reached through `..`.
 # Right: its name never becomes the content of the file without a word.
 . "$LIB/levels.sh"
-mkdir -p site/templates; echo 'Port {{ 22 }}' | tee shared.conf >site/templates/sshd_config; cd site
+mkdir -p site/templates; echo 'Port {{ 22 }}' | tee shared.conf >site/templates/sshd_config; cd site || exit
 data='name: sshd_confg, path: templates/strict.conf, shared: ../shared.conf, host: example.org, word: hello'
 content() { writes "content: \"{{ $1 }}\""; }
 for call in "template('templates/sshd_confg')" "jet('sshd.conf')" "'sshd.conf' | template()" "trim(template('../sshd'))" \

@@ -28,6 +28,8 @@ pub(super) struct Edit<'a> {
     pub(super) members: &'a [(Text, Setting)],
     /// Whether all named keys are removed, whatever their values are.
     pub(super) removes: bool,
+    /// Whether a probable slip is an error.
+    pub(super) is_strict: bool,
     /// For `into: words`, the variable that holds the word list.
     pub(super) variable: Option<&'a str>,
 }
@@ -38,6 +40,7 @@ impl<'a> Edit<'a> {
             path,
             members: values.members()?,
             removes: wanted.ensure == Ensure::Absent,
+            is_strict: wanted.values.as_ref().is_some_and(|values| values.1),
             variable: wanted.variable.as_deref(),
         })
     }

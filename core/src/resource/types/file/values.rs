@@ -17,7 +17,12 @@ use crate::value::{NameMap, Text, Value, json, show};
 
 /// The settings of a resource. Keys and texts are templates until the resource runs.
 #[derive(Clone, Debug)]
-pub struct Values<T = Text>(pub(super) Box<Setting>, PhantomData<T>);
+pub struct Values<T = Text>(
+    pub(super) Box<Setting>,
+    /// Whether the manifest has `strict`.
+    pub(super) bool,
+    PhantomData<T>,
+);
 
 /// A part of [`Values`].
 #[derive(Clone, Debug)]
@@ -39,13 +44,21 @@ impl<T: TextValue> PropertyType for Values<T> {
 
     fn read(at: &Input<'_>) -> Result<Self> {
         let is_plain = at.block().flag("template")? == Some(false);
-        Ok(Self(Box::new(Setting::read(at, is_plain)?), PhantomData))
+        Ok(Self(
+            Box::new(Setting::read(at, is_plain)?),
+            false,
+            PhantomData,
+        ))
     }
 
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Values> {
         let setting = self.0.resolve(env);
         let setting = setting.map_err(|error| error.doing(resolving(key)))?;
-        Ok(Values(Box::new(setting), PhantomData))
+        Ok(Values(
+            Box::new(setting),
+            env.world().slips.is_strict,
+            PhantomData,
+        ))
     }
 
     fn show(&self, purpose: Purpose) -> Option<Value> {

@@ -229,7 +229,8 @@ impl Editor<'_> {
     }
 
     /// Rejects a new section that differs from an existing one only in case, such as `[journal]`
-    /// and `[Journal]`. For an unknown program, which may read both, this is only a warning.
+    /// and `[Journal]`. For an unknown program, which may read both, this is only a warning,
+    /// except with `strict`.
     /// Python's special `[DEFAULT]` and user-chosen names such as `[remote "a"]` are exempt.
     fn require_same_case(&mut self, sections: &NameMap<Section<'_>>) -> Result<()> {
         let is_new = |it: &&Section<'_>| {
@@ -248,7 +249,7 @@ impl Editor<'_> {
                 continue;
             };
             let problem = format!("is spelt [{name}] in {}: write {name:?}", self.path);
-            if self.dialect.program != Program::Other {
+            if self.is_strict || self.dialect.program != Program::Other {
                 return Err(fault(wanted, &problem));
             }
             let warning =

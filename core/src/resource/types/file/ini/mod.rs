@@ -62,6 +62,7 @@ struct Editor<'a> {
     path: &'a str,
     /// Whether the named keys are removed, whatever their values are.
     removes: bool,
+    is_strict: bool,
     items: &'a [Item<'a>],
     dialect: Dialect,
     evidence: Evidence,
@@ -89,6 +90,7 @@ impl<'a> Editor<'a> {
         let mut editor = Self {
             path: edit.path,
             removes: edit.removes,
+            is_strict: edit.is_strict,
             items,
             dialect,
             evidence: Evidence::of(items),
