@@ -147,7 +147,8 @@ impl Changes {
             for (path, _) in &change.paths {
                 let is_named = change.irreversible.is_some() && change.etc == Etc::Changed;
                 // Index no other paths: a removed tree may have very many.
-                if (is_named || path.starts_with("/etc/")) && is_first(&path) && is_named {
+                let is_new = (is_named || path.starts_with("/etc/")) && is_first(&path);
+                if is_new && is_named {
                     restored.extend([" ", path]);
                 }
             }
