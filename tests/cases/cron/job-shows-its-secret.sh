@@ -16,3 +16,8 @@ closes() {
 closes
 chmod 644 /etc/cron.d/backup; closes
 chmod 644 /etc/cron.d/backup; encrypt gate.age 'data: {key: hunter2%new}'; closes
+chmod 644 /etc/cron.d/backup; applies; grep -q 'gets the mode 0600' out.txt || fail "the new mode is not explained"
+
+# After an undo, the job is still ccm's own.
+sed -i 's|/bin/true|/bin/true 2|' m.yaml; applies --undoable m.yaml; ends 0 ccm undo
+sed -i 's|true 2|true 3|' m.yaml; applies; hides 'somebody else'

@@ -72,13 +72,7 @@ impl<'a> Place<'a> {
     /// A warning if the job replaces another command that ccm is not known to have written.
     pub(super) fn takeover(&self, host: &dyn Host) -> Option<String> {
         let (new, old) = (self.job.line.as_ref()?, self.table.lone_command(&self.job)?);
-        let is_recorded = |path: String| {
-            matches!(
-                host.holds(&path, sha256(old.as_bytes()).as_bytes()),
-                Ok(true)
-            )
-        };
-        let is_own = old == command_of(new) || self.record(host).is_some_and(is_recorded);
+        let is_own = old == command_of(new) || self.digests(host).contains(&sha256(old.as_bytes()));
         (!is_own).then(|| {
             format!(
                 "this replaces another job in {}, which may be somebody else's",
@@ -87,7 +81,15 @@ impl<'a> Place<'a> {
         })
     }
 
-    /// The state file with the digest of the command that ccm wrote last. The only line of a file
+    /// The digests in the record, the newest first. An undo can bring an earlier command back.
+    fn digests(&self, host: &dyn Host) -> String {
+        let bytes = self
+            .record(host)
+            .and_then(|path| host.read(&path, RECORDED as u64).ok());
+        String::from_utf8(bytes.unwrap_or_default()).unwrap_or_default()
+    }
+
+    /// The state file with the digests of the commands that ccm wrote last. The only line of a file
     /// has no marker, so nothing else tells it from somebody else's job.
     fn record(&self, host: &dyn Host) -> Option<String> {
         let state = host
@@ -140,10 +142,18 @@ impl<'a> Place<'a> {
             warnings.extend(copy.map(|copy| format!("{text}: the old content is kept in {copy}")));
         }
         let (record, command) = (self.record(host), self.job.line.as_deref().map(command_of));
+        if self.has_secret && self.table.is_right(&self.job) {
+            warnings.push(format!(
+                "{} has a secret, so it gets the mode 0600: let no other resource set its mode",
+                self.path
+            ));
+        }
+        let digests =
+            command.map(|command| sha256(command.as_bytes()) + "\n" + &self.digests(host));
         warnings.extend(self.change(known, host)?);
         // Ignore errors: without the record, the next change only warns and keeps a backup.
-        let _ = record.map(|path| match command {
-            Some(command) => host.write_state(&path, sha256(command.as_bytes()).as_bytes()),
+        let _ = record.map(|path| match digests {
+            Some(all) => host.write_state(&path, &all.as_bytes()[..all.len().min(RECORDED)]),
             None => host.remove(&path),
         });
         Ok(warnings)
@@ -185,3 +195,6 @@ pub(super) fn users_in(folder: &str, host: &dyn Host) -> Result<Vec<String>> {
         Ok(file.is_some_and(|it| it.kind == FileKind::Regular) && host.user(name)?.is_some())
     })
 }
+
+/// The size of a full record: eight digests, each on its own line.
+const RECORDED: usize = 8 * 65;
