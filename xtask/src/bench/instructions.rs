@@ -24,6 +24,15 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     }
     let millions = converged(ccm, &folder.join("1000.yaml"))?;
     println!("  1,000 converged: {millions:.1} M instructions (promised: 64)");
+    let (plain, strict) = (folder.join("1000.yaml"), folder.join("strict.yaml"));
+    let text = std::fs::read_to_string(plain)?;
+    ensure!(text.contains("ccm:\n"), "the manifest has no line `ccm:`");
+    std::fs::write(
+        &strict,
+        text.replacen("ccm:\n", "ccm:\n  strict: true\n", 1),
+    )?;
+    let millions = converged(ccm, &strict)?;
+    println!("  with strict: {millions:.1} M instructions (promised: 128)");
     Ok(())
 }
 
