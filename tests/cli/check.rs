@@ -93,7 +93,15 @@ fn all_examples_are_accepted() {
     assert!(manifests.len() >= 5, "{manifests:?}");
     for manifest in manifests {
         let folder = Folder::new();
-        let key = folder.file("key.yaml", "data: {key: key-of-the-guests}");
+        let needs_key = manifest.ends_with("guest-network/manifest.yaml");
+        let key = folder.file(
+            "key.yaml",
+            if needs_key {
+                "data: {key: key-of-the-guests}"
+            } else {
+                "data: {}"
+            },
+        );
         let ended = ccm(
             &folder,
             &["check", "--hiera", &key, manifest.to_str().unwrap()],
@@ -303,8 +311,8 @@ fn mistakes_of_loop(body: &str) -> Value {
 #[test]
 fn a_field_that_no_entry_has_is_a_mistake() {
     for (body, wanted) in [
-        ("[[ s.adress ]]", "did you mean address?"),
-        ("[[ s.port ]]", "field port"),
+        ("[[ s.adress ]]", "did you mean s.address?"),
+        ("[[ s.port ]]", "s.port does not exist"),
         ("[[ s[`adress`] ]]", "adress"),
         ("[[ Data.servers[0].adress ]]", "adress"),
         ("[[ range _, d := s.disks ]][[ d.szie ]][[ end ]]", "szie"),
@@ -333,7 +341,7 @@ fn an_optional_field_is_no_mistake() {
 fn no_value_in_a_go_template_is_a_mistake() {
     for (body, wanted) in [
         ("{{ .adress }}", &[".adress prints <no value>"][..]),
-        ("{{ $.Data.prot }}", &["did you mean .Data.port?"]),
+        ("{{ $.Data.prot }}", &["did you mean $.Data.port?"]),
         (
             "{{ with .none }}{{ . }}{{ end }}{{ .none | default 1 }}",
             &[],
@@ -422,7 +430,8 @@ fn a_member_of_control_that_no_entry_has_is_a_mistake() {
         ("Item.prot == 1", &["did you mean Item.port?"][..]),
         ("Item.port == 1", &[]),
         ("Item.tls != nil", &[]),
-        ("Item.prot ?? false", &[]),
+        ("Item.prot ?? false", &["did you mean Item.port?"]),
+        ("Item.tls ?? false", &[]),
     ] {
         let file = format!(
             "file: {{each: [{{a: 1}}, {{port: 1}}], name: '/{{{{ Key }}}}', ensure: absent, \

@@ -51,29 +51,9 @@ impl Functions for Env<'_> {
 
     fn call(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         match name {
-            "lookup" => self.lookup(arguments, fuel),
-            "shellQuote" => {
-                // Treat null as missing data, since it may be a secret that `ccm check` cannot
-                // decrypt.
-                if let (Some(target), [Value::Null]) = (&self.world.target, arguments) {
-                    target.add_missing("data", false);
-                }
-                shell_quote(arguments, fuel)
-            }
-            "file" => Ok(Value::from(self.read(text("file", arguments, 0)?, fuel)?)),
-            "readFile" => Ok(Value::from(
-                self.read(text("readFile", arguments, 0)?, fuel)?,
-            )),
-            "fileExists" => self.file_exists(text("fileExists", arguments, 0)?, fuel),
             "template" => self.template(text("template", arguments, 0)?, fuel),
             "jet" => self.jet(arguments, fuel),
-            "kvGet" => self.key_value(arguments, fuel),
-            "registrations" => self.registrations(arguments, fuel),
-            "rebootRequired" => self.reboot_required(arguments, fuel),
-            registrations::FILE_SD => registrations::file_sd(arguments),
-            _ => Err(Error::invalid(format!(
-                "function {name} is not available here"
-            ))),
+            _ => self.call_leaf(name, arguments, fuel),
         }
     }
 
@@ -97,6 +77,35 @@ impl Functions for Env<'_> {
 }
 
 impl Env<'_> {
+    /// Calls a function that evaluates no template. Kept apart, so that nested templates need little
+    /// stack.
+    #[inline(never)]
+    fn call_leaf(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        match name {
+            "lookup" => self.lookup(arguments, fuel),
+            "shellQuote" => {
+                // Treat null as missing data, since it may be a secret that `ccm check` cannot
+                // decrypt.
+                if let (Some(target), [Value::Null]) = (&self.world.target, arguments) {
+                    target.add_missing("data", false);
+                }
+                shell_quote(arguments, fuel)
+            }
+            "file" => Ok(Value::from(self.read(text("file", arguments, 0)?, fuel)?)),
+            "readFile" => Ok(Value::from(
+                self.read(text("readFile", arguments, 0)?, fuel)?,
+            )),
+            "fileExists" => self.file_exists(text("fileExists", arguments, 0)?, fuel),
+            "kvGet" => self.key_value(arguments, fuel),
+            "registrations" => self.registrations(arguments, fuel),
+            "rebootRequired" => self.reboot_required(arguments, fuel),
+            registrations::FILE_SD => registrations::file_sd(arguments),
+            _ => Err(Error::invalid(format!(
+                "function {name} is not available here"
+            ))),
+        }
+    }
+
     /// Implements `lookup(path)` and `lookup(path, default)`. A null default counts as no default.
     fn lookup(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         between("lookup", "1 or 2 arguments", arguments, &[1, 2])?;

@@ -379,9 +379,24 @@ impl<'a> Env<'a> {
         pass: &Pass<'_>,
     ) -> Result<Value> {
         let inner = text.get(expression.inner.clone()).unwrap_or("");
-        let slips = &self.world.slips;
-        let earlier = slips.len();
+        let earlier = self.world.slips.len();
         let result = self.evaluate_with(inner, pass.fuel);
+        self.conclude(result, text, expression, pass, earlier)
+    }
+
+    /// Refuses ciphertext, and adds the position of an expression to its error and to all but the
+    /// `earlier` slips. Kept apart, so that nested templates need little stack.
+    #[inline(never)]
+    fn conclude(
+        &self,
+        result: Result<Value>,
+        text: &str,
+        expression: &scan::Found,
+        pass: &Pass<'_>,
+        earlier: usize,
+    ) -> Result<Value> {
+        let inner = text.get(expression.inner.clone()).unwrap_or("");
+        let slips = &self.world.slips;
         if let Ok(value) = &result {
             slips.ciphertext.refuse_in_value(value)?;
         }

@@ -112,7 +112,8 @@ fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<
             .map_or(line.trim_end().len(), |at| at + end.len())
     };
     if line.starts_with("{%") {
-        return names_variable(line.get(..until("%}"))?).then(|| until("%}"));
+        let is_statement = line.contains("%}") && names_variable(line.get(..until("%}"))?);
+        return is_statement.then(|| until("%}"));
     }
     let is_opened = line.starts_with("{{") || line.starts_with("${");
     if is_opened && names_variable(line.get(..until("}"))?) {
@@ -123,9 +124,10 @@ fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<
         let is_expression = STARTS.iter().any(|start| inner.starts_with(start));
         // `$Data.name` is a variable of PowerShell.
         let has_mark = is_opened || line.starts_with('{') || line.starts_with("$ ");
+        let is_pattern = inner.starts_with("(?") || inner.starts_with('\\');
         let is_go_comment = inner.trim_start_matches(['-', ' ']).starts_with("/*");
         if is_expression && has_mark
-            || line.starts_with("{{") && line.contains('}') && !is_go_comment
+            || line.starts_with("{{") && line.contains('}') && !is_go_comment && !is_pattern
         {
             return Some(until("}}"));
         }

@@ -26,6 +26,7 @@ jet '[[ if Data.listing ]]listing [[ Data.listing ]][[ end ]]'; is doubt t.jet:1
 jet '[[ if Data.dns != "" ]]UseDNS [[ Data.dns ]][[ end ]]'; is silent ''
 
 templ 'listen {{ Data.relay };'; is mistake t.templ:1
+templ '^{{(?:\d+,){3}\d+},\d+}$ %{%Y}t %{Data}i'; is silent ''
 jet '{% if Data.relay %}on{% endif %}'; is mistake '{%'
 go '{ .data.relay }}'; is mistake go/t:1
 
