@@ -205,10 +205,11 @@ impl<'a> Batch<'a> {
             Verdict::WriteFailed(error) => first.fail(error),
             Verdict::Superseded => {
                 // Carry over the first attempt's warnings, since the templates were not evaluated
-                // again.
-                if reuses_templates {
-                    second.add_messages(first.messages.into_iter().filter(Message::is_warning));
-                }
+                // again. A slip is reported only once in any case.
+                let is_kept = |message: &Message| {
+                    matches!(message, Message::Fault(_)) || reuses_templates && message.is_warning()
+                };
+                second.add_messages(first.messages.into_iter().filter(is_kept));
                 return second;
             }
         }

@@ -34,7 +34,7 @@ manifest site.yaml <<'END'
     - /srv/t: {ensure: directory}
     - /srv/t/conf: {source: "files/{{ Facts.host.info.hostname }}.conf"}
     - /srv/t/nested: {content: "{{ template('outer.templ') }} {{ fileExists('lib/flag') }} {{ fileExists('lib/gone') }}"}
-    - /srv/t/folder: {content: "{{ template('example.com') }} {{ fileExists('roles/unused') }}"}
+    - /srv/t/folder: {content: "{{ template('example' + '.com') }} {{ fileExists('roles/unused') }}"}
     - /srv/t/verbatim: {content: "${file('lib/unused')}", template: false}
     - /srv/t/removed: {ensure: "{{ 'absent' }}", source: lib/gone}
     - /srv/t/tree: {ensure: directory, source: tree, recurse: true}
