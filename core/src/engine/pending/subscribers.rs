@@ -77,11 +77,11 @@ impl Subscriber {
         } else {
             (&self.name, Some(&self.application.route))
         };
-        route
-            .filter(|it| !it.is_empty())
-            .into_iter()
-            .chain([own])
-            .cloned()
+        let route = route.filter(|it| !it.is_empty());
+        // A subscriber that only ran too early waits by its role. Its name would also mean the
+        // commands of that name in other roles.
+        let name = (route.is_none() || self.served_as.is_none()).then_some(own);
+        route.into_iter().chain(name).cloned()
     }
 
     /// Whether this subscriber has run, and it or an equal subscriber has handled `change`.
