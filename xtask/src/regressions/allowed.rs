@@ -29,6 +29,12 @@ pub const ALLOWED: &[Rule] = &[
         diverges: false,
     },
     Rule {
+        name: "needless repeat",
+        reason: "after a failure, a bare `*` followed the other application of its role",
+        covers: is_needless_repeat,
+        diverges: true,
+    },
+    Rule {
         name: "requirement across roles",
         reason: "a failed path or package counts in the whole run",
         covers: is_unmet_requirement,
@@ -167,6 +173,36 @@ fn is_already_refreshed(found: &Difference<'_>) -> bool {
             .is_some_and(|event| found.is_own(event))
     });
     found.is_global("refresh") && found.values().1.is_empty() && was_earlier && is_current
+}
+
+/// A command that is twice in the run is refreshed less often, but nothing in its role has changed,
+/// and exactly those of its refreshes are repeated that have failed in the run before.
+fn is_needless_repeat(found: &Difference<'_>) -> bool {
+    let [.., before, run] = found.new else {
+        return false;
+    };
+    let own: Vec<_> = before
+        .events
+        .iter()
+        .filter(|event| found.is_own(event))
+        .collect();
+    // The name of a mark and the pattern of a line start with the id of their role.
+    let name = found.key.split(' ').nth(2).unwrap_or_default();
+    let role = name.split('-').next().unwrap_or(name);
+    let is_foreign = |event: &Value| {
+        text(&event["properties"]["pattern"])
+            .strip_prefix('^')
+            .is_some_and(|pattern| !pattern.starts_with(role))
+    };
+    let is_cause =
+        |event: &Value| has_acted(event) && names(own[0], "subscribe", event) && !is_foreign(event);
+    let (was, is) = found.values();
+    found.key.starts_with("mark refresh-by-star ")
+        && own.len() > 1
+        && own.iter().any(|event| has_acted(event))
+        && !run.events.iter().any(is_cause)
+        && is.len() < was.len()
+        && is.len() == own.iter().filter(|event| event["failed"] == true).count()
 }
 
 /// A file that the subscriber names has changed, and was then applied again without a change.
