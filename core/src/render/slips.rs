@@ -29,7 +29,7 @@ pub(crate) enum Severity {
     Doubt,
     /// There is evidence of a slip. A run warns, and `ccm check` fails.
     Mistake,
-    /// Nobody can have wanted the result. The resource fails.
+    /// The result is certainly wrong, so the resource fails.
     Error,
 }
 

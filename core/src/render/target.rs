@@ -93,7 +93,7 @@ impl Target {
             || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar
     }
 
-    /// Whether a similar name on this machine is no evidence that `name` is misspelt.
+    /// Whether the target may have `name` even though a similar name exists here.
     pub(super) fn expects(&self, root: &str, name: &str) -> bool {
         is_environment(root) || self.unset.borrow().get(name).is_some()
     }
