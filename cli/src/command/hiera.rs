@@ -4,9 +4,10 @@ use argh::{ArgsInfo, FromArgs};
 use ccm_core::engine::Loaded;
 use ccm_core::hiera::{Document, Options, Origins};
 use ccm_core::host::Files;
+use ccm_core::manifest::{Inputs, SharedFiles};
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
-use ccm_core::text::address::is_remote;
+use ccm_core::text::address::{NO_DIRECTORY, is_remote};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value, lookup, merge, show};
 use ccm_core::{Error, Result, yaml};
@@ -132,17 +133,38 @@ impl Parse {
         inputs::require_one_stdin(hiera.iter().chain([&input]))?;
         let (document, mut sources) = load_with_secrets(&input, &host, console)?;
         let document = Document::read(&document)?;
+        let shared = load_shared(document.source(), &host)?;
         let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);
         let facts = gathered(self.env_facts, self.facts.as_deref(), facts, console)?;
         let (facts, environ) = (Value::Map(facts), inputs::environ(true, console)?);
         let overlay = inputs::resolve_overlay(&sources, &facts, &environ, &host, console)?;
-        let world = World::sandbox(facts).with_environ(environ);
+        let world = World::sandbox(facts.clone()).with_environ(environ.clone());
         let env = Env::timed(&world, &host);
         let mut resolved = document.resolve(&env, &Options::default())?;
         if document.source().is_private() {
             console.private.add(&resolved.data);
         }
+        let mut explained = Origins::default();
+        let machine = Inputs {
+            facts: &facts,
+            environ: &environ,
+            directory: "",
+            unpacked: false,
+            given: None,
+            overlay: None,
+            host: &host,
+        };
+        shared.merge_below(&mut resolved, &machine, &mut |source, env| {
+            if self.explain {
+                explained.replace(Origins::of_document(
+                    source,
+                    env,
+                    &console.private.secrets(),
+                )?);
+            }
+            Ok(())
+        })?;
         if let Some(overlay) = overlay {
             resolved.merge(&overlay);
             resolved.levels.extend(overlay.levels);
@@ -161,7 +183,8 @@ impl Parse {
             for source in &sources {
                 external = external.overlay(of(source)?);
             }
-            let all = of(document.source())?.overlay(external).overlay(origins);
+            explained.replace(of(document.source())?);
+            let all = explained.overlay(external).overlay(origins);
             return all.lines(self.query.as_deref());
         }
         let data = match &self.query {
@@ -255,6 +278,20 @@ pub(crate) fn load_with_secrets(
     };
     let secrets = secrets::load_all(&manifest, host, console)?;
     Ok((manifest.source, secrets))
+}
+
+/// Loads the files of a document's `shared_data`, if it is a manifest.
+pub(crate) fn load_shared(document: &Source, host: &Linux) -> Result<SharedFiles> {
+    if !document.text().contains("shared_data") {
+        return Ok(SharedFiles::default());
+    }
+    SharedFiles::load(&yaml::read(document, &yaml::Limits::default())?, &|file| {
+        if is_remote(document.name()) {
+            // A manifest from a server has no files beside it.
+            file.path(NO_DIRECTORY, false)?;
+        }
+        Ok(source::load_data(host, &file.name)?.text.into())
+    })
 }
 
 /// Gathers the facts, then overrides them with the environment, the file and the arguments, in that

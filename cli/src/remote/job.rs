@@ -67,6 +67,9 @@ fn read_document(
         let (document, secrets) = hiera::load_with_secrets(name, host, console)?;
         document.name().clone_into(name);
         files.push(given(&document));
+        for shared in hiera::load_shared(&document, host)?.sources() {
+            files.push(given(shared));
+        }
         for secret in secrets.iter().rev() {
             flags.insert(0, format!("--hiera={}", secret.name()));
             files.insert(0, given(secret));

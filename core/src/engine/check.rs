@@ -549,7 +549,8 @@ impl<'a> Walk<'a> {
                     self.step(resource, child.refuse_secrets());
                 }
                 let around = core::mem::replace(&mut self.is_certain, is_certain);
-                self.callers.push(Caller::new(&resource.common, wanted));
+                self.callers
+                    .push(Caller::new(&resource.common, wanted, env.world()));
                 let (call, is_strict) = (
                     nested::call(common, wanted, env.world()),
                     self.check.is_strict,

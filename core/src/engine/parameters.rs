@@ -14,7 +14,7 @@ use super::each;
 use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::hiera::{Failure, Reason, Resolved};
-use crate::render::whole_expression;
+use crate::render::{World, whole_expression};
 use crate::resource::Common;
 use crate::resource::apply::Apply;
 use crate::span::Site;
@@ -26,6 +26,8 @@ use crate::value::{Map, Text};
 pub(super) struct Caller {
     common: Arc<Common>,
     data: Map,
+    /// The values of `shared_data` that the child inherits.
+    shared: Map,
 }
 
 /// A key whose value breaks its rules.
@@ -59,6 +61,9 @@ pub(super) fn broken(
                 let error = caller.of_entry(error.at(caller.site(path).0));
                 with_origins(error, path, (caller, outer), overlay)
             }
+            Some((caller, _)) if has(&caller.shared, path) => Error::invalid(
+                text + ", as given by shared_data: `ccm hiera parse --explain` shows where",
+            ),
             Some((caller, _)) => {
                 let error = Error::invalid(text + ": set it in the `data` of `apply`");
                 caller.of_entry(error.at(caller.site(path).0))
@@ -95,10 +100,15 @@ pub(super) fn enforce(
 }
 
 impl Caller {
-    pub(super) fn new(common: &Arc<Common>, wanted: &Apply) -> Self {
+    pub(super) fn new(common: &Arc<Common>, wanted: &Apply, world: &World) -> Self {
         Self {
             common: common.clone(),
             data: wanted.data.clone().unwrap_or_default(),
+            shared: world
+                .shared
+                .as_ref()
+                .map(|shared| shared.data.clone())
+                .unwrap_or_default(),
         }
     }
 

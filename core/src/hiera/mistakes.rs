@@ -4,21 +4,22 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Part, Resolved};
+use crate::error::Error;
 use crate::render::{
     TextKind, argument_warning, expressions, mistake_in, script_argument, value_mistake,
 };
-use crate::span::Source;
+use crate::span::{Source, Span};
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
 use crate::yaml::{Node, Style};
 
 impl Resolved {
     /// Warns of probable mistakes in the values of a section, including levels that this machine
-    /// does not use.
-    pub(super) fn warn_of_values(&mut self, part: Part<'_>) {
+    /// does not use. `has_data` says that the values can read `Data`.
+    pub(super) fn warn_of_values(&mut self, part: Part<'_>, has_data: bool) {
         if self.warnings.len() >= MOST {
             return;
         }
-        if let Some(mistake) = mistake(part) {
+        if let Some(mistake) = mistake(part, has_data) {
             self.warn(mistake, part.site());
         }
         if let Some(outer) = part.text().and_then(script_argument) {
@@ -32,24 +33,34 @@ impl Resolved {
             self.warnings.push(warning);
         }
         for item in part.items().unwrap_or_default() {
-            self.warn_of_values(item);
+            self.warn_of_values(item, has_data);
         }
         for (key, member) in part.members().unwrap_or_default() {
             if let Some((_, mistake)) = odd_space(key) {
                 self.warn(mistake, member.site());
             }
-            self.warn_of_values(member);
+            self.warn_of_values(member, has_data);
         }
     }
 }
 
-fn mistake(part: Part<'_>) -> Option<String> {
+/// The error for an expression of `shared_data` that has printed `<nil>`.
+pub(super) fn not_in_earlier_files(expression: &str, source: &Source) -> Error {
+    let text = format!(
+        "{{{{ {expression} }}}} finds nothing: a file of shared_data can use only the values of \
+         the files before it"
+    );
+    let at = source.text().find(expression).unwrap_or(0);
+    Error::invalid(text).at(source.at(Span::point(at)))
+}
+
+fn mistake(part: Part<'_>, has_data: bool) -> Option<String> {
     let is_private = part.source().is_private();
-    if let Some(expression) = part.text().and_then(use_of_data) {
+    if let Some(expression) = part.text().filter(|_| !has_data).and_then(use_of_data) {
         let expression = if is_private { "…" } else { expression };
         return Some(format!(
             "{{{{ {expression} }}}} finds nothing: data can use facts, but no other data; \
-             combine the values in the resource"
+             combine the values in the resource, or in a file of shared_data"
         ));
     }
     match part {

@@ -42,7 +42,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::names::Fuel;
-use crate::render::Env;
+use crate::render::{Env, Severity};
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
@@ -212,7 +212,7 @@ impl Document {
             .into_iter()
             .filter_map(|key| root.get(key))
         {
-            resolved.warn_of_values(section);
+            resolved.warn_of_values(section, env.world().has_data());
         }
         if let Self::Yaml(document) = self {
             rules::collect(document, asked, &mut resolved);
@@ -393,8 +393,14 @@ impl Resolved {
 
     fn note_nils(&mut self, env: &Env<'_>, source: &Source) {
         for expression in env.world().take_nils() {
-            // Data that reads data has a warning of its own.
             if mistakes::reads_data(&expression) {
+                // Only shared data can read data. Elsewhere that has a warning of its own.
+                if env.world().has_data() {
+                    env.slip(
+                        Severity::Error,
+                        mistakes::not_in_earlier_files(&expression, source),
+                    );
+                }
                 continue;
             }
             let expression = if source.is_private() {

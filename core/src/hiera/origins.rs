@@ -77,6 +77,11 @@ impl Origins {
         Self(merge::deep_maps(self.0, over.0))
     }
 
+    /// As [`Origins::overlay`], but lists are replaced, as in `shared_data`.
+    pub fn replace(&mut self, over: Self) {
+        self.0 = merge::only_maps(core::mem::take(&mut self.0), over.0);
+    }
+
     /// Formats one line for each value and its origin. If `path` is given, only the values at or
     /// below it are included.
     ///

@@ -91,13 +91,14 @@ pub struct Item {
 }
 
 pub(super) const TOP: [&str; 4] = ["data", "hierarchy", "overrides", "ccm"];
-pub(super) const CCM: [&str; 7] = [
+pub(super) const CCM: [&str; 8] = [
     "pre_message",
     "post_message",
     "fail_on_error",
     "resources",
     "resources_jet_file",
     "secrets",
+    "shared_data",
     "strict",
 ];
 

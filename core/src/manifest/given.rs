@@ -19,9 +19,12 @@ pub(crate) enum GivenLists {
 }
 
 impl GivenLists {
-    pub(super) fn merge(self, own: &mut Resolved, given: &Map, manifest: &Source) {
+    pub(super) fn merge(self, own: &mut Resolved, given: &Map, shared: &Map, manifest: &Source) {
+        if self == Self::JoinAndWarn {
+            clear_shared(&mut own.data, given, shared);
+        }
         if self == Self::JoinAndWarn
-            && let Some(key) = shared_list(&own.data, given)
+            && let Some(key) = common_list(&own.data, given)
         {
             own.warnings.push(Error::invalid(format!(
                 "the list {key} is joined with the list in {}: set `lists: replace` or `lists: \
@@ -37,14 +40,32 @@ impl GivenLists {
 }
 
 /// Returns the key path of the first list in `given` that is also a non-empty list in `own`.
-fn shared_list(own: &Map, given: &Map) -> Option<String> {
+fn common_list(own: &Map, given: &Map) -> Option<String> {
     given
         .iter()
         .find_map(|(key, value)| match (own.get(key)?, value) {
             (Value::List(own), Value::List(_)) if !own.is_empty() => Some(key.to_string()),
             (Value::Map(own), Value::Map(given)) => {
-                Some(format!("{key}.{}", shared_list(own, given)?))
+                Some(format!("{key}.{}", common_list(own, given)?))
             }
             _ => None,
         })
+}
+
+/// Clears the values of `own` that come from `shared_data`, and that `given` replaces.
+fn clear_shared(own: &mut Map, given: &Map, shared: &Map) {
+    for (key, value) in given.iter() {
+        let Some(shared) = shared.get(key) else {
+            continue;
+        };
+        let mut cleared = Value::Null;
+        if let (Some(Value::Map(inner)), Value::Map(given), Value::Map(shared)) =
+            (own.get(key), value, shared)
+        {
+            let mut inner = inner.clone();
+            clear_shared(&mut inner, given, shared);
+            cleared = inner.into();
+        }
+        own.insert(key.clone(), cleared);
+    }
 }

@@ -5,9 +5,9 @@
 //! Document → Manifest   resolves the data, checks its rules and evaluates the messages
 //! ```
 //!
-//! As in the reference, data is merged in this order: the manifest's own hierarchy, the `data` of
-//! the `apply` resource that started the manifest, and the data from `--hiera`. The rules of all
-//! sources are then checked against the result.
+//! Data is merged in this order: the manifest's own hierarchy, the values of `shared_data`, the
+//! `data` of the `apply` resource that started the manifest, and the data from `secrets` and
+//! `--hiera`. The rules of all sources are then checked against the result.
 
 mod document;
 mod given;
@@ -17,6 +17,7 @@ mod overlay;
 mod paths;
 mod reads;
 mod secrets;
+pub(crate) mod shared;
 pub(crate) mod slips;
 mod unknown_keys;
 mod unused_keys;
@@ -35,6 +36,8 @@ pub use paths::{Unsent, add_named_files};
 #[doc(hidden)]
 pub use secrets::SecretFile;
 #[doc(hidden)]
+pub use shared::SharedFiles;
+#[doc(hidden)]
 pub use slips::resolve_data;
 pub(crate) use unknown_keys::Given;
 #[doc(hidden)]
@@ -45,7 +48,7 @@ use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
-use crate::render::{Env, Slips, Target, World};
+use crate::render::{Env, Shared, Slips, Target, World};
 use crate::span::Source;
 use crate::value::{Map, Value};
 use crate::yaml;
@@ -124,10 +127,21 @@ impl Manifest {
             inputs,
             call.map(|call| call.caller.slips.clone()),
         )?;
-        let unused = unused_keys::in_overrides(&document, inputs);
+        let files = SharedFiles::beside(&document.yaml, inputs)?;
+        let mut resolved = own_data(&document.yaml, inputs, &slips)?;
+        let inherited = call.and_then(|call| call.caller.shared.clone());
+        let shared = files.resolve(inherited, &mut resolved, inputs, &mut |_, _| Ok(()))?;
+        merge_sources(
+            &mut resolved,
+            shared.as_deref(),
+            document.yaml.source(),
+            inputs,
+            call,
+        );
+        let keys = shared.as_ref().map(|shared| shared.keys.clone());
+        let unused = unused_keys::in_manifest(&document, &files, &keys.unwrap_or_default(), inputs);
         let mut warnings = document.warnings;
         warnings.extend(unused);
-        let mut resolved = data(&document.yaml, inputs, call, &slips)?;
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
@@ -144,6 +158,7 @@ impl Manifest {
         .in_directory(inputs.directory)
         .with_unpacked(inputs.unpacked)
         .for_target(target)
+        .with_shared(shared)
         .with_slips(slips);
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
@@ -166,29 +181,54 @@ impl Manifest {
     }
 }
 
-/// Merges the data of all sources, and their rules.
-fn data(
+/// Resolves a manifest's own `data` and `overrides`.
+fn own_data(
     yaml: &crate::yaml::Document,
     inputs: &Inputs<'_>,
-    call: Option<&Call<'_>>,
     slips: &Rc<Slips>,
 ) -> Result<hiera::Resolved> {
     let world = World::sandbox(inputs.facts.clone())
         .with_environ(inputs.environ.clone())
         .with_slips(slips.clone());
     let document = hiera::Document::Yaml(yaml.clone());
-    let mut own = document.resolve(&Env::timed(&world, inputs.host), &hiera::Options::default())?;
+    document.resolve(&Env::timed(&world, inputs.host), &hiera::Options::default())
+}
+
+/// Merges the data and the rules of the other sources over a manifest's own.
+fn merge_sources(
+    own: &mut hiera::Resolved,
+    shared: Option<&Shared>,
+    manifest: &Source,
+    inputs: &Inputs<'_>,
+    call: Option<&Call<'_>>,
+) {
+    let none = Map::new();
+    if let Some(shared) = shared {
+        own.data = shared::merge_over(own.data.clone(), inputs.given, shared);
+    }
     if let Some(given) = inputs.given {
         let lists = call.map_or(GivenLists::Join, |call| call.lists);
-        lists.merge(&mut own, given, yaml.source());
+        lists.merge(
+            own,
+            given,
+            shared.map_or(&none, |shared| &shared.data),
+            manifest,
+        );
     }
-    if let Some(overlay) = inputs.overlay {
+    let external = inputs.overlay.map(|overlay| &overlay.data);
+    if let Some(rest) = shared.map(|shared| &shared.with_external).or(external) {
         let written = call.and_then(|call| call.written);
         let forwarded = inputs.given.map(|given| overlay::forwarded(given, written));
-        own.data = overlay::merged(&own.data, forwarded.as_ref(), &overlay.data);
+        own.data = overlay::merged(
+            &own.data,
+            forwarded.as_ref(),
+            external.unwrap_or(&none),
+            rest,
+        );
+    }
+    if let Some(overlay) = inputs.overlay {
         own.add_rules(overlay);
     }
-    Ok(own)
 }
 
 /// Maximum size of a jet template in bytes.

@@ -17,8 +17,8 @@ use crate::yaml::{Entry, Node};
 
 /// Merges `external` over `own` like [`merge::deep_maps`]. `given` is the part of `own` that came
 /// from the parent manifest. The parent has the same external data, so a list that it forwards is
-/// not added twice.
-pub(super) fn merged(own: &Map, given: Option<&Map>, external: &Map) -> Map {
+/// not added twice. `rest` has the values of the keys that `own` lacks.
+pub(super) fn merged(own: &Map, given: Option<&Map>, external: &Map, rest: &Map) -> Map {
     let entry = |(key, own): (&Text, &Value)| {
         let given = given.and_then(|given| given.get(key));
         let both = external.get(key).map(|over| merged_value(own, given, over));
@@ -26,7 +26,7 @@ pub(super) fn merged(own: &Map, given: Option<&Map>, external: &Map) -> Map {
     };
     let layers = Layers {
         own: own.iter().map(entry).collect(),
-        external: external.clone(),
+        external: rest.clone(),
         all: OnceBox::new(),
     };
     Map::lazy(Arc::new(layers))
@@ -64,7 +64,7 @@ pub(super) fn forwarded(given: &Map, written: Option<&Node>) -> Map {
 fn merged_value(own: &Value, given: Option<&Value>, external: &Value) -> Value {
     match (own, given, external) {
         (Value::Map(own), _, Value::Map(external)) if own.shape() == Shape::Plain => {
-            merged(own, given.and_then(Value::as_map), external).into()
+            merged(own, given.and_then(Value::as_map), external, external).into()
         }
         (Value::List(_), Some(Value::List(given)), Value::List(external)) => {
             merge::deep(own.clone(), not_passed_on(external, given))

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::reads::{LARGEST, Search, Use, add_words, next_code};
-use super::{Document, Item, Items, Resources, Unknown};
+use super::{Document, Item, Items, Resources, SecretFile, Unknown, shared};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
@@ -142,13 +142,28 @@ impl<'a, 'b> Walk<'a, 'b> {
         };
         let folder = Folder::new(directory, false);
         let mut search = Search::for_paths(&folder, self.files);
-        search.words = self.words.take();
         let mut at = Mention {
             directory,
             site: source.at(document.yaml.root().span),
             always_runs,
             follows_command: false,
         };
+        for file in SecretFile::listed(&document.yaml, shared::KEY).unwrap_or_default() {
+            self.path(
+                &file.written,
+                true,
+                &Mention {
+                    site: file.site,
+                    ..at
+                },
+            )?;
+            if self.words.is_some()
+                && let Some(data) = self.read(&folder.locate(&file.written))
+            {
+                self.words_of_data(&data);
+            }
+        }
+        search.words = self.words.take();
         search.messages(&document);
         let items = match document.resources {
             Resources::Inline(items) => items,

@@ -38,6 +38,20 @@ impl Reads {
         search.reads
     }
 
+    /// Searches the expressions in a file of data.
+    pub(super) fn of_data(root: &Node, files: &dyn Files) -> Self {
+        let folder = Folder::default();
+        let mut search = Search::new(&folder, files);
+        search.node(root, Code::Property);
+        search.reads
+    }
+
+    /// Whether anything at or below `path` was recorded.
+    pub(super) fn has_below(&self, path: &[String]) -> bool {
+        let next = self.0.range(path.to_vec()..).next();
+        next.is_some_and(|next| next.starts_with(path))
+    }
+
     /// Whether exactly `path` was recorded as read, which covers all data below it.
     pub(super) fn has(&self, path: &[String]) -> bool {
         self.0.contains(path)

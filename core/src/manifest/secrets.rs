@@ -17,7 +17,7 @@ use crate::text::{lines, path, stand_in};
 use crate::value::Value;
 use crate::yaml::{self, Limits, Node};
 
-/// An entry of `secrets`.
+/// An entry of `secrets`, or of `shared_data`.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct SecretFile {
@@ -42,17 +42,22 @@ impl SecretFile {
             return Ok(Vec::new());
         }
         let document = yaml::read(manifest, &Limits::default());
-        document.map_or(Ok(Vec::new()), |document| Self::all_in(&document))
+        document.map_or(Ok(Vec::new()), |document| {
+            Self::listed(&document, "secrets")
+        })
     }
 
-    fn all_in(document: &yaml::Document) -> Result<Vec<Self>> {
+    /// The entries of the list `key` below `ccm`.
+    pub(super) fn listed(document: &yaml::Document, key: &str) -> Result<Vec<Self>> {
         let (source, mut files) = (document.source(), Vec::new());
-        let Some(list) = list(document) else {
+        let Some(list) = list(document, key) else {
             return Ok(files);
         };
         let wrong = |node: &Node| {
-            Error::invalid("`secrets` must be a list of paths, without templates, addresses or ~")
-                .at(source.at(node.span))
+            Error::invalid(format!(
+                "`{key}` must be a list of paths, without templates, addresses or ~"
+            ))
+            .at(source.at(node.span))
         };
         for node in list.items().ok_or_else(|| wrong(list))? {
             let written = node.text().filter(|it| !node.is_null() && is_literal(it));
@@ -134,6 +139,13 @@ impl SecretFile {
         })
     }
 
+    /// Whether a file starts as the output of age does.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_age(content: &[u8]) -> bool {
+        content.starts_with(b"age-encryption.org/") || content.starts_with(b"-----BEGIN AGE")
+    }
+
     /// Checks that no value is ciphertext of sops. Comments may be, since sops leaves some of them
     /// encrypted.
     ///
@@ -141,8 +153,8 @@ impl SecretFile {
     /// If a value is still encrypted.
     #[doc(hidden)]
     pub fn require_decrypted(data: &Source) -> Result<()> {
-        let is_encrypted = |text: &str| text.starts_with(CIPHERTEXT);
-        if data.text().contains(CIPHERTEXT) && any_text(&root_of(data)?, is_encrypted) {
+        let is_encrypted = |text: &str| text.starts_with(stand_in::SOPS_VALUE);
+        if data.text().contains(stand_in::SOPS_VALUE) && any_text(&root_of(data)?, is_encrypted) {
             return Err(Error::invalid(format!(
                 "{} is damaged or not decrypted: it has values that sops has encrypted",
                 data.name()
@@ -195,7 +207,9 @@ impl Document {
     pub(crate) fn refuse_secrets(&self) -> Result<()> {
         let text =
             "only the top manifest of a run can have `secrets`; its roles get the values too";
-        let first = SecretFile::all_in(&self.yaml)?.into_iter().next();
+        let first = SecretFile::listed(&self.yaml, "secrets")?
+            .into_iter()
+            .next();
         first.map_or(Ok(()), |file| Err(Error::invalid(text).at(file.site)))
     }
 }
@@ -205,8 +219,8 @@ fn any_key(map: Option<&Value>, test: fn(&str, &Value) -> bool) -> bool {
     map.is_some_and(|map| map.iter().any(|(key, value)| test(key, value)))
 }
 
-fn list(document: &yaml::Document) -> Option<&Node> {
-    let list = document.root().get("ccm")?.get("secrets");
+fn list<'a>(document: &'a yaml::Document, key: &str) -> Option<&'a Node> {
+    let list = document.root().get("ccm")?.get(key);
     list.filter(|list| !list.is_null())
 }
 
@@ -236,9 +250,6 @@ fn is_literal(path: &str) -> bool {
     let is_special = matches!(path, "" | "-") || path.starts_with('~') || has_scheme(path);
     !is_special && matches!(has_expression(path), Ok(false))
 }
-
-/// The start of a value that sops has encrypted.
-const CIPHERTEXT: &str = "ENC[AES256_GCM,";
 
 /// The start of a line that sops writes only in that format.
 const OTHER_SOPS_FORMATS: [(&str, &str); 3] = [

@@ -99,15 +99,29 @@ pub fn resolve_data(
     environ: &Map,
     host: &dyn Host,
 ) -> Result<hiera::Resolved> {
+    let world = world_of_data(source, facts, environ);
+    resolve_in(source, &Env::timed(&world, host), host)
+}
+
+/// The sandbox in which a file of data is resolved.
+pub(super) fn world_of_data(source: &Source, facts: &Value, environ: &Map) -> World {
     let mut slips = Slips::of(source, "", None);
     slips.ciphertext = Ciphertext::find(facts, environ).into();
-    let world = World::sandbox(facts.clone())
+    World::sandbox(facts.clone())
         .with_environ(environ.clone())
-        .with_slips(slips.into());
+        .with_slips(slips.into())
+}
+
+/// As [`resolve_data`], in a world from [`world_of_data`].
+pub(super) fn resolve_in(
+    source: &Source,
+    env: &Env<'_>,
+    host: &dyn Host,
+) -> Result<hiera::Resolved> {
     let document = hiera::Document::read(source)?;
-    let mut resolved = document.resolve(&Env::timed(&world, host), &hiera::Options::default())?;
+    let mut resolved = document.resolve(env, &hiera::Options::default())?;
     warn(
-        &world.slips,
+        &env.world().slips,
         &source.at(Span::point(0)),
         host,
         &mut resolved.warnings,

@@ -1,4 +1,4 @@
-//! Finds keys of overrides and of external data that no manifest declares or reads.
+//! Finds keys of overrides, of shared and of external data that no manifest declares or reads.
 //!
 //! All levels are examined, also those of other machines. External data often serves other
 //! manifests too, so its keys count only if they look misspelt.
@@ -9,18 +9,47 @@ use alloc::vec::Vec;
 
 use super::paths::{folder_of, literal_start};
 use super::reads::Reads;
-use super::{Document, Inputs, Resources, Unknown};
+use super::{Document, Inputs, Resources, SharedFiles, Unknown};
 use crate::error::Error;
 use crate::host::{FileKind, Files};
 use crate::span::Source;
 use crate::text::folder::Folder;
 use crate::text::nearest::is_one_edit;
 use crate::text::path;
-use crate::value::{NameMap, Value};
+use crate::value::{Map, NameMap, Value};
 use crate::yaml::{self, Entry, Limits, Node};
 
+/// Warns of the keys in a manifest and in its `files` that have no effect. `shared` has the keys that
+/// reach the manifest's roles.
+pub(super) fn in_manifest(
+    document: &Document,
+    files: &SharedFiles,
+    shared: &Map,
+    inputs: &Inputs<'_>,
+) -> Vec<Error> {
+    let mut warnings = Vec::new();
+    if !files.0.is_empty() || document.is_strict() && layers(document.yaml.root()).next().is_some()
+    {
+        let (mut known, mut children) = (KnownKeys::default(), Vec::new());
+        let folder = Folder::new(inputs.directory, inputs.unpacked);
+        known.add_children(document, &folder, inputs.host, &mut children);
+        if !files.0.is_empty() || !children.is_empty() {
+            known.add_roles(children, inputs.host);
+            let reads = Reads::of(document, &folder, inputs.host);
+            warnings = known.kept_from_roles(&document.yaml, &reads, shared, inputs);
+            known.add_reads(&reads);
+            known.in_shared(document, files, inputs, &mut warnings);
+        }
+    }
+    // An override would otherwise get a second, less exact warning.
+    if warnings.is_empty() {
+        return in_overrides(document, shared, inputs);
+    }
+    warnings
+}
+
 /// Warns of the keys in a manifest's overrides that it neither declares in `data` nor reads.
-pub(super) fn in_overrides(document: &Document, inputs: &Inputs<'_>) -> Vec<Error> {
+fn in_overrides(document: &Document, shared: &Map, inputs: &Inputs<'_>) -> Vec<Error> {
     let (root, source) = (document.yaml.root(), document.yaml.source());
     let (mut known, mut warnings) = (KnownKeys::default(), Vec::new());
     let data = root.get("data").filter(|_| !levels(root).is_empty());
@@ -38,10 +67,13 @@ pub(super) fn in_overrides(document: &Document, inputs: &Inputs<'_>) -> Vec<Erro
     );
     let reads_all = known.reads.has(&[]);
     for level in levels(root) {
-        known.find_unknown(&level.value, &mut Vec::new(), &mut |entry, _, near| {
-            if near.is_some() || !reads_all {
+        known.find_unknown(&level.value, &mut Vec::new(), &mut |entry, above, near| {
+            let is_shared = shared
+                .get(above.first().map_or(&entry.key, |key| key))
+                .is_some();
+            if !is_shared && (near.is_some() || !reads_all) {
                 let near = near.filter(|_| !source.is_private());
-                warnings.push(warning(entry, near, source, reads_all));
+                warnings.push(warning(entry, near, source, reads_all, IN_MANIFEST));
             }
         });
     }
@@ -58,36 +90,27 @@ pub fn misspelt_keys(
     files: &dyn Files,
 ) -> Vec<Error> {
     let (mut known, mut warnings) = (KnownKeys::default(), Vec::new());
-    known.add_with_roles(manifest, directory, files);
-    let is_incomplete = known.is_incomplete;
+    let mut children = Vec::new();
+    known.add_source(manifest, directory, files, &mut children);
+    known.add_roles(children, files);
     for source in data {
-        let Ok(document) = yaml::read(source, &Limits::default()) else {
-            continue;
-        };
-        let (root, mut own) = (document.root(), Reads::default());
-        let overrides = || levels(root).iter().map(|level| &level.value);
-        for layer in overrides().chain(root.get("data")) {
-            declare(layer, &mut Vec::new(), &mut own);
-        }
-        let defaults = root.get("data");
-        for layer in overrides().chain(defaults) {
-            known.find_unknown(layer, &mut Vec::new(), &mut |entry, above, near| {
-                let Some(name) = near else { return };
-                let has_near = own.keys_in(above).contains(name);
-                let map = above.iter().fold(defaults, |map, key| map?.get(key));
-                if !has_near || map.and_then(|map| map.get(&entry.key)).is_none() {
-                    warnings.push(warning(entry, near, source, has_near || is_incomplete));
-                }
-            });
+        if let Ok(document) = yaml::read(source, &Limits::default()) {
+            known.misspelt(&document, IN_MANIFEST, &|_, _, _| false, &mut warnings);
         }
     }
     warnings
 }
 
-fn warning(entry: &Entry, near: Option<&str>, source: &Source, is_doubt: bool) -> Error {
+fn warning(
+    entry: &Entry,
+    near: Option<&str>,
+    source: &Source,
+    is_doubt: bool,
+    home: &str,
+) -> Error {
     let hint = near.map_or_else(String::new, |near| format!(" (did you mean {near}?)"));
     let text = format!(
-        "nothing declares or reads {}{hint}: to keep it, declare it in the manifest's data",
+        "nothing declares or reads {}{hint}: to keep it, declare it in {home}",
         entry.shown_key(source)
     );
     let warning = Error::invalid(text).at(source.at(entry.span));
@@ -100,6 +123,9 @@ fn warning(entry: &Entry, near: Option<&str>, source: &Source, is_doubt: bool) -
 
 /// Receives an unknown key, the path of its map, and a similar known key that the map lacks.
 type Found<'a> = dyn FnMut(&Entry, &[String], Option<&str>) + 'a;
+
+/// Says whether an unknown key is meant, given the path of its map and a similar known key.
+type IsMeant<'a> = dyn Fn(&Entry, &[String], &str) -> bool + 'a;
 
 /// The keys of data that some manifests use.
 #[derive(Default)]
@@ -118,16 +144,116 @@ impl KnownKeys {
         if let Some(data) = document.yaml.root().get("data") {
             declare(data, &mut Vec::new(), &mut self.all);
         }
-        for path in &Reads::of(document, folder, files).0 {
+        self.add_reads(&Reads::of(document, folder, files));
+    }
+
+    fn add_reads(&mut self, reads: &Reads) {
+        for path in &reads.0 {
             self.all.0.insert(path.clone());
             self.reads.0.insert(path.clone());
         }
     }
 
-    /// Adds a manifest and the local manifests that it can apply, whatever their conditions are.
-    fn add_with_roles(&mut self, top: &Source, directory: &str, files: &dyn Files) {
-        let (mut waiting, mut seen) = (Vec::new(), NameMap::default());
-        self.add_source(top, directory, files, &mut waiting);
+    /// Warns of the keys of a manifest that only its roles read, and that do not reach them. `own`
+    /// is what the manifest reads itself.
+    fn kept_from_roles(
+        &self,
+        manifest: &yaml::Document,
+        own: &Reads,
+        shared: &Map,
+        inputs: &Inputs<'_>,
+    ) -> Vec<Error> {
+        let mut warnings = Vec::new();
+        for layer in layers(manifest.root()) {
+            for entry in examined(layer, 0) {
+                let path = [String::from(&*entry.key)];
+                let may_reach =
+                    shared.get(&entry.key).is_some() || own.has(&[]) || own.has_below(&path);
+                let is_used =
+                    self.reads.has_below(&path) || self.reads.has(&[]) && self.all.has_below(&path);
+                if is_used
+                    && !may_reach
+                    && !has_other_use(entry, manifest, inputs)
+                    && !manifest.has_anchor(layer)
+                {
+                    let text = format!(
+                        "{} does not reach the role that reads it: move it to the `data` of that \
+                         `apply`, or give it a default in a file of `shared_data`",
+                        entry.shown_key(manifest.source())
+                    );
+                    warnings.push(Error::invalid(text).at(entry.site(manifest)));
+                }
+            }
+        }
+        warnings
+    }
+
+    /// Warns of misspelt keys in the files of `shared_data`, and in the manifest that overrides them.
+    /// A key that two of them have is not misspelt, nor is a key whose neighbour a later file sets.
+    fn in_shared(
+        &mut self,
+        manifest: &Document,
+        files: &SharedFiles,
+        inputs: &Inputs<'_>,
+        warnings: &mut Vec<Error>,
+    ) {
+        for file in &files.0 {
+            self.add_reads(&Reads::of_data(file.root(), inputs.host));
+        }
+        let all = || files.0.iter().chain([&manifest.yaml]).enumerate();
+        for (at, document) in all().filter(|_| !files.0.is_empty()) {
+            let is_meant = |entry: &Entry, above: &[String], near: &str| {
+                let has = |file: &yaml::Document, key| {
+                    layers(file.root()).any(|layer| find(layer, above, key).is_some())
+                };
+                has_other_use(entry, document, inputs)
+                    || all().any(|(other, file)| other != at && has(file, &entry.key))
+                    || files.0.iter().skip(at + 1).any(|later| has(later, near))
+            };
+            let home = if at < files.0.len() {
+                IN_ROLE
+            } else {
+                "a file of shared_data"
+            };
+            self.misspelt(document, home, &is_meant, warnings);
+        }
+    }
+
+    /// Warns of the unknown keys of a file that are similar to a known key.
+    fn misspelt(
+        &mut self,
+        file: &yaml::Document,
+        home: &str,
+        is_meant: &IsMeant<'_>,
+        warnings: &mut Vec<Error>,
+    ) {
+        let (root, mut own, is_incomplete) = (file.root(), Reads::default(), self.is_incomplete);
+        for layer in layers(root) {
+            declare(layer, &mut Vec::new(), &mut own);
+        }
+        for layer in layers(root) {
+            self.find_unknown(layer, &mut Vec::new(), &mut |entry, above, near| {
+                let Some(name) = near else { return };
+                let has_near = own.keys_in(above).contains(name);
+                let default = root
+                    .get("data")
+                    .and_then(|data| find(data, above, &entry.key));
+                if (!has_near || default.is_none()) && !is_meant(entry, above, name) {
+                    warnings.push(warning(
+                        entry,
+                        near,
+                        file.source(),
+                        has_near || is_incomplete,
+                        home,
+                    ));
+                }
+            });
+        }
+    }
+
+    /// Adds some local manifests and all that they can apply, whatever their conditions are.
+    fn add_roles(&mut self, mut waiting: Vec<String>, files: &dyn Files) {
+        let mut seen = NameMap::default();
         while let Some(path) = waiting.pop() {
             if seen.len() == MOST || seen.insert(path::clean(&path).into(), ()).is_some() {
                 continue;
@@ -165,10 +291,24 @@ impl KnownKeys {
         waiting: &mut Vec<String>,
     ) {
         let folder = Folder::new(directory, false);
-        let document = Document::read(source, Unknown::Warn);
-        let document = document.inspect(|document| self.add(document, &folder, files));
-        let Ok(Resources::Inline(items)) = document.as_ref().map(|document| &document.resources)
-        else {
+        match Document::read(source, Unknown::Warn) {
+            Ok(document) => {
+                self.add(&document, &folder, files);
+                self.add_children(&document, &folder, files, waiting);
+            }
+            Err(_) => self.is_incomplete = true,
+        }
+    }
+
+    /// Appends the paths of a manifest's children to `waiting`.
+    fn add_children(
+        &mut self,
+        document: &Document,
+        folder: &Folder,
+        files: &dyn Files,
+        waiting: &mut Vec<String>,
+    ) {
+        let Resources::Inline(items) = &document.resources else {
             self.is_incomplete = true;
             return;
         };
@@ -201,8 +341,7 @@ impl KnownKeys {
     fn find_unknown(&mut self, map: &Node, path: &mut Vec<String>, found: &mut Found<'_>) {
         for entry in examined(map, path.len()) {
             path.push(String::from(&*entry.key));
-            let next = self.all.0.range(path.clone()..).next();
-            let is_known = next.is_some_and(|next| next.starts_with(path));
+            let is_known = self.all.has_below(path);
             if is_known && !self.reads.has(path) {
                 self.find_unknown(&entry.value, path, found);
             }
@@ -246,11 +385,41 @@ fn is_within(map: &Node, defaults: &Value) -> bool {
     })
 }
 
+/// Whether a key holds an anchor, or only stands for a value of the external data.
+fn has_other_use(entry: &Entry, document: &yaml::Document, inputs: &Inputs<'_>) -> bool {
+    entry.value.is_null()
+        || entry.value.text() == Some("")
+        || document.holds_anchor(&entry.value)
+        || inputs
+            .overlay
+            .is_some_and(|external| external.data.get(&entry.key).is_some())
+}
+
+/// The value of `key` in the map at the path `above`.
+fn find<'a>(layer: &'a Node, above: &[String], key: &str) -> Option<&'a Node> {
+    above
+        .iter()
+        .try_fold(layer, |map, key| map.get(key))?
+        .get(key)
+}
+
+/// The maps of a document's overrides, and its `data`.
+pub(super) fn layers(root: &Node) -> impl Iterator<Item = &Node> {
+    levels(root)
+        .iter()
+        .map(|level| &level.value)
+        .chain(root.get("data"))
+}
+
 fn levels(root: &Node) -> &[Entry] {
     root.get("overrides")
         .and_then(Node::entries)
         .unwrap_or_default()
 }
+
+/// The places where a key can be declared.
+const IN_MANIFEST: &str = "the manifest's data";
+const IN_ROLE: &str = "the data of a role, or in a second file";
 
 /// The maximum number of manifests that are read, and of unknown keys that are compared.
 const MOST: usize = 500;

@@ -8,6 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
+use crate::text::stand_in::SOPS_VALUE;
 use crate::value::{Map, Text, Value};
 
 /// The encrypted values: the path of each, and a part of its text that no escaping changes.
@@ -71,4 +72,4 @@ fn refuse(found: Option<&(String, Text)>) -> Result<()> {
 }
 
 /// How a value of sops and of Ansible's vault starts.
-const STARTS: [&str; 2] = ["ENC[AES256_GCM,", "$ANSIBLE_VAULT;"];
+const STARTS: [&str; 2] = [SOPS_VALUE, "$ANSIBLE_VAULT;"];

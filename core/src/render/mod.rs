@@ -42,6 +42,7 @@ pub(crate) use template_name::is_template_name;
 pub use tree::literals;
 pub(crate) use unevaluated::value_mistake;
 pub(crate) use whole::whole_expression;
+pub(crate) use world::Shared;
 pub use world::{Missing, World};
 
 use self::compile::cached;

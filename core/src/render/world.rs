@@ -30,6 +30,7 @@ pub struct World {
     /// Warnings about the template files that were evaluated.
     pub(super) warnings: RefCell<Vec<String>>,
     pub(crate) slips: Rc<Slips>,
+    pub(crate) shared: Option<Rc<Shared>>,
     /// The machine that templates are evaluated for. `None` for the local machine.
     pub(super) target: Option<Rc<Target>>,
     /// Whether evaluation only serves to find the paths of resources, so that content can be
@@ -39,6 +40,16 @@ pub struct World {
     /// A separate expression cache for resources with `each`, where `Item` and `Key` are also
     /// defined.
     pub(super) compiled_for_each: Compiled,
+}
+
+/// The values of `shared_data`, which a manifest passes on to all its roles.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Shared {
+    pub(crate) data: Map,
+    /// The top-level keys that the files have for any machine, without their values.
+    pub(crate) keys: Map,
+    /// `data`, with the external data of the run merged over it.
+    pub(crate) with_external: Map,
 }
 
 /// The result of `lookup` without a default if the path does not exist.
@@ -97,6 +108,7 @@ impl World {
             nil: Nil::Printed,
             warnings: RefCell::default(),
             slips: Rc::default(),
+            shared: None,
             target: None,
             is_for_paths: false,
             compiled: Compiled::default(),
@@ -134,6 +146,20 @@ impl World {
         Self { slips, ..self }
     }
 
+    pub(crate) fn with_shared(self, shared: Option<Rc<Shared>>) -> Self {
+        Self { shared, ..self }
+    }
+
+    /// Gives a sandbox the `Data` that a file of `shared_data` can read.
+    pub(crate) fn with_earlier_data(mut self, data: Map) -> Self {
+        (self.variables[1].1, self.absent[1]) = (data.into(), false);
+        self
+    }
+
+    pub(crate) fn has_data(&self) -> bool {
+        !self.absent[1]
+    }
+
     /// Sets the result of `lookup` without a default for a missing path.
     #[must_use]
     pub fn with_missing(mut self, missing: Missing) -> Self {
@@ -149,6 +175,7 @@ impl World {
             folder: self.folder.clone(),
             unpacked: self.unpacked,
             slips: self.slips.clone(),
+            shared: self.shared.clone(),
             target: self.target.clone(),
             ..Self::of(facts, data, environ, self.missing)
         }

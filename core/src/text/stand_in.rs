@@ -8,6 +8,9 @@ pub(crate) fn describe(content: &[u8]) -> Option<&'static str> {
     found.map(|(_, text)| *text)
 }
 
+/// The start of a value that sops has encrypted.
+pub(crate) const SOPS_VALUE: &str = "ENC[AES256_GCM,";
+
 const KINDS: [(&str, &str); 3] = [
     (
         "\0GITCRYPT\0",

@@ -200,6 +200,11 @@ impl Document {
         Ok(warnings)
     }
 
+    /// Whether a node has an anchor itself.
+    pub(crate) fn has_anchor(&self, node: &Node) -> bool {
+        self.anchors.contains(&node.span.start)
+    }
+
     /// Whether a node has an anchor, or contains a node that has one.
     pub(crate) fn holds_anchor(&self, node: &Node) -> bool {
         let first = self

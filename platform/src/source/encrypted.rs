@@ -71,7 +71,7 @@ enum Encryption {
 impl Encryption {
     fn of(bytes: &[u8]) -> Option<Self> {
         let start = trimmed(bytes);
-        if start.starts_with(b"age-encryption.org/") || start.starts_with(AGE_ARMOUR) {
+        if SecretFile::is_age(start) {
             return Some(Self::Age);
         }
         let text = str::from_utf8(start)
@@ -165,7 +165,7 @@ pub fn own_identity() -> Option<String> {
 /// The variable that gives sops the identity, unless the user has set that variable.
 fn identity_for_sops(identity: &str) -> Option<String> {
     let key = std::fs::read(identity).ok()?;
-    let name = if key.starts_with(b"-----BEGIN") && !key.starts_with(AGE_ARMOUR) {
+    let name = if key.starts_with(b"-----BEGIN") && !SecretFile::is_age(&key) {
         "SOPS_AGE_SSH_PRIVATE_KEY_FILE"
     } else {
         "SOPS_AGE_KEY_FILE"
@@ -203,8 +203,6 @@ fn one_line(said: &str) -> String {
     }
     words.join(" ")
 }
-
-const AGE_ARMOUR: &[u8] = b"-----BEGIN AGE";
 
 /// What age and sops say of a file that no key can decrypt. age has only one exit code.
 const DAMAGED: [&str; 10] = [
