@@ -165,9 +165,7 @@ pub(crate) fn resolve_overlay(
         let resolved = resolve(source, facts, environ, host)?;
         if source.is_private() {
             console.private.add(&resolved.data);
-            if let Some(warning) = SecretFile::unquoted(source) {
-                problem::warn(console, &warning);
-            }
+            all.warnings.extend(SecretFile::unquoted(source));
         }
         all.merge(&resolved);
         all.levels.extend(resolved.levels);

@@ -178,8 +178,10 @@ impl<'a> Setup<'a> {
         loader: Option<&Loader>,
     ) -> Result<Plan> {
         let plan = Plan::read(loaded, run, &self.host, session);
-        if let Some(loader) = loader.filter(|_| plan.as_ref().is_ok_and(Plan::is_strict)) {
-            self.require_no_mistake(loaded, run, loader)?;
+        if let (Some(loader), Ok(plan)) = (loader, &plan)
+            && plan.is_strict()
+        {
+            self.require_no_mistake(loaded, plan, run, loader)?;
         }
         for warning in run.overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
@@ -200,10 +202,16 @@ impl<'a> Setup<'a> {
     }
 
     /// Does what `ccm check` does, and fails with the last mistake after showing the others.
-    fn require_no_mistake(&self, loaded: &Loaded, run: &Run, loader: &Loader) -> Result<()> {
+    fn require_no_mistake(
+        &self,
+        loaded: &Loaded,
+        plan: &Plan,
+        run: &Run,
+        loader: &Loader,
+    ) -> Result<()> {
         let load =
             |directory: &str, name: &str| loader.load(&self.host, self.console, directory, name);
-        let mut mistakes = Check::before_run(loaded, run, &self.host, &load);
+        let mut mistakes = Check::before_run(loaded, plan, run, &self.host, &load);
         let last = mistakes.pop();
         for mistake in mistakes {
             problem::report(self.console, Level::Error, &mistake.doing("strict"));

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
-use super::{Loaded, Run, Session, Stage, control, each, health, limit, nested, register};
+use super::{Loaded, Plan, Run, Session, Stage, control, each, health, limit, nested, register};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -25,6 +25,7 @@ use crate::resource::{Planned, Ready, offer};
 use crate::span::{Site, Span};
 use crate::text::address::has_scheme;
 use crate::value::NameMap;
+use crate::yaml::{self, Limits};
 
 /// The findings about a manifest, for one or more machines.
 #[derive(Debug, Default)]
@@ -42,6 +43,8 @@ pub struct Check {
     lacks_secrets: bool,
     /// Whether the current manifest is strict, so that doubts are mistakes.
     is_strict: bool,
+    /// The top manifest, if the run has parsed it already.
+    parsed: Option<yaml::Document>,
 }
 
 /// A mistake, or something that could not be checked.
@@ -99,8 +102,19 @@ impl Check {
 
     /// The mistakes of a manifest with `strict`, on the machine that is about to run it.
     #[doc(hidden)]
-    pub fn before_run(loaded: &Loaded, run: &Run, host: &dyn Host, load: &Load<'_>) -> Vec<Error> {
-        Self::on_this_machine(loaded, run, None, &Session::default(), (host, load))
+    pub fn before_run(
+        loaded: &Loaded,
+        plan: &Plan,
+        run: &Run,
+        host: &dyn Host,
+        load: &Load<'_>,
+    ) -> Vec<Error> {
+        let parsed = plan.world.slips.parsed.take();
+        Self {
+            parsed,
+            ..Self::default()
+        }
+        .on_this_machine(loaded, run, None, &Session::default(), (host, load))
     }
 
     /// As [`Check::before_run`], for a child. Fails with its first mistake.
@@ -110,7 +124,7 @@ impl Check {
         parent: Parent<'_>,
         stage: &Stage<'_>,
     ) -> Result<()> {
-        let mistakes = Self::on_this_machine(
+        let mistakes = Self::default().on_this_machine(
             loaded,
             run,
             Some(parent),
@@ -124,16 +138,17 @@ impl Check {
     }
 
     fn on_this_machine(
+        mut self,
         loaded: &Loaded,
         run: &Run,
         parent: Option<Parent<'_>>,
         session: &Session,
         machine: (&dyn Host, &Load<'_>),
     ) -> Vec<Error> {
-        let (mut check, mut target) = (Self::default(), Target::new(false));
+        let mut target = Target::new(false);
         target.is_local = true;
-        Walk::new(&mut check, target, session, machine).all(loaded, run, parent);
-        let mistakes = check
+        Walk::new(&mut self, target, session, machine).all(loaded, run, parent);
+        let mistakes = self
             .findings
             .into_iter()
             .filter(|finding| finding.is_mistake);
@@ -352,7 +367,9 @@ impl<'a> Walk<'a> {
     fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
         let (parent, call) = parent.unzip();
         let mut faults = Vec::new();
-        let document = Document::read_all(&loaded.source, &mut faults);
+        let parsed = self.check.parsed.take();
+        let parsed = parsed.map_or_else(|| yaml::read(&loaded.source, &Limits::default()), Ok);
+        let document = parsed.and_then(|parsed| Document::read_all(parsed, &mut faults));
         self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
         self.check.is_strict |= document
             .as_ref()

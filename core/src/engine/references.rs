@@ -17,6 +17,8 @@ use crate::value::{NameMap, Text};
 pub(super) struct Earlier {
     /// The `type#name` and `type#alias` of each earlier resource.
     names: NameMap<()>,
+    /// Further names, which are sorted in only when a reference needs them.
+    unsorted: Vec<String>,
     /// The resource types with an empty `each`. A wildcard reference to such a type is allowed to
     /// match nothing.
     emptied: Vec<Text>,
@@ -36,7 +38,7 @@ impl Earlier {
     }
 
     pub(super) fn add_name(&mut self, kind: &str, name: &str) {
-        self.names.insert([kind, "#", name].concat().into(), ());
+        self.unsorted.push([kind, "#", name].concat());
     }
 
     /// Records that an `each` produced no resources of type `kind`.
@@ -61,6 +63,9 @@ impl Earlier {
             ("subscribe", &common.subscribe),
         ] {
             for reference in references {
+                while let Some(name) = self.unsorted.pop() {
+                    self.names.insert(name.into(), ());
+                }
                 if !self.is_incomplete && self.reported < MOST && !self.has(reference, session) {
                     self.reported += 1;
                     warnings.push(unmet(word, reference, resource, all));
@@ -149,13 +154,14 @@ pub(super) fn same_commands(resources: &[Planned]) -> Vec<Error> {
     let (mut latest, mut warnings) = (NameMap::default(), Vec::new());
     for resource in resources {
         let common = &resource.common;
-        if resource.kind.behaviour.is_command && !common.subscribe.is_empty()
-&& let Some(other) = latest.insert(resource.title().into(), resource)
-&& other.common.name == common.name
-// Skip entries of the same `each`, which get a separate warning.
-&& other.common.site.span != common.site.span
-&& warnings.len() < MOST
-&& other.subscriber_identity() != resource.subscriber_identity()
+        // Entries of the same `each` have one position, and get a separate warning.
+        if resource.kind.behaviour.is_command
+            && !common.subscribe.is_empty()
+            && let Some(other) = latest.insert(resource.title().into(), resource)
+            && other.common.name == common.name
+            && other.common.site.span != common.site.span
+            && warnings.len() < MOST
+            && other.subscriber_identity() != resource.subscriber_identity()
         {
             let line = other.common.site.position().line;
             let text = format!(

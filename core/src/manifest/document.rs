@@ -126,7 +126,12 @@ impl Document {
     /// If the text is not valid YAML, or not a valid manifest.
     pub fn read(source: &Source, unknown: Unknown) -> Result<Self> {
         let (mut warnings, mut faults) = (Vec::new(), Vec::new());
-        let document = Self::of(source, unknown, &mut warnings, &mut faults)?;
+        let document = Self::of(
+            yaml::read(source, &Limits::default())?,
+            unknown,
+            &mut warnings,
+            &mut faults,
+        )?;
         first_fault(faults)?;
         Ok(Self {
             warnings,
@@ -136,9 +141,12 @@ impl Document {
 
     /// Like [`Document::read`], but continues after an unknown key or a malformed resource. Also
     /// returns whether all resources were read.
-    pub(crate) fn read_all(source: &Source, mistakes: &mut Vec<Error>) -> Result<(Self, bool)> {
+    pub(crate) fn read_all(
+        yaml: yaml::Document,
+        mistakes: &mut Vec<Error>,
+    ) -> Result<(Self, bool)> {
         let mut faults = Vec::new();
-        let document = Self::of(source, Unknown::Warn, mistakes, &mut faults)?;
+        let document = Self::of(yaml, Unknown::Warn, mistakes, &mut faults)?;
         let is_whole = faults.is_empty();
         mistakes.append(&mut faults);
         Ok((document, is_whole))
@@ -146,12 +154,11 @@ impl Document {
 
     /// Parses a manifest. Malformed resources are skipped, and their errors are added to `faults`.
     fn of(
-        source: &Source,
+        yaml: yaml::Document,
         unknown: Unknown,
         warnings: &mut Vec<Error>,
         faults: &mut Vec<Error>,
     ) -> Result<Self> {
-        let yaml = yaml::read(source, &Limits::default())?;
         if let Some(warning) = yaml.ignored() {
             warnings.push(warning);
         }

@@ -30,6 +30,7 @@ pub(super) fn begin(
         slips.is_strict |= caller.is_strict;
         slips.ciphertext = caller.ciphertext.clone();
     } else {
+        slips.parsed = slips.is_strict.then(|| document.yaml.clone()).into();
         slips.ciphertext = Ciphertext::find(inputs.facts, inputs.environ).into();
         let is_named = |path: &str| is_read(&slips, path, inputs.host);
         slips.ciphertext.refuse_named(&is_named)?;

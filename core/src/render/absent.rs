@@ -10,7 +10,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::names::Usage;
 use crate::span::{Site, Source, Span};
-use crate::text::nearest::{hint, is_one_edit, nearest};
+use crate::text::nearest::{has_same_letters, hint, is_one_edit, nearest};
 use crate::value::{Map, Shape, Value};
 
 impl Env<'_> {
@@ -265,16 +265,6 @@ fn root_of(path: &str) -> &str {
     path.split(['.', '?', '$'])
         .find(|name| !name.is_empty())
         .unwrap_or("")
-}
-
-/// Whether two names differ only in the order, the case or the repetition of their letters.
-fn has_same_letters(one: &str, other: &str) -> bool {
-    let letters = |name: &str| {
-        name.bytes().fold(0_u128, |set, byte| {
-            set | 1 << (byte.to_ascii_lowercase() % 128)
-        })
-    };
-    letters(one) == letters(other)
 }
 
 fn is_of_path(letter: char) -> bool {

@@ -76,6 +76,8 @@ pub(crate) struct Slips {
     pub(crate) caller: Option<Rc<Self>>,
     /// Whether every slip is an error.
     pub(crate) is_strict: bool,
+    /// A strict top manifest, until the check before its run takes it.
+    pub(crate) parsed: RefCell<Option<crate::yaml::Document>>,
     pub(crate) ciphertext: Rc<Ciphertext>,
 }
 

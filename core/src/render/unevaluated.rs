@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::scan::expressions;
+use super::{Env, Known};
 use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::span::{Source, Span};
@@ -33,6 +34,25 @@ pub(crate) fn value_mistake(text: &str, is_private: bool) -> Option<String> {
         is_private,
         BRACES,
     ))
+}
+
+/// Warns of a property that names an existing value without braces, or in the brackets of jet.
+pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
+    let path = match text.split_once("[[") {
+        Some((_, rest)) => rest.split_once("]]")?.0.trim(),
+        None => text,
+    };
+    let is_path = path.contains('.')
+        && path
+            .chars()
+            .all(|letter| letter.is_alphanumeric() || "._".contains(letter));
+    let at = text
+        .find(path)
+        .filter(|_| is_path && names_variable(path))?;
+    let is_text = !code_ranges(text, BRACES)?
+        .iter()
+        .any(|code| code.contains(&at));
+    (is_text && matches!(env.known_path(path), Known::Fine)).then(|| message(path, false, BRACES))
 }
 
 #[cold]

@@ -5,10 +5,10 @@
 //! functions replace them on hot paths that run for every resource.
 
 const WORD: usize = size_of::<usize>();
+const ONES: usize = usize::from_ne_bytes([1; WORD]);
 
 /// Whether `text` contains the ASCII character `wanted`.
 pub(crate) fn has(text: &str, wanted: u8) -> bool {
-    const ONES: usize = usize::from_ne_bytes([1; WORD]);
     let (words, rest) = text.as_bytes().as_chunks();
     for word in words {
         // XOR turns each wanted byte into zero. The test below then detects a zero byte anywhere in
@@ -20,6 +20,28 @@ pub(crate) fn has(text: &str, wanted: u8) -> bool {
     }
     for byte in rest {
         if *byte == wanted {
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether `text` contains a brace or a square bracket.
+pub(crate) fn has_bracket(text: &str) -> bool {
+    // Setting bit 5 turns square brackets into braces.
+    let (words, rest) = text.as_bytes().as_chunks();
+    for word in words {
+        let word = usize::from_ne_bytes(*word) | (ONES << 5);
+        let (open, close) = (
+            word ^ (ONES * usize::from(b'{')),
+            word ^ (ONES * usize::from(b'}')),
+        );
+        if (open.wrapping_sub(ONES) | close.wrapping_sub(ONES)) & !word & (ONES << 7) != 0 {
+            return true;
+        }
+    }
+    for byte in rest {
+        if matches!(byte | 1 << 5, b'{' | b'}') {
             return true;
         }
     }
@@ -40,6 +62,16 @@ pub fn are_equal(one: &[u8], other: &[u8]) -> bool {
 mod tests {
     use super::*;
     use alloc::format;
+
+    #[test]
+    fn only_brackets_count_as_brackets() {
+        for letter in (0..0x800).filter_map(char::from_u32) {
+            for at in 0..20 {
+                let text = format!("{}{letter}{}", "z".repeat(at), "|".repeat(19 - at));
+                assert_eq!(has_bracket(&text), "{}[]".contains(letter), "{text}");
+            }
+        }
+    }
 
     #[test]
     fn a_byte_counts_at_each_position() {

@@ -75,6 +75,16 @@ pub(crate) fn is_one_edit(name: &str, other: &str) -> bool {
     }
 }
 
+/// Whether two names differ only in the order, the case or the repetition of their letters.
+pub(crate) fn has_same_letters(one: &str, other: &str) -> bool {
+    let letters = |name: &str| {
+        name.bytes().fold(0_u128, |set, byte| {
+            set | 1 << (byte.to_ascii_lowercase() % 128)
+        })
+    };
+    letters(one) == letters(other)
+}
+
 fn folded(name: &str) -> Option<Vec<char>> {
     let letters: Vec<char> = name
         .chars()

@@ -52,10 +52,10 @@ impl<V> NameMap<V> {
 
     /// Sets the value of a name, and returns the value that it had before.
     pub fn insert(&mut self, name: Text, value: V) -> Option<V> {
-        if let Some(known) = self.get_mut(&name) {
+        let index = *self.indices.entry(name).or_insert(self.values.len());
+        if let Some(known) = self.values.get_mut(index) {
             return Some(core::mem::replace(known, value));
         }
-        self.indices.insert(name, self.values.len());
         self.values.push(value);
         None
     }

@@ -22,6 +22,8 @@ enum Slip {
     LostColon,
     LoneText,
     Conflict,
+    Comma,
+    LoneKey,
 }
 
 impl Slip {
@@ -43,6 +45,12 @@ impl Slip {
             Self::LostColon | Self::LoneText => {
                 "YAML reads this as one text: write \"key: value\" or \"- item\" with the space, \
                  or quote the text"
+            }
+            Self::Comma => {
+                "the comma at the end is part of this text: remove it, or quote the text"
+            }
+            Self::LoneKey => {
+                "YAML reads this as a key without a value: quote a text that has a comma, or add \": null\""
             }
             Self::Conflict => {
                 "this text has the marker of a merge conflict: resolve it, or write the text in \
@@ -84,7 +92,7 @@ impl Slips {
             // Text is shorter than its source if lines were joined.
             Style::Plain => {
                 text.len() != span.end.wrapping_sub(span.start) as usize
-                    || matches!(text.as_bytes(), [.., b'"' | b'\'' | b']' | b'}'])
+                    || matches!(text.as_bytes(), [.., b'"' | b'\'' | b']' | b'}' | b','])
             }
             Style::Literal => bytes::has(text, b'<'),
             _ => false,
@@ -112,6 +120,12 @@ impl Slips {
                 Slip::Unpaired
             }
             _ if is_unpaired('\'', '\'') => Slip::Apostrophe,
+            _ if written
+                .strip_suffix(',')
+                .is_some_and(|word| !word.is_empty() && !word.contains([' ', ','])) =>
+            {
+                Slip::Comma
+            }
             _ if is_item && goes_on_with("") => Slip::WrappedItem,
             _ => return,
         };
@@ -138,6 +152,8 @@ impl Slips {
             let written = key.of(source.text());
             if written.contains([':', ' ']) && !written.starts_with(['"', '\'']) {
                 self.add(Slip::LostColon, key);
+            } else if follows_value(source.text().get(..key.start as usize).unwrap_or("")) {
+                self.add(Slip::LoneKey, key);
             }
             return;
         };
@@ -159,6 +175,15 @@ impl Slips {
             self.add(Slip::LoneText, value.span);
         }
     }
+}
+
+/// Whether a text ends with `key: value,`. In a set such as `{a, b}`, no key has a value.
+fn follows_value(before: &str) -> bool {
+    let entry = before
+        .trim_end()
+        .strip_suffix(',')
+        .and_then(|rest| rest.rsplit(['{', ',']).next());
+    entry.is_some_and(|entry| entry.contains(": "))
 }
 
 impl Document {
@@ -191,7 +216,11 @@ impl Document {
             let error = Error::invalid(slip.message()).at(self.source.at(span));
             warnings.push(match slip {
                 Slip::Tag | Slip::Vault => return Err(error),
-                Slip::WrappedItem | Slip::Apostrophe | Slip::LoneText => error.into_doubt(),
+                Slip::WrappedItem
+                | Slip::Apostrophe
+                | Slip::LoneText
+                | Slip::Comma
+                | Slip::LoneKey => error.into_doubt(),
                 // A random password can end with any character.
                 Slip::Unpaired if self.source.is_private() => error.into_doubt(),
                 Slip::JoinedItem | Slip::Unpaired | Slip::LostColon | Slip::Conflict => error,

@@ -15,13 +15,15 @@ use crate::host::Files;
 use crate::text::path;
 use crate::value::NameMap;
 
+mod paths;
 mod private_files;
 mod run;
 mod wants;
 
+use paths::NeededPaths;
 pub(crate) use run::RunConflicts;
 pub use wants::Wants;
-use wants::{ACCOUNTS, Setting, Want};
+use wants::{ACCOUNTS, Detail, Setting, Want};
 pub(crate) use wants::{BLOCK, Edit};
 
 /// An index of the desired state of all resources added so far. Resources are identified by their
@@ -33,9 +35,9 @@ pub(crate) struct Conflicts {
     /// The latest desired value of each setting, with the index of the resource that set it.
     values: NameMap<(String, usize)>,
     lists: NameMap<List>,
-    /// Maps each path that must exist, and its ancestors, to the index of the latest resource that
-    /// needs it.
-    present: NameMap<usize>,
+    present: NeededPaths,
+    /// The whole files of which only the path is recorded so far: see [`Wants::postpones`].
+    postponed: NameMap<Option<usize>>,
     absent: NameMap<usize>,
     /// The target of each symlink, as an absolute path.
     links: NameMap<String>,
@@ -96,11 +98,69 @@ impl Conflicts {
         let own = self.resources.len();
         self.resources.push((resource.clone(), is_readable));
         let mut wants = Wants::default();
+        if self.trees.is_empty() && self.directories.is_empty() {
+            wants.1 = Detail::MayPostpone;
+        }
         resource.wants(is_readable.then_some(files), &mut wants);
+        if let Detail::Postponed(written) = core::mem::take(&mut wants.1) {
+            let path = self.resolve(&written, false);
+            if self.present.add(&path, own) && !self.is_mentioned(&path) {
+                self.postponed.insert(path.into(), Some(own));
+                return Vec::new();
+            }
+            resource.wants(is_readable.then_some(files), &mut wants);
+        }
+        for want in &wants.0 {
+            self.catch_up(want, files);
+        }
         // Exempt home directories, whose owner is set by the `user` resource.
         let in_tree = self
             .new_in_tree(&wants)
             .filter(|_| !resource.kind.behaviour.has_home);
+        let mut found = self.record(wants, own, files);
+        found.extend(in_tree);
+        found.retain(|conflict| conflict.earlier != own);
+        found
+    }
+
+    /// Whether a resource edits or removes `path`, or sets an attribute of it.
+    fn is_mentioned(&self, path: &str) -> bool {
+        self.files.get(path).is_some()
+            || self.values.starting_with(path).next().is_some()
+            || !self.absent.is_empty()
+                && with_parents(path).any(|path| self.absent.get(path).is_some())
+    }
+
+    /// Records the details of the postponed files that `want` may concern.
+    fn catch_up(&mut self, want: &Want, files: &dyn Files) {
+        let mut due = Vec::new();
+        match want {
+            _ if self.postponed.is_empty() => {}
+            Want::Value(Setting { path, .. }, _) | Want::Content(path, _) => {
+                for follows in [false, true] {
+                    let path = self.resolve(path, follows);
+                    due.push(self.postponed.get_mut(&path).and_then(Option::take));
+                }
+            }
+            Want::Link(..) | Want::Directory(..) => {
+                due = core::mem::take(&mut self.postponed).values_mut().into()
+            }
+            Want::Member(..)
+            | Want::Only(..)
+            | Want::Exists(..)
+            | Want::Empties(_)
+            | Want::OwnsTree(..) => {}
+        }
+        for earlier in due.into_iter().flatten() {
+            let mut wants = Wants::default();
+            self.resources[earlier].0.wants(None, &mut wants);
+            wants.0.retain(|want| !matches!(want, Want::Exists(..)));
+            self.record(wants, earlier, files);
+        }
+    }
+
+    /// Records the desired state of the resource `own`, and returns what that state undoes.
+    fn record(&mut self, wants: Wants, own: usize, files: &dyn Files) -> Vec<Conflict> {
         let mut found = Vec::new();
         for want in wants.0 {
             found.extend(match want {
@@ -139,8 +199,6 @@ impl Conflicts {
                 ),
             });
         }
-        found.extend(in_tree);
-        found.retain(|conflict| conflict.earlier != own);
         found
     }
 
@@ -164,7 +222,7 @@ impl Conflicts {
                 let path = self.resolve(written, false);
                 let tree =
                     with_parents(&path).find_map(|it| self.trees.get(&format!("{it}\n{name}")));
-                if let (Some(&earlier), None) = (tree, self.present.get(&path)) {
+                if let (Some(&earlier), None) = (tree, self.present.user_of(&path)) {
                     let text = format!(
                         "sets {name} of a new {written} only in the next run: put the resource \
                          with `recurse` last"
@@ -193,14 +251,18 @@ impl Conflicts {
     /// is none, or if a resource has made that path a symlink.
     fn user_of(&self, directory: &str) -> Option<usize> {
         let path = self.resolve(directory, false);
-        let user = self.present.get(&path).copied();
+        let user = self.present.user_of(&path);
         user.filter(|_| self.links.get(&path).is_none())
     }
 
     /// Resolves the path `written` through the symlinks that resources declare. A symlink in the
     /// last component is followed only if `follows` is true.
     fn resolve(&self, written: &str, follows: bool) -> String {
-        let mut resolved = path::clean(written);
+        let mut resolved = if path::is_clean(written) {
+            written.into()
+        } else {
+            path::clean(written)
+        };
         for _ in 0..MAX_LINKS.min(self.links.len()) {
             let follow = |link: &str| {
                 Some(path::join(&[
@@ -264,13 +326,11 @@ impl Conflicts {
         if !exists {
             self.absent.insert(path.as_str().into(), own);
             return Some(Conflict {
-                earlier: *self.present.get(&path)?,
+                earlier: self.present.user_of(&path)?,
                 text: format!("needs {written}, which this resource removes in each run"),
             });
         }
-        for path in with_parents(&path) {
-            *self.present.or_default(path) = own;
-        }
+        self.present.add(&path, own);
         let (removed, earlier) = with_parents(&path).find_map(|it| self.absent.get_full(it))?;
         Some(Conflict {
             earlier: *earlier,

@@ -11,7 +11,18 @@ use crate::collect::CollectSmall;
 /// creates something, is left out.
 #[derive(Debug, Default)]
 #[doc(alias = "DesiredState")]
-pub struct Wants(pub(super) Vec<Want>);
+pub struct Wants(pub(super) Vec<Want>, pub(super) Detail);
+
+/// How much of its desired state a resource lists.
+#[derive(Debug, Default)]
+pub(super) enum Detail {
+    #[default]
+    All,
+    /// A whole file may give only its path.
+    MayPostpone,
+    /// The path that a whole file has given.
+    Postponed(String),
+}
 
 #[derive(Debug)]
 pub(super) enum Want {
@@ -60,6 +71,16 @@ pub(crate) enum Edit {
 }
 
 impl Wants {
+    /// Offers to describe a whole file only once another resource concerns its path. Most files
+    /// never need that description. Returns whether the offer is accepted.
+    pub(crate) fn postpones(&mut self, path: &str) -> bool {
+        let is_accepted = matches!(self.1, Detail::MayPostpone);
+        if is_accepted {
+            self.1 = Detail::Postponed(path.into());
+        }
+        is_accepted
+    }
+
     /// Records the desired value of a machine-wide setting, such as `the host name`.
     pub(crate) fn value(&mut self, name: impl Into<String>, value: impl Into<String>) {
         self.value_in("", name, value);

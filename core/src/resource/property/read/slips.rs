@@ -2,7 +2,7 @@
 
 use super::{Block, find};
 use crate::error::Error;
-use crate::render::{is_plain, mistake_in};
+use crate::render::{mistake_in, undelimited};
 use crate::resource::property::Schema;
 use crate::text::bytes;
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number};
@@ -11,7 +11,8 @@ use crate::yaml::{Entry, Node};
 /// A fast test whether a text can have an expression, or what is left of one.
 #[inline(always)]
 pub(super) fn may_have_code(text: &str) -> bool {
-    !is_plain(text) || text.len() >= "$ Data.a }".len() && bytes::has(text, b'}')
+    // Typographic quotes, and `Data.port`, `Facts.os` or `Item.name` without braces.
+    matches!(text.as_bytes(), [0x80..|b'D'| b'F' | b'I', ..]) || bytes::has_bracket(text)
 }
 
 impl Block<'_> {
@@ -49,13 +50,16 @@ impl Block<'_> {
 
     /// Warns of half an expression, and of typographic quotes.
     pub(super) fn warn_of_mistake(&self, key: &str, node: &Node) {
+        let doubt =
+            || Some(Error::invalid(undelimited(node.text()?, &self.reading.env)?).into_doubt());
         if !self.reading.is_repeated
-            && let Some(mistake) = mistake_in(node, self.reading.source)
+            && let Some(slip) = mistake_in(node, self.reading.source)
+                .map(Error::invalid)
+                .or_else(doubt)
             && !(matches!(key, "content" | "values")
                 && matches!(self.flag("template"), Ok(Some(false))))
         {
-            self.reading
-                .warn(Error::invalid(mistake).at(self.reading.site(node.span)));
+            self.reading.warn(slip.at(self.reading.site(node.span)));
         }
     }
 

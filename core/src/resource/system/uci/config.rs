@@ -306,6 +306,11 @@ impl Config {
 }
 
 impl Section {
+    /// The options that the section has, or had before a change.
+    pub(crate) fn option_names(&self) -> impl Iterator<Item = &str> {
+        self.options.iter().map(|(name, _)| &**name)
+    }
+
     /// Whether the section is anonymous, so that `uci` generates its name.
     pub(crate) fn is_unnamed(&self) -> bool {
         self.name.is_empty()

@@ -1,7 +1,6 @@
 //! Carries out the actions of a `file` resource.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::block::{self, After};
@@ -20,7 +19,6 @@ use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
 use crate::resource::system::text_file::{self, TextFile};
 use crate::resource::{Common, Done, Known};
-use crate::text::address::is_remote;
 
 /// Carries out an action.
 ///
@@ -79,7 +77,8 @@ pub(super) fn carry_out(
             if write(wanted, common, &attributes, known, host)? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
             }
-            done.warnings.extend(unevaluated(wanted, host));
+            done.warnings
+                .extend(super::slips::unevaluated(wanted, path, host));
         }
         Action::Copy(_) => {}
     }
@@ -133,25 +132,6 @@ pub(super) fn difference(
 
 /// The largest source that is searched for mistakes.
 pub(super) const SEARCHED: u64 = 64 << 10;
-
-/// Warns if the source contains template expressions, which `source` copies unevaluated. Manifests
-/// and templates are exempt, since they are meant to contain them.
-fn unevaluated(wanted: &File, host: &dyn Host) -> Option<String> {
-    let path = &*wanted.source.as_ref()?.0;
-    let is_for_ccm = [".yaml", ".yml", ".jet", ".templ"]
-        .iter()
-        .any(|end| path.ends_with(end));
-    if is_for_ccm || is_remote(path) || source_size(path, host).ok()? > SEARCHED {
-        return None;
-    }
-    let text = String::from_utf8(host.read(path, SEARCHED).ok()?).ok()?;
-    let mut starts = ["{{ Data.", "{{ Facts.", "{{ lookup("].into_iter();
-    let found = starts.find(|start| text.contains(start))?;
-    Some(format!(
-        "{path} has {found}…, and `source` copies it as it is: to evaluate it, write content: \
-         \"{{{{ template(file('{path}')) }}}}\" instead"
-    ))
-}
 
 /// Checks that the owner, group, parent directory, source and `validate` program exist. Returns the
 /// attributes to set.

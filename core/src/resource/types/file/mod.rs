@@ -54,6 +54,7 @@ mod place;
 mod read;
 mod settings;
 mod shared;
+mod slips;
 mod source;
 mod state;
 mod tree;
@@ -267,7 +268,20 @@ impl Resource for File {
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
         self.excuse_unwritten(&common.name, env);
         settings::check(self)?;
-        self.check_copied(env)
+        self.check_copied(env)?;
+        // A run warns when it copies the file.
+        if env.is_for_target()
+            && self.ensure == Ensure::Present
+            && let Some(text) = env
+                .files()
+                .and_then(|files| slips::unevaluated(self, &common.name, files))
+        {
+            env.slip(
+                crate::render::Severity::Doubt,
+                crate::Error::invalid(text).at(common.place("source")),
+            );
+        }
+        Ok(())
     }
 
     fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {

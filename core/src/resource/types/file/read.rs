@@ -17,6 +17,11 @@ impl File<Field<Text>> {
         require_path(common)?;
         self.into = (self.part == Some(Part::Block)).then_some(Into::Block);
         self.check_values(block)?;
+        if self.template
+            && let Some(RawText(Field::Ready(text))) = &self.content
+        {
+            super::slips::warn_of_file_name(text, block);
+        }
         if !self.template {
             self.content = block
                 .literal("content")?

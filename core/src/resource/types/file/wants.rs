@@ -16,6 +16,9 @@ use crate::text::path;
 
 pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
     let (path, is_wanted) = (&*common.name, file.ensure != Ensure::Absent);
+    if file.ensure == Ensure::Present && file.part.is_none() && !file.follow && to.postpones(path) {
+        return;
+    }
     if is_wanted || file.part.is_none() {
         to.exists(path, is_wanted);
     }

@@ -36,6 +36,7 @@ mod options;
 mod order;
 mod path;
 mod purge;
+mod slips;
 mod status;
 
 pub(crate) use declared::{Declared, Progress};
@@ -349,6 +350,7 @@ impl Resource for Uci {
         let section = path.as_ref().map(|path| path.section);
         let staged = cautions::staged(file, section, seen.is_wrong, cx.known, host);
         let mut warnings = Vec::from_iter(staged);
+        warnings.extend(slips::warning(self, cx, seen.is_wrong, host));
         let Some(path) = path else {
             return warnings;
         };
