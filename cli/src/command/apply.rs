@@ -68,6 +68,7 @@ macro_rules! apply_command {
                     render: self.render,
                     report: !self.no_report,
                     report_to: None,
+                    chosen: None,
                 }
             }
         }
@@ -80,6 +81,9 @@ apply_command! {
     /// manifest.yaml, or a signed bundle.
     #[argh(subcommand, name = "apply")]
     pub(crate) struct Apply {
+        /// the manifest inside a tarball, such as hosts/nas or nas.yaml
+        #[argh(option, long = "manifest", arg_name = "PATH")]
+        chosen: Option<String>,
         /// accept only a bundle signed with this public key (default: any key in keys/ of the
         /// configuration directory)
         #[argh(option, arg_name = "PUBLIC")]
@@ -110,12 +114,15 @@ pub(super) struct Request {
     pub(super) report: bool,
     /// Where to report this machine's status after the run.
     pub(super) report_to: Option<Recipient>,
+    /// The value of `--manifest`.
+    pub(super) chosen: Option<String>,
 }
 
 impl Apply {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         inputs::require_one_stdin(self.hiera.iter().chain([&self.manifest]))?;
         let mut request = self.request();
+        request.chosen = self.chosen;
         if let Some(address) = &self.report_to {
             if self.render || self.monitor_only || self.root.is_some() {
                 return Err(Error::invalid(
@@ -154,7 +161,7 @@ impl Request {
             ..self.options
         };
         let mut setup = Setup::new(options, console)?;
-        let loader = Loader::new(guard);
+        let loader = Loader::new(guard).choosing(self.chosen);
         let mut revision = None;
         let result = admitted.and_then(|warnings| {
             for warning in warnings.iter().flatten() {

@@ -38,6 +38,9 @@ pub(crate) struct Check {
     /// data merged over the manifest's, lists are joined; may be repeated, and later ones win
     #[argh(option, arg_name = "SOURCE")]
     hiera: Vec<String>,
+    /// the manifest inside a tarball, such as hosts/nas or nas.yaml
+    #[argh(option, long = "manifest", arg_name = "PATH")]
+    chosen: Option<String>,
     /// accept only a bundle signed with this public key (default: any key in keys/ of the
     /// configuration directory)
     #[argh(option, arg_name = "PUBLIC")]
@@ -112,7 +115,7 @@ impl Check {
     ) -> Result<()> {
         inputs::require_one_stdin(self.hiera.iter().chain(self.manifests()))?;
         let host = Linux::new();
-        let loader = Loader::new(Guard::for_check(self.key.clone()));
+        let loader = Loader::new(Guard::for_check(self.key.clone())).choosing(self.chosen.clone());
         let load = |directory: &str, name: &str| loader.load(&host, console, directory, name);
         let loaded = load("", manifest)?;
         parts::require_for_manifest(&loaded, &host)?;

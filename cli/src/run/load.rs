@@ -1,11 +1,12 @@
 //! Loads manifests, and checks the bundles that they come in. [`super::inputs`] loads the rest.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
+use std::path::Path;
 use std::time::Instant;
 
 use ccm_core::engine::Loaded;
 use ccm_core::span::Source;
-use ccm_core::text::address::{NOT_SENT, has_scheme, is_remote};
+use ccm_core::text::address::{END_OF_REPOSITORY, END_OF_TOP, NOT_SENT, has_scheme, is_remote};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Kept;
@@ -25,7 +26,19 @@ pub(crate) struct Loader {
     kept: RefCell<Option<String>>,
     /// The unpacked or cached folders that came from signed bundles.
     sealed: RefCell<Vec<String>>,
+    /// The value of `--manifest`.
+    chosen: Option<String>,
+    /// The archive from which `--manifest` has chosen.
+    repository: OnceCell<Repository>,
     pub(crate) guard: Guard,
+}
+
+/// An unpacked repository. Its commands start where they would with `--host`.
+struct Repository {
+    top: String,
+    /// The folder of the top manifest, if that is a `manifest.yaml`. Only the commands of the
+    /// manifests in it start in their own folders.
+    site: Option<String>,
 }
 
 impl Loader {
@@ -35,6 +48,11 @@ impl Loader {
             guard,
             ..Self::default()
         }
+    }
+
+    /// Sets the manifest to take from the tarball on the command line.
+    pub(crate) fn choosing(self, chosen: Option<String>) -> Self {
+        Self { chosen, ..self }
     }
 
     /// Loads a manifest: a file or folder relative to `directory`, an address, or `-`.
@@ -69,12 +87,14 @@ impl Loader {
             .chain(self.kept.borrow().clone())
             .find(below);
         let trust = self.guard.trust(in_bundle);
-        let load = if is_named {
-            source::load_named
-        } else {
-            source::load
-        };
-        let mut loaded = read(console, &reference, || load(host, &reference, &trust))?;
+        let chosen = self.chosen.as_deref().filter(|_| is_named);
+        let mut loaded = read(console, &reference, || {
+            if is_named {
+                source::load_chosen(host, &reference, &trust, chosen)
+            } else {
+                source::load(host, &reference, &trust)
+            }
+        })?;
         let mut identity = if has_scheme(&reference) {
             reference
         } else {
@@ -93,18 +113,44 @@ impl Loader {
             self.sealed.borrow_mut().extend(folders);
         }
         let top = loaded.unpacked.as_ref().map(folder).or(outer).or(sent);
+        if let (Some(chosen), Some(top)) = (chosen, &top) {
+            // Each manifest of a tarball has its own pending refreshes.
+            identity = format!(
+                "{identity}:{}",
+                path::clean(chosen).trim_end_matches("/manifest.yaml")
+            );
+            let is_folder = loaded.name.rsplit(['/', ':']).next() == Some("manifest.yaml");
+            self.repository.get_or_init(|| Repository {
+                top: top.clone(),
+                site: is_folder.then(|| loaded.folder.clone()),
+            });
+        }
         self.unpacked.borrow_mut().extend(loaded.unpacked);
         Ok(Loaded {
             source: Source::of_file(loaded.name, loaded.text),
             unpacked: top.is_some(),
             directory: match top {
-                // `/./` marks the top of the unpacked tree. Relative paths cannot lead above it.
-                Some(top) => path::clean(&loaded.folder).replacen(&top, &format!("{top}/./"), 1),
+                Some(top) => self.marked(&loaded.folder, &top),
                 None => loaded.folder,
             },
             identity,
             digest: loaded.digest,
         })
+    }
+
+    /// Marks the top of the unpacked tree in `folder`. Relative paths cannot lead above it.
+    fn marked(&self, folder: &str, top: &str) -> String {
+        let folder = path::clean(folder);
+        let is_in = |site: &String| Path::new(&folder).starts_with(site);
+        let mark = match self.repository.get() {
+            Some(repository)
+                if repository.top == top && !repository.site.as_ref().is_some_and(is_in) =>
+            {
+                END_OF_REPOSITORY
+            }
+            _ => END_OF_TOP,
+        };
+        folder.replacen(top, &[top, mark].concat(), 1)
     }
 
     /// Loads a remote manifest from the agent's cache. `identity` is its address.

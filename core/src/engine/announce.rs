@@ -32,7 +32,11 @@ pub(super) struct ReadAhead {
 pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     let state = &stage.session.known.run;
     let manifest = listed(plan, run, current_place(stage), stage);
-    state.managed.begin(&manifest, plan.world.unpacked());
+    state.managed.begin(
+        &manifest,
+        plan.world.unpacked(),
+        plan.world.folder().archive(),
+    );
     state.manifests.borrow_mut().begin(manifest);
 }
 

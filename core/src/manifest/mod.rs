@@ -32,7 +32,7 @@ pub(crate) use given::GivenLists;
 #[doc(hidden)]
 pub use needs::{Need, Needs};
 #[doc(hidden)]
-pub use paths::{Unsent, add_named_files};
+pub use paths::{Unsent, add_named_files, applied_by};
 #[doc(hidden)]
 pub use secrets::SecretFile;
 #[doc(hidden)]

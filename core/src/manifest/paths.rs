@@ -62,6 +62,24 @@ pub(super) fn words(source: &Source, directory: &str, files: &dyn Files) -> Name
     walk.words.unwrap_or_default()
 }
 
+/// The absolute paths of all manifests that `manifests` may apply, directly or through others. Their
+/// names are relative to the folder `top`, and no manifest outside it is read.
+pub fn applied_by(manifests: &[&str], top: &str, files: &dyn Files) -> NameMap<bool> {
+    let add: &mut Add<'_> = &mut |path| {
+        is_in(path, top)
+            .then_some(())
+            .ok_or_else(|| Error::invalid("outside"))
+    };
+    let mut walk = Walk::new(top, files, add);
+    walk.is_top_whole = true;
+    for name in manifests {
+        walk.waiting.push((path::join(&[top, name]), false));
+    }
+    // Only a file that every run needs can cause an error.
+    let _ = walk.children();
+    walk.seen
+}
+
 struct Walk<'a, 'b> {
     /// The directory of the top manifest.
     top: &'a str,
@@ -106,6 +124,10 @@ impl<'a, 'b> Walk<'a, 'b> {
 
     fn all(&mut self, manifest: &Source, always_runs: bool) -> Result<()> {
         self.manifest(manifest, self.top, always_runs)?;
+        self.children()
+    }
+
+    fn children(&mut self) -> Result<()> {
         while let Some((path, always_runs)) = self.waiting.pop() {
             if let Some(child) = self.read(&path) {
                 self.manifest(&child, &path::parent(&path), always_runs)?;

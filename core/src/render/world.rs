@@ -250,7 +250,7 @@ impl World {
     /// working directory for commands.
     #[must_use]
     pub fn unpacked(&self) -> Option<&str> {
-        self.unpacked.then_some(self.folder.path())
+        (self.unpacked && !self.folder.is_in_repository).then_some(self.folder.path())
     }
 
     /// The variables of expressions and templates: `Facts`, `Data` and `Environ`.

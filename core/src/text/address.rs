@@ -26,6 +26,14 @@ pub const PARTLY_SENT: u32 = 0o1700;
 #[doc(hidden)]
 pub const NOT_SENT: &str = "/ccm-not-sent";
 
+/// Marks where the root of an archive ends in the directory of a manifest, as in `/tmp/top/./web`.
+#[doc(hidden)]
+pub const END_OF_TOP: &str = "/./";
+
+/// Like [`END_OF_TOP`], for a manifest whose commands start where those of a local one do.
+#[doc(hidden)]
+pub const END_OF_REPOSITORY: &str = "/././";
+
 /// The scheme of a URL, as written; `None` for a path.
 #[must_use]
 pub fn scheme(source: &str) -> Option<&str> {

@@ -7,12 +7,9 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::address::{NO_DIRECTORY, NOT_SENT, SENT};
+use super::address::{END_OF_REPOSITORY, END_OF_TOP, NO_DIRECTORY, NOT_SENT, SENT};
 use super::path;
 use crate::error::{Error, Result};
-
-/// Marks where the root of an archive ends in the directory of a manifest, as in `/tmp/top/./web`.
-const END_OF_TOP: &str = "/./";
 
 /// The prefix added to a path that escapes its archive, so that it refers to no existing file.
 const OUTSIDE: &str = "/ccm-outside-of-the-archive";
@@ -23,6 +20,8 @@ pub(crate) struct Folder {
     path: String,
     /// The directory that relative paths must stay in. It is empty for a local manifest.
     top: String,
+    /// See [`END_OF_REPOSITORY`].
+    pub(crate) is_in_repository: bool,
 }
 
 impl Folder {
@@ -31,6 +30,7 @@ impl Folder {
             return Self {
                 path: path::clean(directory),
                 top: path::clean(top),
+                is_in_repository: directory.contains(END_OF_REPOSITORY),
             };
         }
         let mut stand_ins = [NO_DIRECTORY, NOT_SENT].into_iter();
@@ -41,11 +41,18 @@ impl Folder {
         Self {
             path: directory.into(),
             top: top.unwrap_or_default().into(),
+            is_in_repository: false,
         }
     }
 
     pub(crate) fn path(&self) -> &str {
         &self.path
+    }
+
+    /// The root of the tarball or bundle that the manifest came in.
+    pub(crate) fn archive(&self) -> Option<&str> {
+        Some(&*self.top)
+            .filter(|top| !["", NO_DIRECTORY, NOT_SENT].contains(top) && !top.contains(SENT))
     }
 
     /// The full path of a file.

@@ -85,7 +85,7 @@ pub const LARGEST: u64 = 32 << 20;
 /// source is something else.
 pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
     let mut input = Input::open(machine, &manifest_of(source)?)?;
-    load_input(machine, &mut input, trust).map_err(Error::bad_content)
+    load_input(machine, &mut input, trust, None).map_err(Error::bad_content)
 }
 
 /// As [`load`], for a source that the user has named on the command line. With `--root`, the path
@@ -94,18 +94,37 @@ pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
 /// # Errors
 /// As [`load`].
 pub fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
+    load_chosen(machine, source, trust, None)
+}
+
+/// As [`load_named`]. `chosen` is the value of `--manifest`: a path inside a tarball.
+///
+/// # Errors
+/// As [`load`], and if the source is not a tarball with that manifest.
+#[doc(hidden)]
+pub fn load_chosen(
+    machine: &Linux,
+    source: &str,
+    trust: &Trust,
+    chosen: Option<&str>,
+) -> Result<Loaded> {
     let mut input = root::outside(|| Input::open(machine, &manifest_of(source)?))?;
-    let mut loaded = load_input(machine, &mut input, trust)?;
+    let mut loaded = load_input(machine, &mut input, trust, chosen)?;
     if loaded.unpacked.is_none() && loaded.folder != ccm_core::text::address::NO_DIRECTORY {
         loaded.folder = root::share_directory(&loaded.folder)?;
     }
     Ok(loaded)
 }
 
-fn load_input(machine: &Linux, input: &mut Input<'_>, trust: &Trust) -> Result<Loaded> {
+fn load_input(
+    machine: &Linux,
+    input: &mut Input<'_>,
+    trust: &Trust,
+    chosen: Option<&str>,
+) -> Result<Loaded> {
     let mut head = Vec::with_capacity(BLOCK);
     read_up_to(BLOCK as u64, input, &mut head).map_err(|error| input.fault(&error))?;
-    load_rest(machine, input, head, trust)
+    load_rest(machine, input, head, trust, chosen)
 }
 
 /// Loads a manifest of which at least the first block has been read already.
@@ -114,6 +133,7 @@ fn load_rest(
     input: &mut Input<'_>,
     head: Vec<u8>,
     trust: &Trust,
+    chosen: Option<&str>,
 ) -> Result<Loaded> {
     if let Some((_, kind)) = UNSUPPORTED
         .iter()
@@ -128,6 +148,13 @@ fn load_rest(
     if trust.required && format != Format::Bundle {
         return Err(Error::invalid(format!(
             "{} is refused: only signed bundles are accepted here",
+            input.name
+        )));
+    }
+    // Only the signer chooses the manifest of a bundle.
+    if chosen.is_some() && matches!(format, Format::Text | Format::Bundle) {
+        return Err(Error::invalid(format!(
+            "--manifest is only for a tarball, and {} is a manifest or a signed bundle",
             input.name
         )));
     }
@@ -156,7 +183,7 @@ fn load_rest(
     Ok(Loaded {
         seal,
         digest: Some(digest),
-        ..manifest(machine, &path, tree)?
+        ..manifest(machine, &path, tree, chosen)?
     })
 }
 
@@ -259,16 +286,13 @@ fn plain(input: &mut Input<'_>, bytes: Vec<u8>) -> Result<Loaded> {
 }
 
 /// The manifest in an unpacked tarball or bundle.
-fn manifest(machine: &Linux, name: &str, tree: Unpacked) -> Result<Loaded> {
-    let path = tree
-        .manifest()
-        .ok_or_else(|| Error::invalid(format!("manifest.yaml not found in {name}")))?;
-    let inner = path
-        .strip_prefix(tree.folder())
-        .unwrap_or(path)
-        .to_string_lossy()
-        .into_owned();
-    let path = path.to_string_lossy().into_owned();
+fn manifest(machine: &Linux, name: &str, tree: Unpacked, chosen: Option<&str>) -> Result<Loaded> {
+    let inner = match chosen {
+        Some(chosen) => tree.chosen(machine, name, chosen)?,
+        None => tree.nearest(machine, name)?,
+    };
+    tree.keep_narrow_modes(&inner)?;
+    let path = tree.path_of(&inner);
     let name = format!("{name}:{inner}");
     let text = decode(&name, ccm_core::host::Files::read(machine, &path, LARGEST)?)?;
     Ok(Loaded {

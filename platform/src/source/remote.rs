@@ -36,7 +36,7 @@ pub fn load_newer(
     trust: &Trust,
 ) -> Result<Remote> {
     let mut input = Input::open_later(machine, Address::parse(source)?, known)?;
-    let loaded = load_input(machine, &mut input, trust);
+    let loaded = load_input(machine, &mut input, trust, None);
     // The server sent no content, so ignore the result of loading.
     if input.answer.is_unchanged {
         return Ok(Remote::Unchanged);
@@ -122,7 +122,7 @@ fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Resu
     if digest.is_some() && digest == known.digest {
         return Ok(same(input.answer.version.take()));
     }
-    let content = match load_rest(machine, &mut input, head, trust) {
+    let content = match load_rest(machine, &mut input, head, trust, None) {
         Ok(loaded) => {
             let sum = || revision(loaded.text.as_bytes());
             digest = Some(loaded.digest.clone().unwrap_or_else(sum));

@@ -4,13 +4,14 @@
 //! `archive` recognises the format, `compression` decodes, `placed` applies a resource's options.
 //! `tarball` and `zip` read the members, `member` checks names and sizes. What the members become
 //! is decided by a `member::Tree`: `Unpacked` or `crate::files::Staging`. If anything is
-//! wrong, nothing of the archive is used.
+//! wrong, nothing of the archive is used. `choice` decides which manifest of a tarball is applied.
 
-use std::fs::{DirBuilder, File, OpenOptions, Permissions};
+use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::Read;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
 use crate::Linux;
@@ -18,6 +19,7 @@ use crate::os::errno::io_fault;
 
 mod archive;
 mod checksum;
+mod choice;
 mod compression;
 mod extended;
 mod folder;
@@ -47,6 +49,8 @@ pub struct Unpacked {
     _private: PrivateFolder,
     directories: u32,
     manifest: Option<PathBuf>,
+    /// The mode of each member in the archive.
+    modes: NameMap<u32>,
 }
 
 impl Unpacked {
@@ -61,6 +65,7 @@ impl Unpacked {
             _private: private,
             directories: 0,
             manifest: None,
+            modes: NameMap::default(),
         })
     }
 
@@ -74,9 +79,9 @@ impl Unpacked {
             self.directory(parent)?;
         }
         self.directories += 1;
-        DirBuilder::new()
-            .mode(0o755)
-            .create(&path)
+        // Ignore the umask, since `recurse` copies the mode.
+        fs::create_dir(&path)
+            .and_then(|()| fs::set_permissions(&path, Permissions::from_mode(0o755)))
             .map_err(|error| io_fault("mkdir", name, &error))
     }
 
@@ -100,7 +105,7 @@ impl Unpacked {
             .open(&path)
             .map_err(fail)?;
         fill(&mut file)?;
-        // No other user can enter the folder, so only the permission to execute matters.
+        self.modes.insert(name.into(), mode);
         file.set_permissions(Permissions::from_mode(mode & 0o755 | 0o600))
             .map_err(fail)?;
         // Prefer the shallowest manifest. `tar` stores files in any order, so a role's nested
@@ -108,6 +113,22 @@ impl Unpacked {
         let is_deeper = |earlier: &PathBuf| earlier.iter().count() > path.iter().count();
         if path.ends_with("manifest.yaml") && self.manifest.as_ref().is_none_or(is_deeper) {
             self.manifest = Some(path);
+        }
+        Ok(())
+    }
+
+    /// Restores the mode of each member that lacks a permission which `manifest` has. Other
+    /// differences may come from the umask of whoever packed the archive.
+    pub(crate) fn keep_narrow_modes(&self, manifest: &str) -> Result<()> {
+        let usual = self.modes.get(manifest).map_or(0, |mode| mode & 0o644);
+        for (name, mode) in self.modes.iter() {
+            if usual & !mode != 0 && !name.is_empty() {
+                let path = self.folder.join(&**name);
+                // The owner must still be able to read and remove everything.
+                let needed = if path.is_dir() { 0o700 } else { 0o400 };
+                fs::set_permissions(&path, Permissions::from_mode(mode & 0o755 | needed))
+                    .map_err(|error| io_fault("chmod", &**name, &error))?;
+            }
         }
         Ok(())
     }
@@ -121,7 +142,7 @@ impl Unpacked {
     /// Moves the files to a new path on the same file system. They are then no longer removed on
     /// drop.
     pub(crate) fn move_to(&self, path: &Path) -> std::io::Result<()> {
-        std::fs::rename(&self.folder, path)
+        fs::rename(&self.folder, path)
     }
 
     /// The path of the folder.
@@ -141,7 +162,8 @@ impl Tree for Unpacked {
         self.directories
     }
 
-    fn add_directory(&mut self, name: &str, _mode: u32) -> Result<()> {
+    fn add_directory(&mut self, name: &str, mode: u32) -> Result<()> {
+        self.modes.insert(name.into(), mode);
         self.directory(name)
     }
 

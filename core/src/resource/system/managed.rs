@@ -48,6 +48,8 @@ pub(crate) struct Managed {
     blocks: RefCell<NameMap<Text>>,
     /// The directories of manifests that came in a tarball or bundle.
     unpacked: RefCell<BTreeSet<Text>>,
+    /// The roots of those tarballs and bundles.
+    archives: RefCell<BTreeSet<Text>>,
 }
 
 /// A view of the paths that other resources manage inside a directory being purged. Paths are
@@ -60,7 +62,8 @@ pub(crate) struct Others<'a> {
 
 impl Managed {
     /// Adds a manifest that is about to run, with its directory if that came out of an archive.
-    pub(crate) fn begin(&self, manifest: &Manifest, unpacked: Option<&str>) {
+    pub(crate) fn begin(&self, manifest: &Manifest, unpacked: Option<&str>, archive: Option<&str>) {
+        self.archives.borrow_mut().extend(archive.map(Text::from));
         self.unpacked.borrow_mut().extend(unpacked.map(Text::from));
         if manifest.present().any(|it| sweeps(&it.common)) {
             self.has_sweep.set(true);
@@ -244,7 +247,12 @@ impl Managed {
     }
 
     pub(crate) fn is_unpacked(&self, directory: &str) -> bool {
-        self.unpacked.borrow().contains(directory)
+        self.unpacked.borrow().contains(directory) || self.archives.borrow().contains(directory)
+    }
+
+    /// Whether a path came in the tarball or bundle of a manifest.
+    pub(crate) fn is_in_archive(&self, path: &str) -> bool {
+        with_parents(path).any(|folder| self.archives.borrow().contains(folder))
     }
 
     /// Reserves the managed block `key` for `content`. Returns false if it is already reserved for

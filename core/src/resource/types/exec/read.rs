@@ -152,6 +152,15 @@ impl Directory<Text> {
         self.is_unpacked.then_some(self.folder.path())
     }
 
+    /// Whether a directory came with the manifest, and is removed after the run.
+    pub(super) fn is_temporary(&self, directory: &str) -> bool {
+        directory.contains(crate::text::address::SENT)
+            || self
+                .folder
+                .archive()
+                .is_some_and(|top| directory.starts_with(top))
+    }
+
     /// Whether to resolve relative paths against the manifest's folder instead of the default
     /// directory. Tries `cwd`, then each program; the first that exists in only one of the two
     /// decides.

@@ -69,9 +69,8 @@ pub(super) fn plan(
             was_offline: host.is_offline(),
         };
         let folder = wanted.cwd.unpacked_folder();
-        // Treat a folder sent by `--host` like an unpacked tarball: both are removed after the run.
-        let is_sent = stored.given_directory.contains(crate::text::address::SENT);
-        let folder = folder.or(is_sent.then_some(&*stored.given_directory));
+        let is_temporary = wanted.cwd.is_temporary(&stored.given_directory);
+        let folder = folder.or(is_temporary.then_some(&*stored.given_directory));
         let is_lost = folder.is_some_and(|folder| names_file_in(folder, line, host));
         stored.ignores_directory = folder.is_some() && !is_lost && !line.contains('*');
         Ok((stored, is_lost))

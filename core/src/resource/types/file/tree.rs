@@ -232,6 +232,7 @@ fn steps(
     let mut walk = Walk {
         keep: Keep::new(&wanted.keep, top),
         others: managed.others_in(top, host)?,
+        is_from_archive: managed.is_in_archive(source),
         wanted,
         owner,
         host,
@@ -244,6 +245,7 @@ fn steps(
 struct Walk<'a> {
     keep: Keep,
     others: Others<'a>,
+    is_from_archive: bool,
     wanted: &'a File,
     owner: &'a Attributes,
     host: &'a dyn Host,
@@ -352,6 +354,11 @@ impl Walk<'_> {
         let has_ids = self.wanted.mode.is_none() && source.mode & 0o6000 != 0;
         let mode = if has_ids && self.keeps_ids(from, source, found) {
             source.mode
+        } else if let Some(found) = found.filter(|found| found.kind == FileKind::Directory)
+            && self.is_from_archive
+            && self.wanted.mode.is_none()
+        {
+            mode_over_existing(source.mode, found.mode)
         } else {
             mode_of_copy(self.wanted, source)
         };
@@ -410,6 +417,16 @@ pub(super) fn mode_of_copy(wanted: &File, source: &Stat) -> u32 {
         (Some(mode), FileKind::Directory) => mode.of_directory(),
         (Some(mode), _) if source.mode & 0o111 != 0 => mode.bits() | (mode.bits() & 0o444) >> 2,
         (Some(mode), _) => mode.bits(),
+    }
+}
+
+/// The mode for an existing directory whose source came in an archive. The source may be private by
+/// accident, and has lost a mode such as that of /tmp, so it must not shut users out.
+fn mode_over_existing(source: u32, found: u32) -> u32 {
+    if found & 0o1000 == 0 {
+        source | found & 0o755
+    } else {
+        found
     }
 }
 
