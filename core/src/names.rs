@@ -52,6 +52,13 @@ pub trait Functions {
         &[]
     }
 
+    /// The first name that `accepts` takes among the functions that jet shares with expressions.
+    /// [`Functions::call`] runs them, and also the operator `in`.
+    #[doc(hidden)]
+    fn find_shared(&self, _accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {
+        None
+    }
+
     /// The TZif file of a time zone, for the date functions; `None` if the zone is unknown.
     fn zone(&self, _name: &str) -> Option<Vec<u8>> {
         None
@@ -99,6 +106,12 @@ pub enum Notice<'a> {
     Comparison(&'a str, &'a Value),
     /// A key in brackets has given this text.
     Indexed(&'a str),
+    /// A function needs this value, which is missing or null.
+    Needed,
+    /// Code that right templates have too, with the text of the warning.
+    Doubt(&'static str),
+    /// Code with evidence of a slip, with the text of the warning.
+    Mistake(&'static str),
 }
 
 /// What code does with a value that may be absent.

@@ -169,6 +169,11 @@ impl core::fmt::Debug for Program {
     }
 }
 
+/// The operator `in`, for jet.
+pub(crate) fn contains(item: &Value, all: &Value, fuel: &crate::names::Fuel) -> Result<bool> {
+    ops::contains(&Val::Plain(item.clone()), &Val::Plain(all.clone()), fuel)
+}
+
 /// Parses an expression and prints it again. The output parses to the same tree.
 ///
 /// # Errors

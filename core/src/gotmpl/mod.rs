@@ -30,6 +30,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault, Kind, Result};
 use crate::names::{Fuel, Functions, Signature};
 use crate::span::Source;
@@ -45,6 +46,13 @@ mod render;
 mod scope;
 pub mod shape;
 mod val;
+
+/// Go's `Sprintf`, for the other languages.
+pub(crate) fn sprintf(format: &str, values: &[Value], fuel: &Fuel) -> Result<Value> {
+    let values: Vec<val::Val<'_>> = values.iter().map(val::Val::from).collect_small();
+    let bytes = printf::sprintf(format.as_bytes(), &values, fuel)?;
+    Ok(Value::text(String::from_utf8_lossy(&bytes)))
+}
 
 /// Options for parsing.
 #[derive(Debug, Clone, Copy)]

@@ -35,10 +35,11 @@ impl Absent {
 
     /// Finds the missing field that caused `expr` to have no value. Computed keys are skipped,
     /// since they cannot be misspelt.
-    fn field_of(&self, expr: &Expr, latest: Option<&Field>) -> Option<Field> {
+    pub(super) fn field_of(&self, expr: &Expr, latest: Option<&Field>) -> Option<Field> {
         match &expr.kind {
             ExprKind::Identifier(name) => self.variables.get(&name.text)?.clone(),
             ExprKind::Index(_, key) if !matches!(key.kind, ExprKind::Text(_)) => None,
+            ExprKind::Default(_, default) => self.field_of(default, latest),
             ExprKind::Ternary(parts) => latest
                 .filter(|it| parts[1..].iter().any(|part| part.span == it.2))
                 .cloned(),

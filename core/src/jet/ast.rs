@@ -130,6 +130,8 @@ pub(super) struct Set {
     pub(super) declares: bool,
     /// `value, exists := map[key]`
     pub(super) is_lookup: bool,
+    /// Whether this is the only variable of a loop, and is used as if it were the entry.
+    pub(super) is_used_as_entry: bool,
     pub(super) left: Vec<Expr>,
     pub(super) right: Vec<Expr>,
 }
@@ -173,7 +175,10 @@ impl Expr {
                 of(base)
             }
             ExprKind::Call(base, arguments) => of(base).max(most(&arguments.list)),
-            ExprKind::Index(a, b) | ExprKind::Binary(_, a, b) => of(a).max(of(b)),
+            ExprKind::Index(a, b)
+            | ExprKind::Default(a, b)
+            | ExprKind::In(a, b)
+            | ExprKind::Binary(_, a, b) => of(a).max(of(b)),
             ExprKind::Slice(base, from, to) => {
                 let bound = |bound: &Option<Box<Self>>| bound.as_deref().map_or(0, of);
                 of(base).max(bound(from)).max(bound(to))
@@ -212,6 +217,10 @@ pub(super) enum ExprKind {
         of: Box<Expr>,
     },
     Binary(Operator, Box<Expr>, Box<Expr>),
+    /// `a ?? b`
+    Default(Box<Expr>, Box<Expr>),
+    /// `a in b`
+    In(Box<Expr>, Box<Expr>),
     Ternary(Box<[Expr; 3]>),
 }
 

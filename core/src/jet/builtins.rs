@@ -27,6 +27,8 @@ pub(super) enum Function {
     Writer(Escape),
     /// A function provided by the scope.
     Scope(Signature),
+    /// A function of expressions.
+    Shared(&'static str),
     /// A method provided by the scope, with its receiver. Boxed to keep the enum small.
     Method(Box<(&'static str, Value)>),
 }
@@ -254,6 +256,10 @@ impl<'t> Runtime<'t> {
                 count(known.name, counted, known.least.into(), known.most.into()).map_err(site)?;
                 let given = self.given(written, piped, slot)?;
                 self.provided(&known, &given, span)
+            }
+            Function::Shared(name) => {
+                let given = self.given(written, piped, slot)?;
+                self.call_shared(name, &given, written, span)
             }
             Function::Method(method) => {
                 count(method.0, counted, 0, 0).map_err(site)?;

@@ -41,7 +41,10 @@ impl<'t> Runtime<'t> {
                 value
             }
             ExprKind::Chain(base, names) => self.chain(base, names, expr.span)?,
-            ExprKind::Call(base, arguments) => match self.eval(base)? {
+            ExprKind::Call(base, arguments) => match self
+                .shared(base)
+                .map_or_else(|| self.eval(base), Ok)?
+            {
                 Val::Function(function) => self.call(function, Some(arguments), None, expr.span)?,
                 other => {
                     let what = format!("{} is not a function", other.kind());
@@ -68,6 +71,8 @@ impl<'t> Runtime<'t> {
                 other => return Err(self.type_fault(expr.span, "a sign", &other)),
             },
             ExprKind::Binary(operator, left, right) => self.binary(*operator, left, right)?,
+            ExprKind::Default(value, default) => self.or_default(value, default)?,
+            ExprKind::In(item, all) => self.contains(item, all, expr.span)?,
             ExprKind::Ternary(parts) => {
                 let [condition, then, otherwise] = &**parts;
                 let chosen = if self.holds(condition)? {
@@ -75,6 +80,7 @@ impl<'t> Runtime<'t> {
                 } else {
                     otherwise
                 };
+                self.notice_character(chosen)?;
                 self.eval(chosen)?
             }
         })
@@ -107,7 +113,15 @@ impl<'t> Runtime<'t> {
                 .iter()
                 .map(|signature| signature.name),
         );
-        let hint = nearest::hint(name, known);
+        self.scope.functions.find_shared(&mut |shared| {
+            known.extend((shared != name).then_some(shared));
+            false
+        });
+        let data = self.scope.variable("Data").and_then(Value::as_map);
+        let hint = match data.and_then(|data| data.field(name)) {
+            Some(_) => format!(", did you mean Data.{name}?"),
+            None => nearest::hint(name, known),
+        };
         Err(self.fault(
             span,
             JetFault::UnknownIdentifier {
@@ -176,7 +190,7 @@ impl<'t> Runtime<'t> {
 
     /// Looks up the field or method `name` on the value `of`. Returns `Missing` if `of` is a map
     /// without that key.
-    fn member(&self, of: &Val, name: &str, span: Span, usage: Usage) -> Result<Val> {
+    pub(super) fn member(&self, of: &Val, name: &str, span: Span, usage: Usage) -> Result<Val> {
         let mut methods = self.scope.functions.methods().iter();
         if let Some(method) = methods.find(|method| **method == name)
             && let Some(value @ Value::List(_)) = of.data()
@@ -352,6 +366,9 @@ impl<'t> Runtime<'t> {
             _ => {}
         }
         let left = self.eval(left)?;
+        if matches!(left, Val::Plain(Value::Text(_))) {
+            self.notice_character(right)?;
+        }
         let right = self.eval(right)?;
         let site = |error: crate::Error| error.at(self.template.source.at(right_span));
         match operator {

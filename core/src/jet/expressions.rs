@@ -66,7 +66,56 @@ impl Parser<'_> {
             ("<", Operator::Less),
             ("<=", Operator::LessEqual),
         ];
-        self.binary_level(LEVEL, Self::sum)
+        let left = self.binary_level(LEVEL, Self::sum)?;
+        self.membership(left)
+    }
+
+    /// Parses `in` or `not in` after `item`, if there is one. Elsewhere, `in` is an ordinary name.
+    #[inline(never)]
+    fn membership(&mut self, item: Expr) -> Result<Expr> {
+        let start = self.at;
+        let mut word = self.next();
+        let is_negated = word.kind == TokenKind::Keyword(Keyword::Not);
+        if is_negated {
+            word = self.next();
+        }
+        if word.kind != TokenKind::Identifier || word.span.of(self.source.text()) != "in" {
+            self.at = start;
+            return Ok(item);
+        }
+        self.enter()?;
+        let all = self.sum()?;
+        self.leave();
+        let span = item.span.to(all.span);
+        let test = Expr::new(ExprKind::In(Box::new(item), Box::new(all)), span);
+        Ok(if is_negated {
+            Expr::new(ExprKind::Not(Box::new(test)), span)
+        } else {
+            test
+        })
+    }
+
+    /// Parses `??` after `value`, if there is one. It binds more tightly than other operators.
+    #[inline(never)]
+    fn with_default(&mut self, value: Expr) -> Result<Expr> {
+        if !self.eat("??") {
+            return Ok(value);
+        }
+        self.enter()?;
+        let default = self.unary()?;
+        self.leave();
+        if matches!(
+            self.peek().kind,
+            TokenKind::Operator("+" | "-" | "*" | "/" | "%")
+        ) {
+            let token = self.next();
+            return self.unexpected(&token, "parentheses, as in (a ?? b) + c or a ?? (b + c)");
+        }
+        let span = value.span.to(default.span);
+        Ok(Expr::new(
+            ExprKind::Default(Box::new(value), Box::new(default)),
+            span,
+        ))
     }
 
     fn sum(&mut self) -> Result<Expr> {
@@ -127,7 +176,10 @@ impl Parser<'_> {
                     span,
                 ))
             }
-            _ => self.operand(),
+            _ => {
+                let value = self.operand()?;
+                self.with_default(value)
+            }
         }
     }
 
@@ -146,6 +198,7 @@ impl Parser<'_> {
                     | ExprKind::Field(_)
                     | ExprKind::Chain(..)
                     | ExprKind::Index(..)
+                    | ExprKind::Default(..)
             ) {
                 return Ok(node);
             }

@@ -414,6 +414,7 @@ impl Lexer<'_> {
         const DOUBLE: &[(&str, &str)] = &[
             ("&&", "&&"),
             ("||", "||"),
+            ("??", "??"),
             ("==", "=="),
             ("!=", "!="),
             ("<=", "<="),
@@ -486,6 +487,6 @@ pub(super) fn is_space(next: char) -> bool {
     matches!(next, ' ' | '\t' | '\r' | '\n')
 }
 
-fn is_word(next: char) -> bool {
+pub(super) fn is_word(next: char) -> bool {
     next == '_' || next.is_alphanumeric()
 }

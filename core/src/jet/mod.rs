@@ -25,18 +25,22 @@
 //! in a sum, and white space can change the meaning of a sign. There are three differences. Where
 //! the original implementation crashes, there is an error here. Maps are iterated in the order of
 //! their keys. And text is UTF-8, so a slice that splits a character is an error.
+//!
+//! `??`, `in` and the functions of expressions are additions of ccm: see `shared`.
 
 mod absent;
 mod ast;
-mod brackets;
 mod builtins;
 mod eval;
 mod expressions;
+mod hints;
 mod lexer;
 mod output;
 mod parser;
 mod range;
 mod render;
+mod shared;
+mod slips;
 mod value;
 mod variables;
 
@@ -84,8 +88,7 @@ impl Default for Delimiters {
 pub struct Template {
     source: Source,
     parsed: parser::Parsed,
-    /// Adds a delimiter-specific hint to an error.
-    explain: fn(Error) -> Error,
+    delimiters: Delimiters,
 }
 
 impl Template {
@@ -109,14 +112,11 @@ impl Template {
             );
             return Err(Error::limit(text).at(source.at(last.span)));
         }
-        let explain = match &*delimiters.left {
-            "[[" => brackets::with_hint,
-            _ => core::convert::identity,
-        };
         Ok(Self {
             source: source.clone(),
-            parsed: parser::parse(source, tokens).map_err(explain)?,
-            explain,
+            parsed: parser::parse(source, tokens)
+                .map_err(|error| hints::with_hint(error, delimiters))?,
+            delimiters: delimiters.clone(),
         })
     }
 
@@ -127,7 +127,7 @@ impl Template {
     pub fn render(&self, scope: &Scope<'_>) -> Result<String> {
         render::Runtime::new(self, scope)
             .run()
-            .map_err(self.explain)
+            .map_err(|error| hints::with_hint(error, &self.delimiters))
     }
 
     /// Like [`Template::render`], but uses `context` as the initial value of `.`.
@@ -137,6 +137,8 @@ impl Template {
     pub fn render_value(&self, scope: &Scope<'_>, context: &Value) -> Result<String> {
         let mut runtime = render::Runtime::new(self, scope);
         runtime.context = Some(context.clone().into());
-        runtime.run().map_err(self.explain)
+        runtime
+            .run()
+            .map_err(|error| hints::with_hint(error, &self.delimiters))
     }
 }

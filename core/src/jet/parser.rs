@@ -13,7 +13,9 @@ use super::ast::{
     Set, Variable, Yield,
 };
 use super::lexer::{Keyword, Token, TokenKind};
+use super::slips::{Braces, is_used_as_entry};
 use crate::error::{Error, JetFault, Kind, Result};
+use crate::names::Notice;
 use crate::span::{Source, Span};
 use crate::text::brief;
 use crate::value::{NameMap, Text};
@@ -28,6 +30,8 @@ pub(super) struct Parsed {
     pub(super) blocks: NameMap<Block>,
     /// The indices of all names in the template.
     pub(super) names: NameMap<Id>,
+    /// The warning about the first variable that is written between `{{` and `}}`.
+    pub(super) in_braces: Option<(Notice<'static>, Span)>,
 }
 
 pub(super) fn parse(source: &Source, tokens: Vec<Token>) -> Result<Parsed> {
@@ -40,10 +44,12 @@ pub(super) fn parse(source: &Source, tokens: Vec<Token>) -> Result<Parsed> {
         blocks: NameMap::default(),
         names,
         depth: 0,
+        braces: Braces::default(),
     };
     let root = parser.template()?;
     Ok(Parsed {
         root,
+        in_braces: parser.braces.notice(source.text(), &parser.tokens),
         blocks: parser.blocks,
         names: parser.names,
     })
@@ -52,10 +58,11 @@ pub(super) fn parse(source: &Source, tokens: Vec<Token>) -> Result<Parsed> {
 pub(super) struct Parser<'a> {
     pub(super) source: &'a Source,
     tokens: Vec<Token>,
-    at: usize,
+    pub(super) at: usize,
     blocks: NameMap<Block>,
     names: NameMap<Id>,
     depth: u16,
+    braces: Braces,
 }
 
 /// A node, a part of a text node, or the end of a list.
@@ -137,16 +144,6 @@ impl Parser<'_> {
     }
 
     pub(super) fn unexpected<T>(&self, token: &Token, wanted: &'static str) -> Result<T> {
-        let before = self
-            .source
-            .text()
-            .get(..token.span.end as usize)
-            .unwrap_or("");
-        let wanted = if before.ends_with("??") {
-            "a value; for a default write isset(Data.port) ? Data.port : 80"
-        } else {
-            wanted
-        };
         let written = || format!("`{}`", brief(token.span.of(self.source.text())));
         Err(self.fault(
             token.span,
@@ -251,13 +248,20 @@ impl Parser<'_> {
     fn part(&mut self) -> Result<Part> {
         let token = self.next();
         match token.kind {
-            TokenKind::Text => Ok(Part::Piece(Piece {
-                before: token.span.of(self.source.text()).into(),
-                variable: None,
-            })),
+            TokenKind::Text => {
+                self.braces.search(self.source.text(), token.span);
+                Ok(Part::Piece(Piece {
+                    before: token.span.of(self.source.text()).into(),
+                    variable: None,
+                }))
+            }
             TokenKind::LeftDelimiter => {
                 self.enter()?;
+                let visible = self.braces.variables.len();
                 let part = self.action()?;
+                if !matches!(part, Part::Node(Node::Action { .. })) {
+                    self.braces.variables.truncate(visible);
+                }
                 self.leave();
                 Ok(part)
             }
@@ -484,12 +488,19 @@ impl Parser<'_> {
 
     fn range(&mut self) -> Result<Node> {
         let span = self.peek().span;
-        let (set, over) = match self.assignment(true)? {
+        let (mut set, over) = match self.assignment(true)? {
             Assigned::Set(set) => (Some(set), None),
             Assigned::Value(value) => (None, Some(value)),
         };
         self.right_delimiter()?;
+        let start = self.at;
         let (body, closer) = self.list(|closer| matches!(closer, Closer::Else | Closer::End))?;
+        if let Some(set) = &mut set
+            && let [only] = &*set.left
+        {
+            let tokens = self.tokens.get(start..self.at).unwrap_or_default();
+            set.is_used_as_entry = is_used_as_entry(self.source.text(), only.span, tokens);
+        }
         let otherwise = match closer {
             Closer::Else => Some(self.until_end()?),
             _ => None,
@@ -668,7 +679,11 @@ impl Parser<'_> {
                 "the two sides of the assignment have different numbers of items",
             );
         }
+        for target in left.iter().filter(|_| declares) {
+            self.braces.variables.push(target.span);
+        }
         Ok(Assigned::Set(Set {
+            is_used_as_entry: false,
             declares,
             is_lookup,
             left,

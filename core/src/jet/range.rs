@@ -22,6 +22,7 @@ impl<'t> Runtime<'t> {
         before: Returned,
         span: Span,
     ) -> Result<Returned> {
+        self.notice_index(set, &over, span)?;
         let (frames, context) = (self.variables.depth(), self.context.clone());
         let [index, value] = self.loop_targets(set);
         let mut range = Loop {

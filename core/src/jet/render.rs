@@ -34,6 +34,8 @@ pub(super) struct Runtime<'t> {
     /// What `yield content` renders.
     content: Option<Rc<Content<'t>>>,
     pub(super) absent: Absent,
+    /// The code whose value is being piped.
+    pub(super) piped: Span,
 }
 
 /// Content that was passed to a block. `frames` and `outer` record which variables it sees, and
@@ -62,6 +64,7 @@ impl<'t> Runtime<'t> {
             root: OnceCell::new(),
             content: None,
             absent: Absent::default(),
+            piped: Span::point(0),
         }
     }
 
@@ -78,6 +81,9 @@ impl<'t> Runtime<'t> {
 
     pub(super) fn run(mut self) -> Result<String> {
         let template = self.template;
+        if let Some((notice, span)) = template.parsed.in_braces {
+            self.notice(notice, span)?;
+        }
         self.list(&template.parsed.root)?;
         self.out.finish()
     }
@@ -446,11 +452,13 @@ impl<'t> Runtime<'t> {
             return Ok(());
         };
         let mut value = self.command(first, None)?;
+        self.piped = first.base.span;
         for command in rest {
             let Some(piped) = value else {
                 return Err(self.fault(command.base.span, JetFault::WriterNotLast));
             };
             value = self.command(command, Some(piped))?;
+            self.piped = self.piped.to(command.base.span);
         }
         if matches!(value, Some(Val::Missing)) && rest.is_empty() {
             self.print_missing(&first.base)?;
@@ -478,7 +486,11 @@ impl<'t> Runtime<'t> {
 
     /// Evaluates a stage of a pipeline. Returns `None` if it has written its output itself.
     fn command(&mut self, command: &'t Command, piped: Option<Val>) -> Result<Option<Val>> {
-        let base = self.eval(&command.base)?;
+        let is_call = command.arguments.is_some() || piped.is_some();
+        let base = match is_call.then(|| self.shared(&command.base)).flatten() {
+            Some(function) => function,
+            None => self.eval(&command.base)?,
+        };
         let span = command.base.span;
         let not_function = |this: &Self, kind| {
             this.fault(

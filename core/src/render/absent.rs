@@ -200,25 +200,39 @@ impl Env<'_> {
 
     /// Notes that the template at `site` prints `<nil>` or `<no value>`.
     pub(super) fn placeholder(&self, placeholder: &str, site: Site) {
-        let expression = site.span.of(site.source.text()).trim();
         self.printed_null(&|| {
-            let path = expression.trim_start_matches(['$', '.']);
-            if let Some(target) = &self.world.target {
-                // Find the root variable by substring, since an expression such as
-                // `index .Environ "A"` is not a plain path.
-                let lower = path.to_ascii_lowercase();
-                let root = ["environ", "facts"]
-                    .into_iter()
-                    .find(|root| lower.contains(root));
-                target.add_missing(root.unwrap_or("data"), false);
-            }
-            let dot = &expression[..expression.len() - path.len()];
-            let hint = self
-                .nearest_to(path)
-                .map(|path| format!("did you mean {dot}{path}? If not, "));
-            let advice = hint.unwrap_or_default() + "put it inside of an if";
-            Error::advising(format!("{expression} prints {placeholder}"), &advice).at(site.clone())
+            self.without_value(
+                &site,
+                &format!("prints {placeholder}"),
+                "put it inside of an if",
+            )
         });
+    }
+
+    /// The error for an argument at `site` that is missing or null.
+    pub(super) fn needed(&self, site: Site) -> Error {
+        self.without_value(&site, "has no value", "give a default with ??")
+    }
+
+    /// The error for code that has no value. Also records whether the target may have that value.
+    fn without_value(&self, site: &Site, effect: &str, remedy: &str) -> Error {
+        let expression = site.span.of(site.source.text()).trim();
+        let path = expression.trim_start_matches(['$', '.']);
+        if let Some(target) = &self.world.target {
+            // Find the root variable by substring, since an expression such as
+            // `index .Environ "A"` is not a plain path.
+            let lower = path.to_ascii_lowercase();
+            let root = ["environ", "facts"]
+                .into_iter()
+                .find(|root| lower.contains(root));
+            target.add_missing(root.unwrap_or("data"), false);
+        }
+        let dot = &expression[..expression.len() - path.len()];
+        let hint = self
+            .nearest_to(path)
+            .map(|path| format!("did you mean {dot}{path}? If not, "));
+        let advice = hint.unwrap_or_default() + remedy;
+        Error::advising(format!("{expression} {effect}"), &advice).at(site.clone())
     }
 
     /// Notes the first null that a template prints. The resource fails unless it writes nothing.

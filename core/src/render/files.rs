@@ -188,11 +188,14 @@ impl Functions for FileTemplates<'_> {
                 .in_code(self.current.borrow().text())
                 .call(name, arguments, fuel),
             "write" => self.write(arguments, fuel),
-            _ => match sprig::call(name, arguments, &self.offered, fuel) {
-                Some(result) if self.language == Language::Go => result,
-                _ => self.offered.call(name, arguments, fuel),
-            },
+            _ if self.language == Language::Jet => self.offered.call(name, arguments, fuel),
+            _ => sprig::call(name, arguments, &self.offered, fuel)
+                .unwrap_or_else(|| self.offered.call(name, arguments, fuel)),
         }
+    }
+
+    fn find_shared(&self, accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {
+        self.offered.find_shared(accepts)
     }
 
     fn methods(&self) -> &[&'static str] {

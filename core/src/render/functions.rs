@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::template_name::extension;
-use super::{Env, Missing, Pass, Printed, reboot, registrations};
+use super::{Env, Missing, Pass, Printed, printf, reboot, registrations, shared};
 use crate::error::{Error, RenderFault, Result};
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
@@ -21,11 +21,12 @@ const fn any(name: &'static str) -> Signature {
     Signature::any(name, 0, u8::MAX)
 }
 
-/// The signatures of all functions. The first two need no file access, so expressions in data can
+/// The signatures of all functions. The first three need no file access, so expressions in data can
 /// call them too.
 const ALL: &[Signature] = &[
     any("lookup"),
     any("shellQuote"),
+    any("printf"),
     any("file"),
     any("readFile"),
     any("fileExists"),
@@ -45,7 +46,7 @@ impl Functions for Env<'_> {
     fn signatures(&self) -> &[Signature] {
         match self.files {
             Some(_) => ALL,
-            None => ALL.get(..2).unwrap_or(ALL),
+            None => ALL.get(..3).unwrap_or(ALL),
         }
     }
 
@@ -91,6 +92,7 @@ impl Env<'_> {
                 }
                 shell_quote(arguments, fuel)
             }
+            "printf" => printf::call(arguments, fuel),
             "file" => Ok(Value::from(self.read(text("file", arguments, 0)?, fuel)?)),
             "readFile" => Ok(Value::from(
                 self.read(text("readFile", arguments, 0)?, fuel)?,
@@ -278,7 +280,10 @@ impl Env<'_> {
         let Some(at) = source.text().find(statement) else {
             return Ok(source);
         };
-        let text = format!("{statement} has no meaning in ccm: use a .jet template for statements");
+        let text = format!(
+            "{statement} has no meaning in ccm: use a .jet template for statements, such as \
+             [[ if Data.on ]] or [[ range _, x := Data.list ]], each closed by [[ end ]]"
+        );
         Err(Error::invalid(text).at(source.at(Span::point(at))))
     }
 
@@ -410,9 +415,11 @@ impl Functions for Offered<'_> {
         if self.names.contains(&name) || registrations::METHODS.contains(&name) {
             return self.env.call(name, arguments, fuel);
         }
-        Err(Error::invalid(format!(
-            "function {name} is not available here"
-        )))
+        self.env.call_shared(name, arguments, fuel)
+    }
+
+    fn find_shared(&self, accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {
+        shared::find(accepts)
     }
 
     fn methods(&self) -> &[&'static str] {

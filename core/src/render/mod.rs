@@ -18,7 +18,7 @@
 //!
 //! Everything is evaluated once: the result of an expression is never scanned for expressions
 //! again. The expressions of a hierarchy get an `Env` without a machine, so they cannot read files
-//! or the network. Of this module's functions, they can call only `lookup` and `shellQuote`.
+//! or the network. Of this module's functions, they can call only `lookup`, `shellQuote` and `printf`.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -67,9 +67,11 @@ mod files;
 mod foreign;
 mod functions;
 mod nearest;
+mod printf;
 mod reboot;
 mod registrations;
 mod scan;
+mod shared;
 mod slips;
 mod sprig;
 mod target;

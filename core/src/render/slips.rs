@@ -181,6 +181,10 @@ impl Env<'_> {
             Notice::Placeholder(placeholder) => self.placeholder(placeholder, site),
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
+            Notice::Needed => return Err(self.needed(site)),
+            Notice::Doubt(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
+            Notice::Doubt(text) => self.slip(Severity::Doubt, Error::invalid(text).at(site)),
+            Notice::Mistake(text) => self.slip(Severity::Mistake, Error::invalid(text).at(site)),
         }
         Ok(())
     }

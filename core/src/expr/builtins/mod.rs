@@ -13,9 +13,13 @@
 //!
 //! The methods of times, durations and similar values are in [`METHODS`].
 
+use alloc::vec::Vec;
+
+use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::names::Scope;
+use crate::value::Value;
 
 use super::eval::Budget;
 use super::types::Type;
@@ -37,6 +41,29 @@ pub struct Builtin {
     pub check: Check,
     /// The implementation.
     pub call: fn(&mut Call<'_>) -> Result<Val>,
+}
+
+impl Builtin {
+    /// Calls the function from outside an expression, where no checker has counted the arguments.
+    pub(crate) fn call_with(&self, values: &[Value], scope: &Scope<'_>) -> Result<Value> {
+        let count = values.len();
+        let fits = match self.check {
+            Check::Overloads(overloads) => overloads.iter().any(|form| form.0.len() == count),
+            Check::Rule(_) if self.name == "get" => count == 2,
+            Check::Rule(rule) => rule(&alloc::vec![Type::UNKNOWN; count]).is_ok(),
+        };
+        if !fits {
+            return Err(ExprFault::ArgumentCount(self.name.into(), count).into());
+        }
+        let arguments: Vec<Val> = values.iter().cloned().map(Val::Plain).collect_small();
+        let mut call = Call {
+            name: self.name,
+            arguments: &arguments,
+            scope,
+            budget: &mut Budget::default(),
+        };
+        super::show::plain(&(self.call)(&mut call)?, scope.fuel)
+    }
 }
 
 /// How the types of a call are checked.
