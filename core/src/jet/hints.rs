@@ -8,7 +8,7 @@ use crate::error::{Error, Kind};
 pub(super) fn with_hint(error: Error, delimiters: &Delimiters) -> Error {
     let (left, right) = delimiters.pair();
     // Skip errors with several positions: they come from a nested template.
-    let (Kind::Jet(_), [site]) = (error.kind(), error.sites()) else {
+    let (Kind::Jet(_) | Kind::Expr(_), [site]) = (error.kind(), error.sites()) else {
         return error;
     };
     let (text, at) = (site.source.text(), site.span.start as usize);
@@ -29,7 +29,10 @@ fn jinja_hint(code: &str) -> Option<&'static str> {
     for part in code.trim_start_matches(['-', ' ']).split('"').step_by(2) {
         bare += part;
     }
-    let bare = bare.replace("| ", "|").replace("else if", "if");
+    let bare = bare.replace("| ", "|");
+    if bare.starts_with("^range ") && bare.contains(" in ") {
+        return Some(HABITS[0].1);
+    }
     let (_, hint) = HABITS
         .iter()
         .find(|(signs, _)| signs.split(';').any(|sign| bare.contains(sign)))?;
@@ -37,7 +40,7 @@ fn jinja_hint(code: &str) -> Option<&'static str> {
 }
 
 /// The signs of each habit, separated by `;`, and its hint. `^` is the start of the action.
-const HABITS: [(&str, &str); 13] = [
+const HABITS: [(&str, &str); 14] = [
     ("^for ", "for a loop write range _, x := Data.list"),
     ("^endif;^endfor;^elif ", "write end, and else if"),
     ("^set ", "for a variable write x := 1"),
@@ -53,6 +56,10 @@ const HABITS: [(&str, &str); 13] = [
     ("^loop.; loop.", "range i, x := Data.list counts i from 0"),
     ("|length", "write len(Data.list)"),
     (" else ", "for a choice write Data.on ? \"yes\" : \"no\""),
+    (
+        "|len ;|int ",
+        "a pipe works only on a printed value: call the function, as in len(x) > 0",
+    ),
     ("~", "to join texts write +"),
     ("in [;?? [;= [", "for a list write slice(\"a\", \"b\")"),
     ("'", "text needs double quotes"),

@@ -119,15 +119,17 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
         )
     } else if first == "if" && !expression.contains('{') || text.contains("{% if ") {
         Some("for a condition write {{ Data.on ? 'yes' : 'no' }}, or use a .jet template")
-    } else if expression.replace(' ', "").contains("|default(") {
+    } else if expression.contains("| default(") || expression.contains("|default(") {
         Some("for a default write {{ Data.port ?? 80 }}")
     } else if expression.contains(" is defined") || expression.contains(" is not defined") {
         Some("to test for a value write {{ Data.port != nil }}")
     } else if expression
-        .replace("||", "")
-        .split('|')
+        .split(" | ")
         .skip(1)
-        .any(|filter| !filter.contains(['(', '"', '\'']))
+        .any(|filter| !filter.contains('('))
+        || expression
+            .rsplit_once('|')
+            .is_some_and(|(_, last)| crate::expr::builtins::find(last.trim()).is_some())
     {
         Some("a function needs parentheses: write {{ Data.name | upper() }}")
     } else {

@@ -7,7 +7,7 @@ hints 'the properties are' 'cron: [job: {minute: 5}]'
 hints 'if it is a name' 'package: {nginx: present}'
 hints 'in `values`' 'file: [/srv/a: {ensure: present, into: ini, content: {a: b}}]'
 hints 'upper()' 'file: [/srv/a: {ensure: present, content: "{{ Data.x | upper }}"}]'
-echo '[[ Data.x ?? 1 ]]' >a.jet
+echo '[[ Data.x is defined ]]' >a.jet
 hints 'isset(' 'file: [/srv/a: {ensure: present, content: "{{ jet(`a.jet`) }}"}]'
 hints 'data cannot use kvGet' 'file: [/srv/a: {ensure: present}]' "{{ kvGet('a', 'b') }}"
 hints '{{ Data.x }} is empty' 'file: ["/srv/app/{{ Data.x }}": {ensure: absent}]'

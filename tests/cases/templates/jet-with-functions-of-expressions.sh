@@ -28,6 +28,8 @@ fails '[[ printf("%s %s", "a") ]]' 'one value for each verb'
 fails '[[ Data.user | default("www") ]]' '??'
 fails '[[ if Data.user is defined ]][[ end ]]' 'isset('
 fails '[[ for x in Data.names ]][[ end ]]' 'range _, x :='
+fails '[[ range x in Data.names ]][[ end ]]' 'range _, x :='
+fails "[[ Data.names | join(',') ]]" 'double quotes'
 fails "[[ Data.user ?? 'www' ]]" 'double quotes'
 jet "[[ Data.zero ? '1' : '0' ]]"; mistake 'double quotes'
 gives "[[ Data.address[0] == 'x' ]]" true
