@@ -127,3 +127,15 @@ pub(crate) fn base(variable: Variable, in_home: &str) -> Option<String> {
     let base = variable.path().or_else(in_home)?;
     Some(base.trim_end_matches('/').to_owned())
 }
+
+/// `HOME`. If that is unset or `/`, as under init systems, the home directory of the account.
+pub(crate) fn home() -> Option<String> {
+    use ccm_core::host::Accounts;
+    let given = value("HOME");
+    if given.as_deref().is_none_or(|home| matches!(home, "" | "/")) {
+        return crate::Linux::new()
+            .home(nix::unistd::geteuid().as_raw())
+            .or(given);
+    }
+    given
+}

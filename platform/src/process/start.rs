@@ -151,8 +151,17 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
             Cause::Other,
             "is neither a program for this machine nor a script that begins with #!".to_owned(),
         ),
+        (Ok(_), Errno::EACCES) if is_noexec(&path) => fault("run", program, errno).with_hint(
+            "its file system is mounted with noexec: start a script with `sh`, or set TMPDIR to \
+             unpack a tarball or bundle elsewhere",
+        ),
         (_, errno) => fault("run", program, errno),
     }
+}
+
+fn is_noexec(path: &std::path::Path) -> bool {
+    rustix::fs::statvfs(path)
+        .is_ok_and(|found| found.f_flag.contains(rustix::fs::StatVfsMountFlags::NOEXEC))
 }
 
 /// Returns a hint for a foreign-architecture program that is "not found" under `--root`. Without

@@ -160,6 +160,12 @@ pub fn own_identity() -> Option<String> {
     CCM_IDENTITY
         .value()
         .or_else(|| directories.find_map(file_in))
+        // Under an init system, the machine's identity comes before that of the account.
+        .or_else(|| {
+            let home =
+                environment::home().filter(|_| environment::XDG_CONFIG_HOME.path().is_none())?;
+            file_in(home + "/.config/choria/ccm")
+        })
 }
 
 /// The variable that gives sops the identity, unless the user has set that variable.

@@ -2,16 +2,14 @@
 
 use std::path::Path;
 
-use ccm_core::host::Accounts;
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_nats::{Client, Context, Options, Tls, TlsMode};
-use nix::unistd::geteuid;
 
 use super::Settings;
+use crate::environment;
 use crate::environment::base;
 use crate::net::tls;
-use crate::{Linux, environment};
 
 /// The context that is used when the user names none.
 const DEFAULT: &str = "CCM";
@@ -88,15 +86,12 @@ fn path_of(name: &str) -> Result<String> {
     Ok(format!("{base}/nats/context/{name}.json"))
 }
 
-/// Reads an environment variable. If `HOME` is unset or `/`, as under init systems, returns the
-/// account's home directory instead.
+/// Reads an environment variable, with a default for `HOME`.
 fn variable(name: &str) -> Option<String> {
-    let value = environment::value(name);
-    let is_missing = value.as_deref().is_none_or(|home| matches!(home, "" | "/"));
-    if name == "HOME" && is_missing {
-        return Linux::new().home(geteuid().as_raw()).or(value);
+    match name {
+        "HOME" => environment::home(),
+        _ => environment::value(name),
     }
-    value
 }
 
 /// Sets up TLS. Its files are read only if a connection needs them.
