@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 
+use super::aliases::Aliases;
 use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::{Machine, Record};
@@ -27,6 +28,7 @@ use crate::yaml::{self, Node};
 pub struct Mesh {
     record: Record,
     modules: NameMap<Module>,
+    aliases: Aliases,
     view: View,
     logins: Logins,
     /// For each module, the rendered content of each fact, or `None` if it depends on the machine.
@@ -87,6 +89,7 @@ impl Mesh {
         }
         let view = record.view_with(logins);
         let mut mesh = Self {
+            aliases: Aliases::of(&record, &named),
             record,
             modules: named,
             view,
@@ -144,6 +147,7 @@ impl Mesh {
         if let Some(file) = network.file(node) {
             resources.push(Resource::Wireguard(file.into()));
         }
+        let rewritten = self.aliases.rewritten(machine);
         for (name, _) in &machine.modules {
             let Some(module) = self.modules.get(name) else {
                 continue;
@@ -156,7 +160,10 @@ impl Mesh {
                     content,
                 });
             }
-            resources.extend(module.resources.iter().map(Resource::Carried));
+            let own = rewritten
+                .and_then(|modules| modules.get(name))
+                .unwrap_or(&module.resources);
+            resources.extend(own.iter().map(Resource::Carried));
         }
         Ok(Composition {
             node: &machine.name,

@@ -12,6 +12,7 @@
 //! - [`compose`]: combines these into the manifest of a machine
 //! - [`wireguard`]: computes the WireGuard configuration
 
+mod aliases;
 pub mod compose;
 mod login;
 pub mod module;

@@ -197,6 +197,35 @@ impl Node {
         Self { span, content }
     }
 
+    /// A copy in which each entry has the value that `replace` gives for it, if any. The nesting
+    /// limit of documents bounds the recursion.
+    pub(crate) fn with_values(&self, replace: &dyn Fn(&Entry) -> Option<Value>) -> Self {
+        let content = match &self.content {
+            Content::List(items) => {
+                let mut items = items.to_vec();
+                for item in &mut items {
+                    *item = item.with_values(replace);
+                }
+                Content::List(items.into())
+            }
+            Content::Map(entries) => {
+                let mut entries = entries.to_vec();
+                for entry in &mut entries {
+                    entry.value = match replace(entry) {
+                        Some(value) => Self::result(&value, entry.value.span),
+                        None => entry.value.with_values(replace),
+                    };
+                }
+                Content::Map(entries.into())
+            }
+            Content::Scalar { .. } | Content::Result(_) => return self.clone(),
+        };
+        Self {
+            span: self.span,
+            content,
+        }
+    }
+
     /// Whether the node came out of an expression, so that its texts are not templates.
     pub(crate) fn is_result(&self) -> bool {
         matches!(self.content, Content::Result(_))

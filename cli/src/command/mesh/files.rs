@@ -1,5 +1,7 @@
 //! The files of a mesh: its record, and the folder of its modules.
 
+use std::path::Path;
+
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::Files;
 use ccm_core::roster::module::BUILT_IN;
@@ -38,8 +40,12 @@ impl MeshFiles {
                 Error::invalid("no mesh.yaml here or in the configuration directory: give --mesh")
             })?,
         };
-        let modules = Self::modules_only(modules, host, console)?;
-        Ok(Self { record, ..modules })
+        let mut files = Self::modules_only(modules, host, console)?;
+        let beside = path::join(&[&path::parent(&record), "modules"]);
+        if files.modules.is_none() && beside != "modules" && Path::new(&beside).is_dir() {
+            files.modules = is_trusted(&beside, console)?.then_some(beside);
+        }
+        Ok(Self { record, ..files })
     }
 
     /// Locates only the module folder, for commands that need no mesh record.
@@ -192,12 +198,7 @@ impl MeshFiles {
 /// Looks for `name` in the working directory, if it can be trusted there, and then in the
 /// configuration directories.
 fn standard(name: &str, host: &Linux, console: &Console) -> Result<Option<String>> {
-    let mut warnings = Vec::new();
-    let is_here = trusted::is_usable_here(name, &mut warnings)?;
-    for warning in &warnings {
-        problem::warn(console, warning);
-    }
-    if is_here {
+    if is_trusted(name, console)? {
         return Ok(Some(name.to_owned()));
     }
     for folder in facts::files::directories().iter().rev() {
@@ -207,4 +208,14 @@ fn standard(name: &str, host: &Linux, console: &Console) -> Result<Option<String
         }
     }
     Ok(None)
+}
+
+/// Whether a path exists, and no other user can have written it. Warns if one can.
+fn is_trusted(path: &str, console: &Console) -> Result<bool> {
+    let mut warnings = Vec::new();
+    let is_usable = trusted::is_usable_here(path, &mut warnings)?;
+    for warning in &warnings {
+        problem::warn(console, warning);
+    }
+    Ok(is_usable)
 }

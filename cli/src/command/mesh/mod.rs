@@ -213,16 +213,34 @@ impl Compose {
             return Ok(exit::SUCCESS);
         }
         let folder = self.output.unwrap_or_default();
+        let file_of = |node: &str| path::join(&[&folder, &format!("{node}.yaml")]);
+        for node in mesh.record().names() {
+            require_composed(&file_of(node), &host)?;
+        }
         if host.stat_target(&folder)?.is_none() {
             host.make_directory(&folder, &mode(0o755))?;
         }
         for node in mesh.record().names() {
             let text = mesh.compose(node, &network)?.yaml()?;
-            let file = path::join(&[&folder, &format!("{node}.yaml")]);
-            write(&mut host, &file, &text)?;
+            write(&mut host, &file_of(node), &text)?;
         }
         Ok(exit::SUCCESS)
     }
+}
+
+/// Refuses to replace a file that somebody has written by hand.
+fn require_composed(file: &str, host: &Linux) -> Result<()> {
+    let is_empty = host.stat_target(file)?.is_none_or(|found| found.size == 0);
+    if is_empty
+        || host
+            .read(file, ccm_platform::source::LARGEST)?
+            .starts_with(b"# Composed for ")
+    {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "{file} was not written by ccm mesh compose: remove it, or give -o another folder"
+    )))
 }
 
 fn write(host: &mut Linux, file: &str, text: &str) -> Result<()> {
