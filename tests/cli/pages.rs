@@ -47,6 +47,12 @@ fn the_guide_does_what_it_says() {
 }
 
 #[test]
+#[ignore = "needs mounts"]
+fn the_page_on_templates_does_what_it_says() {
+    follow("docs/templates.md");
+}
+
+#[test]
 #[ignore = "needs mounts, age"]
 fn the_recipes_do_what_they_say() {
     follow("docs/cookbook.md");
