@@ -41,10 +41,7 @@ impl<'t> Runtime<'t> {
                 value
             }
             ExprKind::Chain(base, names) => self.chain(base, names, expr.span)?,
-            ExprKind::Call(base, arguments) => match self
-                .shared(base)
-                .map_or_else(|| self.eval(base), Ok)?
-            {
+            ExprKind::Call(base, arguments) => match self.callee(base)? {
                 Val::Function(function) => self.call(function, Some(arguments), None, expr.span)?,
                 other => {
                     let what = format!("{} is not a function", other.kind());

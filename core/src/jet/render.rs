@@ -487,10 +487,11 @@ impl<'t> Runtime<'t> {
     /// Evaluates a stage of a pipeline. Returns `None` if it has written its output itself.
     fn command(&mut self, command: &'t Command, piped: Option<Val>) -> Result<Option<Val>> {
         let is_call = command.arguments.is_some() || piped.is_some();
-        let base = match is_call.then(|| self.shared(&command.base)).flatten() {
-            Some(function) => function,
-            None => self.eval(&command.base)?,
-        };
+        let base = if is_call {
+            self.callee(&command.base)
+        } else {
+            self.eval(&command.base)
+        }?;
         let span = command.base.span;
         let not_function = |this: &Self, kind| {
             this.fault(

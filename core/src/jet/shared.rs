@@ -78,20 +78,18 @@ impl<'t> Runtime<'t> {
         Ok(Value::Null)
     }
 
-    /// The function of expressions that `callee` names, unless jet or the template has that name.
-    /// Only a call finds such a function, so `isset(keys)` is false and `[[ max ]]` is an error.
+    /// Evaluates what is called. A name that neither jet nor the template has may be a function of
+    /// expressions. Only a call finds those, so `isset(keys)` is false and `[[ max ]]` is an error.
     #[inline(never)]
-    pub(super) fn shared(&self, callee: &Expr) -> Option<Val> {
-        match &callee.kind {
-            ExprKind::Identifier(name) if !self.knows(name) => {
-                let name = self
-                    .scope
-                    .functions
-                    .find_shared(&mut |shared| shared == &*name.text)?;
-                Some(Val::Function(Function::Shared(name)))
-            }
-            _ => None,
+    pub(super) fn callee(&mut self, expr: &'t Expr) -> Result<Val> {
+        let functions = self.scope.functions;
+        if let ExprKind::Identifier(name) = &expr.kind
+            && !self.knows(name)
+            && let Some(name) = functions.find_shared(&mut |shared| shared == &*name.text)
+        {
+            return Ok(Val::Function(Function::Shared(name)));
         }
+        self.eval(expr)
     }
 
     /// Calls a function of expressions. `given` has the values of `written`, after any piped value.
