@@ -30,8 +30,19 @@ impl Secrets {
         let mut texts = alloc::vec![text];
         if text.contains("{{") || text.contains("${") {
             let mut parts = text.split(['"', '\'', '`']);
+            let (reads_file, mut is_in_path) =
+                (FILE_CALLS.iter().any(|call| text.contains(call)), false);
             while let (Some(before), Some(literal)) = (parts.next(), parts.next()) {
-                if !is_path(before, literal) {
+                // The ending in `file('conf/' + name + '.txt')` belongs to the path too.
+                is_in_path &= !before.contains([')', '}', ',']) && before.trim_end().ends_with('+');
+                // A path may also reach the call through a pipe or a condition.
+                let has_folder = literal
+                    .rsplit_once('/')
+                    .is_some_and(|(_, name)| name.is_empty() || name.contains('.'));
+                is_in_path |= reads_file && has_folder && !literal.contains([':', ' ', '+']);
+                if is_path(before, literal, is_in_path) {
+                    is_in_path |= literal.contains('/');
+                } else {
                     texts.push(literal);
                 }
             }
@@ -252,12 +263,16 @@ impl<'a> Filter<'a> {
     }
 }
 
+const FILE_CALLS: [&str; 4] = ["file(", "readFile(", "template(", "jet("];
+
 /// Whether a literal is a `lookup` path or a file name. These are not redacted, because errors need
 /// to show them.
-fn is_path(before: &str, literal: &str) -> bool {
+fn is_path(before: &str, literal: &str, is_in_path: bool) -> bool {
     let scopes = ["data.", "facts.", "environ."];
-    let calls = ["file(", "readFile(", "template(", "jet("];
-    let is_argument = calls.iter().any(|call| before.trim_end().ends_with(call));
+    let is_argument = is_in_path
+        || FILE_CALLS
+            .iter()
+            .any(|call| before.trim_end().ends_with(call));
     scopes.iter().any(|scope| literal.starts_with(scope))
         || is_argument && !literal.contains(['{', '[', '<', '='])
 }
@@ -394,6 +409,15 @@ mod tests {
         let error = "hunter2: nothing at data.nam; did you mean data.name?";
         let shown = "REDACTED: nothing at data.nam; did you mean data.name?";
         assert_eq!(secrets.hide(error), shown);
+    }
+
+    #[test]
+    fn the_ending_of_a_computed_path_is_no_secret() {
+        let secrets = secrets(&["{{ file('conf/' + Data.name + '.templ') + 'hunter2' }}"]);
+        assert_eq!(
+            secrets.hide("conf/nas.templ hunter2"),
+            "conf/nas.templ REDACTED"
+        );
     }
 
     #[test]
