@@ -18,6 +18,7 @@ struct Text {
     shown: Shown,
     text: Body,
     marks: Vec<Mark>,
+    modules: Option<(Source, String)>,
 }
 
 /// The source text, stored in the type that it was passed in to avoid a copy.
@@ -107,7 +108,25 @@ impl Source {
             shown,
             text,
             marks,
+            modules: None,
         }))
+    }
+
+    /// The same manifest, with the manifest of a mesh's modules to run before its resources.
+    /// The relative paths of the modules start at `directory`.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn after_modules(&self, modules: Self, directory: &str) -> Self {
+        let mut copy = self.with_text(self.text());
+        if let Some(text) = Arc::get_mut(&mut copy.0) {
+            text.modules = Some((modules, directory.into()));
+        }
+        copy
+    }
+
+    /// See [`Source::after_modules`].
+    pub(crate) fn modules(&self) -> Option<&(Self, String)> {
+        self.0.modules.as_ref()
     }
 
     /// A text without a name, such as an expression. Messages only show the position.

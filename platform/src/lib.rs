@@ -53,6 +53,8 @@ mod process;
 #[doc(hidden)]
 pub mod remote;
 pub mod root;
+#[doc(hidden)]
+pub mod site;
 pub mod source;
 pub mod state;
 pub mod supervisor;

@@ -2,13 +2,22 @@
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
+use ccm_core::manifest::Document;
+use ccm_core::span::Source;
+use ccm_core::text::address::has_scheme;
+use ccm_core::text::path;
 use ccm_core::{Error, Result};
-use ccm_platform::bundle::{self, NewBundle, Seal, SecretKey, Trust, key_text};
+use ccm_platform::bundle::{self, Contents, NewBundle, Seal, SecretKey, Trust, key_text};
+use ccm_platform::site::Site;
 use ccm_platform::{Linux, source};
 
 use crate::console::logger::Console;
+use crate::console::problem;
 use crate::exit;
 use crate::flag::whole_number;
+use crate::run::load::top_of;
+use crate::run::site::{Collection, DATA_FILES};
+use crate::run::unknown_keys;
 
 /// Creates and verifies signed bundles, which `ccm apply` accepts like a manifest.
 #[derive(FromArgs, ArgsInfo)]
@@ -26,7 +35,7 @@ enum Command {
     Keygen(Keygen),
 }
 
-/// Creates a bundle from a folder with a manifest.yaml.
+/// Creates a bundle of a manifest or its folder, with the files that the manifest names.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "create")]
 struct Create {
@@ -45,7 +54,7 @@ struct Create {
     /// the host name of the only machine that may apply it (default: all may)
     #[argh(option, arg_name = "NAME")]
     node: Option<String>,
-    /// the folder
+    /// a folder with a manifest.yaml, or the manifest of one machine
     #[argh(positional)]
     directory: String,
 }
@@ -77,7 +86,7 @@ struct Keygen {
 impl Bundle {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         let text = match self.command {
-            Command::Create(create) => create.run()?,
+            Command::Create(create) => create.run(console)?,
             Command::Verify(verify) => verify.run()?,
             Command::Keygen(keys) => {
                 format!("key {}", bundle::generate(&keys.secret, &keys.public)?)
@@ -89,7 +98,7 @@ impl Bundle {
 }
 
 impl Create {
-    fn run(self) -> Result<String> {
+    fn run(self, console: &Console) -> Result<String> {
         let mut host = Linux::new();
         let key = SecretKey::parse(&key_text(&host, &self.key)?)
             .map_err(|error: Error| error.doing(self.key.clone()))?;
@@ -101,13 +110,52 @@ impl Create {
             version: self.counter,
             machine: self.node,
         };
-        let (seal, files) = bundle::create(&mut host, &new, &key)?;
+        let contents = contents(&new, &host, console)?;
+        let (seal, files) = bundle::create_with(&mut host, &new, &contents, &key)?;
         let list: String = files
             .iter()
             .map(|file| format!("\n  {file}"))
             .collect_small();
         Ok(described(&seal) + &list)
     }
+}
+
+/// Collects the files of a bundle, and refuses a site that would fail on every machine.
+fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Contents> {
+    let file = source::manifest_of(new.folder)?;
+    let folder = path::parent(&file);
+    let not_local = || Error::invalid(format!("{file} is not a local manifest or its folder"));
+    if has_scheme(&file) {
+        return Err(not_local());
+    }
+    let mut collection = Collection::new(&file, Site::of_file(host, &file, path::name(&file))?)?;
+    let manifest = Source::of_file(file.clone(), collection.site.text().ok_or_else(not_local)?);
+    Document::read(&manifest, unknown_keys())?;
+    let top = top_of(&manifest, &folder, host, console)?;
+    let unsent = collection.add_files(&manifest, &new.left_out(), host)?;
+    unsent.require_usable(&|file| {
+        collection
+            .name_of(file)
+            .is_ok_and(|name| name == "." || collection.site.has(&name))
+    })?;
+    let mut warnings = collection.add_secrets(&top, host)?;
+    // ccm 0.4.0 has packed the clear secrets of a self-contained folder, which must keep working.
+    let is_plain = !collection.origin.is_alone && collection.site.levels_above() == 0;
+    if let Some(clear) = warnings.pop_if(|_| !is_plain) {
+        return Err(clear);
+    }
+    for name in DATA_FILES {
+        if collection.site.has(name) && bundle::looks_private(host, &folder, name) {
+            warnings.push(Error::invalid(format!(
+                "{folder}/{name} is private or ignored by git, but whoever gets the bundle can read \
+                 it: list it in .ccmignore"
+            )));
+        }
+    }
+    for warning in unsent.warnings.iter().chain(&warnings) {
+        problem::warn(console, warning);
+    }
+    collection.into_contents(&top)
 }
 
 impl Verify {

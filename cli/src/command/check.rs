@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
+use ccm_core::engine::Run;
 use ccm_core::engine::check::{self, Finding};
-use ccm_core::engine::{Loaded, Run};
-use ccm_core::manifest::SecretFile;
 use ccm_core::span::Source;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json::{self, JsonStyle};
@@ -119,7 +118,7 @@ impl Check {
         let load = |directory: &str, name: &str| loader.load(&host, console, directory, name);
         let loaded = load("", manifest)?;
         parts::require_for_manifest(&loaded, &host)?;
-        let mut data = readable_secrets(&loaded, check, &host, console)?;
+        let mut data = secrets::Cache::default().load(&loaded, Some(check), &host, console)?;
         if hiera.is_none() {
             let read = |name: &String| load::read(console, name, || load_overlay(&host, name));
             *hiera = Some(self.hiera.iter().map(read).collect_small());
@@ -249,27 +248,4 @@ impl Check {
         result.insert("not_checked", unchecked.collect_small::<Vec<_>>());
         Ok(json::to_string(&Value::Map(result), JsonStyle::PRETTY)? + "\n")
     }
-}
-
-/// Loads the secret files that are readable on this machine. Files that cannot be decrypted, or
-/// that may be missing because git ignores them, are listed as not checked instead of failing the
-/// check.
-fn readable_secrets(
-    manifest: &Loaded,
-    check: &mut check::Check,
-    host: &Linux,
-    console: &Console,
-) -> Result<Vec<Source>> {
-    let mut sources = Vec::new();
-    for file in SecretFile::all_of(&manifest.source)? {
-        let may_be_ignored = !manifest.unpacked && !file.name.ends_with(".age");
-        match secrets::load(&file, manifest, host, console) {
-            Ok(source) => sources.push(source),
-            Err(error) if error.is_locked() || may_be_ignored && error.missing().is_some() => {
-                check.add_unknown_data(error);
-            }
-            Err(error) => return Err(error),
-        }
-    }
-    Ok(sources)
 }

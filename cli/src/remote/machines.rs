@@ -12,6 +12,7 @@ use argh::FromArgValue;
 use ccm_core::engine::Summary;
 use ccm_core::host::{Processes, Stop};
 use ccm_core::remote::{Origin, Request};
+use ccm_core::span::Source;
 use ccm_core::{Error, Result};
 use ccm_platform::remote::{self, Binaries, Site, Terminal};
 use ccm_platform::{Linux, environment};
@@ -34,6 +35,8 @@ pub(crate) struct Machine<'a> {
     pub(crate) destination: Destination,
     pub(crate) site: Payload<'a>,
     pub(crate) origin: Option<Origin>,
+    /// The clear text of the manifest's `secrets`.
+    pub(crate) secrets: Vec<Source>,
 }
 
 /// The site (a manifest and its files) that is sent to a machine.

@@ -85,12 +85,13 @@ impl Call {
         let mut settings = machines::Settings::take(&mut self, destinations.len() > 1, console)?;
         let host = ccm_platform::Linux::new();
         let mut request = job::request(&mut self, &mut settings, &host, console)?;
-        let site = site::gather(&self, &mut request, &host, console)?;
+        let (site, secrets) = site::gather(&self, &mut request, &host, console)?;
         let machines = destinations.into_iter().map(|to| machines::Machine {
             name: to.text.clone(),
             destination: to,
             site: machines::Payload::Shared(site.as_ref()),
             origin: request.origin.clone(),
+            secrets: secrets.clone(),
         });
         let machines: Vec<_> = machines.collect();
         machines::run(&machines, &request, settings, console)

@@ -167,6 +167,7 @@ impl<'a> Display<'a> {
             (State::NotRun, _) => "not run",
             (State::NotReached, _) => "not reached",
             (State::Unknown, _) => "not known",
+            (State::Uncertain, _) => "may change",
             (State::Undone, _) => "undone",
             (State::Kept, 0 | 2) => "kept",
             (State::Ended, 0) if self.knows_changes => "stable",

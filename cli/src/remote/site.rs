@@ -2,59 +2,60 @@
 //! text of its secrets.
 
 use ccm_core::Result;
-use ccm_core::engine::Loaded;
-use ccm_core::manifest::{SecretFile, add_named_files};
-use ccm_core::remote::{Origin, Request};
+use ccm_core::remote::Request;
 use ccm_core::span::Source;
 use ccm_core::text::{address, path};
 use ccm_core::yaml::{self, Limits};
 use ccm_platform::remote::Site;
 use ccm_platform::{Linux, source};
 
-use super::{Call, job};
+use super::Call;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
-use crate::run::environment::absolute;
+use crate::run::load::top_of;
 use crate::run::secrets;
+use crate::run::site::{Collection, private_files};
 
-/// Collects the manifest and files to send, and adds their origin and secrets to `request`. Returns
-/// `None` if the command has no manifest, or the target fetches it.
+/// Collects the manifest, files and secrets to send, and adds their origin to `request`. There is no
+/// site if the command has no manifest, or the target fetches it.
 pub(super) fn gather(
     call: &Call,
     request: &mut Request,
     host: &Linux,
     console: &Console,
-) -> Result<Option<Site>> {
+) -> Result<(Option<Site>, Vec<Source>)> {
+    let mut secrets = Vec::new();
     let Some(file) = local_manifest(call)? else {
-        return Ok(None);
+        return Ok((None, secrets));
     };
-    let (origin, folder) = (origin(&file)?, path::parent(&file));
-    let mut site = Site::of_file(host, &file, &origin.file)?;
-    let manifest = site.text().map(|text| Source::of_file(file, text));
-    if let Some(manifest) = &manifest {
-        add_secrets(manifest, &folder, request, host, console)?;
-    }
-    let left_out = private_files(request, &folder);
-    let left_out: Vec<&str> = left_out.iter().map(String::as_str).collect();
-    if !origin.is_alone {
-        site = Site::of_folder(host, &folder, &left_out)?;
-    }
-    if let Some(manifest) = manifest {
-        let folder = path::clean(&absolute(&folder)?);
-        let add = &mut |path: &str| site.add_named(host, (&folder, &origin), path, &left_out);
-        let unsent = add_named_files(manifest, (&folder, !origin.is_alone), host, add)?;
-        for warning in &unsent.warnings {
+    let mut collection = Collection::new(&file, Site::of_file(host, &file, path::name(&file))?)?;
+    if let Some(text) = collection.site.text() {
+        let folder = path::parent(&file);
+        let manifest = Source::of_file(file, text);
+        let top = top_of(&manifest, &folder, host, console)?;
+        // Fail on invalid YAML. Otherwise the `secrets` list could be missed, and its files would be
+        // sent with the rest of the folder.
+        if top.source.text().contains("secrets") {
+            yaml::read(&top.source, &Limits::default())?;
+        }
+        secrets = secrets::load_all(&top, host, console)?;
+        let mut left_out = private_files(&top.directory);
+        secrets.iter().for_each(|file| left_out.add(file.name()));
+        request
+            .files
+            .iter()
+            .for_each(|file| left_out.add(&file.name));
+        for warning in &collection.add_files(&manifest, &left_out, host)?.warnings {
             problem::warn(console, warning);
         }
-        site.lacks_computed = unsent.computed > 0;
-        site.shown.clone_from(&origin.shown);
     }
+    let Collection { site, origin, .. } = collection;
     for name in site.files().filter(|_| console.shows(Level::Info)) {
         let file = path::join(&[&origin.shown, name]);
         console.diagnose(Level::Info, "sending", &[("file", file)]);
     }
     request.origin = Some(origin);
-    Ok(Some(site))
+    Ok((Some(site), secrets))
 }
 
 /// Whether a line of output reports a missing file that could have been sent with the site in
@@ -77,55 +78,4 @@ fn local_manifest(call: &Call) -> Result<Option<String>> {
     let file = address::local_path(&source::manifest_of(name)?)?;
     file.as_deref().map(source::check_address).transpose()?;
     Ok(file)
-}
-
-fn origin(manifest: &str) -> Result<Origin> {
-    let (name, folder) = (path::name(manifest), path::parent(manifest));
-    let mut origin = Origin::default();
-    name.clone_into(&mut origin.file);
-    origin.shown = manifest.strip_suffix(name).unwrap_or_default().to_owned();
-    origin.identity = match manifest {
-        "-" => "ssh:".into(),
-        _ => format!("ssh:{}/", absolute(&folder)?.trim_end_matches('/')),
-    };
-    origin.is_alone = name != "manifest.yaml";
-    Ok(origin)
-}
-
-fn add_secrets(
-    manifest: &Source,
-    folder: &str,
-    request: &mut Request,
-    host: &Linux,
-    console: &Console,
-) -> Result<()> {
-    // Fail on invalid YAML. Otherwise the `secrets` list could be missed, and its files would be
-    // sent with the rest of the folder.
-    if manifest.text().contains("secrets") {
-        yaml::read(manifest, &Limits::default())?;
-    }
-    let loaded = Loaded {
-        source: manifest.clone(),
-        directory: folder.into(),
-        unpacked: false,
-        identity: String::new(),
-        digest: None,
-    };
-    for file in SecretFile::all_of(manifest)? {
-        let clear = secrets::load(&file, &loaded, host, console)?;
-        // Insert at the front, so that the file stays private if it is also given with `--hiera`.
-        request.files.insert(0, job::given(&clear));
-    }
-    Ok(())
-}
-
-/// Lists the files that must never be written to the target's disk: data files and the decryption
-/// key.
-fn private_files(request: &Request, folder: &str) -> Vec<String> {
-    let mut files: Vec<String> = request.files.iter().map(|it| it.name.clone()).collect();
-    for name in [".env", ".hiera"] {
-        files.extend([name.into(), format!("{folder}/{name}")]);
-    }
-    files.extend(source::encrypted::own_identity());
-    files
 }

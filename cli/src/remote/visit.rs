@@ -43,6 +43,8 @@ pub(super) enum State {
     NotReached,
     /// The call has ended with its exit code.
     Ended,
+    /// The call was a dry run that has found only uncertain changes.
+    Uncertain,
     /// The run was a trial and has been confirmed.
     Kept,
     Undone,
@@ -190,6 +192,12 @@ impl<'a> Visit<'a> {
     }
 
     fn ended(&self, code: u8) -> Outcome {
+        if code == ccm_core::remote::MAY_CHANGE {
+            return Outcome {
+                state: State::Uncertain,
+                code: 2,
+            };
+        }
         let outcome = Outcome {
             state: State::Ended,
             code,
@@ -442,6 +450,10 @@ impl<'a> Visit<'a> {
                 Message::Patience(time.saturating_add(2 * AFTER_TRIAL).as_secs()).write(out);
                 request = self.sender.request.clone();
                 request.origin.clone_from(&self.machine.origin);
+                // Insert at the front, so that a file stays private if it is also given with `--hiera`.
+                for secret in &self.machine.secrets {
+                    request.files.insert(0, super::job::given(secret));
+                }
                 if let Some(site) = self.site {
                     Message::Site(site.size).write(out);
                 }

@@ -1,12 +1,13 @@
 //! Loads manifests, and checks the bundles that they come in. [`super::inputs`] loads the rest.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::RefCell;
 use std::path::Path;
 use std::time::Instant;
 
 use ccm_core::engine::Loaded;
+use ccm_core::manifest::Handover;
 use ccm_core::span::Source;
-use ccm_core::text::address::{END_OF_REPOSITORY, END_OF_TOP, NOT_SENT, has_scheme, is_remote};
+use ccm_core::text::address::{END_OF_REPOSITORY, END_OF_TOP, SENT, has_scheme, is_remote};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Kept;
@@ -16,6 +17,7 @@ use ccm_platform::{Linux, root, source};
 
 use super::environment::absolute;
 use super::guard::Guard;
+use super::parts;
 use crate::console::logger::{Console, Level, shown};
 
 /// Loads manifests, and keeps their unpacked files until the run ends.
@@ -28,12 +30,15 @@ pub(crate) struct Loader {
     sealed: RefCell<Vec<String>>,
     /// The value of `--manifest`.
     chosen: Option<String>,
-    /// The archive from which `--manifest` has chosen.
-    repository: OnceCell<Repository>,
+    /// The archive from which `--manifest` has chosen, or whose generated manifest has handed over.
+    repository: RefCell<Option<Repository>>,
+    /// The modules of a machine that also has its own manifest.
+    modules: RefCell<Option<Loaded>>,
     pub(crate) guard: Guard,
 }
 
 /// An unpacked repository. Its commands start where they would with `--host`.
+#[derive(Clone)]
 struct Repository {
     top: String,
     /// The folder of the top manifest, if that is a `manifest.yaml`. Only the commands of the
@@ -63,6 +68,83 @@ impl Loader {
         directory: &str,
         name: &str,
     ) -> Result<Loaded> {
+        if name == Handover::MODULES
+            && let Some(modules) = &*self.modules.borrow()
+        {
+            return Ok(modules.clone());
+        }
+        let loaded = self.load_file(host, console, directory, name)?;
+        if directory.is_empty() {
+            return self.hand_over(host, console, loaded);
+        }
+        Ok(loaded)
+    }
+
+    /// Replaces a generated top manifest by the manifest that it hands the run over to. The run
+    /// keeps its identity and revision.
+    pub(crate) fn hand_over(
+        &self,
+        host: &Linux,
+        console: &Console,
+        mut top: Loaded,
+    ) -> Result<Loaded> {
+        let mut is_last = false;
+        while let Some(handover) = Handover::of(&top.source) {
+            if is_last {
+                return Err(Error::invalid(format!(
+                    "{} was composed by ccm mesh, and cannot be the `manifest` of a machine",
+                    top.source.name()
+                )));
+            }
+            // Only the manifest of a bundle may lead to a composed one.
+            is_last =
+                self.repository.borrow().is_some() || !top.unpacked || handover.modules.is_some();
+            let file = source::manifest_of(&handover.path(&top.directory, top.unpacked)?)?;
+            let root = match top
+                .directory
+                .split_once(END_OF_TOP)
+                .filter(|_| top.unpacked)
+            {
+                Some((root, _)) => Some(root.to_owned()),
+                None => file
+                    .split_once(SENT)
+                    .map(|(private, _)| [private, SENT].concat()),
+            };
+            let site = file.strip_suffix("/manifest.yaml").map(str::to_owned);
+            self.repository
+                .replace(root.map(|top| Repository { top, site }));
+            let mut main = self.load_file(host, console, ".", &file)?;
+            if main.digest.is_some() {
+                return Err(Error::invalid(format!(
+                    "{file} is an archive, and cannot be the `manifest` of a machine"
+                )));
+            }
+            if let Some(source) = handover.modules {
+                main.source = main.source.after_modules(source.clone(), &top.directory);
+                let modules = Loaded {
+                    source,
+                    identity: Handover::MODULES.into(),
+                    ..top.clone()
+                };
+                parts::require_for_manifest(&modules, host)?;
+                self.modules.replace(Some(modules));
+            }
+            top = Loaded {
+                identity: top.identity,
+                digest: top.digest,
+                ..main
+            };
+        }
+        Ok(top)
+    }
+
+    fn load_file(
+        &self,
+        host: &Linux,
+        console: &Console,
+        directory: &str,
+        name: &str,
+    ) -> Result<Loaded> {
         // `directory` is empty only for the manifest named on the command line.
         let is_named = directory.is_empty();
         let reference = match received::site() {
@@ -86,6 +168,12 @@ impl Loader {
         let outer = (self.unpacked.borrow().iter().map(folder))
             .chain(self.kept.borrow().clone())
             .find(below);
+        let repository = self
+            .repository
+            .borrow()
+            .clone()
+            .filter(|repository| repository.site.as_ref().is_some_and(below));
+        let outer = outer.or(repository.map(|repository| repository.top));
         let trust = self.guard.trust(in_bundle);
         let chosen = self.chosen.as_deref().filter(|_| is_named);
         let mut loaded = read(console, &reference, || {
@@ -101,6 +189,10 @@ impl Loader {
             root::outside(|| absolute(&reference))?
         };
         let sent = rename_if_sent(&mut loaded, &mut identity);
+        // Name a manifest of a bundle by its path in the repository.
+        if let Some((_, name)) = loaded.name.split_once(SENT) {
+            loaded.name = name.trim_start_matches('/').to_owned();
+        }
         if let Some(seal) = &loaded.seal {
             self.guard.check_machine(seal)?;
             self.guard.admit(&identity, &seal.name, seal.version)?;
@@ -120,10 +212,10 @@ impl Loader {
                 path::clean(chosen).trim_end_matches("/manifest.yaml")
             );
             let is_folder = loaded.name.rsplit(['/', ':']).next() == Some("manifest.yaml");
-            self.repository.get_or_init(|| Repository {
+            self.repository.replace(Some(Repository {
                 top: top.clone(),
                 site: is_folder.then(|| loaded.folder.clone()),
-            });
+            }));
         }
         self.unpacked.borrow_mut().extend(loaded.unpacked);
         Ok(Loaded {
@@ -142,7 +234,7 @@ impl Loader {
     fn marked(&self, folder: &str, top: &str) -> String {
         let folder = path::clean(folder);
         let is_in = |site: &String| Path::new(&folder).starts_with(site);
-        let mark = match self.repository.get() {
+        let mark = match &*self.repository.borrow() {
             Some(repository)
                 if repository.top == top && !repository.site.as_ref().is_some_and(is_in) =>
             {
@@ -183,6 +275,20 @@ impl Loader {
     }
 }
 
+/// The top manifest of a run of `manifest`, whose files are in the local `directory`.
+pub(crate) fn top_of(
+    manifest: &Source,
+    directory: &str,
+    host: &Linux,
+    console: &Console,
+) -> Result<Loaded> {
+    let loaded = Loaded {
+        directory: directory.into(),
+        ..Loaded::new(manifest.clone())
+    };
+    Loader::new(Guard::for_check(None)).hand_over(host, console, loaded)
+}
+
 /// Renames a manifest sent by `--host` to its path on the sender, since the folder it is received
 /// in changes with every run. If it arrived as part of a whole folder, returns the local directory
 /// that corresponds to the sender's root.
@@ -200,8 +306,9 @@ fn rename_if_sent(loaded: &mut source::Loaded, identity: &mut String) -> Option<
     }
     loaded.name = [&*origin.shown, &name].concat();
     *identity = [&*origin.identity, &file].concat();
-    if origin.identity.is_empty() {
-        loaded.folder = NOT_SENT.into();
+    // A composed manifest has the same name and identity as with `ccm mesh apply`.
+    if name == origin.file && name.starts_with("mesh:") {
+        (loaded.name, *identity) = (name, file);
     }
     (!origin.is_alone).then(|| top.to_owned())
 }

@@ -15,6 +15,7 @@ pub(crate) mod remount;
 pub(crate) mod report;
 pub(crate) mod root;
 pub(crate) mod secrets;
+pub(crate) mod site;
 mod table;
 mod tense;
 pub(crate) mod trace;
@@ -28,10 +29,12 @@ use ccm_core::engine::check::Check;
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
 use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
+use ccm_core::remote::MAY_CHANGE;
 use ccm_core::span::Source;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{RunLock, run_directory};
+use ccm_platform::remote::received;
 use ccm_platform::root::outside;
 use ccm_platform::{Linux, state, trusted};
 
@@ -45,6 +48,17 @@ use crate::console::problem;
 
 /// The bit of the exit code for a run that has failed.
 const FAILED: u8 = 4;
+
+/// What to do about the unknown keys of a manifest.
+pub(crate) fn unknown_keys() -> Unknown {
+    match ccm_platform::environment::NO_SCHEMA_VALIDATION
+        .value()
+        .as_deref()
+    {
+        Some("1") => Unknown::Warn,
+        _ => Unknown::Refuse,
+    }
+}
 
 /// Everything that is needed to run manifests.
 pub(crate) struct Setup<'a> {
@@ -158,13 +172,7 @@ impl<'a> Setup<'a> {
             },
             environ,
             overlay: overlay.map(Arc::new),
-            unknown: match ccm_platform::environment::NO_SCHEMA_VALIDATION
-                .value()
-                .as_deref()
-            {
-                Some("1") => Unknown::Warn,
-                _ => Unknown::Refuse,
-            },
+            unknown: unknown_keys(),
             ..Run::new(&loaded.identity, facts)
         })
     }
@@ -246,10 +254,16 @@ impl<'a> Setup<'a> {
         if has_summary {
             reporter.summarise(&summary, stop.is_some());
         }
+        let is_uncertain = reporter.is_uncertain();
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
         // Skip dropping each resource: the process exits soon, which frees the memory faster.
         std::mem::forget(plan);
-        Ok(self.end_run(&summary, stop))
+        let has_remote_terminal =
+            received::request().is_some_and(|request| request.terminal.columns.is_some());
+        Ok(match self.end_run(&summary, stop) {
+            2 if is_uncertain && has_remote_terminal => MAY_CHANGE,
+            code => code,
+        })
     }
 
     /// Finishes a run after its last resource, and returns the exit code. The caller must hold the

@@ -62,6 +62,11 @@ impl<'a> Reporter<'a> {
         }
     }
 
+    /// Whether the report has changes, but only those that a dry run is not sure of.
+    pub(crate) fn is_uncertain(&self) -> bool {
+        self.table.is_uncertain()
+    }
+
     /// Writes a line of JSON. The control characters that JSON allows are escaped too.
     fn json(&self, written: ccm_core::Result<String>) {
         let text = match written {

@@ -1,16 +1,58 @@
 //! Reads the files that the top manifest names in `secrets`.
 
+use std::cell::RefCell;
+
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
+use ccm_core::engine::check::Check;
 use ccm_core::manifest::SecretFile;
 use ccm_core::span::Source;
 use ccm_core::text::path;
+use ccm_core::value::NameMap;
 use ccm_platform::remote::received;
 use ccm_platform::source::encrypted::{load_overlay, load_secret};
 use ccm_platform::{Linux, root};
 
 use crate::console::logger::{Console, Level};
+
+/// The secret files that were read, so that a file of many machines is decrypted once.
+#[derive(Default)]
+pub(crate) struct Cache(RefCell<NameMap<Result<Source>>>);
+
+impl Cache {
+    /// Loads the secret files of a manifest. With a `check`, files that cannot be decrypted, or that
+    /// may be missing because git ignores them, are listed as not checked instead of failing.
+    pub(crate) fn load(
+        &self,
+        manifest: &Loaded,
+        mut check: Option<&mut Check>,
+        host: &Linux,
+        console: &Console,
+    ) -> Result<Vec<Source>> {
+        let (mut known, mut sources) = (self.0.borrow_mut(), Vec::new());
+        for file in SecretFile::all_of(&manifest.source)? {
+            if known.get(&file.name).is_none() {
+                known.insert(
+                    file.name.as_str().into(),
+                    load(&file, manifest, host, console),
+                );
+            }
+            let may_be_ignored = !manifest.unpacked && !file.name.ends_with(".age");
+            match (known.get(&file.name), &mut check) {
+                (Some(Ok(source)), _) => sources.push(source.clone()),
+                (Some(Err(error)), Some(check))
+                    if error.is_locked() || may_be_ignored && error.missing().is_some() =>
+                {
+                    check.add_unknown_data(error.copy());
+                }
+                (Some(Err(error)), _) => return Err(error.copy()),
+                (None, _) => {}
+            }
+        }
+        Ok(sources)
+    }
+}
 
 /// Loads and decrypts all secret files, in the order listed.
 pub(crate) fn load_all(manifest: &Loaded, host: &Linux, console: &Console) -> Result<Vec<Source>> {
@@ -22,12 +64,7 @@ pub(crate) fn load_all(manifest: &Loaded, host: &Linux, console: &Console) -> Re
 }
 
 /// Loads one secret file, decrypting it if necessary.
-pub(crate) fn load(
-    file: &SecretFile,
-    manifest: &Loaded,
-    host: &Linux,
-    console: &Console,
-) -> Result<Source> {
+fn load(file: &SecretFile, manifest: &Loaded, host: &Linux, console: &Console) -> Result<Source> {
     console.diagnose(Level::Info, "reading", &[("source", file.name.clone())]);
     let read = || {
         let path = file.path(&manifest.directory, manifest.unpacked)?;

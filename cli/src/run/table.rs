@@ -11,6 +11,7 @@
 
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
 use ccm_core::resource::Delta;
+use ccm_core::value::NameMap;
 
 use super::tense::{past, present};
 use crate::console::logger::{Console, Level, shown};
@@ -30,6 +31,10 @@ pub(super) struct Table<'a> {
     foreseen: u64,
     /// The numbers of "may change" resources that the summary has counted as changed and as stable.
     uncertain: (u64, u64),
+    /// The value of `foreseen` when each running resource began.
+    foreseen_before: Vec<u64>,
+    /// Whether a change of each resource is certain, by its name and its alias.
+    certain: NameMap<bool>,
     /// The diff of the running resource, which is shown below its line.
     diff: String,
 }
@@ -43,6 +48,8 @@ impl<'a> Table<'a> {
             waiting: 0,
             foreseen: 0,
             uncertain: (0, 0),
+            foreseen_before: Vec::new(),
+            certain: NameMap::default(),
             diff: String::new(),
         }
     }
@@ -70,6 +77,37 @@ impl<'a> Table<'a> {
     /// Records that one of the waiting resources has started.
     pub(super) fn begin(&mut self) {
         self.waiting = self.waiting.saturating_sub(1);
+        self.foreseen_before.push(self.foreseen);
+    }
+
+    pub(super) fn is_uncertain(&self) -> bool {
+        self.mode.noop && self.foreseen == 0 && self.uncertain.0 > 0
+    }
+
+    /// The word for a resource. A role or a refresh only may change if all its causes only may.
+    fn outcome(&mut self, event: &Event) -> (&'static str, u8) {
+        let mut shown = outcome(event);
+        let has_no_certain_child = self.foreseen_before.pop() == Some(self.foreseen);
+        let is_uncertain = |cause: &String| self.certain.get(cause) == Some(&false);
+        let has_uncertain_causes = match event.differences() {
+            _ if event.kind.name == "apply" => has_no_certain_child,
+            [only] => only
+                .because
+                .as_ref()
+                .is_some_and(|causes| !causes.is_empty() && causes.iter().all(is_uncertain)),
+            _ => false,
+        };
+        if shown.0 == WOULD_CHANGE && has_uncertain_causes {
+            shown = (MAY_CHANGE, YELLOW);
+        }
+        if event.noop && event.outcome.changed {
+            for name in event.alias.iter().chain([&event.name]) {
+                *self
+                    .certain
+                    .or_default(&format!("{}#{name}", event.kind.name)) |= shown.0 == WOULD_CHANGE;
+            }
+        }
+        shown
     }
 
     pub(super) fn keep_diff(&mut self, text: &str) {
@@ -80,7 +118,7 @@ impl<'a> Table<'a> {
     /// be omitted.
     pub(super) fn event(&mut self, event: &Event) {
         let diff = std::mem::take(&mut self.diff);
-        let (word, colour) = outcome(event);
+        let (word, colour) = self.outcome(event);
         match (word, event.outcome.changed) {
             (WOULD_CHANGE, _) => self.foreseen += 1,
             (MAY_CHANGE, true) => self.uncertain.0 += 1,

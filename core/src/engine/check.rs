@@ -45,6 +45,8 @@ pub struct Check {
     is_strict: bool,
     /// The top manifest, if the run has parsed it already.
     parsed: Option<yaml::Document>,
+    /// The full paths of the files that the latest machine has named by relative paths.
+    beside: NameMap<()>,
 }
 
 /// A mistake, or something that could not be checked.
@@ -97,7 +99,14 @@ impl Check {
             Ok(run) => walk.all(loaded, &run, None),
             Err(error) => walk.fault(error),
         }
+        self.beside = walk.target.beside.take();
         self.machines += 1;
+    }
+
+    /// The files that the latest machine has named by relative paths.
+    #[doc(hidden)]
+    pub fn files(&self) -> impl Iterator<Item = &str> {
+        self.beside.iter().map(|(path, ())| &**path)
     }
 
     /// The mistakes of a manifest with `strict`, on the machine that is about to run it.

@@ -111,7 +111,9 @@ impl Document {
     }
 
     /// Whether the manifest has `strict: true`.
-    pub(crate) fn is_strict(&self) -> bool {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn is_strict(&self) -> bool {
         let strict = self
             .yaml
             .root()

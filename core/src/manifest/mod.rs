@@ -11,6 +11,7 @@
 
 mod document;
 mod given;
+mod handover;
 mod mistakes;
 mod needs;
 mod overlay;
@@ -20,6 +21,7 @@ mod secrets;
 pub(crate) mod shared;
 pub(crate) mod slips;
 mod unknown_keys;
+mod unsent;
 mod unused_keys;
 
 use alloc::format;
@@ -30,9 +32,11 @@ use alloc::vec::Vec;
 pub use document::{Document, Item, Items, Message, Resources, Unknown};
 pub(crate) use given::GivenLists;
 #[doc(hidden)]
+pub use handover::Handover;
+#[doc(hidden)]
 pub use needs::{Need, Needs};
 #[doc(hidden)]
-pub use paths::{Unsent, add_named_files, applied_by};
+pub use paths::{add_named_files, applied_by};
 #[doc(hidden)]
 pub use secrets::SecretFile;
 #[doc(hidden)]
@@ -40,6 +44,8 @@ pub use shared::SharedFiles;
 #[doc(hidden)]
 pub use slips::resolve_data;
 pub(crate) use unknown_keys::Given;
+#[doc(hidden)]
+pub use unsent::Unsent;
 #[doc(hidden)]
 pub use unused_keys::misspelt_keys;
 
@@ -163,12 +169,13 @@ impl Manifest {
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
-        let items = match document.resources {
+        let mut items = match document.resources {
             Resources::Inline(items) => items,
             Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)
                 .map_err(|error| error.at(site).doing("creating the list of resources"))?,
         };
         warnings.extend(mistakes::misspelt_defaults(&items));
+        handover::add_modules(document.yaml.source(), &mut items);
         Ok(Self {
             world,
             pre_message,

@@ -1,4 +1,5 @@
-//! Finds the local files that a manifest and its children refer to, so that `--host` can send them.
+//! Finds the local files that a manifest and its children refer to, for `--host`, bundles and the
+//! mesh.
 //!
 //! The sender does not know the facts of the target, so nothing is evaluated: every resource is
 //! included, regardless of its `control`. `reads` searches the expressions and templates. A new
@@ -9,6 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::reads::{LARGEST, Search, Use, add_words, next_code};
+use super::unsent::{Needed, Unsent};
 use super::{Document, Item, Items, Resources, SecretFile, Unknown, shared};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
@@ -24,19 +26,9 @@ use crate::yaml::{self, Limits, Node};
 /// cannot be sent. A trailing slash adds a folder without its files.
 type Add<'a> = dyn FnMut(&str) -> Result<()> + 'a;
 
-/// The files that are not sent, although a run may need them.
-#[derive(Debug, Default)]
-#[non_exhaustive]
-pub struct Unsent {
-    /// Paths that exist, but cannot be sent.
-    pub warnings: Vec<Error>,
-    /// The number of computed paths for which no folder to send could be determined.
-    pub computed: usize,
-}
-
 /// Calls `add` for each file and folder that a manifest refers to. `directory` is absolute, and
-/// `is_whole` means that it is already sent in full. An invalid manifest is skipped here, since the
-/// run will report it.
+/// `is_whole` means that it is already sent in full. An invalid manifest is skipped here: see
+/// [`Unsent::require_usable`].
 ///
 /// # Errors
 /// If a path that every run needs cannot be sent.
@@ -105,6 +97,8 @@ struct Mention<'a> {
     always_runs: bool,
     /// An earlier command of the manifest may create the file.
     follows_command: bool,
+    /// The path is that of a resource, and not of a child manifest or of data.
+    is_source: bool,
 }
 
 impl<'a, 'b> Walk<'a, 'b> {
@@ -124,6 +118,9 @@ impl<'a, 'b> Walk<'a, 'b> {
 
     fn all(&mut self, manifest: &Source, always_runs: bool) -> Result<()> {
         self.manifest(manifest, self.top, always_runs)?;
+        if let Some((modules, directory)) = manifest.modules() {
+            self.manifest(modules, directory, always_runs)?;
+        }
         self.children()
     }
 
@@ -159,8 +156,17 @@ impl<'a, 'b> Walk<'a, 'b> {
 
     fn manifest(&mut self, source: &Source, directory: &str, always_runs: bool) -> Result<()> {
         self.words_of_data(source);
-        let Ok(document) = Document::read(source, Unknown::Warn) else {
-            return Ok(());
+        let document = match Document::read(source, Unknown::Warn) {
+            Ok(document) => document,
+            Err(error) => {
+                // A child with zero bytes in it is an archive, and a command may fill an empty one.
+                let text = source.text();
+                let is_no_fault = text.contains('\0') || text.is_empty() && self.unsent.has_command;
+                if always_runs && !is_no_fault {
+                    self.unsent.fault.get_or_insert(error);
+                }
+                return Ok(());
+            }
         };
         let folder = Folder::new(directory, false);
         let mut search = Search::for_paths(&folder, self.files);
@@ -169,6 +175,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             site: source.at(document.yaml.root().span),
             always_runs,
             follows_command: false,
+            is_source: false,
         };
         for file in SecretFile::listed(&document.yaml, shared::KEY).unwrap_or_default() {
             self.path(
@@ -184,6 +191,9 @@ impl<'a, 'b> Walk<'a, 'b> {
             {
                 self.words_of_data(&data);
             }
+        }
+        if always_runs {
+            self.check_shared_data(&document, &folder);
         }
         search.words = self.words.take();
         search.messages(&document);
@@ -208,6 +218,8 @@ impl<'a, 'b> Walk<'a, 'b> {
             let may_be_absent = ensure == "absent" || literal_start(ensure).is_some();
             at.site = items.source.at(item.span);
             at.always_runs = always_runs && !may_be_skipped && !may_be_absent;
+            at.is_source = &*item.kind != "apply";
+            self.unsent.has_command |= &*item.kind == "exec" && self.is_in_top_folder(directory);
             self.item(item, &at)?;
             search.item(item);
             self.arguments(&mut search, &at)?;
@@ -215,6 +227,19 @@ impl<'a, 'b> Walk<'a, 'b> {
         }
         self.words = search.words;
         Ok(())
+    }
+
+    fn check_shared_data(&mut self, document: &Document, folder: &Folder) {
+        let read = |file: &SecretFile| {
+            if path::is_absolute(&file.written) {
+                return Err(Error::invalid("a bundle needs a relative path"));
+            }
+            self.files
+                .read(&folder.locate(&file.written), shared::LARGEST)
+        };
+        if let Err(error) = shared::SharedFiles::load(&document.yaml, &read) {
+            self.unsent.fault.get_or_insert(error);
+        }
     }
 
     /// Adds the paths that the search found in the arguments of file functions.
@@ -228,7 +253,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             let before = self.unsent.computed;
             let is_sent = self.path(&written, usage == Use::Read, at)?;
             if is_test && !is_sent && self.unsent.computed > before {
-                let text = "if this computed path is relative, fileExists finds no file, since --host \
+                let text = "if this computed path is relative, fileExists finds no file, since ccm \
                      cannot tell which files to send: start the path with a folder, as in \
                      'files/' + name or '/' + name";
                 self.refuse(Error::invalid(text), false, at)?;
@@ -279,7 +304,7 @@ impl<'a, 'b> Walk<'a, 'b> {
         if has_program || self.has_all_of(at.directory) {
             return Ok(());
         }
-        let text = "`in_folder` needs the whole folder, which --host sends only if the manifest \
+        let text = "`in_folder` needs the whole folder, which is sent only if the manifest \
              is named manifest.yaml: move the command into a role";
         self.refuse(Error::invalid(text), true, at)
     }
@@ -350,6 +375,15 @@ impl<'a, 'b> Walk<'a, 'b> {
         let folder = literal_start(written).map(folder_of);
         let full = path::join(&[at.directory, folder.unwrap_or(written)]);
         if self.is_in_top_folder(&full) {
+            if is_required && at.always_runs && !at.follows_command {
+                let (site, may_be_built) = (at.site.clone(), at.is_source);
+                self.unsent.needed.push(Needed {
+                    path: full,
+                    site,
+                    may_be_built,
+                });
+            }
+            self.add_highest(written, at);
             return Ok(true);
         }
         // Send the manifest's folder, or a folder above it, only if a property names it literally.
@@ -361,6 +395,7 @@ impl<'a, 'b> Walk<'a, 'b> {
         }
         let Err(error) = (self.add)(&full) else {
             self.added.insert(full.into(), ());
+            self.add_highest(written, at);
             return Ok(true);
         };
         let is_missing = matches!(self.files.stat(&full), Ok(None));
@@ -369,6 +404,14 @@ impl<'a, 'b> Walk<'a, 'b> {
             self.refuse(error, is_required || folder.is_some(), at)?;
         }
         Ok(false)
+    }
+
+    /// Adds the highest folder that a path passes, since a bundle keeps no folder above its files.
+    fn add_highest(&mut self, written: &str, at: &Mention<'_>) {
+        if let Some(folder) = path::highest(at.directory, written) {
+            // Only standard input refuses such a folder, and then the run reports the path.
+            let _ = (self.add)(&folder);
+        }
     }
 
     /// Whether `folder` is sent with all its files.

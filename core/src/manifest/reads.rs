@@ -349,7 +349,8 @@ impl<'a> Search<'a> {
             if path.contains(['{', '[', '<', '\n']) {
                 return;
             }
-            is_required &= crate::render::is_template_name(&path);
+            is_required &= crate::render::is_template_name(&path)
+                || path.contains(['/', '.']) && !path.contains([' ', COMPUTED]);
             self.templates(&path);
         }
         let usage = match function {

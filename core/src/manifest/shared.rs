@@ -162,4 +162,4 @@ fn parse(name: &str, bytes: Vec<u8>) -> Result<yaml::Document> {
 pub(super) const KEY: &str = "shared_data";
 
 /// The size of the largest file in bytes.
-const LARGEST: u64 = 32 << 20;
+pub(super) const LARGEST: u64 = 32 << 20;

@@ -33,7 +33,8 @@ pub(super) fn in_manifest(
         let (mut known, mut children) = (KnownKeys::default(), Vec::new());
         let folder = Folder::new(inputs.directory, inputs.unpacked);
         known.add_children(document, &folder, inputs.host, &mut children);
-        if !files.0.is_empty() || !children.is_empty() {
+        if !files.0.is_empty() || !children.is_empty() || document.yaml.source().modules().is_some()
+        {
             known.add_roles(children, inputs.host);
             let reads = Reads::of(document, &folder, inputs.host);
             warnings = known.kept_from_roles(&document.yaml, &reads, shared, inputs);
@@ -308,6 +309,9 @@ impl KnownKeys {
         files: &dyn Files,
         waiting: &mut Vec<String>,
     ) {
+        if let Some((modules, directory)) = document.yaml.source().modules() {
+            self.add_source(modules, directory, files, waiting);
+        }
         let Resources::Inline(items) = &document.resources else {
             self.is_incomplete = true;
             return;

@@ -169,7 +169,7 @@ impl Env<'_> {
         if !exists && full.contains(SENT) && path.contains("..") {
             let folder = files.stat(&crate::text::path::parent(&full))?;
             if folder.is_none_or(|it| it.mode & PARTLY_SENT == PARTLY_SENT) {
-                let text = format!("fileExists: {path} is missing, or --host has not sent it");
+                let text = format!("fileExists: {path} is missing, or was not sent");
                 self.world.warnings.borrow_mut().push(text);
             }
         }

@@ -28,7 +28,7 @@ pub(crate) struct Target {
     /// The names of the keys that a manifest declares without a value.
     unset: RefCell<NameMap<()>>,
     /// The full paths of files that were named relative to a manifest.
-    beside: RefCell<NameMap<()>>,
+    pub(crate) beside: RefCell<NameMap<()>>,
     /// Whether the latest error was caused by information that only the target has.
     is_unknown: Cell<bool>,
 }

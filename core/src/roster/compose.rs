@@ -58,7 +58,7 @@ pub enum Resource<'m> {
         /// The rendered text of the fact.
         content: Text,
     },
-    /// A resource that a module declares, unchanged.
+    /// A resource that a module declares, or the `apply` of the machine's own manifest.
     Carried(&'m Node),
 }
 
@@ -118,6 +118,17 @@ impl Mesh {
         Some(self.logins.of(node).host_key).filter(|it| !it.is_empty())
     }
 
+    /// The path of a machine's own manifest, as the record has it.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn manifest(&self, node: &str) -> Option<&str> {
+        self.logins
+            .manifest(node)?
+            .get("apply")?
+            .get("name")?
+            .text()
+    }
+
     /// The record.
     #[must_use]
     pub fn record(&self) -> &Record {
@@ -165,6 +176,7 @@ impl Mesh {
                 .unwrap_or(&module.resources);
             resources.extend(own.iter().map(Resource::Carried));
         }
+        resources.extend(self.logins.manifest(node).map(Resource::Carried));
         Ok(Composition {
             node: &machine.name,
             resources,

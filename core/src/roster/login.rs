@@ -21,6 +21,9 @@ pub(super) struct Login {
     /// The public key as `TYPE BASE64`, without a comment.
     pub(super) host_key: Text,
     pub(super) account: Text,
+    /// The resource that applies the machine's `manifest`. It is here because the fields of
+    /// [`super::record::Machine`] are fixed.
+    pub(super) manifest: Option<Node>,
 }
 
 impl Logins {
@@ -29,6 +32,7 @@ impl Logins {
         let login = Login {
             host_key: format!("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{}", "A".repeat(43)).into(),
             account: "root".into(),
+            manifest: None,
         };
         let mut logins = Self::default();
         logins.insert(&name.into(), login);
@@ -37,6 +41,10 @@ impl Logins {
 
     pub(super) fn insert(&mut self, name: &Text, login: Login) {
         self.0.insert(name.clone(), login);
+    }
+
+    pub(super) fn manifest(&self, name: &str) -> Option<&Node> {
+        self.0.get(name)?.manifest.as_ref()
     }
 
     pub(super) fn of(&self, name: &str) -> Login {

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use super::login::{Login, Logins};
+use super::own_manifest;
 use super::strict::Strict;
 use super::view::View;
 use crate::collect::CollectSmall;
@@ -87,7 +88,7 @@ impl Record {
         Self::read_with_logins(document).map(|(record, _)| record)
     }
 
-    /// Reads a record, and the host keys and accounts in it.
+    /// Reads a record, and the host keys, accounts and manifests in it.
     ///
     /// # Errors
     /// All errors found in the record.
@@ -239,11 +240,21 @@ impl<'d> Reader<'d> {
         };
         let what = format!("machine {name}");
         let mut login = Login::default();
-        let keys = ["address", "modules", "wireguard", "host_key", "account"];
+        let keys = [
+            "address",
+            "modules",
+            "manifest",
+            "wireguard",
+            "host_key",
+            "account",
+        ];
         for entry in self.strict.known(node, &what, &keys) {
             match &*entry.key {
                 "host_key" => login.read_host_key(&mut self.strict, name, &entry.value),
                 "account" => login.read_account(&mut self.strict, name, &entry.value),
+                "manifest" => {
+                    login.manifest = own_manifest::read(&mut self.strict, name, &entry.value)
+                }
                 "address" => machine.address = self.address(name, &entry.value),
                 "modules" => machine.modules = self.modules(&entry.value, &what),
                 "wireguard" if !entry.value.is_null() => {

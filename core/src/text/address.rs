@@ -12,7 +12,8 @@ use crate::error::{Error, Result};
 /// paths from resolving to unrelated files in the working directory.
 pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 
-/// The directory that mirrors the sender's root directory on a `--host` target.
+/// The directory that mirrors the sender's root directory on a `--host` target. In a bundle,
+/// it holds the files of a site that is more than one folder.
 #[doc(hidden)]
 pub const SENT: &str = "/.ccm-sent";
 
@@ -20,11 +21,6 @@ pub const SENT: &str = "/.ccm-sent";
 /// the sticky bit.
 #[doc(hidden)]
 pub const PARTLY_SENT: u32 = 0o1700;
-
-/// The placeholder directory for a manifest composed by `ccm mesh push`, which comes without other
-/// files.
-#[doc(hidden)]
-pub const NOT_SENT: &str = "/ccm-not-sent";
 
 /// Marks where the root of an archive ends in the directory of a manifest, as in `/tmp/top/./web`.
 #[doc(hidden)]

@@ -7,7 +7,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::address::{END_OF_REPOSITORY, END_OF_TOP, NO_DIRECTORY, NOT_SENT, SENT};
+use super::address::{END_OF_REPOSITORY, END_OF_TOP, NO_DIRECTORY, SENT};
 use super::path;
 use crate::error::{Error, Result};
 
@@ -33,11 +33,12 @@ impl Folder {
                 is_in_repository: directory.contains(END_OF_REPOSITORY),
             };
         }
-        let mut stand_ins = [NO_DIRECTORY, NOT_SENT].into_iter();
         let sent = directory
             .find(SENT)
             .and_then(|at| directory.get(..at + SENT.len()));
-        let top = stand_ins.find(|top| is_in(directory, top)).or(sent);
+        let top = Some(NO_DIRECTORY)
+            .filter(|top| is_in(directory, top))
+            .or(sent);
         Self {
             path: directory.into(),
             top: top.unwrap_or_default().into(),
@@ -51,8 +52,7 @@ impl Folder {
 
     /// The root of the tarball or bundle that the manifest came in.
     pub(crate) fn archive(&self) -> Option<&str> {
-        Some(&*self.top)
-            .filter(|top| !["", NO_DIRECTORY, NOT_SENT].contains(top) && !top.contains(SENT))
+        Some(&*self.top).filter(|top| !["", NO_DIRECTORY].contains(top) && !top.contains(SENT))
     }
 
     /// The full path of a file.
@@ -118,9 +118,11 @@ mod tests {
 
     #[test]
     fn a_manifest_that_came_alone_reaches_no_file() {
-        for directory in [NO_DIRECTORY, NOT_SENT] {
-            assert!(Folder::new(directory, false).find("../../tmp/x").is_err());
-        }
+        assert!(
+            Folder::new(NO_DIRECTORY, false)
+                .find("../../tmp/x")
+                .is_err()
+        );
     }
 
     #[test]

@@ -144,6 +144,15 @@ pub fn relative(directory: &str, file: &str) -> String {
     clean(&(up + file.strip_prefix(shared).unwrap_or(file)))
 }
 
+/// The highest folder that a relative path passes on its way from `directory`, with a final slash.
+/// `None` if the path stays below `directory`.
+#[must_use]
+#[doc(hidden)]
+pub fn highest(directory: &str, path: &str) -> Option<String> {
+    let levels = clean(path).split('/').filter(|name| *name == "..").count();
+    (levels > 0).then(|| join(&[directory, &"../".repeat(levels)]) + "/")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,17 +5,15 @@ use std::io::{BufWriter, Write};
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::{Error, Result};
-use sha2::{Digest, Sha256};
 
-use super::index::{Entry, Index, MANIFEST};
-use super::members::members;
-use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, header, verify};
+use super::index::{Index, MANIFEST};
+use super::{Contents, LeftOut, Seal, SecretKey, verify};
 use crate::Linux;
 use crate::open::open_regular;
 use crate::os::errno::{io_fault, is_missing};
+use crate::site::Site;
 use crate::unpack::{PrivateFolder, remove_abandoned};
 
 /// A bundle to create.
@@ -35,7 +33,17 @@ pub struct NewBundle<'a> {
     pub machine: Option<String>,
 }
 
-/// Creates a bundle. Returns its name and version, and the paths of the files in it.
+impl NewBundle<'_> {
+    /// The bundle and the private keys, which are often in the folder itself.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn left_out(&self) -> LeftOut {
+        let identity = crate::source::encrypted::own_identity().unwrap_or_default();
+        LeftOut::of(&[self.output, self.key_file, &identity])
+    }
+}
+
+/// Creates a bundle of a folder. Returns its name and version, and the paths of the files in it.
 ///
 /// # Errors
 /// If the folder holds something that a bundle cannot hold, or if a file cannot be read or written.
@@ -45,6 +53,21 @@ pub fn create(
     new: &NewBundle<'_>,
     key: &SecretKey,
 ) -> Result<(Seal, Vec<String>)> {
+    let site = Site::of_folder_without(machine, new.folder, &new.left_out())?;
+    let contents = Contents::of_site(site, "/", MANIFEST, MANIFEST)?;
+    create_with(machine, new, &contents, key)
+}
+
+/// As [`create`], with these contents in place of the folder's.
+///
+/// # Errors
+/// As [`create`].
+pub fn create_with(
+    machine: &mut Linux,
+    new: &NewBundle<'_>,
+    contents: &Contents,
+    key: &SecretKey,
+) -> Result<(Seal, Vec<String>)> {
     let index = Index {
         name: new.name.clone().unwrap_or_else(|| default_name(new.output)),
         version: match new.version {
@@ -52,7 +75,7 @@ pub fn create(
             None => next_version(machine, new.output, key)?,
         },
         machine: new.machine.clone(),
-        files: files(machine, new)?,
+        files: contents.files.clone(),
     };
     index
         .check()
@@ -63,7 +86,7 @@ pub fn create(
     remove_abandoned();
     let private = PrivateFolder::new()?;
     let path = private.path().join("bundle").to_string_lossy().into_owned();
-    let mode = write(&path, new.folder, &index, key)?;
+    let mode = write(&path, contents, &index, key)?;
     let attributes = Attributes {
         mode: Some(mode),
         ..Attributes::default()
@@ -77,14 +100,7 @@ pub fn create(
         key: key.public().id,
         files: index.files.len(),
     };
-    Ok((
-        seal,
-        index
-            .files
-            .into_iter()
-            .map(|file| file.path)
-            .collect_small(),
-    ))
+    Ok((seal, contents.paths()))
 }
 
 fn default_name(output: &str) -> String {
@@ -108,103 +124,14 @@ fn next_version(machine: &Linux, output: &str, key: &SecretKey) -> Result<u64> {
     })
 }
 
-/// The files to pack, in the order of the index.
-fn files(machine: &Linux, new: &NewBundle<'_>) -> Result<Vec<Entry>> {
-    let mut files = Vec::new();
-    // Leave out the bundle and the private keys, which are often in the folder itself.
-    let identity = crate::source::encrypted::own_identity().unwrap_or_default();
-    let own = [new.output, new.key_file, &identity];
-    members(machine, new.folder, &own, &mut |from, path, meta| {
-        if !meta.is_dir() {
-            let (size, digest) = copy(from, &mut std::io::sink())?;
-            files.push(Entry {
-                digest,
-                size,
-                executable: meta.permissions().mode() & 0o111 != 0,
-                path,
-            });
-        }
-        Ok(())
-    })?;
-    files.sort_by(|one, other| {
-        (one.path != MANIFEST, &one.path).cmp(&(other.path != MANIFEST, &other.path))
-    });
-    Ok(files)
-}
-
-/// Copies a file. Returns its size and SHA-256.
-fn copy(path: &str, to: &mut impl Write) -> Result<(u64, [u8; 32])> {
-    struct Summing<'a, W> {
-        to: &'a mut W,
-        sum: Sha256,
-    }
-    impl<W: Write> Write for Summing<'_, W> {
-        fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
-            self.sum.update(bytes);
-            self.to.write_all(bytes).map(|()| bytes.len())
-        }
-
-        fn flush(&mut self) -> std::io::Result<()> {
-            self.to.flush()
-        }
-    }
-    let (mut from, _) = open_regular(path)?;
-    let mut summing = Summing {
-        to,
-        sum: Sha256::new(),
-    };
-    let size =
-        std::io::copy(&mut from, &mut summing).map_err(|error| io_fault("copy", path, &error))?;
-    Ok((size, summing.sum.finalize().into()))
-}
-
 /// Writes the archive to a new file. Returns the file's mode, which reflects the user's umask.
-fn write(output: &str, folder: &str, index: &Index, key: &SecretKey) -> Result<u32> {
+fn write(output: &str, contents: &Contents, index: &Index, key: &SecretKey) -> Result<u32> {
     let fail = |error: std::io::Error| io_fault("write", output, &error);
     let mut out = BufWriter::new(File::create_new(output).map_err(fail)?);
-    write_head(&mut out, index, key).map_err(fail)?;
-    for entry in &index.files {
-        // `Index::check` has made sure that the path fits into a header.
-        out.write_all(&header(&entry.path, entry.size, entry.mode()).unwrap_or([0; BLOCK]))
-            .map_err(fail)?;
-        let from = format!("{folder}/{}", entry.path);
-        if copy(&from, &mut out)? != (entry.size, entry.digest) {
-            return Err(Error::invalid(format!("{from} changed while it was read")));
-        }
-        pad(&mut out, entry.size).map_err(fail)?;
-    }
-    out.write_all(&[0; 2 * BLOCK]).map_err(fail)?;
+    contents.write(&mut out, index, key)?;
     let file = out.into_inner().map_err(|error| fail(error.into_error()))?;
     let meta = file.metadata().map_err(fail)?;
     Ok(meta.permissions().mode() & 0o777)
-}
-
-/// Writes the index and its signature.
-pub(super) fn write_head(
-    out: &mut dyn Write,
-    index: &Index,
-    key: &SecretKey,
-) -> std::io::Result<()> {
-    let text = index.text();
-    let signature = key.sign(
-        text.as_bytes(),
-        &format!("{} version {}", index.name, index.version),
-    );
-    write_text(out, INDEX, &text)?;
-    write_text(out, SIGNATURE, &signature)
-}
-
-/// Writes a text file to the archive. `name` must be short enough to fit into a tar header.
-pub(super) fn write_text(out: &mut dyn Write, name: &str, content: &str) -> std::io::Result<()> {
-    let size = content.len() as u64;
-    out.write_all(&header(name, size, 0o644).unwrap_or([0; BLOCK]))?;
-    out.write_all(content.as_bytes())?;
-    pad(out, size)
-}
-
-fn pad(out: &mut dyn Write, size: u64) -> std::io::Result<()> {
-    let rest = size.next_multiple_of(BLOCK as u64) - size;
-    out.write_all(&[0; BLOCK][..rest as usize])
 }
 
 /// Creates a pair of keys. Neither file may exist.

@@ -1,4 +1,4 @@
-//! Which files `bundle create` leaves out: those of version control, and those that `.ccmignore`
+//! Which files a site leaves out: those of version control, and those that `.ccmignore`
 //! lists.
 //!
 //! `.ccmignore` is written like `.gitignore`. A pattern with a `/` at its start or in the middle is

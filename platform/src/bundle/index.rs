@@ -157,7 +157,7 @@ pub(super) fn is_name(name: &str) -> bool {
     (1..=64).contains(&name.len()) && !name.starts_with('.') && name.chars().all(fits)
 }
 
-fn is_path(path: &str) -> bool {
+pub(super) fn is_path(path: &str) -> bool {
     let fits = |part: &str| !matches!(part, "" | "." | "..") && part.len() <= 100;
     path.len() <= 250
         && path.split('/').all(fits)

@@ -4,8 +4,8 @@ use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Files;
+use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
 use super::ignore::{self, Ignored};
@@ -19,12 +19,52 @@ type Take<'a> = dyn FnMut(&str, String, &Metadata) -> Result<()> + 'a;
 /// Maximum size of a `.ccmignore` in bytes.
 const PATTERNS: u64 = 64 << 10;
 
+/// The files that never belong to a site, under whatever name.
+#[derive(Default)]
+pub struct LeftOut(NameMap<()>);
+
+impl LeftOut {
+    /// Leaves out those of `paths` that exist.
+    #[must_use]
+    pub fn of(paths: &[&str]) -> Self {
+        let mut left_out = Self::default();
+        paths.iter().for_each(|path| left_out.add(path));
+        left_out
+    }
+
+    /// Leaves out a file, or a link and its target.
+    pub fn add(&mut self, path: &str) {
+        for meta in [fs::metadata(path), fs::symlink_metadata(path)]
+            .iter()
+            .flatten()
+        {
+            self.0.or_default(&Self::key(meta));
+        }
+    }
+
+    fn key(meta: &Metadata) -> String {
+        format!("{} {}", meta.dev(), meta.ino())
+    }
+}
+
+/// Whether the file `name` in `folder` is private by its mode, or listed in a `.gitignore`.
+#[must_use]
+pub fn looks_private(machine: &Linux, folder: &str, name: &str) -> bool {
+    let none = LeftOut::default();
+    let mut filter = Filter::new(machine, &none);
+    filter.file = ".gitignore";
+    fs::metadata(format!("{folder}/{name}")).is_ok_and(|meta| {
+        meta.mode() & 0o004 == 0
+            || filter.start_in(folder).is_ok() && filter.leaves_out(name, &meta)
+    })
+}
+
 /// Calls `take` for each file and folder that is in neither `.ccmignore` nor `left_out`. A folder
 /// comes before the files in it.
 pub(crate) fn members(
     machine: &Linux,
     folder: &str,
-    left_out: &[&str],
+    left_out: &LeftOut,
     take: &mut Take<'_>,
 ) -> Result<()> {
     let mut filter = Filter::new(machine, left_out);
@@ -36,11 +76,10 @@ pub(crate) fn members(
 ///
 /// # Errors
 /// If the file cannot be read, is missing, or is excluded.
-#[cfg(feature = "ssh")]
 pub(crate) fn named_members(
     machine: &Linux,
     (top, names): (&str, &[&str]),
-    left_out: &[&str],
+    left_out: &LeftOut,
     take: &mut Take<'_>,
 ) -> Result<()> {
     let mut filter = Filter::new(machine, left_out);
@@ -77,23 +116,19 @@ struct Filter<'a> {
     ignored: Vec<(usize, Ignored)>,
     /// The real path of the site's folder, with a final slash.
     top: String,
-    /// The device and inode numbers of the files to leave out.
-    left_out: Vec<(u64, u64)>,
+    left_out: &'a LeftOut,
+    /// The name of the files with the patterns.
+    file: &'static str,
 }
 
 impl<'a> Filter<'a> {
-    fn new(machine: &'a Linux, left_out: &[&str]) -> Self {
-        let found = left_out
-            .iter()
-            .flat_map(|path| [fs::metadata(path), fs::symlink_metadata(path)]);
+    fn new(machine: &'a Linux, left_out: &'a LeftOut) -> Self {
         Self {
             machine,
             ignored: Vec::new(),
             top: String::new(),
-            left_out: found
-                .flatten()
-                .map(|it| (it.dev(), it.ino()))
-                .collect_small(),
+            left_out,
+            file: ignore::FILE,
         }
     }
 
@@ -123,7 +158,7 @@ impl<'a> Filter<'a> {
     }
 
     fn read_patterns(&mut self, folder: &str, path: &str) -> Result<()> {
-        let file = format!("{folder}/{}", ignore::FILE);
+        let file = format!("{folder}/{}", self.file);
         let ignored = match self.machine.read(&file, PATTERNS) {
             Ok(text) => {
                 Ignored::parse(String::from_utf8_lossy(&text).trim_start_matches('\u{feff}'))
@@ -138,7 +173,7 @@ impl<'a> Filter<'a> {
 
     fn leaves_out(&self, path: &str, meta: &Metadata) -> bool {
         ignore::leaves_out(&self.ignored, &[&self.top, path].concat(), meta.is_dir())
-            || self.left_out.contains(&(meta.dev(), meta.ino()))
+            || self.left_out.0.get(&LeftOut::key(meta)).is_some()
     }
 
     /// Calls `take` for the contents of a folder, recursively. `path` is the folder's path in the

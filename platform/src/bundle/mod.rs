@@ -6,11 +6,13 @@
 //! expected ones, and contents with their digests. So a bundle can be read as a stream, and any
 //! change to it is noticed. `tar` can unpack a bundle, and `minisign` can verify its index.
 
+mod contents;
 mod create;
 mod ignore;
 mod index;
 mod members;
 mod minisign;
+mod modes;
 mod single;
 
 use std::io::{Read, Write};
@@ -28,10 +30,16 @@ use crate::unpack::Unpacked;
 use crate::{Linux, read_up_to, trusted};
 
 pub use self::create::{NewBundle, create, generate};
-#[cfg(feature = "ssh")]
 pub(crate) use self::members::{members, named_members};
 pub use self::minisign::{KeyId, PublicKey, SecretKey};
 pub use self::single::{for_machine, of_manifest, unverified_manifest};
+#[doc(hidden)]
+pub use self::{
+    contents::Contents,
+    create::create_with,
+    members::{LeftOut, looks_private},
+    single::unverified_outline,
+};
 
 const INDEX: &str = "bundle.index";
 const SIGNATURE: &str = "bundle.index.minisig";
@@ -133,11 +141,16 @@ pub fn unpack(
     keys: &[PublicKey],
 ) -> Result<(Unpacked, Seal)> {
     let mut tree = Unpacked::empty()?;
+    let mut modes = Vec::new();
     let seal = read(machine, name, stream, keys, &mut |entry, content| {
+        if entry.path == modes::FILE {
+            return content.copy(entry, &mut modes);
+        }
         tree.file(&entry.path, entry.mode(), &mut |file| {
             content.copy(entry, file)
         })
     })?;
+    modes::restore(&String::from_utf8_lossy(&modes), &mut tree)?;
     Ok((tree, seal))
 }
 

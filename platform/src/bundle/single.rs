@@ -1,13 +1,12 @@
-//! Builds bundles from a single manifest in memory, for `ccm mesh publish`.
+//! Builds and describes bundles in memory, for `ccm mesh publish`.
 
+use ccm_core::text::address::SENT;
+use ccm_core::text::{hex, path};
 use ccm_core::{Error, Result};
-use sha2::{Digest, Sha256};
 
-use super::create::{write_head, write_text};
-use super::index::{Entry, Index, MANIFEST};
-use super::{BLOCK, INDEX, KEY, LARGEST, SIGNATURE, SecretKey, Stream, verify};
+use super::index::{Index, MANIFEST};
+use super::{Contents, INDEX, KEY, LARGEST, SIGNATURE, SecretKey, Stream, modes, verify};
 use crate::Linux;
-use crate::os::errno::io_fault;
 
 /// Builds a bundle that contains one manifest and is restricted to the machine `name`. The output
 /// is deterministic.
@@ -15,24 +14,36 @@ use crate::os::errno::io_fault;
 /// # Errors
 /// If `name` is not a valid machine name, or the manifest is too large.
 pub fn for_machine(name: &str, manifest: &str, version: u64, key: &SecretKey) -> Result<Vec<u8>> {
-    let index = Index {
-        name: name.to_owned(),
-        version,
-        machine: Some(name.to_owned()),
-        files: vec![Entry {
-            digest: Sha256::digest(manifest).into(),
-            size: manifest.len() as u64,
-            executable: false,
-            path: MANIFEST.to_owned(),
-        }],
-    };
-    index.check()?;
-    let mut bundle = Vec::new();
-    write_head(&mut bundle, &index, key)
-        .and_then(|()| write_text(&mut bundle, MANIFEST, manifest))
-        .map_err(|error| io_fault("write", name, &error))?;
-    bundle.extend([0; 2 * BLOCK]);
-    Ok(bundle)
+    Contents::of_manifest(manifest)?.for_machine(name, version, key)
+}
+
+/// Describes a published bundle for a diff, without verifying it: the composed manifest, and a line
+/// for each other file. Returns `None` if the bytes are not a bundle.
+#[must_use]
+pub fn unverified_outline(mut bundle: &[u8]) -> Option<String> {
+    let mut stream = Stream { inner: &mut bundle };
+    let index = Index::parse(&stream.small(INDEX, LARGEST).ok()?).ok()?;
+    stream.small(SIGNATURE, KEY).ok()?;
+    let (mut manifest, mut modes, mut files) = (Vec::new(), Vec::new(), String::new());
+    for entry in &index.files {
+        stream.block().ok()?;
+        if entry.path == MANIFEST || path::name(&entry.path).starts_with("mesh:") {
+            manifest.clear();
+            stream.copy(entry, &mut manifest).ok()?;
+        } else if entry.path == modes::FILE {
+            stream.copy(entry, &mut modes).ok()?;
+        } else {
+            stream.copy(entry, &mut std::io::sink()).ok()?;
+            files += &format!(
+                "{:04o} {} {}\n",
+                entry.mode(),
+                entry.path,
+                hex(&entry.digest[..6])
+            );
+        }
+    }
+    files += &String::from_utf8_lossy(&modes);
+    Some(String::from_utf8(manifest).ok()? + &files.replace(&SENT[1..], "."))
 }
 
 /// Extracts a bundle's manifest for display, without verifying anything. Returns `None` if the

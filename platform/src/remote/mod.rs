@@ -16,15 +16,14 @@ mod proxy;
 pub mod received;
 mod relay;
 mod serve;
-#[cfg(feature = "ssh")]
-mod site;
 
 #[cfg(feature = "ssh")]
 pub use self::{
     binaries::{Binaries, Binary},
     link::{HostKeys, Link, SshCommand, is_dropbear, signals},
-    site::{Site, SiteStream},
 };
 #[cfg(feature = "ssh")]
 pub use crate::os::terminal::Terminal;
+#[cfg(feature = "ssh")]
+pub use crate::site::{Site, SiteStream};
 pub use serve::serve;

@@ -56,6 +56,16 @@ pub fn load_secret(machine: &Linux, path: &str, name: &str) -> Result<Source> {
     private(name, bytes)
 }
 
+/// Whether age or sops has encrypted a file of `secrets`.
+///
+/// # Errors
+/// If the file cannot be read, or has a format that ccm cannot decrypt.
+pub fn is_encrypted(machine: &Linux, path: &str) -> Result<bool> {
+    let bytes = all(&mut Input::open(machine, path)?, Vec::new())?;
+    SecretFile::require_format(path, &bytes)?;
+    Ok(Encryption::of(&bytes).is_some())
+}
+
 fn private(name: &str, bytes: Vec<u8>) -> Result<Source> {
     let source = Source::of_private_file(name.to_owned(), decode(name, bytes)?);
     SecretFile::require_data(&source).map(|()| source)

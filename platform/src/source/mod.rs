@@ -219,7 +219,6 @@ fn sent(name: &str) -> Option<Loaded> {
 }
 
 /// The text of a manifest; `None` for a tarball or bundle, and for what is not valid text.
-#[cfg(feature = "ssh")]
 pub(crate) fn manifest_text(reader: &mut dyn Read, name: &str) -> Option<String> {
     let mut head = Vec::new();
     read_up_to(BLOCK as u64, reader, &mut head).ok()?;
@@ -228,7 +227,6 @@ pub(crate) fn manifest_text(reader: &mut dyn Read, name: &str) -> Option<String>
 }
 
 /// Opens a source for reading.
-#[cfg(feature = "ssh")]
 pub(crate) fn open<'a>(machine: &'a Linux, source: &str) -> Result<impl Read + use<'a>> {
     Input::open(machine, source)
 }

@@ -70,7 +70,7 @@ impl Unpacked {
     }
 
     /// Creates a directory, and its parents where they are missing.
-    fn directory(&mut self, name: &str) -> Result<()> {
+    pub(crate) fn directory(&mut self, name: &str) -> Result<()> {
         let path = self.folder.join(name);
         if path.is_dir() {
             return Ok(());

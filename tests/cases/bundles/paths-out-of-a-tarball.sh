@@ -49,6 +49,8 @@ inside_only() { unused; [ "$(cat /srv/own)" = own ] || fail "the file inside was
 ends 1 ccm check www/site.tgz; grep -q "$leads" out.txt || fail "check: $(head -1 out.txt)"
 refuses 4 "$leads" --noop www/site.tgz
 refuses 4 "$leads" www/site.tgz; inside_only tarball
+# `bundle create` would pack a file that a literal path names.
+sed -i "s,source: $far/x,source: \"{{ '$far/x' }}\"," site/web/manifest.yaml
 ends 0 ccm bundle keygen -s key -p pub; ends 0 ccm bundle create site -o site.ccm --key key
 refuses 4 "$leads" site.ccm --key pub; inside_only bundle
 python3 -m http.server -b 127.0.0.1 -d www 8000 >/dev/null 2>&1 &

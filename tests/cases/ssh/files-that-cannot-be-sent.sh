@@ -18,7 +18,7 @@ manifest <<'END'
 - file: [/srv/tree: {ensure: directory, source: "{{ Facts.x }}", recurse: true, purge: true}]
 END
 on gate install -D /dev/null /srv/tree/b
-for folder in files . ..; do refuses 4 'has sent only a part' --fact x=$folder --host gate m.yaml; done
+for folder in files . ..; do refuses 4 'only a part of' --fact x=$folder --host gate m.yaml; done
 says 'fileExists finds no file'
 on gate test -e /srv/tree/b || fail "the purge has removed a file"
 

@@ -1,21 +1,27 @@
 //! Checks the manifest of each mesh machine like `ccm check`, as far as is possible without that
 //! machine's facts and external data.
 
+use std::sync::Arc;
+
+use ccm_core::collect::CollectSmall;
 use ccm_core::engine::check::Check;
 use ccm_core::engine::{Loaded, Run};
+use ccm_core::manifest::{Document, Unknown};
 use ccm_core::roster::Mesh;
 use ccm_core::roster::wireguard::Network;
 use ccm_core::span::Source;
-use ccm_core::value::NameMap;
+use ccm_core::text::path;
+use ccm_core::value::{Map, NameMap};
 use ccm_core::{Error, Result};
+use ccm_platform::source::encrypted::load_overlay;
 use ccm_platform::{Linux, facts};
 
 use crate::console::logger::Console;
 use crate::console::problem;
 use crate::run::guard::Guard;
-use crate::run::inputs;
 use crate::run::load::Loader;
 use crate::run::options::Options;
+use crate::run::{inputs, secrets};
 
 /// A mistake that one or more machines have.
 struct Mistake<'a> {
@@ -36,80 +42,162 @@ ccm:
 /// Composes the manifests to publish or push, on demand. They are not cached, since together they
 /// may not fit in memory.
 pub(super) struct Manifests<'a> {
-    mesh: &'a Mesh,
+    pub(super) mesh: &'a Mesh,
     network: Network<'a>,
+    /// The folder of the record, where relative paths start.
+    pub(super) directory: String,
 }
 
 impl<'a> Manifests<'a> {
-    pub(super) fn of(mesh: &'a Mesh) -> Self {
-        let network = mesh.network();
-        Self { mesh, network }
+    pub(super) fn of(mesh: &'a Mesh, record: &str) -> Self {
+        let (network, directory) = (mesh.network(), path::parent(record));
+        Self {
+            mesh,
+            network,
+            directory,
+        }
     }
 
     /// Composes a machine's manifest. The result is deterministic.
-    pub(super) fn compose(&self, node: &str) -> Result<String> {
+    pub(super) fn compose(&self, node: &str) -> Result<Source> {
         let composition = self.mesh.compose(node, &self.network)?;
-        if composition.resources.is_empty() {
-            return Ok(NOTHING.to_owned());
-        }
-        composition.yaml()
+        let text = if composition.resources.is_empty() {
+            NOTHING.to_owned()
+        } else {
+            composition.yaml()?
+        };
+        Ok(Source::of_file(format!("mesh:{node}"), text))
     }
 }
 
-/// Checks the manifests of `nodes` and prints all mistakes. Returns true if there are none.
-/// Relative paths are resolved against `directory`.
-pub(super) fn passes(
-    mesh: &Mesh,
-    nodes: &[&str],
-    directory: &str,
-    host: &Linux,
-    console: &Console,
-) -> Result<bool> {
-    let loader = Loader::new(Guard::for_check(None));
-    let load = |directory: &str, name: &str| loader.load(host, console, directory, name);
-    let environ = inputs::environ(false, console)?;
-    let mut options = Options {
-        gathered: Some(facts::gather(&facts::Options::default())),
-        ..Options::default()
-    };
-    let manifests = Manifests::of(mesh);
-    let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
-    for node in nodes.iter().copied() {
-        let identity = format!("mesh:{node}");
-        options.fact = vec![format!("host.info.hostname={node}")];
-        let run = Run {
-            environ: environ.clone(),
-            ..Run::new(&identity, inputs::facts(&options, host, console)?)
+/// A further test of a machine whose check has found no mistake. It returns warnings.
+type Further<'a> = dyn Fn(&str, &Check) -> Result<Vec<Error>> + 'a;
+
+/// Checks the machines of a mesh.
+pub(super) struct Checker<'a> {
+    manifests: &'a Manifests<'a>,
+    /// The external data of the machines; `None` if it is not known here.
+    hiera: Option<Vec<Source>>,
+    pub(super) secrets: secrets::Cache,
+    facts: Map,
+    environ: Map,
+    host: &'a Linux,
+    console: &'a Console,
+}
+
+impl<'a> Checker<'a> {
+    pub(super) fn new(
+        manifests: &'a Manifests<'a>,
+        hiera: Option<&[String]>,
+        host: &'a Linux,
+        console: &'a Console,
+    ) -> Result<Self> {
+        let load = |names: &[String]| {
+            names
+                .iter()
+                .map(|name| load_overlay(host, name))
+                .collect_small::<Result<_>>()
         };
-        let text = manifests.compose(node)?;
-        let loaded = Loaded {
-            directory: directory.into(),
-            ..Loaded::new(Source::new(&*identity, text))
+        Ok(Self {
+            manifests,
+            hiera: hiera.map(load).transpose()?,
+            secrets: secrets::Cache::default(),
+            facts: facts::gather(&facts::Options::default()),
+            environ: inputs::environ(false, console)?,
+            host,
+            console,
+        })
+    }
+
+    /// Checks the manifests of `nodes` and prints all mistakes. Returns true if there are none.
+    pub(super) fn passes(&self, nodes: &[&str], further: &Further<'_>) -> bool {
+        let console = self.console;
+        // A mistake in a module or role is shown once, however many machines have it.
+        let key = |error: &Error| {
+            let text = console.private.message(error);
+            text.split("(mesh:").next().unwrap_or_default().to_owned()
         };
-        let mut check = Check::with_unknown_data();
-        check.add_machine(&loaded, Ok(run), true, (host, &load));
-        for finding in check.findings().filter(|finding| finding.is_mistake) {
-            // A mistake in a module is shown once, however many machines run the module.
-            let text = console.private.message(&finding.error);
-            let text = text.split("(mesh:").next().unwrap_or_default();
-            if let Some(known) = mistakes.get_mut(text) {
-                known.others += usize::from(known.first != node);
-                continue;
+        let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
+        let mut shown = NameMap::default();
+        for node in nodes.iter().copied() {
+            let mut check = Check::with_unknown_data();
+            let mut warnings = self
+                .machine(node, &mut check, further)
+                .unwrap_or_else(|error| {
+                    check.add_mistake(error);
+                    Vec::new()
+                });
+            warnings.extend(check.warnings().map(Error::invalid));
+            for warning in &warnings {
+                if shown.insert(key(warning).into(), ()).is_none() {
+                    problem::warn(console, warning);
+                }
             }
-            let mistake = Mistake {
-                error: finding.error.copy(),
-                first: node,
-                others: 0,
-            };
-            mistakes.insert(text.into(), mistake);
+            for finding in check.findings().filter(|finding| finding.is_mistake) {
+                let text = key(&finding.error);
+                if let Some(known) = mistakes.get_mut(&text) {
+                    known.others += usize::from(known.first != node);
+                    continue;
+                }
+                let mistake = Mistake {
+                    error: finding.error.copy(),
+                    first: node,
+                    others: 0,
+                };
+                mistakes.insert(text.into(), mistake);
+            }
         }
+        for (_, mistake) in mistakes.iter() {
+            let machines = match mistake.others {
+                0 => format!("for {}", mistake.first),
+                others => format!("for {} and {others} more", mistake.first),
+            };
+            problem::show(console, &mistake.error.copy().doing(machines));
+        }
+        mistakes.is_empty()
     }
-    for (_, mistake) in mistakes.iter() {
-        let machines = match mistake.others {
-            0 => format!("for {}", mistake.first),
-            others => format!("for {} and {others} more", mistake.first),
+
+    fn machine(&self, node: &str, check: &mut Check, further: &Further<'_>) -> Result<Vec<Error>> {
+        let (host, console) = (self.host, self.console);
+        let loader = Loader::new(Guard::for_check(None));
+        let composed = Loaded {
+            directory: self.manifests.directory.clone(),
+            ..Loaded::new(self.manifests.compose(node)?)
         };
-        problem::show(console, &mistake.error.copy().doing(machines));
+        let top = loader.hand_over(host, console, composed)?;
+        // Only with `strict` is missing data a mistake, since an agent may have external data.
+        if self.hiera.is_some()
+            && self.manifests.mesh.manifest(node).is_some()
+            && Document::read(&top.source, Unknown::Warn).is_ok_and(|document| document.is_strict())
+        {
+            *check = Check::default();
+        }
+        let mut data = self.secrets.load(&top, Some(check), host, console)?;
+        // A missing file of secrets may be ignored by git, or misspelt.
+        let missing = check
+            .findings()
+            .filter(|finding| !finding.error.is_locked());
+        let mut warnings: Vec<Error> = missing
+            .map(|finding| finding.error.copy().doing("not checked"))
+            .collect_small();
+        data.extend(self.hiera.iter().flatten().cloned());
+        let options = Options {
+            gathered: Some(self.facts.clone()),
+            fact: vec![format!("host.info.hostname={node}")],
+            ..Options::default()
+        };
+        let facts = inputs::facts(&options, host, console)?;
+        let overlay = inputs::resolve_overlay(&data, &facts, &self.environ, host, console)?;
+        let run = Run {
+            overlay: inputs::with_misspelt_keys(overlay, &data, &top, host).map(Arc::new),
+            environ: self.environ.clone(),
+            ..Run::new(&top.identity, facts)
+        };
+        let load = |directory: &str, name: &str| loader.load(host, console, directory, name);
+        check.add_machine(&top, Ok(run), true, (host, &load));
+        if !check.findings().any(|finding| finding.is_mistake) {
+            warnings.extend(further(node, check)?);
+        }
+        Ok(warnings)
     }
-    Ok(mistakes.is_empty())
 }

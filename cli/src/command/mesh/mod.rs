@@ -10,6 +10,8 @@ mod plan;
 mod publish;
 #[cfg(feature = "ssh")]
 pub(crate) mod push;
+#[cfg(any(feature = "nats", feature = "ssh"))]
+mod sites;
 #[cfg(feature = "nats")]
 mod stages;
 #[cfg(feature = "nats")]
@@ -31,6 +33,7 @@ use crate::exit;
 use crate::run::environment;
 use crate::run::guard::Guard;
 use crate::run::register::destination;
+use checks::{Checker, Manifests};
 use files::MeshFiles;
 
 /// Composes manifests for the machines of a mesh.
@@ -60,6 +63,9 @@ enum Command {
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "check")]
 struct Check {
+    /// the external data that the machines get; may be repeated
+    #[argh(option, arg_name = "SOURCE")]
+    hiera: Vec<String>,
     /// the record (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
     mesh: Option<String>,
@@ -167,14 +173,13 @@ impl Check {
             return Ok(exit::FAILURE);
         };
         let nodes: Vec<&str> = mesh.record().names().collect_small();
-        let directory = path::parent(&files.record);
-        Ok(
-            if checks::passes(&mesh, &nodes, &directory, &host, console)? {
-                exit::SUCCESS
-            } else {
-                exit::FAILURE
-            },
-        )
+        let manifests = Manifests::of(&mesh, &files.record);
+        let checker = Checker::new(&manifests, Some(&self.hiera), &host, console)?;
+        Ok(if checker.passes(&nodes, &|_, _| Ok(Vec::new())) {
+            exit::SUCCESS
+        } else {
+            exit::FAILURE
+        })
     }
 }
 
@@ -207,7 +212,13 @@ impl Compose {
         if let Some(node) = &self.node {
             let text = mesh.compose(node, &network)?.yaml()?;
             match &self.output {
-                Some(file) => write(&mut host, file, &text)?,
+                Some(file) => {
+                    // `-o nas.yaml` must not replace the machine's own manifest.
+                    if mesh.manifest(node).is_some() {
+                        require_composed(file, &host)?;
+                    }
+                    write(&mut host, file, &text)?;
+                }
                 None => console.out.text(&text),
             }
             return Ok(exit::SUCCESS);
@@ -239,7 +250,7 @@ fn require_composed(file: &str, host: &Linux) -> Result<()> {
         return Ok(());
     }
     Err(Error::invalid(format!(
-        "{file} was not written by ccm mesh compose: remove it, or give -o another folder"
+        "{file} was not written by ccm mesh compose: remove it, or give -o another path"
     )))
 }
 
@@ -299,13 +310,17 @@ impl Apply {
         let text = composition.yaml()?;
         request.run(Guard::new(None, false)?, console, |_, loader| {
             loader.guard.unsigned(&format!("mesh:{node}"))?;
-            Ok(Loaded {
-                source: Source::new(format!("mesh:{node}"), text),
-                directory: root::share_directory(&path::parent(&files.record))?,
-                unpacked: false,
-                identity: format!("mesh:{node}"),
-                digest: None,
-            })
+            loader.hand_over(
+                host,
+                console,
+                Loaded {
+                    source: Source::new(format!("mesh:{node}"), text),
+                    directory: root::share_directory(&path::parent(&files.record))?,
+                    unpacked: false,
+                    identity: format!("mesh:{node}"),
+                    digest: None,
+                },
+            )
         })
     }
 }

@@ -4,8 +4,8 @@
 //! keeps its name when a fleet starts to sign.
 //!
 //! A plan stores only revisions, because the total size of the manifests is quadratic in the number
-//! of machines. Each manifest is composed again when it is stored, which reads no files and
-//! produces the same bytes.
+//! of machines. Each manifest and its files are read again when they are stored, and must
+//! produce the same bytes.
 //!
 //! A bundle's version is the current time in milliseconds, so versions keep increasing even if the
 //! bucket is lost or the key changes. It also always exceeds the previous bundle's version,
@@ -15,11 +15,12 @@
 
 use ccm_core::agent::fleet::{self, Status, revision};
 use ccm_core::collect::CollectSmall;
+use ccm_core::span::Source;
 use ccm_core::text::diff;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::bundle::{self, SecretKey};
+use ccm_platform::bundle::{self, Contents, SecretKey};
 use ccm_platform::fleet::{Buckets, Object};
 
 /// Publishes manifests to a bucket. It holds the list of existing objects and the signing key.
@@ -35,6 +36,12 @@ pub(super) struct Publisher<'a> {
     now: u64,
     /// The content of [`VERSIONS`], by revision.
     versions: NameMap<u64>,
+}
+
+/// A machine's composed manifest, and the members of its bundle.
+pub(super) struct Publication {
+    pub(super) manifest: Source,
+    pub(super) contents: Contents,
 }
 
 /// The manifest or bundle that is to be published for a machine.
@@ -94,10 +101,13 @@ impl<'a> Publisher<'a> {
     }
 
     /// Determines the object name, revision and version for a machine's manifest.
-    pub(super) fn plan<'m>(&self, node: &'m str, manifest: &str) -> Result<Item<'m>> {
+    pub(super) fn plan<'m>(&self, node: &'m str, new: &Publication) -> Result<Item<'m>> {
         let (name, (revision, version)) = match &self.key {
-            Some(key) => (format!("{node}.ccm"), self.sign(node, manifest, key)?),
-            None => (format!("{node}.yaml"), (revision(manifest.as_bytes()), 0)),
+            Some(key) => (format!("{node}.ccm"), self.sign(node, &new.contents, key)?),
+            None => (
+                format!("{node}.yaml"),
+                (revision(new.manifest.text().as_bytes()), 0),
+            ),
         };
         let is_stored = self.has(&name, &revision) && self.has(node, &revision);
         Ok(Item {
@@ -110,14 +120,14 @@ impl<'a> Publisher<'a> {
     }
 
     /// The revision and version of the bundle for a manifest. The bundle in the bucket is reused if
-    /// it has this manifest.
-    fn sign(&self, node: &str, manifest: &str, key: &SecretKey) -> Result<(String, u64)> {
+    /// it has these contents.
+    fn sign(&self, node: &str, contents: &Contents, key: &SecretKey) -> Result<(String, u64)> {
         let name = format!("{node}.ccm");
         let mut version = self.now.max(self.counter).max(1);
         if let Some(object) = self.objects.get(&name)
             && let Some(before) = self.version_of(&name, object, key)?
         {
-            let same = revision(&bundle::for_machine(node, manifest, before, key)?);
+            let same = revision(&contents.for_machine(node, before, key)?);
             if before >= self.counter && same == object.revision {
                 return Ok((same, before));
             }
@@ -128,7 +138,7 @@ impl<'a> Publisher<'a> {
             };
             version = version.max(before.checked_add(1).ok_or_else(largest)?);
         }
-        let bundle = bundle::for_machine(node, manifest, version, key)?;
+        let bundle = contents.for_machine(node, version, key)?;
         Ok((revision(&bundle), version))
     }
 
@@ -144,12 +154,21 @@ impl<'a> Publisher<'a> {
         Ok(seal.ok().map(|seal| seal.version))
     }
 
-    /// Returns a unified diff from the manifest stored for `node` to `manifest`.
-    pub(super) fn diff(&self, node: &str, manifest: &str) -> Result<String> {
-        let stored = self.read(node)?.unwrap_or_default();
-        let old = bundle::unverified_manifest(&stored);
-        let old = old.unwrap_or_else(|| String::from_utf8_lossy(&stored).into_owned());
-        Ok(diff::unified(&old, manifest))
+    /// Returns a unified diff from what is stored for a machine to `new`.
+    pub(super) fn diff(&self, item: &Item<'_>, new: &Publication) -> Result<String> {
+        let text = |object: Vec<u8>| {
+            bundle::unverified_outline(&object)
+                .unwrap_or_else(|| String::from_utf8_lossy(&object).into_owned())
+        };
+        let old = text(self.read(item.node)?.unwrap_or_default());
+        Ok(diff::unified(&old, &text(self.object(item, new)?)))
+    }
+
+    fn object(&self, item: &Item<'_>, new: &Publication) -> Result<Vec<u8>> {
+        match &self.key {
+            Some(key) => new.contents.for_machine(item.node, item.version, key),
+            None => Ok(new.manifest.text().into()),
+        }
     }
 
     /// Finds the machines that are being reverted to the revision named in their last report. Such
@@ -176,13 +195,9 @@ impl<'a> Publisher<'a> {
         Ok(returning)
     }
 
-    /// Uploads a machine's objects if they are out of date. `manifest` must be the one that was
-    /// planned.
-    pub(super) fn store(&self, item: &Item<'_>, manifest: String) -> Result<()> {
-        let content = match &self.key {
-            Some(key) => bundle::for_machine(item.node, &manifest, item.version, key)?,
-            None => manifest.into_bytes(),
-        };
+    /// Uploads a machine's objects if they are out of date. `new` must be what was planned.
+    pub(super) fn store(&self, item: &Item<'_>, new: &Publication) -> Result<()> {
+        let content = self.object(item, new)?;
         if revision(&content) != item.revision {
             let text = format!("{} has changed since the roll-out was planned", item.name);
             return Err(Error::invalid(text));

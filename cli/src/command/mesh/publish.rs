@@ -6,17 +6,19 @@ use ccm_core::roster::Record;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::bundle::{SecretKey, key_text};
+use ccm_platform::bundle::{Contents, SecretKey, key_text};
 
-use super::checks::{self, Manifests};
+use super::checks::{Checker, Manifests};
 use super::choice::selected;
 use super::files::MeshFiles;
-use super::plan::{self, Item, Publisher};
+use super::plan::{self, Item, Publication, Publisher};
+use super::sites::Sites;
 use super::stages::Stages;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::flag::{bucket_name, whole_number};
+use crate::run::load::top_of;
 
 /// Composes for every machine, checks the manifests, and stores them in an object bucket of a NATS
 /// server. With --batch or --wait it follows the reports of the machines, and exits 1 if too many
@@ -24,7 +26,7 @@ use crate::flag::{bucket_name, whole_number};
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "publish")]
 pub(super) struct Publish {
-    /// sign them with this secret key: NODE.ccm in place of NODE.yaml
+    /// sign them with this secret key, and pack their files: NODE.ccm in place of NODE.yaml
     #[argh(option, arg_name = "SECRET")]
     key: Option<String>,
     /// the lowest version for the bundles (default for new ones: the time in milliseconds)
@@ -60,6 +62,9 @@ pub(super) struct Publish {
     /// publish without checking the manifests as `ccm check` does
     #[argh(switch)]
     no_check: bool,
+    /// the external data that the machines get, only for the check; may be repeated
+    #[argh(option, arg_name = "SOURCE")]
+    hiera: Vec<String>,
     /// the number of servers of a cluster that keep the buckets (default: as BUCKET has, or 1)
     #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     replicas: Option<u8>,
@@ -77,9 +82,8 @@ pub(super) struct Publish {
     bucket: String,
 }
 
-/// The placeholder directory against which the check resolves relative paths. Its name appears in
-/// errors and explains them.
-const NO_FILES: &str = "/files-are-not-published";
+/// Reads what is to be published for a machine.
+type Read<'a> = dyn Fn(&str) -> Result<Publication> + 'a;
 
 impl Publish {
     pub(super) fn run(self, console: &Console) -> Result<u8> {
@@ -101,20 +105,69 @@ impl Publish {
                 files.record
             )));
         }
-        if !self.no_check && !checks::passes(&mesh, &nodes, NO_FILES, host, console)? {
+        let manifests = Manifests::of(&mesh, &files.record);
+        let mut sites = Sites::of(&manifests, host);
+        for file in self.key.iter().chain(&self.hiera) {
+            sites.left_out.add(file);
+        }
+        if !self.no_check
+            && !Checker::new(&manifests, Some(&self.hiera), host, console)?
+                .passes(&nodes, &|node, check| {
+                    sites.require_files(node, check, host)
+                })
+        {
             return Ok(exit::FAILURE);
         }
         let publisher = Publisher::open(host, &self.bucket, key, self.counter.unwrap_or(0))?;
         self.require_key(&publisher, &nodes)?;
         // Check all manifests first, so that a mistake does not leave the mesh half updated.
-        let manifests = Manifests::of(&mesh);
-        let items = self.plan(&publisher, &manifests, &nodes, console)?;
+        let read = |node: &str| {
+            self.read(node, &sites, host, console)
+                .map_err(|error| error.doing(format!("for {node}")))
+        };
+        let items = self.plan(&publisher, &read, &nodes, console)?;
         if !self.noop {
-            self.store(&publisher, &manifests, &items, stages, console)?;
+            self.store(&publisher, &read, &items, stages, console)?;
         }
         self.other_endings(&publisher, &nodes, console)?;
         self.leftovers(&publisher, mesh.record(), console)?;
         Ok(exit::SUCCESS)
+    }
+
+    /// Reads a machine's manifest with its files, and with its secrets still encrypted.
+    fn read(
+        &self,
+        node: &str,
+        sites: &Sites<'_>,
+        host: &Linux,
+        console: &Console,
+    ) -> Result<Publication> {
+        let (manifest, mut collection) = sites.start(node)?;
+        let Manifests {
+            mesh, directory, ..
+        } = sites.manifests;
+        // With `--no-check`, unsigned modules are published as they are.
+        if self.key.is_some() || !self.no_check || mesh.manifest(node).is_some() {
+            let unsent = collection.add_files(&manifest, &sites.left_out, host)?;
+            unsent.require_usable(&|_| true)?;
+        }
+        let contents = match collection.site.first_named() {
+            None => Contents::of_manifest(manifest.text())?,
+            Some(file) if self.key.is_none() => {
+                return Err(Error::invalid(format!(
+                    "only a signed bundle can carry files such as {file}: give --key, with a key \
+                     from `ccm bundle keygen`"
+                )));
+            }
+            Some(_) => {
+                let top = top_of(&manifest, directory, host, console)?;
+                if let Some(clear) = collection.add_secrets(&top, host)?.pop() {
+                    return Err(clear);
+                }
+                collection.into_contents(&top)?
+            }
+        };
+        Ok(Publication { manifest, contents })
     }
 
     fn check_flags(&self) -> Result<()> {
@@ -149,14 +202,14 @@ impl Publish {
     fn plan<'m>(
         &self,
         publisher: &Publisher<'_>,
-        manifests: &Manifests<'_>,
+        read: &Read<'_>,
         nodes: &[&'m str],
         console: &Console,
     ) -> Result<Vec<Item<'m>>> {
         let mut items = Vec::with_capacity(nodes.len());
         for node in nodes {
-            let manifest = manifests.compose(node)?;
-            let item = publisher.plan(node, &manifest)?;
+            let publication = read(node)?;
+            let item = publisher.plan(node, &publication)?;
             match (self.noop, item.is_new) {
                 (true, false) => self.say(&item.name, "unchanged", console),
                 (true, true) => self.say(&item.name, "would be published", console),
@@ -164,7 +217,7 @@ impl Publish {
                 (false, _) => {}
             }
             if self.diff && item.is_new {
-                console.diff(&publisher.diff(node, &manifest)?);
+                console.diff(&publisher.diff(&item, &publication)?);
             }
             items.push(item);
         }
@@ -175,7 +228,7 @@ impl Publish {
     fn store(
         &self,
         publisher: &Publisher<'_>,
-        manifests: &Manifests<'_>,
+        read: &Read<'_>,
         items: &[Item<'_>],
         stages: Option<Stages>,
         console: &Console,
@@ -194,7 +247,7 @@ impl Publish {
                 publisher.buckets.remove_report(&fleet::key(item.node))?;
             }
             if item.is_new {
-                publisher.store(item, manifests.compose(item.node)?)?;
+                publisher.store(item, &read(item.node)?)?;
             }
             let word = if item.is_new {
                 "published"

@@ -1,28 +1,28 @@
 //! `ccm mesh push`: connects to each machine over ssh and applies its manifest. The flags are
 //! declared in [`crate::remote::flags`].
 
-use ccm_core::collect::CollectSmall;
-use ccm_core::remote::Origin;
 use ccm_core::roster::Mesh;
-use ccm_core::text::address::NOT_SENT;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::remote::{HostKeys, Site};
+use ccm_platform::remote::HostKeys;
 
-use super::checks::{self, Manifests};
+use super::checks::{Checker, Manifests};
 use super::choice::{Size, selected};
 use super::files::MeshFiles;
+use super::sites::Sites;
 use crate::console::logger::Console;
 use crate::exit;
 use crate::flag::whole_number;
 use crate::remote::machines::{self, Machine, Payload, Settings};
 use crate::remote::ssh::Destination;
 use crate::remote::{Call, job};
+use crate::run::load::top_of;
 
 pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     let host = &Linux::new();
     let (record, modules) = (call.take("--mesh").pop(), call.take("--modules").pop());
-    let Some(mesh) = MeshFiles::find(record, modules, host, console)?.read(host, console)? else {
+    let files = MeshFiles::find(record, modules, host, console)?;
+    let Some(mesh) = files.read(host, console)? else {
         return Ok(exit::FAILURE);
     };
     let nodes = selected(&call.take("--only"), mesh.record())?;
@@ -31,15 +31,26 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     }
     let mut settings = Settings::take(&mut call, true, console)?;
     settings.batches = batches(&mut call, nodes.len())?;
-    // Check all manifests first, so that a mistake does not leave the mesh half updated.
-    if !checks::passes(&mesh, &nodes, NOT_SENT, host, console)? {
+    (call.command, call.arguments) = (vec!["apply"], vec!["mesh".into()]);
+    let request = job::request(&mut call, &mut settings, host, console)?;
+    let manifests = Manifests::of(&mesh, &files.record);
+    let mut sites = Sites::of(&manifests, host);
+    request
+        .files
+        .iter()
+        .for_each(|file| sites.left_out.add(&file.name));
+    let has_hiera = request
+        .words
+        .iter()
+        .any(|word| word.starts_with("--hiera="));
+    let checker = Checker::new(&manifests, (!has_hiera).then_some(&[]), host, console)?;
+    // Check all machines first, so that a mistake does not leave the mesh half updated.
+    if !checker.passes(&nodes, &|node, check| {
+        sites.require_files(node, check, host)
+    }) {
         return Ok(exit::FAILURE);
     }
-    let manifests = Manifests::of(&mesh);
-    let site = |node: &str| {
-        let manifest = manifests.compose(node)?;
-        Ok(Site::of_bytes(&format!("mesh:{node}"), manifest.into()))
-    };
+    let site = |node: &str| Ok(sites.collect(node, &Linux::new())?.0.site);
     let mut keys = String::new();
     for node in &nodes {
         if let Some(key) = mesh.host_key(node) {
@@ -47,12 +58,18 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
         }
     }
     let keys = HostKeys::new(&keys)?;
-    let machines = nodes
-        .iter()
-        .map(|node| machine(node, Payload::Own(&site), &mesh, &keys));
-    let machines = machines.collect_small::<Result<Vec<_>>>()?;
-    (call.command, call.arguments) = (vec!["apply"], vec!["mesh".into()]);
-    let request = job::request(&mut call, &mut settings, host, console)?;
+    let mut machines = Vec::new();
+    for node in nodes {
+        let (manifest, collection) = sites.start(node)?;
+        let top = top_of(&manifest, &manifests.directory, host, console)?;
+        machines.push(Machine {
+            name: node.into(),
+            destination: destination(node, &mesh, &keys)?,
+            site: Payload::Own(&site),
+            origin: Some(collection.origin),
+            secrets: checker.secrets.load(&top, None, host, console)?,
+        });
+    }
     machines::run(&machines, &request, settings, console)
 }
 
@@ -78,7 +95,7 @@ fn key_name(node: &str) -> String {
 
 /// Builds the ssh target for a machine. If the record has no address for it, the machine's name is
 /// passed to ssh, whose configuration can resolve it.
-fn machine<'a>(node: &str, site: Payload<'a>, mesh: &Mesh, keys: &HostKeys) -> Result<Machine<'a>> {
+fn destination(node: &str, mesh: &Mesh, keys: &HostKeys) -> Result<Destination> {
     let address = mesh
         .record()
         .machine(node)
@@ -92,13 +109,5 @@ fn machine<'a>(node: &str, site: Payload<'a>, mesh: &Mesh, keys: &HostKeys) -> R
     if mesh.host_key(node).is_some() {
         destination.require_key(&keys.path, &key_name(node));
     }
-    // The manifest has the same identity as with `ccm mesh apply`.
-    let mut origin = Origin::default();
-    (origin.file, origin.is_alone) = (format!("mesh:{node}"), true);
-    Ok(Machine {
-        name: node.into(),
-        destination,
-        site,
-        origin: Some(origin),
-    })
+    Ok(destination)
 }

@@ -56,10 +56,6 @@ impl Needs {
     #[must_use]
     pub fn of(manifest: &Source, directory: &str, files: &dyn Files) -> Self {
         let mut finder = Finder::new(manifest, directory, files);
-        if let Some(file) = SecretFile::all_of(manifest).unwrap_or_default().pop() {
-            finder.site = file.site;
-            finder.need("secrets");
-        }
         finder.manifest(manifest);
         finder.finish()
     }
@@ -199,6 +195,11 @@ impl<'a> Finder<'a> {
             Ok(document) => document,
             Err(error) => return self.needs.errors.push(error),
         };
+        // In a bundle, the top manifest of the run may be a child of a generated one.
+        if let Some(file) = SecretFile::all_of(source).unwrap_or_default().pop() {
+            self.site = file.site;
+            self.need("secrets");
+        }
         for message in [document.pre_message, document.post_message]
             .into_iter()
             .flatten()

@@ -89,11 +89,6 @@ pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
                  a URL, or serve the folder as a tarball"
             )));
         }
-        if located.starts_with(address::NOT_SENT) {
-            return Err(Error::invalid(format!(
-                "{source} is relative, and `ccm mesh push` sends no files: use a URL or `content`"
-            )));
-        }
         // Reject a partly sent folder, since copying it with `purge` would remove the files that
         // were not sent.
         if located.contains(address::SENT)
@@ -101,7 +96,7 @@ pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
             && found.mode & address::PARTLY_SENT == address::PARTLY_SENT
         {
             return Err(Error::invalid(format!(
-                "--host has sent only a part of {source}: write the folder's name without a template"
+                "only a part of {source} was sent: write the folder's name without a template"
             )));
         }
         return Ok(located.into());

@@ -1,5 +1,5 @@
-//! The files that are sent to a target. They are read while they are sent, so that their size does
-//! not matter.
+//! The files that are sent to a target or packed into a bundle. They are read while they are sent,
+//! so that their size does not matter.
 
 use std::fs::{File, Metadata};
 use std::io::{Cursor, Read, Write};
@@ -11,7 +11,7 @@ use ccm_core::text::path::{self, relative};
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
-use crate::bundle::{members, named_members};
+use crate::bundle::{LeftOut, members, named_members};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::unpack::{Limits, PrivateFolder};
@@ -21,7 +21,9 @@ use crate::{Linux, read_up_to, source};
 /// are relative to the manifest's folder, and may begin with `..`.
 #[derive(Default)]
 pub struct Site {
-    entries: Vec<Entry>,
+    pub(crate) entries: Vec<Entry>,
+    /// The number of entries that are files.
+    count: usize,
     /// The space that the files need on the target, in bytes.
     pub size: u64,
     /// Whether a manifest has a computed path for which nothing is sent.
@@ -36,14 +38,14 @@ pub struct Site {
     _spool: Option<PrivateFolder>,
 }
 
-struct Entry {
-    name: String,
-    mode: u32,
+pub(crate) struct Entry {
+    pub(crate) name: String,
+    pub(crate) mode: u32,
     size: u64,
-    content: Content,
+    pub(crate) content: Content,
 }
 
-enum Content {
+pub(crate) enum Content {
     Folder,
     File(String),
     Bytes(Vec<u8>),
@@ -62,6 +64,15 @@ impl Site {
     /// # Errors
     /// If the folder holds something that a bundle cannot hold, or cannot be read.
     pub fn of_folder(machine: &Linux, folder: &str, left_out: &[&str]) -> Result<Self> {
+        Self::of_folder_without(machine, folder, &LeftOut::of(left_out))
+    }
+
+    /// As [`Site::of_folder`].
+    ///
+    /// # Errors
+    /// As [`Site::of_folder`].
+    #[doc(hidden)]
+    pub fn of_folder_without(machine: &Linux, folder: &str, left_out: &LeftOut) -> Result<Self> {
         let mut site = Self::default();
         members(machine, folder, left_out, &mut |from, name, meta| {
             site.add_member(folder, from, name, meta)
@@ -141,6 +152,28 @@ impl Site {
         files.map(|file| &*file.name)
     }
 
+    /// Whether the site has a file or folder of this name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has(&self, name: &str) -> bool {
+        self.added.get(name).is_some()
+    }
+
+    /// The name of the first file or folder after the manifest of a site that began with one file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn first_named(&self) -> Option<&str> {
+        Some(&self.entries.get(1)?.name)
+    }
+
+    /// How many levels the site reaches above the manifest's folder.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn levels_above(&self) -> usize {
+        let levels = |entry: &Entry| entry.name.split('/').filter(|name| *name == "..").count();
+        self.entries.iter().map(levels).max().unwrap_or(0)
+    }
+
     /// Adds a file or folder that a manifest refers to. `folder` is the top-level manifest's
     /// folder. Both paths must be absolute and normalized.
     ///
@@ -153,7 +186,7 @@ impl Site {
         machine: &Linux,
         (folder, origin): (&str, &Origin),
         named: &str,
-        left_out: &[&str],
+        left_out: &LeftOut,
     ) -> Result<()> {
         let whole = relative(folder, named);
         let (up, below): (Vec<&str>, Vec<&str>) =
@@ -208,7 +241,7 @@ impl Site {
 
     fn check_count(&self, folder: &str) -> Result<()> {
         let most = Limits::default().members;
-        if self.entries.len() > most as usize {
+        if self.count > most as usize {
             let text = format!("{folder} holds more than {most} files: exclude some in .ccmignore");
             return Err(Error::limit(text));
         }
@@ -220,6 +253,7 @@ impl Site {
         if self.added.get(&entry.name).is_none() {
             self.added.insert(entry.name.as_str().into(), false);
             self.size += entry.size.next_multiple_of(PAGE);
+            self.count += usize::from(!matches!(entry.content, Content::Folder));
             self.entries.push(entry);
         }
     }

@@ -1,0 +1,127 @@
+//! Collects the files that travel with a manifest: over `--host`, in a bundle, or through a mesh.
+
+use ccm_core::engine::Loaded;
+use ccm_core::manifest::{SecretFile, Unsent, add_named_files};
+use ccm_core::remote::Origin;
+use ccm_core::span::Source;
+use ccm_core::text::path;
+use ccm_core::{Error, Result};
+use ccm_platform::Linux;
+use ccm_platform::bundle::{Contents, LeftOut};
+use ccm_platform::site::Site;
+use ccm_platform::source::encrypted::is_encrypted;
+
+use super::environment::absolute;
+
+/// The files in a manifest's folder that hold data for the run.
+pub(crate) const DATA_FILES: [&str; 2] = [".env", ".hiera"];
+
+/// A manifest and its files.
+pub(crate) struct Collection {
+    pub(crate) site: Site,
+    pub(crate) origin: Origin,
+    /// The absolute path of the manifest's folder.
+    folder: String,
+}
+
+impl Collection {
+    /// Starts with a site that has only the manifest `file`.
+    pub(crate) fn new(file: &str, site: Site) -> Result<Self> {
+        let (name, folder) = (path::name(file), absolute(&path::parent(file))?);
+        let mut origin = Origin::default();
+        name.clone_into(&mut origin.file);
+        origin.shown = file.strip_suffix(name).unwrap_or_default().to_owned();
+        origin.identity = match file {
+            "-" => "ssh:".into(),
+            _ => format!("ssh:{}/", folder.trim_end_matches('/')),
+        };
+        origin.is_alone = name != "manifest.yaml";
+        let folder = path::clean(&folder);
+        Ok(Self {
+            site,
+            origin,
+            folder,
+        })
+    }
+
+    /// Adds the files that the manifest names, and the whole folder of a `manifest.yaml`.
+    pub(crate) fn add_files(
+        &mut self,
+        manifest: &Source,
+        left_out: &LeftOut,
+        host: &Linux,
+    ) -> Result<Unsent> {
+        let Self {
+            site,
+            origin,
+            folder,
+        } = self;
+        if !origin.is_alone {
+            *site = Site::of_folder_without(host, &path::clean(&origin.shown), left_out)?;
+        }
+        let add = &mut |path: &str| site.add_named(host, (folder, origin), path, left_out);
+        let unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;
+        site.lacks_computed = unsent.computed > 0;
+        site.shown.clone_from(&origin.shown);
+        Ok(unsent)
+    }
+
+    /// Adds the `secrets` of the run's top manifest as they are, for the machine to decrypt. Returns
+    /// an error for each file that is not encrypted.
+    pub(crate) fn add_secrets(&mut self, top: &Loaded, host: &Linux) -> Result<Vec<Error>> {
+        let mut clear = Vec::new();
+        for file in SecretFile::all_of(&top.source)? {
+            let mut add = || {
+                if path::is_absolute(&file.written) {
+                    return Err(Error::invalid(
+                        "a bundle needs a relative path for `secrets`",
+                    ));
+                }
+                let path = path::join(&[&absolute(&top.directory)?, &file.written]);
+                let highest = path::highest(&absolute(&top.directory)?, &file.written);
+                for path in highest.iter().chain([&path]) {
+                    self.site.add_named(
+                        host,
+                        (&self.folder, &self.origin),
+                        path,
+                        &LeftOut::default(),
+                    )?;
+                }
+                is_encrypted(host, &path)
+            };
+            if !add().map_err(|error| error.at(file.site.clone()))? {
+                let text = format!(
+                    "{} is not encrypted, and whoever gets the bundle can read it: encrypt it with \
+                     age or sops",
+                    file.name
+                );
+                clear.push(Error::invalid(text).at(file.site));
+            }
+        }
+        Ok(clear)
+    }
+
+    /// The name that a local file has in the site.
+    pub(crate) fn name_of(&self, file: &str) -> Result<String> {
+        Ok(path::relative(&self.folder, &path::clean(&absolute(file)?)))
+    }
+
+    /// The members of a bundle. `top` is the top manifest of the run.
+    pub(crate) fn into_contents(self, top: &Loaded) -> Result<Contents> {
+        let main = self.name_of(top.source.name())?;
+        Contents::of_site(self.site, &self.folder, &self.origin.file, &main)
+    }
+}
+
+/// The files that never reach another machine's disk: the decryption key, and the data files here
+/// and in `folder`.
+#[cfg(any(feature = "nats", feature = "ssh"))]
+pub(crate) fn private_files(folder: &str) -> LeftOut {
+    let identity = ccm_platform::source::encrypted::own_identity().unwrap_or_default();
+    let mut files = LeftOut::of(&[&identity]);
+    for name in DATA_FILES {
+        files.add(name);
+        files.add(&format!("{folder}/{name}"));
+    }
+    files
+}

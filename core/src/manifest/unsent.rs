@@ -1,0 +1,55 @@
+//! The files that a site lacks, as `paths` finds them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Result};
+use crate::span::Site;
+
+/// The files that are not sent, although a run may need them.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Unsent {
+    /// Paths that exist, but cannot be sent.
+    pub warnings: Vec<Error>,
+    /// The number of computed paths for which no folder to send could be determined.
+    pub computed: usize,
+    /// The first fault in a manifest that every run applies.
+    pub(super) fault: Option<Error>,
+    /// The paths that every run needs in the folder that is sent whole.
+    pub(super) needed: Vec<Needed>,
+    /// Whether a command starts in that folder, where it may create files.
+    pub(super) has_command: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Needed {
+    pub(super) path: String,
+    pub(super) site: Site,
+    /// A command of another manifest may create the file.
+    pub(super) may_be_built: bool,
+}
+
+impl Unsent {
+    /// Checks a site that is packed to be run later. `has` tells whether it has an absolute path.
+    ///
+    /// # Errors
+    /// If the site would fail on every machine.
+    pub fn require_usable(&self, has: &dyn Fn(&str) -> bool) -> Result<()> {
+        for Needed {
+            path,
+            site,
+            may_be_built,
+        } in &self.needed
+        {
+            if !(has(path) || *may_be_built && self.has_command) {
+                let text = format!("{path} is missing, or listed in .ccmignore");
+                return Err(Error::invalid(text).at(site.clone()));
+            }
+        }
+        self.fault
+            .as_ref()
+            .map_or(Ok(()), |fault| Err(fault.copy()))
+    }
+}

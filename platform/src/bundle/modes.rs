@@ -1,0 +1,123 @@
+//! The member `.ccm-modes`: private modes, empty folders, and folders that are only partly packed.
+//!
+//! ccm 0.4.0 accepts only files with the modes 0644 and 0755 in an index, and takes this member for
+//! an ordinary file. Each line has a mode and a path, which ends with a slash for a folder:
+//!
+//! ```text
+//! 0600 tls/site.key
+//! 0755 spool/
+//! ```
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
+
+use ccm_core::collect::CollectSmall;
+use ccm_core::text::address::PARTLY_SENT;
+use ccm_core::value::NameMap;
+use ccm_core::{Error, Result};
+
+use super::index::is_path;
+use crate::os::errno::io_fault;
+use crate::unpack::Unpacked;
+
+pub(super) const FILE: &str = ".ccm-modes";
+
+/// Collects the lines of the member.
+pub(super) struct Modes {
+    /// The permissions of the manifest. A member keeps its mode only if it lacks one of them, since
+    /// other differences may come from the umask of the checkout.
+    usual: u32,
+    /// The mode of each folder, and of each file that keeps its mode.
+    modes: NameMap<u32>,
+    /// The folders that are not empty.
+    filled: NameMap<()>,
+}
+
+impl Modes {
+    pub(super) fn new(of_manifest: u32) -> Self {
+        Self {
+            usual: of_manifest & 0o644,
+            modes: NameMap::default(),
+            filled: NameMap::default(),
+        }
+    }
+
+    pub(super) fn add_file(&mut self, path: &str, mode: u32) {
+        self.add_parents(path);
+        if self.usual & !mode != 0 {
+            self.modes.insert(path.into(), mode & 0o755);
+        }
+    }
+
+    pub(super) fn add_folder(&mut self, path: &str, mode: u32) {
+        if path == "." {
+            return;
+        }
+        self.add_parents(path);
+        let name = format!("{path}/");
+        if mode == PARTLY_SENT {
+            return self.add_partial(&name);
+        }
+        let mode = if self.usual & !mode == 0 {
+            0o755
+        } else {
+            mode & 0o755
+        };
+        self.modes.insert(name.into(), mode);
+    }
+
+    fn add_parents(&mut self, path: &str) {
+        for (end, _) in path.match_indices('/') {
+            self.filled.or_default(&path[..=end]);
+            self.add_partial(&path[..=end]);
+        }
+    }
+
+    fn add_partial(&mut self, folder: &str) {
+        if self.modes.get(folder).is_none() {
+            self.modes.insert(folder.into(), PARTLY_SENT);
+        }
+    }
+
+    /// The text of the member. It is empty if the index says everything.
+    pub(super) fn text(&self) -> Result<String> {
+        let mut lines = Vec::new();
+        for (name, mode) in self.modes.iter() {
+            if *mode != 0o755 || self.filled.get(name).is_none() {
+                let line = format!("{mode:04o} {name}");
+                parse(&line)?;
+                lines.push(line + "\n");
+            }
+        }
+        lines.sort_unstable();
+        Ok(lines.into_iter().collect_small())
+    }
+}
+
+/// Gives the files of a verified bundle the modes in `text`.
+pub(super) fn restore(text: &str, tree: &mut Unpacked) -> Result<()> {
+    for line in text.lines() {
+        let (mode, name) = parse(line)?;
+        // The owner must still be able to read and remove everything.
+        let mut needed = 0o400;
+        if line.ends_with('/') {
+            tree.directory(name)?;
+            needed = 0o700;
+        }
+        let mode = Permissions::from_mode(mode & 0o1755 | needed);
+        fs::set_permissions(tree.folder().join(name), mode)
+            .map_err(|error| io_fault("chmod", name, &error))?;
+    }
+    Ok(())
+}
+
+fn parse(line: &str) -> Result<(u32, &str)> {
+    let (mode, name) = line.split_once(' ').unwrap_or_default();
+    let name = name.trim_end_matches('/');
+    match u32::from_str_radix(mode, 8) {
+        Ok(mode) if is_path(name) => Ok((mode, name)),
+        _ => Err(Error::invalid(format!(
+            "{line:?} is not a valid mode and path for a bundle"
+        ))),
+    }
+}
