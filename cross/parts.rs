@@ -10,9 +10,11 @@ use std::process::ExitCode;
 
 use ccm_core::host::Files;
 use ccm_core::manifest::Needs;
+use ccm_core::roster::Record;
 use ccm_core::span::Source;
 use ccm_core::text::nearest::hint;
-use ccm_core::yaml::{self, Limits};
+use ccm_core::text::path;
+use ccm_core::yaml::{self, Limits, Node};
 use ccm_core::{Error, Result, parts};
 use ccm_platform::bundle::Trust;
 use ccm_platform::{Linux, source};
@@ -48,12 +50,14 @@ fn choose(site: &str, added: &[String]) -> Result<()> {
         .map(|name| part(name))
         .collect::<Result<Vec<_>>>()?;
     let (host, mut doubts) = (Linux::new(), BTreeSet::new());
+    kept.extend(record(site).map(|_| "mesh"));
     for manifest in manifests(site, &host)? {
         let loaded = source::load(&host, &manifest, &Trust::default())?;
         kept.extend(loaded.unpacked.is_some().then_some("unpack"));
         let source = Source::of_file(loaded.name, loaded.text);
         let needs = if Path::new(&manifest).ends_with("module.yaml") && !is_manifest(&source) {
-            Needs::of_module(&source, &loaded.folder, &host)?
+            // The relative paths of a module start at the record.
+            Needs::of_module(&source, &path::join(&[&loaded.folder, "../.."]), &host)?
         } else {
             Needs::of(&source, &loaded.folder, &host)
         };
@@ -97,22 +101,55 @@ fn part(name: &str) -> Result<&'static str> {
 }
 
 /// The site itself. A folder without a `manifest.yaml` stands for all manifests below it, and
-/// its mesh modules.
+/// its mesh modules. A `mesh.yaml` adds the modules and the manifests of its machines.
 fn manifests(site: &str, host: &Linux) -> Result<Vec<String>> {
-    let Err(error) = source::manifest_of(site) else {
-        return Ok(vec![site.to_owned()]);
-    };
+    let (record, own) = (record(site), source::manifest_of(site));
     let mut found = Vec::new();
-    add_manifests(site, host, &mut found)?;
-    for name in host.list(&format!("{site}/modules")).unwrap_or_default() {
-        let path = format!("{site}/modules/{name}/module.yaml");
+    match (&own, &record) {
+        (Ok(_), None) => return Ok(vec![site.to_owned()]),
+        (Ok(own), Some(record)) => found.extend((own != record).then(|| own.clone())),
+        (Err(_), _) => add_manifests(site, host, &mut found)?,
+    }
+    let folder = record.as_deref().map_or(site.to_owned(), path::parent);
+    for name in host.list(&format!("{folder}/modules")).unwrap_or_default() {
+        let path = format!("{folder}/modules/{name}/module.yaml");
         found.extend(Path::new(&path).exists().then_some(path));
     }
-    if found.is_empty() {
-        Err(error)
-    } else {
-        Ok(found)
+    match record {
+        Some(record) => add_machines(&record, host, &mut found)?,
+        None if found.is_empty() => drop(own?),
+        None => {}
     }
+    Ok(found)
+}
+
+/// The record that `site` is or holds. A manifest may have that name too.
+fn record(site: &str) -> Option<String> {
+    let file = match path::name(site) {
+        "mesh.yaml" => site.to_owned(),
+        _ => format!("{site}/mesh.yaml"),
+    };
+    let text = std::fs::read_to_string(&file).ok()?;
+    (text.contains("machines") && !is_manifest(&Source::anonymous(text))).then_some(file)
+}
+
+/// Adds the `manifest` of each machine of a record.
+fn add_machines(record: &str, host: &Linux, found: &mut Vec<String>) -> Result<()> {
+    let document = yaml::read(
+        &source::load_data(host, record)?.into_data(),
+        &Limits::default(),
+    )?;
+    Record::read(&document).map_err(|mut faults| faults.remove(0))?;
+    for machine in document
+        .root()
+        .get("machines")
+        .and_then(Node::entries)
+        .unwrap_or_default()
+    {
+        let written = machine.value.get("manifest").and_then(Node::text);
+        found.extend(written.map(|written| path::join(&[&path::parent(record), written])));
+    }
+    Ok(())
 }
 
 /// Adds the manifests at any depth of a folder, except in hidden folders such as `.git`.
@@ -159,6 +196,25 @@ mod tests {
     use std::fs;
 
     use super::*;
+
+    #[test]
+    fn a_record_adds_the_manifests_of_its_machines() {
+        let top = format!(
+            "{}/ccm-record-{}",
+            std::env::temp_dir().display(),
+            std::process::id()
+        );
+        let (folder, record) = (format!("{top}/mesh"), format!("{top}/mesh/mesh.yaml"));
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(
+            &record,
+            "machines: {nas: {manifest: ../nas.yaml}, gate: {}}",
+        )
+        .unwrap();
+        let found = [folder, record].map(|site| manifests(&site, &Linux::new()).unwrap());
+        fs::remove_dir_all(&top).unwrap();
+        assert_eq!(found.concat(), vec![format!("{top}/nas.yaml"); 2]);
+    }
 
     #[test]
     fn a_folder_stands_for_its_manifests_at_any_depth() {
