@@ -13,6 +13,7 @@ pub mod linear;
 mod memory;
 mod network;
 mod packages;
+mod publish;
 mod roles;
 pub mod site;
 pub mod ssh;
@@ -28,7 +29,7 @@ use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 
 use crate::Outcome;
-use crate::support::shell;
+use crate::support::{shell, tools};
 
 /// Measurements of a process and its children.
 #[derive(Clone, Copy, Default)]
@@ -62,26 +63,33 @@ pub struct Flags {
     site: bool,
     #[argh(switch)]
     ssh: bool,
+    #[argh(switch)]
+    publish: bool,
 }
 
 pub fn run(flags: Flags) -> Outcome {
     ensure!(flags.network || !flags.faults, "--faults needs --network");
-    let ccm = || flags.ccm.map_or_else(release, Ok);
+    let ccm = || flags.ccm.clone().map_or_else(release, Ok);
     let kinds = [
         flags.count,
         flags.linear,
         flags.network,
         flags.site,
         flags.ssh,
+        flags.publish,
     ];
-    match kinds {
-        [false, false, false, false, false] => beside_floor(ccm()?),
-        [true, false, false, false, false] => count(),
-        [false, true, false, false, false] => linear::run(),
-        [false, false, true, false, false] => network::run(&ccm()?, flags.faults),
-        [false, false, false, true, false] => site::run(ccm()?),
-        [false, false, false, false, true] => ssh::run(&ccm()?),
-        _ => bail!("--count, --linear, --network, --site and --ssh cannot be used together"),
+    ensure!(
+        kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
+        "--count, --linear, --network, --site, --ssh and --publish cannot be used together"
+    );
+    match flags {
+        Flags { count: true, .. } => count(),
+        Flags { linear: true, .. } => linear::run(),
+        Flags { network: true, .. } => network::run(&ccm()?, flags.faults),
+        Flags { site: true, .. } => site::run(ccm()?),
+        Flags { ssh: true, .. } => ssh::run(&ccm()?),
+        Flags { publish: true, .. } => publish::run(&ccm()?),
+        _ => beside_floor(ccm()?),
     }
 }
 
@@ -132,6 +140,10 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     entries::run(&ccm, &folder)?;
     each::run(&ccm, &folder)?;
     roles::run(&ccm, &folder)?;
+    match tools::NATS_SERVER.get() {
+        Ok(_) => publish::run(&ccm)?,
+        Err(error) => println!("mesh publish: left out: {error}"),
+    }
     undo::run(&ccm, &folder)?;
     undo::trial(&ccm)?;
     packages::run(&ccm, &folder)?;
@@ -332,6 +344,9 @@ pub fn watch(command: &mut Command) -> Result<Ended> {
         .args(command.get_args());
     for (name, value) in command.get_envs() {
         wrapped.env(name, value.unwrap_or_default());
+    }
+    if let Some(folder) = command.get_current_dir() {
+        wrapped.current_dir(folder);
     }
     let output = wrapped.output()?;
     let printed = String::from_utf8_lossy(&output.stdout);
