@@ -1,6 +1,7 @@
 # The router, with OpenWrt.
 ccm:
   strict: true
+  shared_data: [data/all.yaml, data/gateways.yaml]
   secrets: [secrets/common.age]
   fail_on_error: true
   resources:
@@ -8,4 +9,4 @@ ccm:
         - /etc/banner: { ensure: present, source: files/gate.motd }
     - apply:
         - roles/ssh: {}
-        - roles/wifi: { data: { wifi_mode: access-point } }
+        - roles/wifi: {}

@@ -1,6 +1,11 @@
 # The board, with Debian.
+data:
+  # This machine's own value wins over that of data/all.yaml.
+  ssh_tries: 6
+
 ccm:
   strict: true
+  shared_data: [data/all.yaml]
   secrets: [secrets/common.age]
   fail_on_error: true
   resources:
