@@ -136,7 +136,8 @@ fn stored(status: &std::fs::Metadata) -> u64 {
     status.blocks().saturating_mul(512)
 }
 
-fn magic(found: &Statfs) -> u32 {
+/// The number that identifies the type of a file system.
+pub(crate) fn magic(found: &Statfs) -> u32 {
     (found.filesystem_type().0 as u64 & 0xffff_ffff) as u32
 }
 

@@ -49,6 +49,7 @@ mod flock;
 pub mod journal;
 mod learned;
 pub(crate) mod mounts;
+pub(crate) mod overlay;
 mod overwrite;
 mod owners;
 mod remove;
@@ -62,6 +63,7 @@ mod unfinished;
 use replace::NewContent;
 use target::Target;
 
+pub(crate) use disks::magic;
 pub(crate) use learned::Learned;
 pub(crate) use remove::directory as remove_directory;
 pub(crate) use staging::Staging;

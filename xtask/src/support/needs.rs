@@ -99,6 +99,10 @@ const NEEDS: &[(&str, Source)] = &[
         ForCases("dnf-plugins-core"),
     ),
     ("/usr/bin/time", ForCases("time")),
+    (
+        "/usr/lib/python3/dist-packages/fusepy.py",
+        ForCases("python3-fusepy"),
+    ),
     ("brctl", ForCases("bridge-utils")),
     ("createrepo_c", ForCases("createrepo-c")),
     ("cron", ForCases("cron")),

@@ -19,7 +19,7 @@ use super::disks::{self, Disks};
 use super::displaced::Displaced;
 use super::record::{self, Record};
 use super::recover::lock_while_open;
-use super::{reject, remove_hook};
+use super::{is_full, reject, remove_hook};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
 use crate::fault::{self, Outlook};
@@ -31,6 +31,8 @@ const STEP_LIMIT: Duration = Duration::from_secs(120);
 /// How long the watcher waits for the run lock. This is short, since other runs exit at once when
 /// they find an open trial.
 const LOCK_PATIENCE: Duration = Duration::from_secs(5);
+/// How often the watcher tries to begin an undo on a full disk.
+const SPACE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The hint that ends the list of failures if the undo can be repeated.
 const AGAIN: &str = "the old files are still in the journal: retry with `ccm undo --again`";
@@ -373,7 +375,13 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
         };
         if let Some(run) = Run::find(number).filter(|run| run.state.is_open()) {
             require_for_undo(run)?;
-            reject(run, &reason)?;
+            // Wait for space: another program may have taken the reserve as soon as it was free.
+            while let Err(error) = reject(run, &reason) {
+                if !is_full(&error) || is_stopped(host) {
+                    return Err(error);
+                }
+                std::thread::sleep(SPACE_INTERVAL);
+            }
         }
     }
     let _lock = lock_while_open(number, LOCK_PATIENCE, &Linux::new());

@@ -9,7 +9,7 @@ use ccm_core::host::{Accounts, Processes};
 use ccm_core::remote::Message;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Run, State, etc};
+use ccm_platform::journal::{Run, State, etc, reserve};
 use ccm_platform::lock::RunLock;
 use ccm_platform::remote::{boot_copy, received};
 use ccm_platform::watcher::{self, Progress, Watcher};
@@ -17,7 +17,7 @@ use ccm_platform::watcher::{self, Progress, Watcher};
 use super::back::{self, RollbackCause};
 use super::config::Config;
 use super::record::{self, Record};
-use super::{Memo, reject, remove_hook, unread};
+use super::{Memo, is_full, reject, remove_hook, unread};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
 use crate::fault::{self, Outlook};
@@ -127,7 +127,15 @@ impl Setup<'_> {
         let manifest = run.chain.first().filter(|it| !it.is_empty());
         let manifest = manifest.map_or("ccm ensure", |it| it);
         let header = record::header(manifest, policy, rollback);
-        let prepare = move |number| guard(number, policy, trial.as_ref());
+        let console = console.clone();
+        let prepare = move |number| {
+            match reserve::create(number) {
+                Err(error) if policy == Policy::Trial => return Err(error),
+                Err(error) => problem::warn(&console, &error),
+                Ok(()) => {}
+            }
+            guard(number, policy, trial.as_ref())
+        };
         self.host.keep_journal(header, limits, Box::new(prepare));
         let max_runs = limits.runs;
         self.open_journal = Some(OpenJournal {
@@ -252,7 +260,11 @@ impl Setup<'_> {
             (Ending::Undo(reason), Some(record)) => (record.run, reason),
             (Ending::AwaitConfirmation, Some(record)) => match self.judge(open_journal, &record) {
                 Some(reason) => (record.run, reason),
-                None => return self.keep(record, time),
+                // On a full flash, the journal cannot be renamed.
+                None => match (record.run, self.keep(record, time)) {
+                    (run, Err(error)) if is_full(&error) => (run, Reason::Other(error.to_string())),
+                    (_, kept) => return kept,
+                },
             },
             (_, Some(record)) => return self.keep(record, None),
         };

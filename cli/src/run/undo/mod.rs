@@ -28,11 +28,12 @@ mod unread;
 
 use std::time::Duration;
 
-use ccm_core::Result;
 use ccm_core::engine::undo::{Hook, Policy, Reason};
+use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{Accounts, Attributes, Content, Files};
 use ccm_core::text::time::duration;
-use ccm_platform::journal::{Run, State};
+use ccm_core::{Error, Result};
+use ccm_platform::journal::{Run, State, reserve};
 use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::Watcher;
 use ccm_platform::{Linux, lock};
@@ -141,9 +142,14 @@ pub(crate) fn reject(mut run: Run, reason: &Reason) -> Result<bool> {
         return Ok(true);
     }
     let _writable = disks::for_journals();
+    reserve::release();
     // Ignore a write error: a full disk must not stop an undo.
     let _ = run.note(&record::reason(reason, run.state));
     run.turn(State::Undoing)
+}
+
+fn is_full(error: &Error) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == Cause::Full)
 }
 
 /// Whether root has a trial, whose journal this user cannot see.

@@ -4,12 +4,12 @@
 //! - [`Writer`] writes the journal of the current run. Each method of [`Linux`] that changes a file
 //!   saves the file first.
 //! - [`Run`] is a journal in the directory. Its file extension holds its state, so one rename
-//!   decides between a confirmation and an undo, and needs no free space.
+//!   decides between a confirmation and an undo.
 //! - [`Contents`] reads a journal and restores its files.
 //!
 //! `format` has the records, and `version` describes what is at a path. `owners` saves and
 //! restores the owners of a whole tree. `memory` limits the number of paths. `etc` saves what the
-//! commands of a trial change.
+//! commands of a trial change. `reserve` keeps space for an undo on flash.
 //!
 //! [`Linux`]: crate::Linux
 
@@ -19,6 +19,8 @@ pub mod etc;
 mod format;
 mod memory;
 mod owners;
+#[doc(hidden)]
+pub mod reserve;
 mod restore;
 mod runs;
 mod version;

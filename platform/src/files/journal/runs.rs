@@ -11,6 +11,7 @@ use rustix::fs::{FlockOperation, flock};
 
 use super::contents::Contents;
 use super::format::{self, Record, Records};
+use super::reserve;
 use crate::files::target::Target;
 use crate::files::{remove, temporary};
 use crate::open::{Found, Links, open_directory};
@@ -181,6 +182,7 @@ impl Run {
             let file = OpenOptions::new().append(true).open(&old);
             // If truncating fails, the space is freed when the journal is removed.
             let _ = file.and_then(|it| it.set_len(it.metadata()?.len()));
+            reserve::release();
         }
         match fs::rename(&old, &new) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
@@ -276,6 +278,9 @@ impl Run {
     /// # Errors
     /// When the file cannot be removed.
     pub fn remove(self) -> Result<()> {
+        if self.state.is_open() {
+            reserve::release();
+        }
         Linux::new().remove(&self.path()?)
     }
 }

@@ -17,9 +17,9 @@ use super::contents::REWRITTEN;
 use super::etc::{Commands, Records};
 use super::format::{self, Record};
 use super::memory::Memory;
-use super::owners;
 use super::runs::{Run, State, directory};
 use super::version::{self, Detail, not_text};
+use super::{owners, reserve};
 use crate::files::owners::Differing;
 use crate::files::target::Target;
 use crate::files::{remove, temporary};
@@ -442,6 +442,9 @@ impl Open {
             // Fail rather than let file content use the space reserved for restoring earlier files.
             // Entries without content are small enough to write anyway.
             Err(errno @ (Errno::NOSPC | Errno::DQUOT)) if content > 0 => Err(errno.into()),
+            Err(Errno::OPNOTSUPP) if content > 0 => {
+                reserve::grow(self.length, length).and_then(|()| record.write(&mut self.file))
+            }
             _ => record.write(&mut self.file),
         };
         if let Err(error) = written {
@@ -456,7 +459,7 @@ impl Open {
     }
 
     /// Reserves space beyond the end of the file, so that an undo also works if the disk fills up.
-    /// [`Run::turn`] frees it. Some file systems cannot do this.
+    /// [`Run::turn`] frees it. Some file systems cannot do this, and get a [`reserve`].
     fn allocate(&self, end: u64) -> rustix::io::Result<()> {
         let more = end.saturating_sub(self.length);
         fallocate(&self.file, FallocateFlags::KEEP_SIZE, self.length, more)
