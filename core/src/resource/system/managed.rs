@@ -12,10 +12,11 @@ use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, Ref, RefCell};
 
 use super::manifests::Manifest;
-use super::real_path;
+use super::{purge, real_path};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::{Common, Extent, Known, Owned, Ready, Writes};
+use crate::text::case::lower;
 use crate::text::path;
 use crate::value::{NameMap, Text};
 
@@ -33,10 +34,13 @@ pub(crate) struct Managed {
     listed: RefCell<BTreeMap<usize, Arc<Common>>>,
     /// The paths that `purge` must keep. A trailing `/` protects a directory but not its contents.
     paths: RefCell<BTreeSet<Text>>,
+    /// Those of `paths` that have capitals, in lower case.
+    lowered: RefCell<BTreeSet<Text>>,
     /// The paths whose owner or group a resource sets, with symlinks in their parent directories
     /// resolved.
     owned: RefCell<NameMap<Vec<Owned>>>,
-    /// For each directory with files that cannot be listed, the resources that write them.
+    /// For each directory with files that cannot be listed, the resources that write them. Each is
+    /// also stored under its [`caseless_key`].
     unknown: RefCell<NameMap<BTreeMap<String, Extent>>>,
     /// What `purge` has removed.
     purged: RefCell<BTreeSet<Text>>,
@@ -58,6 +62,8 @@ pub(crate) struct Others<'a> {
     managed: &'a Managed,
     /// The directory as it is written, and without symlinks.
     tops: [String; 2],
+    /// Whether a directory ignores the case of names.
+    caseless: RefCell<NameMap<Option<bool>>>,
 }
 
 impl Managed {
@@ -117,8 +123,10 @@ impl Managed {
         self.current.borrow_mut().clone_from(&id);
         // Clear this resource's "files unknown" mark before recording its paths again. Its files
         // may be known by now, as when an archive has unpacked its source.
-        if let Some(writers) = self.unknown.borrow_mut().get_mut(&common.name) {
-            writers.remove(&id);
+        for key in [&*common.name, &caseless_key(&common.name)] {
+            if let Some(writers) = self.unknown.borrow_mut().get_mut(key) {
+                writers.remove(&id);
+            }
         }
         self.add(&id, &writes, &mut NameMap::default(), host);
         let purged = self.purged.borrow();
@@ -168,11 +176,11 @@ impl Managed {
         for (path, extent) in writes.iter().filter(|(_, it)| *it != Extent::Foreign) {
             let spellings = self.add_path(path, extent, real, host);
             if matches!(extent, Extent::Unpacked | Extent::Unknown) {
+                let mut unknown = self.unknown.borrow_mut();
                 for path in &spellings {
-                    self.unknown
-                        .borrow_mut()
-                        .or_default(path)
-                        .insert(id.into(), extent);
+                    for key in [path, &caseless_key(path)] {
+                        unknown.or_default(key).insert(id.into(), extent);
+                    }
                 }
             }
         }
@@ -227,10 +235,16 @@ impl Managed {
     }
 
     fn insert(&self, path: &str) {
-        let mut paths = self.paths.borrow_mut();
-        paths.insert(path.into());
-        for parent in with_parents(path).skip(1) {
-            paths.insert(format!("{parent}/").into());
+        let add = |paths: &mut BTreeSet<Text>, path: &str| {
+            paths.insert(path.into());
+            for parent in with_parents(path).skip(1) {
+                paths.insert(format!("{parent}/").into());
+            }
+        };
+        add(&mut self.paths.borrow_mut(), path);
+        let lowered = lower(path);
+        if lowered != path {
+            add(&mut self.lowered.borrow_mut(), &lowered);
         }
     }
 
@@ -239,6 +253,7 @@ impl Managed {
         Ok(Others {
             managed: self,
             tops: [top.into(), real_path::of(top, host)?],
+            caseless: RefCell::default(),
         })
     }
 
@@ -268,22 +283,42 @@ impl Managed {
 
 impl Others<'_> {
     /// Whether any resource manages the relative path `below`, including everything under it.
-    pub(crate) fn has(&self, below: &str) -> bool {
-        let paths = self.managed.paths.borrow();
-        self.spellings(below).any(|path| paths.contains(&*path))
+    pub(crate) fn has(&self, below: &str, host: &dyn Host) -> bool {
+        self.contains(below, "", host)
     }
 
     /// Whether any resource needs the directory at the relative path `below` to exist.
-    pub(crate) fn needs(&self, below: &str) -> bool {
-        let paths = self.managed.paths.borrow();
-        self.spellings(below)
-            .any(|path| paths.contains(&*(path + "/")))
+    pub(crate) fn needs(&self, below: &str, host: &dyn Host) -> bool {
+        self.contains(below, "/", host)
+    }
+
+    fn contains(&self, below: &str, end: &str, host: &dyn Host) -> bool {
+        let (paths, lowered) = (self.managed.paths.borrow(), self.managed.lowered.borrow());
+        self.spellings(below).any(|path| {
+            let path = path + end;
+            let has_similar = |path: &str| paths.contains(path) || lowered.contains(path);
+            paths.contains(&*path)
+                || has_similar(&lower(&path)) && self.ignores_case(&path::parent(below), host)
+        })
+    }
+
+    /// Whether the directory at the relative path `below` ignores the case of names, as on FAT. If
+    /// its own names do not show that, the directory above decides.
+    pub(crate) fn ignores_case(&self, below: &str, host: &dyn Host) -> bool {
+        let mut cache = self.caseless.borrow_mut();
+        let answer = with_parents(&path::join(&[&self.tops[1], below])).find_map(|directory| {
+            if cache.get(directory).is_none() {
+                cache.insert(directory.into(), purge::ignores_case(directory, host));
+            }
+            *cache.get(directory)?
+        });
+        answer == Some(true)
     }
 
     /// Whether the directory must not be purged because other resources may need unknown files in
     /// it. If so, adds a warning. `has_keep` means that the user listed the files of archives in
     /// `keep`.
-    pub(crate) fn may_have_any(&self, below: &str, has_keep: bool) -> bool {
+    pub(crate) fn may_have_any(&self, below: &str, has_keep: bool, host: &dyn Host) -> bool {
         // Add no warning here: blocking the sweep already produced one.
         if self.managed.is_held.get() {
             return true;
@@ -291,8 +326,11 @@ impl Others<'_> {
         let unknown = self.managed.unknown.borrow();
         let reason = |directory: &String| {
             with_parents(directory).find_map(|above| {
-                unknown
-                    .get(above)?
+                let similar = unknown
+                    .get(&caseless_key(above))
+                    .filter(|_| self.ignores_case(below, host));
+                similar
+                    .or(unknown.get(above))?
                     .iter()
                     .find_map(|(id, extent)| match extent {
                         // Ignore the purging resource itself, which reads its own source again or
@@ -342,6 +380,11 @@ impl Others<'_> {
     fn spellings(&self, below: &str) -> impl Iterator<Item = String> {
         self.tops.iter().map(move |top| path::join(&[top, below]))
     }
+}
+
+/// A key that all spellings of a path share, and that is not a path itself.
+fn caseless_key(path: &str) -> String {
+    lower(path) + "\0"
 }
 
 /// A path and the directories above it, the nearest first.

@@ -2,17 +2,37 @@
 
 use alloc::format;
 
+use super::managed::with_parents;
 use super::real_path;
 use crate::error::{Error, Result};
 use crate::host::{Host, Stat};
+use crate::text::case::lower;
+use crate::text::path;
 
 /// Fails if `source` is inside `directory`, where `purge` would remove it.
 pub(crate) fn require_outside(source: &str, directory: &str, host: &dyn Host) -> Result<()> {
-    if real_path::is_within(source, directory, host)? {
+    let is_alias =
+        |above: &str| lower(above) == lower(directory) && host.is_same_inode(above, directory);
+    if real_path::is_within(source, directory, host)? || with_parents(source).any(is_alias) {
         let text = format!("`purge` would remove the source {source}: move it out of {directory}");
         return Err(Error::invalid(text).about("source"));
     }
     Ok(())
+}
+
+/// Whether the names in a directory ignore case, as on FAT: a name is then also found under a
+/// spelling that is not listed. `None` if no name has a letter.
+pub(super) fn ignores_case(directory: &str, host: &dyn Host) -> Option<bool> {
+    let names = host.list(directory).ok()?;
+    let name = names
+        .iter()
+        .find(|name| name.bytes().any(|byte| byte.is_ascii_alphabetic()))?;
+    let mut other = name.to_ascii_lowercase();
+    if other == *name {
+        other.make_ascii_uppercase();
+    }
+    let found = host.stat(&path::join(&[directory, &other]));
+    Some(matches!(found, Ok(Some(_))) && !names.contains(&other))
 }
 
 /// Refuses to empty a directory that is a mount point.

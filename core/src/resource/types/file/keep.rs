@@ -4,7 +4,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::collect::CollectSmall;
 use crate::resource::system::managed::with_parents;
+use crate::text::case::lower;
 use crate::text::{glob, path};
 use crate::value::Text;
 
@@ -22,6 +24,15 @@ impl Keep {
             all.push(translated(&pattern));
         }
         Self(all)
+    }
+
+    /// The patterns for paths in lower case.
+    pub(super) fn lowered(patterns: &[Text], top: &str) -> Self {
+        let patterns: Vec<Text> = patterns
+            .iter()
+            .map(|text| lower(text).into())
+            .collect_small();
+        Self::new(&patterns, &lower(top))
     }
 
     pub(super) fn is_empty(&self) -> bool {

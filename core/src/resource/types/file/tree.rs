@@ -17,7 +17,9 @@ use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::{purge, real_path};
+use crate::text::case::lower;
 use crate::text::path;
+use crate::value::NameMap;
 
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
@@ -231,6 +233,7 @@ fn steps(
     }
     let mut walk = Walk {
         keep: Keep::new(&wanted.keep, top),
+        lowered_keep: Keep::lowered(&wanted.keep, top),
         others: managed.others_in(top, host)?,
         is_from_archive: managed.is_in_archive(source),
         wanted,
@@ -244,6 +247,7 @@ fn steps(
 
 struct Walk<'a> {
     keep: Keep,
+    lowered_keep: Keep,
     others: Others<'a>,
     is_from_archive: bool,
     wanted: &'a File,
@@ -277,15 +281,29 @@ impl Walk<'_> {
         if !self.wanted.purge || !is_there {
             return Ok(());
         }
+        let mut lowered = NameMap::default();
         for name in self.host.list(&here)? {
             let entry = format!("{below}{name}");
             if names.binary_search(&name).is_ok()
                 || self.keep.has(&entry)
-                || self.others.has(&entry)
+                || self.others.has(&entry, self.host)
             {
                 continue;
             }
-            if self.others.may_have_any(below, !self.keep.is_empty()) {
+            if lowered.is_empty() {
+                for name in &names {
+                    lowered.insert(lower(name).into(), ());
+                }
+            }
+            if (lowered.get(&lower(&name)).is_some() || self.lowered_keep.has(&lower(&entry)))
+                && self.others.ignores_case(below, self.host)
+            {
+                continue;
+            }
+            if self
+                .others
+                .may_have_any(below, !self.keep.is_empty(), self.host)
+            {
                 break;
             }
             self.surplus(top, &entry, depth)?;
@@ -381,7 +399,7 @@ impl Walk<'_> {
         let path = path::join(&[top, below]);
         let found = purge::stat_listed(&path, self.host)?;
         let is_directory = found.is_some_and(|found| found.kind == FileKind::Directory);
-        let is_needed = self.others.needs(below);
+        let is_needed = self.others.needs(below, self.host);
         if is_directory && (is_needed || !self.keep.is_empty()) {
             purge::require_unmounted(&path, self.host)?;
             let before = self.steps.len();

@@ -219,7 +219,8 @@ impl Resource for Scaffold {
                     self.directories(),
                     cx.known.run.managed.others_in(target, host)?,
                 );
-                let is_kept = |name: &str| own.contains(name) || others.needs(name);
+                let is_kept =
+                    |name: &str, host: &dyn Host| own.contains(name) || others.needs(name, host);
                 target::remove(target, &found.foreign, Some(&is_kept), host)?;
                 for name in &found.foreign {
                     cx.known

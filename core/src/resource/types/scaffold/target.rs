@@ -163,7 +163,7 @@ fn foreign(
     }
     let entries = host.list(&directory)?;
     let is_needed = name.is_empty() || scaffold.source.directories().contains(name);
-    if entries.is_empty() && !is_needed && !others.needs(name) {
+    if entries.is_empty() && !is_needed && !others.needs(name, host) {
         found.push(name.into());
     }
     for entry in entries {
@@ -174,7 +174,9 @@ fn foreign(
         let path = path::join(&[target, &inner]);
         let is_own = scaffold.source.directories().contains(&inner);
         let is_rendered = scaffold.source.files().contains_key(&inner);
-        if !is_own && (is_rendered || others.has(&inner) || others.may_have_any(name, false)) {
+        if !is_own
+            && (is_rendered || others.has(&inner, host) || others.may_have_any(name, false, host))
+        {
             continue;
         }
         if purge::stat_listed(&path, host)?.is_some_and(|it| it.kind == FileKind::Directory) {
@@ -189,6 +191,9 @@ fn foreign(
     Ok(())
 }
 
+/// Says whether a directory stays although it is empty.
+type IsKept<'a> = dyn Fn(&str, &dyn Host) -> bool + 'a;
+
 /// Removes files, then any parent directories left empty, except those for which `kept` is true. If
 /// `kept` is `None`, an empty target directory is removed too.
 ///
@@ -197,7 +202,7 @@ fn foreign(
 pub(super) fn remove(
     target: &str,
     names: &[String],
-    kept: Option<&dyn Fn(&str) -> bool>,
+    kept: Option<&IsKept<'_>>,
     host: &mut dyn Host,
 ) -> Result<()> {
     for name in names {
@@ -212,7 +217,7 @@ pub(super) fn remove(
     for name in names {
         let mut rest = name.as_str();
         while let Some((parent, _)) = rest.rsplit_once('/') {
-            if !kept.is_some_and(|kept| kept(parent)) {
+            if !kept.is_some_and(|kept| kept(parent, host)) {
                 remove_if_empty(&path::join(&[target, parent]), host)?;
             }
             rest = parent;
