@@ -19,6 +19,7 @@ use nix::unistd::syncfs;
 use rustix::fs::{FlockOperation, flock};
 use sha2::{Digest, Sha256};
 
+use crate::files::flush_renames;
 use crate::os::errno::io_fault;
 use crate::source::Loaded;
 use crate::trusted;
@@ -154,7 +155,7 @@ impl Cache {
             discard(&next).map_err(|error| fail(&error))?;
         }
         tree.move_to(&next)
-            .and_then(|()| directory.sync_all())
+            .and_then(|()| flush_renames(&directory))
             .map_err(|error| fail(&error))?;
         Ok(is_new)
     }
@@ -176,7 +177,7 @@ impl Cache {
                 discard(&now).map_err(|error| fail(&error))?;
             }
             fs::rename(&next, &now)
-                .and_then(|()| directory.sync_all())
+                .and_then(|()| flush_renames(&directory))
                 .map_err(|error| fail(&error))?;
         }
         drop(lock);

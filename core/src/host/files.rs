@@ -322,7 +322,8 @@ pub trait Files {
     /// When the file system does not report its usage.
     fn usage(&self, path: &str) -> Result<u8>;
 
-    /// The free bytes available to unprivileged users on the file system containing `path`.
+    /// The free bytes available to unprivileged users on the file system containing `path`;
+    /// `u64::MAX` if it has no size.
     ///
     /// # Errors
     /// When the file system does not report its free space.

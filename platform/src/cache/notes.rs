@@ -10,6 +10,7 @@ use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 
 use super::{Cache, lock, write};
+use crate::files::flush_renames;
 use crate::os::errno::io_fault;
 use crate::writable::remount;
 use crate::{source, state, trusted};
@@ -59,7 +60,7 @@ impl Cache {
                 }
                 None => fs::remove_file(&path)?,
             }
-            directory.sync_all()
+            flush_renames(&directory)
         };
         change().map_err(|error| io_fault("store", path.to_string_lossy(), &error))
     }

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use ccm_core::Result;
 
 use super::{Cache, about, lock};
+use crate::files::flush_renames;
 use crate::os::errno::io_fault;
 use crate::unpack::discard;
 
@@ -76,7 +77,7 @@ impl Cache {
             let directory = File::open(&self.0)?;
             let _lock = lock(&directory);
             let is_done = change(&folders)?;
-            directory.sync_all().map(|()| is_done)
+            flush_renames(&directory).map(|()| is_done)
         };
         change().map_err(|error| io_fault("use", self.0.to_string_lossy(), &error))
     }

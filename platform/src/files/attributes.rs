@@ -331,6 +331,15 @@ pub(super) fn modeless_file_system(path: &str) -> Option<&'static str> {
     file_system(statfs(path)).filter(|name| matches!(*name, "vfat" | "exfat"))
 }
 
+/// Whether a directory may be on FAT. There, flushing the directory does not finish a rename: the
+/// size and the first cluster in an entry are written with the file.
+pub(super) fn may_be_fat(directory: impl AsFd) -> bool {
+    matches!(
+        file_system(fstatfs(directory)),
+        Some("vfat" | "exfat" | "fuse")
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

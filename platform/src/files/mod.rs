@@ -67,6 +67,7 @@ pub(crate) use disks::magic;
 pub(crate) use learned::Learned;
 pub(crate) use remove::directory as remove_directory;
 pub(crate) use staging::Staging;
+pub(crate) use target::flush_renames;
 
 /// Maximum size of a file whose content is kept in memory while it is changed.
 const MAX_KEPT: u64 = 64 << 20;
@@ -360,14 +361,8 @@ impl Files for Linux {
         Ok(u8::try_from(percent).unwrap_or(100))
     }
 
-    #[allow(
-        clippy::useless_conversion,
-        reason = "32-bit targets have narrower fields"
-    )]
     fn free(&self, path: &str) -> Result<u64> {
-        let found = statvfs(path).map_err(|errno| fault("examine", path, errno))?;
-        let blocks = u64::from(found.blocks_available());
-        Ok(blocks.saturating_mul(u64::from(found.fragment_size())))
+        free(path.as_ref()).map_err(|errno| fault("examine", path, errno))
     }
 
     fn modeless(&self, path: &str) -> Option<Modeless> {
@@ -395,6 +390,20 @@ impl Linux {
         self.learned.clean(&target.directory);
         Ok(target)
     }
+}
+
+/// The free space in bytes. It is unlimited if the file system reports no size, as ramfs does.
+#[allow(
+    clippy::useless_conversion,
+    reason = "32-bit targets have narrower fields"
+)]
+pub(crate) fn free(path: &std::path::Path) -> nix::Result<u64> {
+    let found = statvfs(path)?;
+    if found.blocks() == 0 {
+        return Ok(u64::MAX);
+    }
+    let blocks = u64::from(found.blocks_available());
+    Ok(blocks.saturating_mul(u64::from(found.fragment_size())))
 }
 
 /// Opens a file to compare it. A symlink is refused, a FIFO does not block.

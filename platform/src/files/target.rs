@@ -6,12 +6,15 @@
 use std::fs::File;
 use std::os::fd::{AsFd, OwnedFd};
 
+use ccm_core::host::FileKind;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::fcntl::{AtFlags, OFlag, openat};
 use nix::sys::stat::{FileStat, Mode, fstatat};
 use nix::sys::statfs::fstatfs;
 
+use super::attributes::may_be_fat;
+use super::kind;
 use crate::open::{open_directory, open_regular_in, split};
 use crate::os::errno::fault;
 
@@ -76,6 +79,14 @@ impl<'a> Target<'a> {
 
     /// Flushes the directory of the target, so that a change of its names survives a power cut.
     pub(super) fn flush(&self) -> Result<()> {
+        // Flush the file first. Otherwise its entry would lead to clusters that are already free.
+        let has_data = |status| matches!(kind(&status), FileKind::Regular | FileKind::Directory);
+        if may_be_fat(&self.directory)
+            && self.stat()?.is_some_and(has_data)
+            && let Ok(file) = self.open(OFlag::O_RDONLY)
+        {
+            self.flush_open(&file)?;
+        }
         self.flush_open(&self.directory)
     }
 
@@ -86,4 +97,13 @@ impl<'a> Target<'a> {
             Err(errno) => Err(fault("fsync", self.path, errno)),
         }
     }
+}
+
+/// Flushes a directory in which any entry may have been renamed.
+pub(crate) fn flush_renames(directory: &File) -> std::io::Result<()> {
+    if may_be_fat(directory) {
+        // Not every system supports this call.
+        let _ = nix::unistd::syncfs(directory);
+    }
+    directory.sync_all()
 }

@@ -130,8 +130,7 @@ pub fn remove_abandoned() {
 
 /// Whether the file system of `path` has `bytes` free. Also true if it does not report its size.
 pub(crate) fn has_room(path: &Path, bytes: u64) -> bool {
-    rustix::fs::statvfs(path)
-        .is_ok_and(|it| it.f_blocks == 0 || it.f_bavail.saturating_mul(it.f_frsize) >= bytes)
+    crate::files::free(path).is_ok_and(|free| free >= bytes)
 }
 
 fn remove_abandoned_in(parent: &Path) {
