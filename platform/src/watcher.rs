@@ -12,6 +12,7 @@ use std::fs::{File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::process::Stdio;
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 use ccm_core::collect::CollectSmall;
@@ -20,7 +21,7 @@ use ccm_core::{Error, Result};
 use nix::libc::O_NOFOLLOW;
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::time::{ClockId, clock_gettime};
-use nix::unistd::{Pid, geteuid};
+use nix::unistd::{AccessFlags, Pid, access, geteuid};
 use rustix::fs::{FlockOperation, flock};
 
 use crate::journal::{self, Run, State};
@@ -205,6 +206,15 @@ fn leave_control_group() {
     }
 }
 
+/// The directory for the files that a run shares with its watcher: the run directory, or else that
+/// of the journals. The choice is cached, since the run may create `/run`.
+pub(crate) fn directory() -> Result<String> {
+    static HAS_RUN: OnceLock<bool> = OnceLock::new();
+    let is_usable = |path: &str| access(path, AccessFlags::W_OK).is_ok();
+    let usable = lock::run_directory().filter(|path| *HAS_RUN.get_or_init(|| is_usable(path)));
+    usable.map_or_else(journal::directory, Ok)
+}
+
 fn journals() -> Result<File> {
     let path = journal::directory()?;
     File::open(&path).map_err(|error| io_fault("open", path, &error))
@@ -276,7 +286,7 @@ pub fn paths_for_boot() -> Result<(String, String)> {
     if received::request().is_some() && is_lost_at_boot(&program) == Some(true) {
         program = boot_copy::plan(&state)?;
     }
-    for path in [&program, &state] {
+    for path in [&program, &state, "/etc"] {
         if is_lost_at_boot(path) == Some(true) {
             return Err(Error::invalid(format!(
                 "{path} is in RAM or in /tmp, so a reboot would lose it"
@@ -332,7 +342,7 @@ struct Report {
 
 impl Report {
     fn path() -> Result<String> {
-        Ok(lock::run_directory().map_or_else(journal::directory, Ok)? + "/ccm-trial")
+        Ok(directory()? + "/ccm-trial")
     }
 
     fn read() -> Self {

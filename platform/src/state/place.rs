@@ -19,7 +19,7 @@ use nix::sys::statfs::statfs;
 use nix::unistd::{AccessFlags, access, geteuid, syncfs};
 use rustix::fs::{FlockOperation, flock};
 
-use crate::files::remove_directory;
+use crate::files::{magic, overlay, remove_directory};
 use crate::journal::Run;
 use crate::os::errno::io_fault;
 use crate::writable::remount;
@@ -129,7 +129,11 @@ fn is_writable(directory: &str) -> bool {
 /// `None` if the path cannot be examined.
 pub(crate) fn is_lost_at_boot(path: &str) -> Option<bool> {
     let real = nearest_existing(path)?;
-    let magic = statfs(&real).ok()?.filesystem_type().0 as u64 & 0xffff_ffff;
+    // An overlay stores all changes in its upper layer, but a file of a lower layer stays.
+    let magic = match overlay::upper(&real) {
+        Some(upper) if real.is_dir() || upper.path.exists() => upper.magic,
+        _ => magic(&statfs(&real).ok()?),
+    };
     // With `--root`, treat RAM as persistent, since an image may be built there.
     let is_ram = matches!(magic, TMPFS | RAMFS) && !root::is_entered();
     Some(real.starts_with("/tmp") || is_ram)
@@ -222,5 +226,5 @@ const VOLATILE: [&str; 3] = ["backups", "downloaded-packages", "stale-package-li
 const KEEP_LISTS: &str = "/lib/upgrade/keep.d";
 /// Maximum number of symlinks and missing directories in a path.
 const MAX_STEPS: usize = 40;
-const TMPFS: u64 = 0x0102_1994;
-const RAMFS: u64 = 0x8584_58f6;
+const TMPFS: u32 = 0x0102_1994;
+const RAMFS: u32 = 0x8584_58f6;

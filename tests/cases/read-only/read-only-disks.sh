@@ -4,6 +4,8 @@ need systemctl unshare
 mount -t tmpfs none /case && cd /case || exit
 mkdir -p /var/lib/ccm /srv/data lower upper work
 mount -t overlay -o nosuid,nodev,noatime,lowerdir=/case/lower,upperdir=/case/upper,workdir=/case/work state /var/lib/ccm
+# Hide that the layer is in RAM.
+mount -t tmpfs none /case && cd /case || exit
 mount -t tmpfs -o noexec,size=1m data /srv/data
 disks() { mount -o "remount,bind,$1" / && mount -o "remount,$1" /var/lib/ccm && mount -o "remount,$1" /srv/data || fail "setup: no remount $1"; }
 manifest <<<'- file: [/srv/a: {ensure: present, content: new}, /srv/data/b: {ensure: present, content: new}]'

@@ -27,7 +27,7 @@ use super::{Contents, Run, Writer, owners};
 use crate::files::remove;
 use crate::open::split;
 use crate::os::errno::io_fault;
-use crate::{Linux, lock, login};
+use crate::{Linux, login, watcher};
 
 /// The state with which a [`Writer`] tracks changes made by commands.
 #[derive(Default)]
@@ -318,17 +318,17 @@ fn write(records: Records, to: &mut File) -> io::Result<()> {
 
 fn new_copy(keys: &[String]) -> Result<EtcCopy> {
     let path = path();
+    // Without a run directory, the copy may be the first file of the state.
+    if !std::path::Path::new(split(&path).0).exists() {
+        Linux::new().write_state(&path, b"")?;
+    }
     let file = create(&path).map_err(|error| io_fault("write", &*path, &error))?;
     EtcCopy::open(file, keys).map_err(fault)
 }
 
 /// How many bytes the copy may grow by: half of the free space.
 fn room() -> u64 {
-    // Treat zero as unknown, because ramfs does not report its free space.
-    let free = Linux::new()
-        .free(split(&path()).0)
-        .ok()
-        .filter(|it| *it > 0);
+    let free = Linux::new().free(split(&path()).0);
     free.unwrap_or(u64::MAX) / 2
 }
 
@@ -341,8 +341,7 @@ fn create(path: &str) -> io::Result<File> {
 }
 
 fn path() -> String {
-    let directory = lock::run_directory().map_or_else(super::directory, Ok);
-    directory.unwrap_or_default() + "/ccm-trial-etc"
+    watcher::directory().unwrap_or_default() + "/ccm-trial-etc"
 }
 
 #[allow(clippy::needless_pass_by_value, reason = "for `map_err`")]
