@@ -33,6 +33,7 @@ fn scripts() -> Outcome {
     let cases = shell::root().join("tests/cases");
     let mut scripts = shell::files(&cases, "sh")?;
     scripts.extend(shell::files(&shell::root().join("tests/reduced"), "sh")?);
+    scripts.extend(shell::files(&shell::root().join("tests/flash"), "sh")?);
     let mut command = Command::new("shellcheck");
     // A case shares variables and functions with `lib.sh` and the files in `lib`.
     command.args([

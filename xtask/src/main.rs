@@ -72,6 +72,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
+  flash [--only MACHINE]… [--ccm BIN]
+                           undoes runs on a full JFFS2 or UBIFS, and cuts the power after runs on FAT
   lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]
                            trials that cut a virtual machine off, with Debian's network managers and firewalls
   rescue [--only TRIAL]… [--ccm BIN]
@@ -125,6 +127,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "dist" => dist::run(flags::read(rest)?),
         "emulate" => system::emulate::run(flags::read(rest)?),
         "fleet" => bench::fleet::run(flags::read(rest)?),
+        "flash" => system::flash::run(flags::read(rest)?),
         "fuzz" => fuzz::run(flags::read(rest)?),
         "initramfs" => system::initramfs::run(flags::read(rest)?),
         "inits" => system::inits::run(flags::read(rest)?),

@@ -101,7 +101,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/journal/",
-        "what `ccm undo` needs to take runs back, with the old content of files",
+        "what `ccm undo` needs to take runs back, with the old content of files; on flash also the reserved space, and without `/run` the files of a trial",
     ),
     (
         "/var/lib/ccm/pending",

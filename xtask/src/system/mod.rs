@@ -2,6 +2,7 @@
 
 pub mod disk;
 pub mod emulate;
+pub mod flash;
 pub mod initramfs;
 pub mod inits;
 pub mod lan;

@@ -44,6 +44,12 @@ pub const PC: &Machine = &Machine {
     kernel: "linux-image-cloud-amd64",
 };
 
+/// The same with the larger kernel, which has the file systems for flash.
+pub const PC_WITH_DRIVERS: &Machine = &Machine {
+    kernel: "linux-image-amd64",
+    ..*PC
+};
+
 /// A MIPS board. With `nokaslr`, because the kernel would move itself up to 16 MB higher, beyond
 /// the end of its memory.
 const MALTA: &Machine = &Machine {
@@ -67,7 +73,7 @@ const ARM: &Machine = &Machine {
 };
 
 /// The last Debian suite with a kernel for 32-bit little-endian MIPS.
-const SUITE: &str = "bookworm";
+pub const SUITE: &str = "bookworm";
 
 /// One boot, and the texts that its console must show.
 struct Case {

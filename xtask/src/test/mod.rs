@@ -15,7 +15,9 @@ use crate::bench::linear;
 use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, passed};
-use crate::system::{initramfs, inits, lockouts, packages, reboot, reduced, rescue, ssh, vm};
+use crate::system::{
+    flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, ssh, vm,
+};
 use crate::{Outcome, cases, compat, powercut, regressions, scenarios, slips};
 
 #[derive(argh::FromArgs)]
@@ -70,6 +72,7 @@ const SYSTEM: &[Part] = &[
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
     ("ssh", &["overlay", ZIG], || ssh::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
+    ("flash", &[ZIG], || flash::run(read(&[])?)),
     ("initramfs", &["overlay", ZIG, vm::PC.qemu], || initramfs::run(read(&[])?)),
     // Last, because its builds replace those of `ccm-mini` in the cache of cargo.
     ("reduced", &["root", "overlay", ZIG, "xz"], || reduced::run(read(&[])?)),
