@@ -331,8 +331,9 @@ pub(super) fn modeless_file_system(path: &str) -> Option<&'static str> {
     file_system(statfs(path)).filter(|name| matches!(*name, "vfat" | "exfat"))
 }
 
-/// Whether a directory may be on FAT. There, flushing the directory does not finish a rename: the
-/// size and the first cluster in an entry are written with the file.
+/// Whether a directory may be on FAT. There, flushing the directory is not enough: the size and
+/// the first cluster in an entry are written with the file, and the block of a new directory is
+/// written with its parent.
 pub(super) fn may_be_fat(directory: impl AsFd) -> bool {
     matches!(
         file_system(fstatfs(directory)),

@@ -11,6 +11,8 @@ use nix::sys::stat::stat;
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
 
+use super::attributes::may_be_fat;
+use super::flush_renames;
 use crate::os::errno::refusal;
 use crate::os::signals::{Signals, Woken};
 use crate::{Linux, open};
@@ -18,6 +20,19 @@ use crate::{Linux, open};
 struct Lock {
     file: File,
     signals: Rc<Signals>,
+    /// Declared after `file`, so that it is dropped later.
+    _fat: Option<FatDirectory>,
+}
+
+/// A directory on FAT, which is flushed when dropped. The clusters of a replaced file are freed
+/// only once it is closed, and a power cut would leave them allocated.
+struct FatDirectory(File);
+
+impl Drop for FatDirectory {
+    fn drop(&mut self) {
+        // Ignore errors: the new file is already on the disk.
+        let _ = flush_renames(&self.0);
+    }
 }
 
 /// Locks the file at a path. Retries if the previous lock holder replaced the file, so that the
@@ -29,7 +44,16 @@ pub(super) fn take(machine: &Linux, path: &str) -> Result<Option<Box<dyn FileLoc
             return Ok(None);
         };
         let signals = machine.signals.clone();
-        let lock = Lock { file, signals };
+        let directory =
+            (machine.sync && may_be_fat(&file)).then(|| open::open_directory(open::split(path).0));
+        let fat = directory
+            .and_then(Result::ok)
+            .map(|directory| FatDirectory(directory.into()));
+        let lock = Lock {
+            file,
+            signals,
+            _fat: fat,
+        };
         match lock.acquire(deadline) {
             Ok(()) if stat(path).is_ok_and(|now| now.st_ino != opened.st_ino) => {}
             Ok(()) => return Ok(Some(Box::new(lock))),

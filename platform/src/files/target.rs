@@ -79,13 +79,17 @@ impl<'a> Target<'a> {
 
     /// Flushes the directory of the target, so that a change of its names survives a power cut.
     pub(super) fn flush(&self) -> Result<()> {
-        // Flush the file first. Otherwise its entry would lead to clusters that are already free.
-        let has_data = |status| matches!(kind(&status), FileKind::Regular | FileKind::Directory);
-        if may_be_fat(&self.directory)
-            && self.stat()?.is_some_and(has_data)
-            && let Ok(file) = self.open(OFlag::O_RDONLY)
-        {
-            self.flush_open(&file)?;
+        if may_be_fat(&self.directory) {
+            // Flush the file first, so that its entry never leads to clusters that are free.
+            let has_data =
+                |status| matches!(kind(&status), FileKind::Regular | FileKind::Directory);
+            if self.stat()?.is_some_and(has_data)
+                && let Ok(file) = self.open(OFlag::O_RDONLY)
+            {
+                self.flush_open(&file)?;
+            }
+            // Not every system supports this call.
+            let _ = nix::unistd::syncfs(&self.directory);
         }
         self.flush_open(&self.directory)
     }
