@@ -36,7 +36,7 @@ case $job in
     timer) run 0 "$page" --confirm-within 20s; watcher=$(pidof ccm); kill -STOP "$watcher"; fill; kill -CONT "$watcher" ;;
     undo) run 0 "$page" $trial; fill; ccm undo >log 2>&1 || fail "ccm undo fails" ;;
     before-boot) run 0 "$page" $trial; fill; exit 0 ;;
-    boot) grep -q wrong /etc/hosts || fail "no trial is open"; /etc/init.d/rcS >log 2>&1 ;;
+    boot) grep -q wrong /etc/hosts || fail "no trial is open"; sh -c "$(sed -n 's/^::sysinit://p' /etc/inittab)" >log 2>&1 ;;
 esac
 within 120 is_closed || fail "the watcher does not end"
 grep -q localhost /etc/hosts && [ ! -e /www ] && [ ! -e /etc/list ] || fail "the change stays"

@@ -37,7 +37,7 @@ echo root:x:0:0::/root:/bin/sh >etc/passwd
 echo root:x:0: >etc/group
 echo '127.0.0.1 localhost' >etc/hosts
 echo ::sysinit:/etc/init.d/rcS >etc/inittab
-printf '%s\n' '#!/bin/sh' 'for script in /etc/init.d/S*; do [ ! -e $script ] || $script start; done' >etc/init.d/rcS
+echo '#!/bin/sh' >etc/init.d/rcS
 chmod +x etc/init.d/rcS
 cd ..
 find . | cpio -o -H newc -R 0:0 --quiet >../initramfs
