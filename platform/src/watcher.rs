@@ -284,7 +284,7 @@ pub fn paths_for_boot() -> Result<(String, String)> {
     let mut program = program()
         .ok_or_else(|| Error::invalid("without /proc, ccm cannot find its own executable"))?;
     if received::request().is_some() && is_lost_at_boot(&program) == Some(true) {
-        program = boot_copy::plan(&state)?;
+        program = boot_copy::path();
     }
     for path in [&program, &state, "/etc"] {
         if is_lost_at_boot(path) == Some(true) {
@@ -326,6 +326,11 @@ fn wait_until(machine: &Linux, limit: Duration, is_done: &dyn Fn() -> bool) -> b
     true
 }
 
+/// The file with the progress of a run.
+pub(crate) fn report_path() -> Result<String> {
+    Ok(directory()? + "/ccm-trial")
+}
+
 /// The progress of a run, as its watcher reads it.
 #[derive(Clone, Copy, Default)]
 struct Report {
@@ -341,12 +346,8 @@ struct Report {
 }
 
 impl Report {
-    fn path() -> Result<String> {
-        Ok(directory()? + "/ccm-trial")
-    }
-
     fn read() -> Self {
-        let text = Self::path()
+        let text = report_path()
             .ok()
             .and_then(|it| std::fs::read_to_string(it).ok());
         let text = text.unwrap_or_default();
@@ -427,7 +428,7 @@ impl Progress {
     /// # Errors
     /// When the file cannot be written.
     pub fn begin(time: Duration) -> Result<Self> {
-        let path = Report::path()?;
+        let path = report_path()?;
         let mut options = OpenOptions::new();
         options.write(true).create(true).truncate(true);
         let file = options.mode(0o600).custom_flags(O_NOFOLLOW).open(&path);
@@ -451,6 +452,19 @@ impl Progress {
     pub fn before_program_changes(&mut self, rescue: Box<Rescue>) {
         self.rescue = program();
         RESCUE.set(Some(rescue));
+    }
+
+    /// Runs `work` with the trial's timer stopped, as it is for a package manager.
+    ///
+    /// # Errors
+    /// The error of `work`.
+    #[doc(hidden)]
+    pub fn without_timer(&mut self, work: &mut dyn FnMut() -> Result<()>) -> Result<()> {
+        self.command(Some((0, true)));
+        let result = work();
+        self.time.1 = uptime();
+        self.command(None);
+        result
     }
 
     pub(crate) fn before_change(&mut self, real_path: &str) {

@@ -26,6 +26,8 @@ pub struct Undo {
     pub(crate) is_command: bool,
     /// Whether the change only sets the mode or the owner of a file.
     pub(crate) keeps_content: bool,
+    /// Whether the change will add a [`Step::Accounts`] while it is made.
+    pub(crate) edits_accounts: bool,
     /// Why the change cannot be undone.
     pub(crate) irreversible: Option<&'static str>,
     /// Why the step may not undo the change. A trial does not rely on such a step.
@@ -46,6 +48,13 @@ impl Undo {
     pub(super) fn by(step: Step) -> Self {
         Self {
             step: Some(step),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn of_accounts(edits_accounts: bool) -> Self {
+        Self {
+            edits_accounts,
             ..Self::default()
         }
     }

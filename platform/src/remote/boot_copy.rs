@@ -1,78 +1,133 @@
 //! Keeps a copy of the ccm binary sent by `--host`, so that the next boot can undo a trial. The
-//! copy stays in the state directory while the trial is open.
+//! copy stays in the state directory while the trial is open. A [`boot_script`] can take its place.
 
-use std::fs::{File, OpenOptions};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::{self, DirBuilder, File};
+use std::io::Read;
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
 
 use ccm_core::{Error, Result};
+use nix::sys::statfs::statfs;
 use nix::unistd::{AccessFlags, access};
 
+use crate::files::{magic, overlay};
+use crate::journal::boot_script;
 use crate::os::errno::io_fault;
 use crate::state::place::nearest_existing;
 use crate::trusted;
 use crate::unpack::has_room;
 
-const NAME: &str = "ccm-for-boot";
 const OWN: &str = "/proc/self/exe";
 /// The disk space in bytes that must remain free for the journal and the run's changes.
 const MARGIN: u64 = 128 << 10;
+const JFFS2: u32 = 0x72b6;
+const UBIFS: u32 = 0x2405_1905;
 
-/// Returns the path for the copy in the directory `state`. Fails if there is no room for it.
-pub(crate) fn plan(state: &str) -> Result<String> {
-    let own = std::fs::metadata(OWN).map_err(|error| io_fault("stat", OWN, &error))?;
-    let (path, size) = (format!("{state}/{NAME}"), own.len() + MARGIN);
-    let is_there = Path::new(&path).exists();
-    if is_there || nearest_existing(state).is_some_and(|it| has_room(&it, size)) {
-        return Ok(path);
+fn state() -> String {
+    trusted::state().unwrap_or_default()
+}
+
+/// The path of the copy.
+pub(crate) fn path() -> String {
+    state() + "/ccm-for-boot"
+}
+
+/// A path in the directory for the files of the script, and for an unfinished copy.
+pub(crate) fn in_folder(name: &str) -> String {
+    format!("{}.d/{name}", path())
+}
+
+/// Whether a hook's `program` is the copy, which this run must write.
+#[must_use]
+pub fn is_needed_for(program: &str) -> bool {
+    super::received::request().is_some() && path() == program
+}
+
+/// Whether the copy would be on JFFS2 or UBIFS, which are slow, wear out, and compress.
+#[must_use]
+pub fn is_on_flash() -> bool {
+    let real = nearest_existing(&state()).unwrap_or_default();
+    let own = statfs(&real).ok().map(|found| magic(&found));
+    let upper = overlay::upper(&real).map(|upper| upper.magic);
+    matches!(upper.or(own), Some(JFFS2 | UBIFS))
+}
+
+/// Checks that the copy may fit.
+///
+/// # Errors
+/// If there is no room for it.
+pub fn require_room() -> Result<()> {
+    let own = fs::metadata(OWN).map_err(|error| io_fault("stat", OWN, &error))?;
+    // Expect LZMA, as on OpenWrt. With a weaker compression, it is the write that fails.
+    let percent = if is_on_flash() { 60 } else { 100 };
+    let (state, size) = (state(), own.len() * percent / 100 + MARGIN);
+    if nearest_existing(&state).is_some_and(|it| has_room(&it, size)) {
+        return Ok(());
     }
     let size = size >> 10;
     Err(Error::invalid(format!(
-        "{state} has no room for a copy of ccm ({size} KiB): make room, or install the smaller \
-         ccm-mini there"
+        "{state} has no room for a copy of ccm ({size} KiB): make room, or limit the trial to \
+         plain files and refreshes of services"
     )))
 }
 
-fn path() -> Option<String> {
-    Some(format!("{}/{NAME}", trusted::state()?))
-}
-
-/// Writes the copy, if the hook's `program` is the path of the copy. Call this before installing
-/// the hook, so that a boot never runs a partial copy.
+/// Writes the copy, if the hook's `program` is the path of the copy.
 ///
 /// # Errors
 /// If the copy cannot be written, or could not be run.
 pub fn write_if_it_is(program: &str) -> Result<()> {
-    if path().as_deref() != Some(program) || super::received::request().is_none() {
-        return Ok(());
+    if is_needed_for(program) {
+        write()
+    } else {
+        Ok(())
     }
-    remove();
-    let copy = || {
-        let mut options = OpenOptions::new();
+}
+
+/// Writes the copy. A script stays in its place until the copy is complete.
+pub(crate) fn write() -> Result<()> {
+    require_room()?;
+    replace(&mut File::open(OWN).map_err(|error| io_fault("open", OWN, &error))?)?;
+    boot_script::remove();
+    Ok(())
+}
+
+/// Replaces the hook's program atomically.
+pub(crate) fn replace(content: &mut dyn Read) -> Result<()> {
+    let (program, new) = (path(), in_folder("ccm"));
+    // The directory may exist. Any other failure shows in the next step.
+    let _ = DirBuilder::new().mode(0o700).create(in_folder(""));
+    let mut copy = || {
+        let mut options = File::options();
         let mut file = options
             .write(true)
             .create_new(true)
             .mode(0o700)
-            .open(program)?;
-        std::io::copy(&mut File::open(OWN)?, &mut file)?;
+            .open(&new)?;
+        std::io::copy(content, &mut file)?;
         file.sync_all()?;
-        File::open(ccm_core::text::path::parent(program))?.sync_all()
+        fs::rename(&new, &program)?;
+        File::open(state())?.sync_all()
     };
-    copy().map_err(|error| io_fault("write", program, &error))?;
-    access(program, AccessFlags::X_OK)
+    if let Err(error) = copy() {
+        // If this fails, the file goes with its directory.
+        let _ = fs::remove_file(&new);
+        return Err(io_fault("write", program, &error));
+    }
+    access(&*program, AccessFlags::X_OK)
         .map_err(|_| Error::invalid(format!("{program} is on a file system mounted with noexec")))
 }
 
-/// Whether a trial has left a copy.
+/// Whether a trial has left a copy or a script.
 #[must_use]
 pub fn exists() -> bool {
-    path().is_some_and(|path| Path::new(&path).exists())
+    Path::new(&path()).exists() || Path::new(&in_folder("")).exists()
 }
 
-/// Removes the copy.
+/// Removes the copy or the script.
 pub fn remove() {
-    if let Some(path) = path().filter(|_| exists()) {
+    if exists() {
         // If this fails, the next run tries again.
-        let _ = std::fs::remove_file(path);
+        let _ = fs::remove_file(path());
+        boot_script::remove();
     }
 }

@@ -11,7 +11,7 @@ use ccm_core::host::{Files, Processes};
 use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Run, State, etc, remove_leftovers};
+use ccm_platform::journal::{Run, State, boot_script, etc, remove_leftovers};
 use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{Verdict, Watcher};
 
@@ -200,7 +200,9 @@ fn carry_out(
     let is_open = cause != RollbackCause::Later || record.was_rejected_while_open();
     let is_on_trial = is_open && !has_rebooted && !host.is_offline();
     let mut undone = Undone::default();
-    if extent == Extent::All {
+    if boot_script::has_finished(record.run) {
+        // Restart nothing: the services have started with the old files, perhaps weeks ago.
+    } else if extent == Extent::All {
         let changes = &record.changes;
         let mut options = Options::default();
         options.is_on_trial = is_on_trial;

@@ -7,6 +7,7 @@ use ccm_core::host::{FileKind, Files};
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
+use ccm_platform::journal::boot_script;
 
 use super::record::Record;
 
@@ -33,6 +34,10 @@ impl Displaced {
     /// because their backup failed.
     pub(super) fn keep(record: &Record, paths: &[&str], files: &mut Linux) -> Self {
         let (mut displaced, mut bytes) = (Self::default(), 0_u64);
+        if let Some(folder) = boot_script::backups(record.run) {
+            let note = format!("files that had changed since the run were backed up in {folder}");
+            displaced.notes.push(note);
+        }
         for &path in paths {
             let found = files.stat(path).ok().flatten();
             let Some(size) = found

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::time::Duration;
 
-use ccm_core::engine::undo::{EndedRun, Ending, Etc, Hook, Policy, Reason};
+use ccm_core::engine::undo::{EndedRun, Ending, Etc, Policy, Reason};
 use ccm_core::engine::{self, Event, Mode, Note, Observer, Plan, Session, Summary};
 use ccm_core::host::{Accounts, Processes};
 use ccm_core::remote::Message;
@@ -11,14 +11,15 @@ use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, etc, reserve};
 use ccm_platform::lock::RunLock;
-use ccm_platform::remote::{boot_copy, received};
+use ccm_platform::remote::received;
 use ccm_platform::watcher::{self, Progress, Watcher};
 
 use super::back::{self, RollbackCause};
 use super::config::Config;
 use super::record::{self, Record};
+use super::trial::{PlannedHook, Trial, plan_hook};
 use super::{Memo, is_full, reject, remove_hook, unread};
-use crate::console::logger::{Console, Level, shown};
+use crate::console::logger::{Level, shown};
 use crate::console::problem;
 use crate::fault::{self, Outlook};
 use crate::run::load::Loader;
@@ -109,13 +110,11 @@ impl Setup<'_> {
         if let Some(time) = rollback.confirm_within {
             Memo::set(Some(Memo::Begun));
             watcher::require_no_intercept()?;
-            let hook = watcher::paths_for_boot()
-                .and_then(|(program, state)| Hook::choose(&program, &state, &self.host))
-                .map_err(|error| format!("a reboot would not undo the trial: {error}"));
-            if policy == Policy::Trial {
-                has_commands =
-                    self.rehearse(plan, run, loader, session.rehearsal(), hook.as_ref().err())?;
-            }
+            let hook;
+            (hook, has_commands) = match policy {
+                Policy::Trial => self.rehearse(plan, run, loader, session.rehearsal())?,
+                _ => (plan_hook(false, &self.host), false),
+            };
             trial = Some(Trial {
                 time,
                 hook,
@@ -169,15 +168,14 @@ impl Setup<'_> {
     }
 
     /// Performs a dry run, including guard commands, and refuses the trial if any change cannot be
-    /// undone. Returns whether the trial would run a command.
+    /// undone. Returns its hook, and whether the trial would run a command.
     fn rehearse(
         &mut self,
         plan: &Plan,
         run: &engine::Run,
         loader: &Loader,
         mut session: Session,
-        no_hook: Option<&String>,
-    ) -> Result<bool> {
+    ) -> Result<(PlannedHook, bool)> {
         let mut run = run.clone();
         run.mode = Mode {
             noop: true,
@@ -201,10 +199,12 @@ impl Setup<'_> {
             "Give commands an `undo`: `undo: \"true\"` covers /etc and the network.\n\
              Otherwise apply these resources separately first, or use --allow-irreversible."
         };
+        let hook = plan_hook(session.needs_ccm_at_boot(), &self.host);
+        let no_hook = hook.as_ref().err();
         list.extend(no_hook.filter(|_| session.summary().changed > 0).cloned());
         if list.is_empty() {
             return unread::refuse(&session.unread(None, &self.host))
-                .map(|()| session.has_commands());
+                .map(|()| (hook, session.has_commands()));
         }
         Err(Error::invalid(format!(
             "nothing was changed, because not everything could be undone:\n  {}\n\
@@ -374,47 +374,4 @@ fn guard(number: u64, policy: Policy, trial: Option<&Trial>) -> Result<Option<Pr
 fn prune(max_runs: usize) -> Result<()> {
     let runs = Run::all()?.into_iter().rev();
     runs.skip(max_runs).try_for_each(Run::remove)
-}
-
-/// The settings needed to start a trial's watcher and install its boot hook before the first
-/// change.
-struct Trial {
-    time: Duration,
-    /// The hook for the next boot, or the reason why the machine cannot have one.
-    hook: std::result::Result<Hook, String>,
-    is_risky: bool,
-    /// A host handle whose changes are not recorded in the journal.
-    host: RefCell<Linux>,
-    console: Console,
-}
-
-impl Trial {
-    fn start(&self, number: u64) -> Result<Progress> {
-        let host = &mut *self.host.borrow_mut();
-        let mut progress = Progress::begin(self.time)?;
-        Watcher::start(&["undo", "--watch", &number.to_string()], true, host)?;
-        let hook = self.hook.as_ref().map_err(Error::invalid);
-        let install = |hook: &Hook| {
-            boot_copy::write_if_it_is(hook.program())?;
-            hook.install(host)
-        };
-        if let Err(error) = hook.and_then(install) {
-            remove_hook(&self.console);
-            if !self.is_risky {
-                return Err(error);
-            }
-            problem::warn(&self.console, &error);
-        } else if let Ok(hook) = self.hook.clone() {
-            let console = self.console.clone();
-            progress.before_program_changes(Box::new(move |program| {
-                if let Err(error) = hook.use_copy(program, &mut Linux::new()) {
-                    let error = error.doing("after a reboot, only the new ccm can undo the trial");
-                    problem::warn(&console, &error);
-                }
-            }));
-        }
-        Memo::set(None);
-        self.console.out.send(Message::Trial(number));
-        Ok(progress)
-    }
 }

@@ -13,6 +13,7 @@
 //! `recover` ends runs that were left open, `back` rolls a run back, `record` reads what a journal
 //! says about its run, `displaced` backs up the edits of others, `disks` remounts read-only file
 //! systems, and `config` reads `undo.yaml`. `unread` stops a trial that a login cannot verify.
+//! `trial` starts the watcher and installs the boot hook.
 //!
 //! [`Setup`]: super::Setup
 //! [`Setup::trial`]: super::Setup::trial
@@ -24,6 +25,7 @@ mod displaced;
 mod keep;
 pub(crate) mod record;
 mod recover;
+mod trial;
 mod unread;
 
 use std::time::Duration;

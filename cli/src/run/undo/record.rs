@@ -10,7 +10,7 @@ use ccm_core::text::secret::{Secrets, hide_credentials};
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::{Map, Value};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Contents, Run, State};
+use ccm_platform::journal::{Contents, Run, State, boot_script};
 use ccm_platform::login::Login;
 use ccm_platform::remote::received;
 use ccm_platform::writable::remount;
@@ -121,7 +121,7 @@ pub(super) fn warning(text: String) -> Value {
     entry.into()
 }
 
-fn boot_id() -> String {
+pub(super) fn boot_id() -> String {
     let id = Linux::new().read("/proc/sys/kernel/random/boot_id", 64);
     String::from_utf8_lossy(&id.unwrap_or_default())
         .trim()
@@ -239,7 +239,7 @@ impl Record {
     }
 
     pub(super) fn has_rebooted(&self) -> bool {
-        self.header("boot") != boot_id() || self.has_hook_run()
+        self.header("boot") != boot_id() || self.has_hook_run() || boot_script::has_run(self.run)
     }
 
     pub(super) fn has_hook_run(&self) -> bool {

@@ -6,7 +6,7 @@ use ccm_core::engine::undo::{OpenRun, Phase, Recovery};
 use ccm_core::error::{Cause, Kind};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Run, State};
+use ccm_platform::journal::{Run, State, boot_script};
 use ccm_platform::lock::{self, RunLock};
 use ccm_platform::watcher::Watcher;
 use ccm_platform::writable::remount;
@@ -99,7 +99,8 @@ fn close(mut run: Run, console: &Console) -> Result<()> {
 /// Returns the latest run if the process that was applying or undoing it has died.
 pub(crate) fn abandoned() -> Option<Run> {
     let latest = Run::all().ok()?.pop();
-    latest.filter(|run| run.state.is_open() && facts(*run).is_abandoned())
+    let is_restored = |run: Run| run.state == State::Trial && boot_script::has_run(run);
+    latest.filter(|run| run.state.is_open() && facts(*run).is_abandoned() || is_restored(*run))
 }
 
 fn facts(run: Run) -> OpenRun {

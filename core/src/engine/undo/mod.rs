@@ -13,6 +13,7 @@
 //! interrupted is repeated from its start.
 
 mod accounts;
+mod boot;
 mod decide;
 mod etc;
 mod files;
@@ -44,6 +45,8 @@ use crate::value::{NameMap, Value};
 pub use crate::resource::access::is_for_login;
 pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
+#[doc(hidden)]
+pub use boot::needs_ccm_at_boot;
 #[doc(hidden)]
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 #[doc(hidden)]

@@ -28,6 +28,7 @@ pub(in crate::engine) struct Recorder {
     new_files: NewFiles,
     pub(super) uses: Uses,
     pub(super) has_commands: bool,
+    pub(super) needs_ccm_at_boot: bool,
     /// How many changes this session has put into the journal.
     pub(in crate::engine) changes: u64,
     /// Whether the trial has already tried to take a network snapshot.
@@ -119,6 +120,7 @@ impl Recorder {
         }
         let saves_etc = is_trial && access::command_line(resource).is_some();
         self.has_commands |= saves_etc;
+        self.needs_ccm_at_boot |= super::boot::needs_ccm(&undo);
         if let Some(journal) = host.journal().filter(|_| !is_dry) {
             let mut entry = Map::new();
             entry.insert("resource", id);

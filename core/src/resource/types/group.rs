@@ -13,6 +13,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::system::settings;
+use crate::resource::undo::Undo;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Doubt, Offer, REMOVAL_OF, Resource, Wants,
     Writes, member,
@@ -127,6 +128,10 @@ impl Resource for Group {
             (Ensure::Present, true) => Action::Change,
             (Ensure::Present, false) => Action::Create,
         })
+    }
+
+    fn undo(&self, _: &Context<'_, Self>, seen: &State, _: &Action, _: &dyn Host) -> Result<Undo> {
+        Ok(Undo::of_accounts(seen.found != seen.wanted))
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {

@@ -8,6 +8,7 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Stored, is_for_login};
 use ccm_core::value::{Map, NameMap, Value};
 
+use super::boot_script;
 use super::etc::in_use::InUse;
 use super::format::{Fingerprint, Place, Record, Records};
 use super::owners;
@@ -30,6 +31,8 @@ pub struct Contents {
     /// Whether a saved path has been written by commands alone.
     of_commands: NameMap<bool>,
     in_use: InUse,
+    /// Whether the boot script has run. The paths that it has restored no longer count as saved.
+    pub(super) has_script_run: bool,
 }
 
 /// A path that a journal has saved.
@@ -70,6 +73,7 @@ impl Contents {
             left: Vec::new(),
             of_commands: NameMap::default(),
             in_use: InUse::default(),
+            has_script_run: false,
         };
         let mut is_in_command = false;
         for at in 0..contents.entries().len() {
@@ -123,11 +127,15 @@ impl Contents {
 
     pub(super) fn saved(&self, at: usize) -> Option<Saved<'_>> {
         let entry = Stored::new(self.entries().get(at)?);
+        let place = *self.records.places.get(at)?;
+        if self.has_script_run && !boot_script::is_due(place.start) {
+            return None;
+        }
         Some(Saved {
             path: entry.text("path")?,
             kind: entry.text("kind")?,
             entry,
-            place: *self.records.places.get(at)?,
+            place,
         })
     }
 

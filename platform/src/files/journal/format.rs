@@ -66,6 +66,16 @@ impl Record {
         FRAME + self.entry.len() as u64 + self.length
     }
 
+    pub(super) fn entry(&self) -> ccm_core::Result<Value> {
+        json::read(&Source::internal(self.entry.clone()))
+    }
+
+    /// The length of the entry, and where the content starts if the record is written at `offset`.
+    pub(super) fn layout(&self, offset: u64) -> (u64, u64) {
+        let length = self.entry.len() as u64;
+        (length, offset + 16 + length)
+    }
+
     pub(super) fn write(mut self, to: &mut dyn Write) -> io::Result<Fingerprint> {
         let mut to = io::BufWriter::new(to);
         to.write_all(&(self.entry.len() as u64).to_le_bytes())?;
@@ -101,7 +111,7 @@ fn copy(
 /// The location of a record's content in the journal.
 #[derive(Clone, Copy)]
 pub(super) struct Place {
-    start: u64,
+    pub(super) start: u64,
     pub(super) length: u64,
     pub(super) fingerprint: Fingerprint,
 }

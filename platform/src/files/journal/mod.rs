@@ -10,9 +10,12 @@
 //! `format` has the records, and `version` describes what is at a path. `owners` saves and
 //! restores the owners of a whole tree. `memory` limits the number of paths. `etc` saves what the
 //! commands of a trial change. `reserve` keeps space for an undo on flash.
+//! `boot_script` restores files without ccm.
 //!
 //! [`Linux`]: crate::Linux
 
+#[doc(hidden)]
+pub mod boot_script;
 mod contents;
 #[doc(hidden)]
 pub mod etc;

@@ -9,6 +9,7 @@ use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use rustix::fs::{FlockOperation, flock};
 
+use super::boot_script;
 use super::contents::Contents;
 use super::format::{self, Record, Records};
 use super::reserve;
@@ -230,7 +231,9 @@ impl Run {
     /// # Errors
     /// When the journal cannot be read, or has another format.
     pub fn read(self) -> Result<Contents> {
-        Contents::read(self.open()?, &self.path()?)
+        let mut contents = Contents::read(self.open()?, &self.path()?)?;
+        contents.has_script_run = boot_script::has_run(self);
+        Ok(contents)
     }
 
     /// Adds an entry after the end of the run.

@@ -13,6 +13,7 @@ use ccm_core::{Error, Result};
 use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
 use rustix::io::Errno;
 
+use super::boot_script::{self, Task};
 use super::contents::REWRITTEN;
 use super::etc::{Commands, Records};
 use super::format::{self, Record};
@@ -261,6 +262,8 @@ impl Writer {
     }
 
     fn create(&self) -> Result<Open> {
+        // The tasks of an earlier run with the same number must not count for this one.
+        boot_script::remove();
         let mut others = Run::all()?;
         let run = Run {
             number: others
@@ -430,6 +433,10 @@ impl Open {
             self.length = length;
             return Ok(());
         }
+        let task = match &mut self.progress {
+            Some(progress) => Task::plan(&record, self.length, progress)?,
+            None => None,
+        };
         let (others, used) = &mut self.others;
         while length.saturating_add(*used) > self.limit
             && let Some(oldest) = others.pop()
@@ -447,12 +454,20 @@ impl Open {
             }
             _ => record.write(&mut self.file),
         };
-        if let Err(error) = written {
+        let stored = match (written, task) {
+            (Err(error), _) => Err(io_fault("write", self.run.path()?, &error)),
+            (Ok(digest), Some(task)) => {
+                self.is_flushed = false;
+                self.flush(true).and_then(|()| task.store(&digest))
+            }
+            (Ok(_), None) => Ok(()),
+        };
+        if stored.is_err() {
             // Cut off the partial record. If that fails too, only the first error is reported.
             let _ = self.file.set_len(self.length);
             // Truncating freed the reserved space, so reserve it again.
             let _ = self.allocate(self.length.saturating_add(self.reserve));
-            return Err(io_fault("write", self.run.path()?, &error));
+            return stored;
         }
         (self.length, self.reserve, self.is_flushed) = (length, reserve, false);
         Ok(())

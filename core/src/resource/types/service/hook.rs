@@ -1,7 +1,7 @@
 //! The service that undoes a trial at the next boot. It only exists while a trial is open.
 //!
 //! With BusyBox and runit the hook runs late in the boot, so the undo must restart the services
-//! that have already started.
+//! that have already started. A script cannot do that, so BusyBox runs it early too.
 //!
 //! With other init systems, the hook runs before networking. Under systemd, it runs before
 //! `sysinit.target`, `network-pre.target` and early firewalls such as ufw. systemd mounts from a
@@ -62,6 +62,7 @@ pub struct Hook {
     kind: Kind,
     program: String,
     state: String,
+    has_script: bool,
 }
 
 impl Hook {
@@ -113,6 +114,7 @@ impl Hook {
             kind,
             program,
             state,
+            has_script: false,
         })
     }
 
@@ -121,6 +123,27 @@ impl Hook {
     #[doc(hidden)]
     pub fn program(&self) -> &str {
         &self.program
+    }
+
+    /// Prepares the hook for a program that restores files and restarts nothing, and so must run
+    /// before the services. `false` if it cannot. `is_on_root` says that the program needs no mount.
+    #[doc(hidden)]
+    pub fn use_script(&mut self, is_on_root: bool, host: &dyn Host) -> bool {
+        self.has_script = match self.kind {
+            Kind::Systemd | Kind::OpenRc | Kind::Procd | Kind::SysV => true,
+            Kind::BusyBox => {
+                is_on_root && text_of(INITTAB, host).is_ok_and(|it| it.lines().any(starts_services))
+            }
+            Kind::Runit => false,
+        };
+        self.has_script
+    }
+
+    /// Whether [`Hook::use_script`] has succeeded.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn has_script(&self) -> bool {
+        self.has_script
     }
 
     /// Makes the next boot run `ccm undo --boot`.
@@ -181,6 +204,12 @@ impl Hook {
             Kind::Systemd => {
                 let is_made = !exists(WANTS, host)? || text_of(UNIT, host)?.starts_with(MADE_WANTS);
                 let made = if is_made { MADE_WANTS } else { "" };
+                // Fedora's policy lets a shell run a program in /var/lib or /etc, but not systemd.
+                let run = if matches!(exists("/sys/fs/selinux/enforce", host), Ok(true)) {
+                    format!("/bin/sh -c 'exec {run}'")
+                } else {
+                    run
+                };
                 let unit = format!(
                     "{made}[Unit]\nDescription={ABOUT}\nDefaultDependencies=no\n\
                      After=systemd-remount-fs.service\nRequiresMountsFor={state} {program}\n\
@@ -230,7 +259,13 @@ impl Hook {
                 command::run(&["update-rc.d", NAME, "defaults"], host)?;
                 command::run(&["sync"], host)
             }
-            Kind::BusyBox => set_inittab(Some(&format!("::sysinit:{run}")), host),
+            Kind::BusyBox => {
+                // The directory goes if ccm replaces the script. ccm needs the mounts of rcS.
+                let early =
+                    format!("::sysinit:/bin/sh -c '[ ! -d {program}.d ] || {program}'{ARGUMENTS}");
+                let early = self.has_script.then_some(&*early);
+                set_inittab(early, Some(&format!("::sysinit:{run}")), host)
+            }
             Kind::Runit => {
                 let script = format!("#!/bin/sh\n# {ABOUT}\nsv once .\nexec {run}\n");
                 write(&format!("{RUNIT_FOLDER}/run"), &script, 0o755, host)?;
@@ -272,7 +307,7 @@ impl Hook {
             host.remove_directory(RUNIT_FOLDER, true)?;
         }
         if text_of(INITTAB, host)?.contains(ARGUMENTS) {
-            set_inittab(None, host)?;
+            set_inittab(None, None, host)?;
         }
         if exists(FOLDER, host)? {
             host.remove(FSTAB_UNIT)?;
@@ -301,9 +336,14 @@ fn runit_link(host: &dyn Host) -> Result<String> {
     runit::link(&Unit::find(NAME, init, host)?, host)
 }
 
-/// Sets or removes the hook's line in `/etc/inittab`. The line is appended, so BusyBox runs it
-/// after the other `sysinit` lines.
-fn set_inittab(line: Option<&str>, host: &mut dyn Host) -> Result<()> {
+/// Whether a line of BusyBox's inittab runs the init scripts.
+fn starts_services(line: &str) -> bool {
+    !line.starts_with('#') && line.contains("::sysinit:") && line.contains("/rcS")
+}
+
+/// Sets or removes the hook's lines in `/etc/inittab`. `early` comes before the init scripts. `line`
+/// is appended, so BusyBox runs it after the other `sysinit` lines.
+fn set_inittab(early: Option<&str>, line: Option<&str>, host: &mut dyn Host) -> Result<()> {
     let edit = |old: Option<&[u8]>| {
         let is_hook = |line: &&[u8]| {
             let line = lines::text(line);
@@ -311,6 +351,9 @@ fn set_inittab(line: Option<&str>, host: &mut dyn Host) -> Result<()> {
         };
         let mut new = Vec::new();
         for kept in lines::split(old.unwrap_or_default()).filter(|line| !is_hook(line)) {
+            if let Some(early) = early.filter(|_| starts_services(&lines::text(kept))) {
+                lines::push(&mut new, early);
+            }
             new.extend(kept);
         }
         if let Some(line) = line {

@@ -95,6 +95,11 @@ impl Before {
         self.ran.is_some()
     }
 
+    /// Whether the change enables, disables, masks or unmasks the service.
+    pub(crate) fn changes_links(&self) -> bool {
+        self.was_enabled.is_some() || self.was_masked.is_some()
+    }
+
     /// Fills in the missing fields from a later change of the same service.
     fn complete(&mut self, later: &Self) {
         self.ran = self.ran.or(later.ran);

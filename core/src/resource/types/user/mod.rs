@@ -15,6 +15,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
 use crate::resource::system::{crontabs, settings, sysupgrade};
+use crate::resource::undo::Undo;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Offer, Resource, Wants,
     Writes, member,
@@ -285,6 +286,10 @@ impl Resource for User {
             (Ensure::Present, true) => Action::Change,
             (Ensure::Present, false) => Action::Create,
         })
+    }
+
+    fn undo(&self, _: &Context<'_, Self>, seen: &State, _: &Action, _: &dyn Host) -> Result<Undo> {
+        Ok(Undo::of_accounts(seen.found != seen.wanted))
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Action, host: &mut dyn Host) -> Result<Done> {

@@ -1,0 +1,41 @@
+//! Decides whether a boot needs ccm to undo a trial, or only the old files.
+
+use super::{Stored, read_step};
+use crate::engine::Session;
+use crate::resource::undo::{Step, Undo};
+
+/// Whether a boot must do more than restore a path, to undo what a journal entry records.
+#[must_use]
+pub fn needs_ccm_at_boot(entry: Stored<'_>) -> bool {
+    let is_read_early = |path: &str| READ_BEFORE_HOOK.iter().any(|it| path.starts_with(it));
+    match entry.get("step").and_then(read_step) {
+        Some(step) => outlasts_boot(&step),
+        None => entry.flag("acts") == Some(true) || entry.text("path").is_some_and(is_read_early),
+    }
+}
+
+/// As [`needs_ccm_at_boot`], as far as a dry run can tell.
+pub(super) fn needs_ccm(undo: &Undo) -> bool {
+    undo.edits_accounts || undo.step.as_ref().map_or(undo.acts(), outlasts_boot)
+}
+
+fn outlasts_boot(step: &Step) -> bool {
+    !matches!(step, Step::Service(before) if !before.changes_links())
+}
+
+impl Session {
+    /// Whether a trial or its dry run has reached a change that only ccm can undo at boot.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn needs_ccm_at_boot(&self) -> bool {
+        self.recorder.needs_ccm_at_boot
+    }
+}
+
+/// The files from which an init system has planned the boot by the time the hook runs.
+const READ_BEFORE_HOOK: [&str; 4] = [
+    "/etc/fstab",
+    "/etc/rc.d/",
+    "/etc/runlevels/",
+    "/etc/systemd/system/",
+];
