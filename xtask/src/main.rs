@@ -78,7 +78,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            trials that cut a virtual machine off, with Debian's network managers and firewalls
   rescue [--only TRIAL]… [--ccm BIN]
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM
-  ssh [--only processors|openwrt|alpine]… [--ccm BIN] [--binaries DIR] [--openwrt TAR] [--alpine TAR]
+  ssh [--only processors|openwrt|router|alpine]… [--ccm BIN] [--binaries DIR] [--openwrt TAR] [--alpine TAR] [--cuts N] [--from SEED]
                            --host to emulated ARM and MIPS, and trials over it on real systems
   reduced [--only routers|refusals|initramfs|openwrt|examples]… [--ccm BIN] [--openwrt TAR] [--reuse]
                            builds a ccm for each example, and tests its size, its results and its refusals

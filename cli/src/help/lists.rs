@@ -117,7 +117,15 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/ccm-for-boot",
-        "while a trial of `--host` is open: the ccm with which the next boot undoes it",
+        "while a trial of `--host` is open: the ccm or the script with which the next boot undoes it",
+    ),
+    (
+        "/var/lib/ccm/ccm-for-boot.d/",
+        "the paths that this script has yet to restore",
+    ),
+    (
+        "/var/lib/ccm/displaced-*/",
+        "files that were edited during a trial, and that this script has replaced",
     ),
     (
         "/var/lib/ccm/marked-packages",

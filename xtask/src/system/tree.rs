@@ -33,17 +33,25 @@ pub struct Tree {
     kernel: PathBuf,
     initramfs: PathBuf,
     key: PathBuf,
+    has_flash: bool,
 }
 
 impl Tree {
-    /// Unpacks `openwrt` or `alpine` below a directory, and gives it `/usr/bin/ccm`.
+    /// Unpacks `openwrt` or `alpine` below a directory, and gives it `/usr/bin/ccm`. `router` is
+    /// OpenWrt with its overlay on JFFS2.
     pub fn unpack(system: &str, tarball: &Path, ccm: &Path, folder: &Path) -> Result<Self> {
         fs::create_dir_all(folder)?;
+        let has_flash = system == "router";
         let tree = Self {
             root: folder.join(system),
-            kernel: vm::kernel(&vm::folder(PC)?, PC)?,
+            kernel: if has_flash {
+                vm::flash_kernel()?
+            } else {
+                vm::kernel(&vm::folder(PC)?, PC)?
+            },
             initramfs: disk::empty_initramfs(folder)?,
             key: folder.join("key"),
+            has_flash,
         };
         machine::unpack(tarball, &tree.root)?;
         tree.add(&shell::root().join("tests/trees/."), "tree")?;
@@ -84,7 +92,15 @@ impl Tree {
             disk,
             tree: self,
         };
-        pc.power_on().map(|()| pc)
+        if pc.tree.has_flash {
+            let mut block = CLEAN_MARKER.to_vec();
+            block.resize(ERASE_BLOCK, 0xff);
+            fs::write(
+                pc.flash(),
+                block.repeat(FLASH.next_power_of_two() / ERASE_BLOCK),
+            )?;
+        }
+        pc.power_on(BOOTED).map(|()| pc)
     }
 
     /// The file that gets the console output of all boots.
@@ -144,8 +160,26 @@ impl Pc {
 
     /// Cuts the power, switches the machine on again, and waits for the end of its boot.
     pub fn cut_power(&self) -> Outcome {
+        self.cut_power_until(BOOTED)
+    }
+
+    /// As [`Pc::cut_power`], but waits only until the console shows a text.
+    pub fn cut_power_until(&self, text: &str) -> Outcome {
         self.power_off()?;
-        self.power_on()
+        self.power_on(text)
+    }
+
+    /// Waits until the boot shows a text on the console.
+    pub fn wait_for(&self, text: &str) -> Outcome {
+        let mut running = self.running.borrow_mut();
+        let running = running.as_mut().context("the machine is off")?;
+        let shown = running.wait_for(text, BOOT_LIMIT);
+        shown.with_context(|| format!("the boot does not end:\n{}", running.console()))
+    }
+
+    /// The file that is a router's flash. Each byte is there at once, as on a NOR chip.
+    pub fn flash(&self) -> PathBuf {
+        self.tree.root.with_extension("flash")
     }
 
     /// The file that gets the console output.
@@ -153,20 +187,28 @@ impl Pc {
         self.tree.log()
     }
 
-    fn power_on(&self) -> Outcome {
+    fn power_on(&self, until: &str) -> Outcome {
         let guest = Guest {
             machine: PC,
             memory: "256",
             kernel: &self.tree.kernel,
             initramfs: &self.tree.initramfs,
         };
-        let words = format!("{} init=/tree/init loglevel=1", Disk::WORDS);
+        let mut words = format!("{} init=/tree/init loglevel=1", Disk::WORDS);
         let options = self.disk.options();
-        let options = options.each_ref().map(String::as_str);
-        let mut running = self.running.borrow_mut();
-        let running = running.insert(self.lan.start(&guest, &words, &options)?);
-        let booted = running.wait_for("== booted", BOOT_LIMIT);
-        booted.with_context(|| format!("the boot does not end:\n{}", running.console()))
+        let mut options = options.each_ref().map(String::as_str).to_vec();
+        let memory = format!(
+            "memory-backend-file,id=flash,share=on,size={},mem-path={}",
+            FLASH.next_power_of_two(),
+            self.flash().display()
+        );
+        if self.tree.has_flash {
+            words += &format!(" no_timer_check cryptomgr.notests FLASH={FLASH}");
+            options.extend(["-object", &memory, "-device", "ivshmem-plain,memdev=flash"]);
+        }
+        self.running
+            .replace(Some(self.lan.start(&guest, &words, &options)?));
+        self.wait_for(until)
     }
 
     fn power_off(&self) -> Outcome {
@@ -186,6 +228,13 @@ impl Drop for Pc {
     }
 }
 
+/// The overlay of a router with 8 MB, in bytes.
+const FLASH: usize = 1408 << 10;
+const ERASE_BLOCK: usize = 64 << 10;
+/// The start of an empty block of JFFS2.
+const CLEAN_MARKER: &[u8] = b"\x85\x19\x03\x20\x0c\0\0\0\xb1\xb0\x1e\xe4";
+
+const BOOTED: &str = "== booted";
 const BOOT_LIMIT: Duration = Duration::from_secs(600);
 const SCRIPT_LIMIT: Duration = Duration::from_secs(300);
 

@@ -14,7 +14,7 @@
 //! each task that is done, which also works on a full flash. So neither a later boot nor the ccm
 //! that closes the journal restores a path twice.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::path::Path;
 
 use ccm_core::engine::undo::{Stored, needs_ccm_at_boot};
@@ -27,7 +27,7 @@ use super::format::{Fingerprint, Record};
 use super::runs::Run;
 use crate::files::remove;
 use crate::remote::boot_copy::{self, in_folder};
-use crate::state::place::is_lost_at_boot;
+use crate::state::place::{is_lost_at_boot, nearest_existing};
 use crate::watcher::{self, Progress};
 use crate::writable::remount;
 use crate::{Linux, process, trusted};
@@ -38,6 +38,8 @@ type Judge = dyn Fn(Error) -> Result<()>;
 thread_local! {
     /// Set while the current trial relies on the script.
     static JUDGE: RefCell<Option<Box<Judge>>> = const { RefCell::new(None) };
+    /// Whether the trial goes on although the copy has failed. It is not tried again.
+    static IS_ACCEPTED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Whether the script can run on this machine.
@@ -70,6 +72,7 @@ pub fn write(number: u64, boot: &str, judge: Box<Judge>) -> Result<()> {
 /// Removes the script's directory.
 pub(crate) fn remove() {
     JUDGE.take();
+    IS_ACCEPTED.set(false);
     let (folder, mut machine) = (in_folder(""), Linux::new());
     // Remove `trial` first, or the missing tasks would count as done. If this fails, the next run
     // tries again.
@@ -130,12 +133,13 @@ impl Task {
         let Some(kind) = kind_of(entry) else {
             return Ok(None);
         };
-        if kind == OTHER {
+        if kind == OTHER && !IS_ACCEPTED.get() {
             let Err(error) = progress.without_timer(&mut boot_copy::write) else {
                 return Ok(None);
             };
-            let error = error.doing("a reboot would not undo this change");
+            let error = error.doing("a reboot would not undo the trial");
             JUDGE.with_borrow(|judge| judge.as_ref().map_or(Ok(()), |judge| judge(error)))?;
+            IS_ACCEPTED.set(true);
         }
         let [uid, gid, mode] = ["uid", "gid", "mode"].map(|key| entry.number(key).unwrap_or(0));
         let ((size, start), length) = (record.layout(offset), record.length);
@@ -184,7 +188,8 @@ fn task_name(start: u64) -> String {
 }
 
 fn own_mount() -> String {
-    remove::mount_point_of(&trusted::state().unwrap_or_default())
+    let real = trusted::state().and_then(|state| nearest_existing(&state));
+    remove::mount_point_of(&real.unwrap_or_default().to_string_lossy())
 }
 
 fn has(name: &str) -> bool {

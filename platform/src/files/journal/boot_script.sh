@@ -1,5 +1,6 @@
 #!/bin/sh
 # Restores the files of a trial of ccm that was not confirmed. The next ccm removes this script.
+# shellcheck disable=SC3013
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 umask 077
 state=${0%/*} tasks=$0.d new=./.undo.00000000.ccm
@@ -22,12 +23,11 @@ is_saved() {
 is_directory() { [ -d "$name" ] && [ ! -L "$name" ]; }
 is_file() { [ -f "$name" ] && [ ! -L "$name" ]; }
 set_rights() { chown "$owner" "$1" && chmod "$mode" "$1"; }
-clean() { rm -rf "$1"/.*.[0-9a-f]??????[0-9a-f].ccm; }
+clean() { rm -rf "$1"/.*.[0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f].ccm; }
 remove() { if is_directory; then clean "$name" && rmdir "$name"; else rm -f "$name"; fi; }
 replace() { sync && { [ ! -d "$name" ] || remove; } && mv -f $new "$name"; }
 
 # Keeps a file that was edited after the run.
-# shellcheck disable=SC3013
 back_up() {
 	is_file && [ "$name" -nt "$journal" ] && [ "${journal##*.}" != running ] || return 0
 	is_saved <"$name" && return
@@ -35,13 +35,14 @@ back_up() {
 	mkdir -p "${1%/*}" && rm -f "$1" && { ln "$name" "$1" || cp -p "$name" "$1"; }
 }
 
-# shellcheck disable=SC3013
 restore() {
 	[ "$kind" != other ] && slice "$start" "$length" | is_saved || return
 	# A task that failed in an earlier boot must not replace a later edit.
 	[ -e "$tasks/first" ] || [ ! "$path" -nt "$journal" ] || return
+	# Keep the order of the tasks for one path.
 	case $failed in *"$path/"*) [ "$kind" = directory ] || return ;; esac
 	name=./${path##*/}
+	# Follow no symlink.
 	if ! cd -P "${path%/*}/" 2>/dev/null || [ "${PWD%/}" != "${path%/*}" ]; then
 		[ "$kind" = missing ] || [ "$kind" = attributes ]
 		return
@@ -50,7 +51,7 @@ restore() {
 	cleaned=$PWD
 	[ "$kind" = attributes ] || back_up || return
 	case $kind in
-	missing) remove ;;
+	missing) remove || { is_directory && say "$path was not removed"; } ;;
 	attributes) ! is_file || set_rights "$name" ;;
 	directory) { is_directory || { remove && mkdir "$name"; }; } && set_rights "$name" ;;
 	file) slice "$start" "$length" >$new && is_saved <$new && set_rights $new && replace ;;
@@ -71,6 +72,7 @@ pass() {
 
 main() {
 	[ -e "$tasks/trial" ] && read -r number boot marker point <"$tasks/trial" || return
+	# systemd also starts the hook before any reboot.
 	[ -e "$marker" ] && [ "$boot" = "$(cat /proc/sys/kernel/random/boot_id)" ] && return
 	for journal in "$state/journal/$number.running" "$state/journal/$number.trial" "$state/journal/$number.undoing" ''; do
 		[ ! -e "$journal" ] || break

@@ -1,7 +1,9 @@
 //! `cargo xtask ssh`: `ccm apply --host` to other processors, and to the real OpenWrt and Alpine.
 //!
 //! The cases for other processors are in `tests/ssh`. The real systems boot as a [`Tree`] without
-//! ccm, and get the manifests of `tests/inits/trees`.
+//! ccm, and get the manifests of `tests/inits/trees`. `router` is OpenWrt on a small flash.
+
+mod router;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -30,29 +32,41 @@ pub struct Flags {
     openwrt: Option<PathBuf>,
     #[argh(option)]
     alpine: Option<PathBuf>,
+    #[argh(option, default = "20")]
+    cuts: u64,
+    #[argh(option, default = "1")]
+    from: u64,
 }
 
 pub fn run(flags: Flags) -> Outcome {
-    let parts = choose(&["processors", "openwrt", "alpine"], |it| it, &flags.only)?;
+    let parts = choose(
+        &["processors", "openwrt", "router", "alpine"],
+        |it| it,
+        &flags.only,
+    )?;
     let ccm = flags.ccm.map_or_else(packages::build, Ok)?.canonicalize()?;
     let folder = shell::target().join("ssh");
     for &part in parts {
-        let (tarball, lockout) = match part {
-            "openwrt" => (&flags.openwrt, "firewall"),
-            "alpine" => (&flags.alpine, "port"),
+        let (system, tarball, lockout) = match part {
+            "openwrt" | "router" => ("openwrt", &flags.openwrt, "firewall"),
+            "alpine" => (part, &flags.alpine, "port"),
             _ => {
                 processors(&ccm, flags.binaries.as_deref(), &folder.join(part))?;
                 continue;
             }
         };
         let Some(tarball) = tarball else {
-            ensure!(flags.only.is_empty(), "{part} needs --{part} TAR");
-            println!("{part}: left out, needs --{part} TAR");
+            ensure!(flags.only.is_empty(), "{part} needs --{system} TAR");
+            println!("{part}: left out, needs --{system} TAR");
             continue;
         };
         if left_out::can_run(part, &[tree::NEEDS, &["age"]].concat()) {
-            let laptop = Laptop::boot(part, tarball, &ccm, &folder)?;
-            let outcome = laptop.test(lockout);
+            let tree = Tree::unpack(part, tarball, &ccm, &folder)?;
+            let laptop = Laptop::boot(system, tree, &ccm, &folder)?;
+            let outcome = match part {
+                "router" => laptop.test_router(flags.from..flags.from + flags.cuts),
+                _ => laptop.test(lockout),
+            };
             outcome.with_context(|| format!("see {}", laptop.pc.log().display()))?;
         }
     }
@@ -84,8 +98,7 @@ struct Laptop<'a> {
 }
 
 impl<'a> Laptop<'a> {
-    fn boot(system: &'a str, tarball: &Path, ccm: &'a Path, folder: &'a Path) -> Result<Self> {
-        let tree = Tree::unpack(system, tarball, ccm, folder)?;
+    fn boot(system: &'a str, tree: Tree, ccm: &'a Path, folder: &'a Path) -> Result<Self> {
         tree.remove("usr/bin/ccm")?;
         if system == "openwrt" {
             let radio = shell::root().join("tests/inits/trees/openwrt/etc/config/wireless");
