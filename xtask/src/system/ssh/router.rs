@@ -74,6 +74,8 @@ impl Laptop<'_> {
     ) -> Result<String> {
         let mut dice = Dice(seed);
         let [run, hook] = times.map(|time| time * dice.roll(120) as u32 / 100);
+        // Prefer early moments: the run writes at first, and then waits for the service.
+        let run = run * dice.roll(100) as u32 / 150;
         let sender = self.begin_lockout()?;
         sleep(run);
         let mut moments = format!("{run:.1?} into the run");
