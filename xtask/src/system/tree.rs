@@ -45,7 +45,7 @@ impl Tree {
         let tree = Self {
             root: folder.join(system),
             kernel: if has_flash {
-                vm::flash_kernel()?
+                vm::kernel(&shell::root().join("target/vm/flash"), vm::PC_WITH_DRIVERS)?
             } else {
                 vm::kernel(&vm::folder(PC)?, PC)?
             },

@@ -348,15 +348,6 @@ pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf> {
     found().context("there is no kernel in the package")
 }
 
-/// Debian's general kernel for a PC, which has modules for flash.
-pub fn flash_kernel() -> Result<PathBuf> {
-    let machine = Machine {
-        kernel: "linux-image-amd64",
-        ..*PC
-    };
-    kernel(&folder(PC)?.with_extension("flash"), &machine)
-}
-
 /// An initramfs with init, `ccm` and manifests. It has no shell and no libraries.
 fn initramfs(folder: &Path, machine: &Machine, edition: &Edition) -> Result<PathBuf> {
     let ccm = dist::build(dist::target(machine.triple)?, edition)?;
