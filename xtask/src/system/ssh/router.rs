@@ -26,6 +26,10 @@ impl Laptop<'_> {
         let bytes = self.written(&|| self.is_kept())?;
         println!("router: a trial that is kept writes {bytes} bytes");
         ensure!(bytes <= MOST_BYTES, "the trial writes too much");
+        // JFFS2 may still be collecting the garbage of the trials.
+        let pause = || self.pc.run("sleep 3").map(drop);
+        let is_idle = wait_until(MARGIN, || matches!(self.written(&pause), Ok(0)));
+        ensure!(is_idle, "the idle router writes");
         let bytes = self.written(&|| {
             self.is_converged("harmless")?;
             let mut trial = self.apply("harmless", &["--confirm-within", "2m"])?;
