@@ -109,6 +109,7 @@ pub struct Linux {
     /// Whether files and directories are flushed to the disk before a change counts as done.
     sync: bool,
     learned: files::Learned,
+    labels: files::Labels,
     accounts: accounts::Accounts,
     signals: Rc<os::signals::Signals>,
     mounts: files::mounts::Mounts,
@@ -153,6 +154,7 @@ impl Linux {
         Self {
             sync: true,
             learned: files::Learned::default(),
+            labels: files::Labels::default(),
             accounts: accounts::Accounts::default(),
             signals: Rc::default(),
             mounts: files::mounts::Mounts::default(),

@@ -405,6 +405,9 @@ impl<'a> Setup<'a> {
             if self.host.is_offline() && summary.changed + summary.failed > 0 {
                 root::request_labels(&mut self.host, self.console);
             }
+            if let Some(warning) = self.host.take_label_warning() {
+                problem::warn(self.console, &warning);
+            }
             // Ignore an error: without this record, the next run only downloads more.
             let _ = self.host.remember_servers();
             if let Err(error) = state::keep_over_upgrades(&mut self.host) {

@@ -104,6 +104,7 @@ impl Disks for Linux {
         renameat(directory, temporary.name.as_str(), directory, target.name)
             .map_err(|errno| fault("rename into", path, errno))?;
         temporary.keep();
+        self.label(path);
         target.flush()
     }
 }

@@ -12,6 +12,7 @@
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
 //! - [`attributes`] sets owner, group and mode, and [`extended`] the extended attributes.
+//! - [`labels`] gives new files their SELinux labels.
 //! - [`owners`] sets owner and group of a whole directory, which [`tree`] walks.
 //! - [`disks`] reads and writes parts of devices, and makes swap files.
 //! - [`journal`] saves what is replaced, for an undo.
@@ -47,6 +48,7 @@ mod disks;
 mod extended;
 mod flock;
 pub mod journal;
+mod labels;
 mod learned;
 pub(crate) mod mounts;
 pub(crate) mod overlay;
@@ -64,6 +66,7 @@ use replace::NewContent;
 use target::Target;
 
 pub(crate) use disks::magic;
+pub(crate) use labels::Labels;
 pub(crate) use learned::Learned;
 pub(crate) use remove::directory as remove_directory;
 pub(crate) use staging::Staging;
@@ -230,7 +233,13 @@ impl Files for Linux {
         self.accounts.doubt_after(path);
         let target = self.target(path)?;
         self.save(path)?;
-        replace::file(self, &target, NewContent::Given(content), attributes, check)
+        let is_regular = |old: FileStat| kind(&old) == FileKind::Regular;
+        let needs_label = self.has_labels() && !target.stat()?.is_some_and(is_regular);
+        let written = replace::file(self, &target, NewContent::Given(content), attributes, check)?;
+        if needs_label {
+            self.label(path);
+        }
+        Ok(written)
     }
 
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
@@ -301,7 +310,7 @@ impl Files for Linux {
     fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {
         self.reach(path)?;
         self.save(path)?;
-        replace::directory(self, &self.target(path)?, attributes)
+        replace::directory(self, &self.target(path)?, attributes).map(|()| self.label(path))
     }
 
     fn make_filled_directory(
@@ -312,26 +321,26 @@ impl Files for Linux {
     ) -> Result<()> {
         self.reach(path)?;
         self.save(path)?;
-        staging::directory(self, path, attributes, fill)
+        staging::directory(self, path, attributes, fill).map(|()| self.label(path))
     }
 
     fn replace_link_by_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()> {
         self.reach(path)?;
         self.save(path)?;
-        replace::link_by_directory(self, &self.target(path)?, attributes)
+        replace::link_by_directory(self, &self.target(path)?, attributes).map(|()| self.label(path))
     }
 
     fn make_link(&mut self, path: &str, to: &str) -> Result<()> {
         self.reach(path)?;
         self.save(path)?;
-        replace::by_link(self, &self.target(path)?, to)
+        replace::by_link(self, &self.target(path)?, to).map(|()| self.label(path))
     }
 
     fn replace_directory_by_link(&mut self, path: &str, to: &str) -> Result<()> {
         self.reach(path)?;
         remove::check(&Target::of(path)?)?;
         self.save_tree(path)?;
-        staging::directory_by_link(self, path, to)
+        staging::directory_by_link(self, path, to).map(|()| self.label(path))
     }
 
     fn remove(&mut self, path: &str) -> Result<()> {

@@ -4,6 +4,7 @@
 //! without following a link. So neither another user nor a link in an archive can redirect a file.
 //! The tree is merged only when it is complete and on the disk.
 
+use std::cell::RefCell;
 use std::fs::File;
 use std::os::fd::{AsFd, OwnedFd};
 
@@ -228,7 +229,12 @@ impl Staging<'_> {
             // One `syncfs` is much faster than an `fsync` for each file.
             nix::unistd::syncfs(&self.top).map_err(fail)?;
         }
-        merge(&self.top, &self.target.directory, place, last, Pass::Move)?;
+        let moved = RefCell::new(Vec::new());
+        let pass = Pass::Move(self.machine.has_labels().then_some(&moved));
+        let merged = merge(&self.top, &self.target.directory, place, last, pass);
+        self.machine
+            .label_all(crate::open::split(self.target.path).0, &moved.take());
+        merged?;
         if self.machine.sync {
             nix::unistd::syncfs(&self.top).map_err(fail)?;
         }
@@ -360,16 +366,17 @@ fn below<'a>(path: &'a str, directory: &str) -> &'a str {
     rest.and_then(|rest| rest.strip_prefix('/')).unwrap_or("")
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Pass {
+#[derive(Clone, Copy)]
+enum Pass<'a> {
     /// Only looks for conflicts with existing files.
     Check,
-    Move,
+    /// Moves the files, and adds their paths to the list if there is one.
+    Move(Option<&'a RefCell<Vec<String>>>),
 }
 
 /// Moves the entries of `from` into `to`, merging directories that exist in both. The relative path
 /// `last` is moved last. `Pass::Check` only looks for conflicts.
-fn merge(from: &OwnedFd, to: &OwnedFd, path: &str, last: &str, pass: Pass) -> Result<()> {
+fn merge(from: &OwnedFd, to: &OwnedFd, path: &str, last: &str, pass: Pass<'_>) -> Result<()> {
     let fail = |errno| fault("list", path, errno);
     let (last, last_rest) = last.split_once('/').unwrap_or((last, ""));
     let mut listing = Dir::openat(from, ".", DIRECTORY, Mode::empty()).map_err(fail)?;
@@ -395,7 +402,7 @@ fn merge_entry(
     to: &OwnedFd,
     (path, name): (&str, &str),
     last: &str,
-    pass: Pass,
+    pass: Pass<'_>,
 ) -> Result<()> {
     let path = format!("{path}/{name}");
     let fail = |errno| fault("replace", &*path, errno);
@@ -409,7 +416,7 @@ fn merge_entry(
     };
     let is_directory = |status: &FileStat| kind(status) == FileKind::Directory;
     match old {
-        Some(_) if pass == Pass::Check && remove::is_mounted_in(to, name, &path)? => {
+        Some(_) if matches!(pass, Pass::Check) && remove::is_mounted_in(to, name, &path)? => {
             let text = "is on another file system";
             Err(refusal("unpack into", path, Cause::CrossDevice, text))
         }
@@ -429,7 +436,13 @@ fn merge_entry(
             let text = "the archive has a file there, but a directory exists";
             Err(refusal("replace", path, Cause::IsDirectory, text))
         }
-        _ if pass == Pass::Check => Ok(()),
-        _ => renameat(from, name, to, name).map_err(fail),
+        _ if matches!(pass, Pass::Check) => Ok(()),
+        _ => {
+            renameat(from, name, to, name).map_err(fail)?;
+            if let Pass::Move(Some(moved)) = pass {
+                moved.borrow_mut().push(path);
+            }
+            Ok(())
+        }
     }
 }

@@ -269,7 +269,8 @@ pub(crate) fn find(program: &str, search: Option<&str>) -> Option<String> {
 }
 
 /// The search path if no other is given.
-const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+pub(crate) const DEFAULT_PATH: &str =
+    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 fn is_executable(path: &str) -> bool {
     access(path, AccessFlags::X_OK).is_ok()
