@@ -60,7 +60,7 @@ pub(crate) use undo::{Before, Services, load_units};
 
 use action::{Boot, Verb};
 use init::Answer;
-use inits::systemd::preset;
+use inits::systemd::{preset, ssh};
 
 properties! {
     /// Starts or stops a service, now and at boot.
@@ -83,6 +83,8 @@ properties! {
     /// A change in `subscribe` restarts the service. `on_change: reload` needs a unit or script
     /// that can reload; runit sends HUP. A changed unit or script needs a restart. ccm runs
     /// `systemctl daemon-reload` by itself.
+    ///
+    /// While `ssh.socket` is active, any refresh of `ssh` restarts the socket and the service.
     ///
     /// To only enable a service, write `ensure: unmanaged`. `subscribe` then restarts it only
     /// if it runs. The service that runs ccm is restarted or stopped after the run.
@@ -254,6 +256,15 @@ impl Resource for Service {
         cx.known.services.is_ahead.set(false);
         let seen = state::observe(self, name, cx.provider, reported, host)?;
         let mut seen = boot::foresee(self, cx, seen, host)?;
+        // Before the first login only the socket of sshd runs, and it needs the refresh too.
+        if cx.occasion.refresh
+            && seen.runs.answer == Answer::No
+            && self.ensure != Some(Ensure::Stopped)
+            && unit::Unit::find(name, cx.provider, host)
+                .is_ok_and(|unit| ssh::has_socket(&unit, host))
+        {
+            seen.runs.answer = Answer::Yes;
+        }
         seen.lacks_preset = !preset::edits(self, cx, host)?.is_empty();
         if seen.runs.answer != Answer::Unknown {
             later::of(cx.known).note_online(name, cx.provider);

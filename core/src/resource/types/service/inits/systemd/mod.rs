@@ -3,7 +3,7 @@
 //! `file` reads unit files, `install` compares them with the links that enable units, and `order`
 //! finds out whether a start would wait for this run. `links` does the work of `systemctl` for a
 //! system that is not running, and `preset` keeps its first boot from undoing that. `socket` starts a
-//! socket whose service runs.
+//! socket whose service runs, and `ssh` refreshes an sshd that has a socket.
 //!
 //! `enable: true` adds missing links and removes none. It also turns an unmet `Condition…=` of the
 //! unit from an error into a warning.
@@ -34,6 +34,7 @@ mod links;
 mod order;
 pub(in crate::resource::types::service) mod preset;
 mod socket;
+pub(in crate::resource::types::service) mod ssh;
 
 use file::UnitFile;
 pub(in crate::resource::types::service) use file::{has_units, is_template, is_unit_path};
@@ -222,6 +223,9 @@ impl Rules for Systemd {
 
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
         forget_failures(unit, verb, host);
+        if matches!(verb, Verb::Restart | Verb::Reload) && ssh::has_socket(unit, host) {
+            return ssh::restart(unit, host);
+        }
         let output = match unit.act(verb, host) {
             Err(error) => return socket::retry(unit, verb, error, host),
             Ok(output) => output,
@@ -239,6 +243,10 @@ impl Rules for Systemd {
 
     fn act_detached(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
         forget_failures(unit, verb, host);
+        let verb = match verb {
+            Verb::Reload if ssh::has_socket(unit, host) => Verb::Restart,
+            verb => verb,
+        };
         unit.run(&format!("{} --no-block", unit.line(verb)), host)
     }
 
