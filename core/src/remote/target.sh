@@ -9,6 +9,20 @@ is_own_folder() { [ -d "$1" ] && [ ! -L "$1" ] && [ -O "$1" ]; };
 is_intact() { sum=$(sha256sum <"$1"); [ "${sum%% *}" = "$digest" ]; };
 start() { say start; exec "$1" --receive; };
 need head uname id;
+# Copies so many bytes. Yocto's `head` counts only lines, and its `dd` counts a short read as a block.
+# So `wc` counts what large blocks have brought, and the rest is copied byte by byte.
+take() {
+    [ -n "$by_dd" ] || { head -c "$1"; return; };
+    left=$1;
+    while [ "$left" -gt 4096 ] && [ -e /proc/self/fd/3 ] && { command -v tee && command -v wc; } >/dev/null; do
+        got=$(dd bs=4096 count=$(((left - 1) / 4096)) | tee /proc/self/fd/3 | wc -c);
+        [ "$got" -gt 0 ] || return;
+        left=$((left - got));
+    done 3>&1;
+    dd bs=1 count="$left";
+};
+by_dd='';
+head -c 1 </dev/null || { need dd; by_dd=1; };
 uid=$(id -u);
 
 # The folders for ccm: those in RAM that allow programs, and last /tmp on a disk.
@@ -33,7 +47,7 @@ for folder in $folders; do
     for file in "$folder"/*/ccm; do [ ! -f "$file" ] || { file=${file%/ccm}; say has "${file##*/}"; }; done;
 done;
 say header;
-head -c 52 /bin/sh;
+take 52 </bin/sh;
 say choose;
 
 # `read` takes no byte after its line, so messages for ccm may follow `own` and `run` at once.
@@ -50,6 +64,7 @@ while read -r choice digest size; do
         say gone;
         exit;
     fi;
+    [ "$choice" = load ] || exit;
     need mkdir chmod mv rm cat gunzip sha256sum;
     for folder in $folders; do
         is_own_folder "$folder" || continue;
@@ -65,7 +80,7 @@ while read -r choice digest size; do
         trap 'rm -f "$new"; exit' HUP PIPE TERM;
         # `head` may read ahead, so the sender waits for the next line after these bytes.
         say send;
-        head -c "$size" | { gunzip >"$new" || cat >/dev/null; };
+        take "$size" | { gunzip >"$new" || cat >/dev/null; };
         if ! is_intact "$new"; then say full "$folder";
         elif ! { chmod 700 "$new" && is_same_version "$new"; }; then
             why=$("$new" --remote-version 2>&1 </dev/null);

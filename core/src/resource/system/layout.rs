@@ -47,6 +47,8 @@ pub(crate) struct Layout {
     pub(crate) module_packages: Option<&'static str>,
     /// Whether access to the package repositories depends on packages that are often replaced.
     pub(crate) downloads_first: bool,
+    /// Why ccm refuses to upgrade all packages, if it does.
+    pub(crate) upgrade_refusal: Option<&'static str>,
     /// Each OpenRC runlevel other than `default`, with the services that belong in it.
     pub(crate) runlevels: &'static [(&'static str, &'static str)],
 }
@@ -84,7 +86,11 @@ impl Layout {
             it.sign
                 .map_or(Ok(false), |sign| leads_somewhere(sign, host))
         };
-        Ok(find(&LAYOUTS, has_sign)?.unwrap_or(&OTHER))
+        Ok(match find(&LAYOUTS, has_sign)? {
+            Some(layout) => layout,
+            None if has_sign(&&YOCTO)? && !leads_somewhere("/lib/systemd/systemd", host)? => &YOCTO,
+            None => &OTHER,
+        })
     }
 }
 
@@ -175,6 +181,10 @@ static LAYOUTS: [Layout; 5] = [
         upgrade_list: Some("/lib/upgrade/keep.d/ccm-files"),
         module_packages: Some("kmod-"),
         downloads_first: true,
+        upgrade_refusal: Some(
+            "OpenWrt advises against upgrading all packages, which can fill the flash or break the \
+             boot. Name the packages, or use sysupgrade",
+        ),
         ..OTHER
     },
     Layout {
@@ -201,6 +211,14 @@ static LAYOUTS: [Layout; 5] = [
         ..OTHER
     },
 ];
+
+/// Yocto without systemd. Each product has its own `ID`.
+static YOCTO: Layout = Layout {
+    sign: Some("/etc/init.d/populate-volatile.sh"),
+    parameters: &[SYSCTL_CONF],
+    last_parameters: "/etc/sysctl.conf",
+    ..OTHER
+};
 
 /// The fallback for unknown systems: systemd's conventions, plus every other known location that
 /// exists.
@@ -242,5 +260,6 @@ const OTHER: Layout = Layout {
     upgrade_list: None,
     module_packages: None,
     downloads_first: false,
+    upgrade_refusal: None,
     runlevels: &[],
 };

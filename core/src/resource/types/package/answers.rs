@@ -214,12 +214,21 @@ pub(super) fn apt_removed(text: &str) -> Vec<&str> {
 }
 
 /// Parses the packages that dnf removes: the first column of its "Removing" table, whose rows wrap
-/// after a long name, and obsoleted packages, which dnf 4 lists as `replacing  zsh.x86_64 5.8-9`.
+/// after a long name, and obsoleted packages.
 pub(super) fn dnf_removed(text: &str) -> Vec<&str> {
     let rows = sections(text, "Removing").into_iter();
     let names = rows.filter_map(|row| row.split(' ').next().filter(|name| !name.is_empty()));
-    let obsolete = words_after(text, " replacing  ").into_iter();
+    let (mut names, mut new): (Vec<&str>, _) = (names.collect_small(), "");
+    for line in text.lines() {
+        let words: Vec<&str> = line.split_whitespace().collect_small();
+        match words[..] {
+            [name, ..] if !line.starts_with("  ") => new = name,
+            // dnf 4: `replacing  zsh.x86_64 5.8-9`
+            ["replacing", id, _] => names.extend(id.rsplit_once('.').map(|(name, _)| name)),
+            // dnf 5 has more columns, and also lists the old version of an upgrade.
+            ["replacing", name, ..] if name != new => names.push(name),
+            _ => {}
+        }
+    }
     names
-        .chain(obsolete.filter_map(|id| Some(id.rsplit_once('.')?.0)))
-        .collect_small()
 }

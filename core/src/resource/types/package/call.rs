@@ -167,7 +167,7 @@ fn is_locked(stderr: &[u8]) -> bool {
         // apt waits for the dpkg lock itself, so retry only for the locks on its lists and
         // downloads.
         let of_apt = line.contains("Could not get lock") && !line.contains("/dpkg/");
-        of_apk_or_opkg || of_apt || line.contains("locked by another process")
+        of_apk_or_opkg || of_apt || line.contains(" locked by ")
     })
 }
 

@@ -5,6 +5,7 @@ use alloc::string::String;
 use super::action::Verb;
 use super::answers::Found;
 use super::known::Scope;
+use super::manager::{Manager, Query};
 use super::{call, database, marks, names};
 use crate::error::Result;
 use crate::host::Host;
@@ -45,6 +46,21 @@ pub(super) fn is_held(found: &Found, scope: Scope<'_>, host: &dyn Host) -> Resul
             condition.starts_with('=') || condition.starts_with("><")
         }
     })
+}
+
+/// The query for the versions that a package can get once it is not held.
+pub(super) fn available(manager: &Manager, is_held: bool) -> Query {
+    let line = match manager.holds.record {
+        // With `--upgrades`, dnf 5 hides the versions that a lock excludes.
+        Record::VersionLock if is_held => {
+            r"dnf -q repoquery --queryformat %{name}.%{arch}\n%{evr}\n <name>"
+        }
+        _ => manager.available.line,
+    };
+    Query {
+        line,
+        ..manager.available
+    }
 }
 
 /// Holds or releases the package `name`. Does nothing if it is not installed, or is already in that

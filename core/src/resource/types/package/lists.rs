@@ -13,7 +13,7 @@ use crate::error::{Error, Result};
 use crate::host::{Host, Output, Timestamp};
 use crate::resource::system::command;
 use crate::resource::system::optional::{
-    any, is_visible, leads_somewhere, list_optional, target_optional, unless_refused,
+    any, find, is_visible, leads_somewhere, list_optional, target_optional, unless_refused,
 };
 use crate::text::path;
 use crate::text::secret::hide_user_info;
@@ -21,7 +21,8 @@ use crate::text::secret::hide_user_info;
 /// Where a manager keeps its lists.
 #[derive(Debug)]
 pub(super) struct Lists {
-    pub(super) folder: &'static str,
+    /// The folders that may have the lists, the usual one first.
+    pub(super) folders: &'static [&'static str],
     /// A substring that identifies the list files by name.
     pub(super) name: &'static str,
     /// The files and directories that say which lists to fetch.
@@ -58,7 +59,7 @@ pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host
         // The manager checks the age of its lists itself.
         return Ok(limit.is_some());
     };
-    if !leads_somewhere(&path::parent(lists.folder), host)? {
+    if !leads_somewhere(&path::parent(lists.folders[0]), host)? {
         return Ok(false);
     }
     let Some(fetched) = lists.fetched(host)? else {
@@ -191,15 +192,18 @@ fn reasons(output: &Output) -> String {
 impl Lists {
     /// When the lists were fetched; `None` if there are none.
     fn fetched(&self, host: &dyn Host) -> Result<Option<Timestamp>> {
-        let names = list_optional(self.folder, host)?.unwrap_or_default();
-        if !names.iter().any(|name| name.contains(self.name)) {
+        let has_lists = |folder: &&&str| {
+            let names = list_optional(folder, host)?.unwrap_or_default();
+            Ok(names.iter().any(|name| name.contains(self.name)))
+        };
+        let Some(folder) = find(self.folders, has_lists)? else {
             return Ok(None);
-        }
+        };
         if self.stamps.is_empty() {
-            return Ok(times(&[self.folder], host)?.into_iter().max());
+            return Ok(times(&[folder], host)?.into_iter().max());
         }
         let mut latest = None;
-        for path in self.stamps.iter().chain([&self.folder]) {
+        for path in self.stamps.iter().chain([folder]) {
             latest = latest.max(modified(path, host)?);
         }
         Ok(latest)

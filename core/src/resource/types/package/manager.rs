@@ -132,7 +132,7 @@ pub static MANAGERS: [Manager; 4] = [
             journal: Some("/var/lib/dpkg/updates"),
         },
         lists: Some(Lists {
-            folder: "/var/lib/apt/lists",
+            folders: &["/var/lib/apt/lists"],
             name: "_Packages",
             sources: &[
                 "/etc/apt/sources.list",
@@ -291,7 +291,7 @@ pub static MANAGERS: [Manager; 4] = [
             journal: None,
         },
         lists: Some(Lists {
-            folder: "/var/cache/apk",
+            folders: &["/var/cache/apk"],
             name: "APKINDEX",
             sources: &["/etc/apk/repositories", "/etc/apk/repositories.d"],
             stamps: &[],
@@ -369,7 +369,7 @@ pub static MANAGERS: [Manager; 4] = [
             journal: None,
         },
         lists: Some(Lists {
-            folder: "/var/opkg-lists",
+            folders: &["/var/opkg-lists", "/var/lib/opkg/lists"],
             name: "",
             sources: &["/etc/opkg.conf", "/etc/opkg"],
             stamps: &[],

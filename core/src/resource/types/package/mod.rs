@@ -106,7 +106,7 @@ properties! {
     ///
     /// `"*"` with `ensure: latest` upgrades all packages, after fetching lists older than
     /// `refresh` (24h, or as dnf is configured). Configuration files that you have changed
-    /// stay. opkg refuses, since OpenWrt advises against it.
+    /// stay. ccm refuses this with opkg, and on OpenWrt also with apk: use sysupgrade there.
     ///
     /// If no source at all can be reached and nothing is upgraded, the resource fails.
     ///
@@ -243,7 +243,7 @@ impl Resource for Package {
             },
             _ => self.observe_one(cx, host)?,
         };
-        let Some(upgrade) = self.upgrade(cx)? else {
+        let Some(upgrade) = self.upgrade(cx, host)? else {
             return Ok(seen);
         };
         cx.known
@@ -296,7 +296,7 @@ impl Resource for Package {
             _ => self.change(&cx.common.name, cx.into(), host)?,
         };
         let mut made = Vec::new();
-        if let Some(upgrade) = self.upgrade(cx)? {
+        if let Some(upgrade) = self.upgrade(cx, host)? {
             let said;
             (made, said) = upgrade.run(host)?;
             done.said += &said;
@@ -460,8 +460,17 @@ impl Resource for Package {
 impl Package {
     /// The transaction for `*` or `autoremove`. `None` if neither is requested, or if some
     /// manifests of the run are still unknown.
-    fn upgrade<'a>(&'a self, cx: &Context<'a, Self>) -> Result<Option<Upgrade<'a>>> {
+    fn upgrade<'a>(
+        &'a self,
+        cx: &Context<'a, Self>,
+        host: &dyn Host,
+    ) -> Result<Option<Upgrade<'a>>> {
         let upgrade = Upgrade::of(&cx.common.name, self, cx.into())?;
+        if upgrade.is_some_and(Upgrade::moves_all)
+            && let Some(reason) = cx.known.layout(host)?.upgrade_refusal
+        {
+            return Err(Error::invalid(reason));
+        }
         Ok(upgrade.filter(|_| !cx.known.run.managed.is_held.get()))
     }
 

@@ -144,10 +144,10 @@ impl State {
         if wanted.file().is_none() {
             let needs_available = seen.needs_available(&wanted.ensure);
             if needs_available {
-                let offered =
-                    scope
-                        .database(host)
-                        .query(&manager.available, seen.real_name(name), host)?;
+                let query = hold::available(manager, seen.is_held && wanted.hold.is_some());
+                let offered = scope
+                    .database(host)
+                    .query(&query, seen.real_name(name), host)?;
                 seen.available = newest(offered, manager).map(|found| found.version);
             }
             seen.is_outdated = (needs_available || meaning.needs_lists)

@@ -88,6 +88,8 @@ pub(super) fn of_dnf(text: &str) -> Vec<Step> {
                 let was_complete = row.len() >= 3;
                 row.extend(words);
                 if let ([name, _, version, ..], false) = (&row[..], was_complete) {
+                    // dnf 5 also prints the default epoch.
+                    let version = version.strip_prefix("0:").unwrap_or(version);
                     steps.push(with_version(verb, name, version));
                 }
             }
@@ -216,9 +218,10 @@ mod tests {
                     Upgrading:\n long\n      noarch 3:2-1\n           x 5 k\n\
                     Skipping packages with conflicts:\n b noarch 2-1 x 5 k\n\nUpgrade  1 Package\n";
         let five = "Upgrading:\n long noarch 3:2-1 x 5 KiB\n   replacing long noarch 1-1 x 5 KiB\n\
-                    Installing:\n new noarch 1-1 x 5 KiB\n   replacing old noarch 1-1 x 5 KiB\n\n\
+                    Installing:\n new noarch 0:1-1 x 5 KiB\n   replacing old noarch 1-1 x 5 KiB\n\n\
                     Transaction Summary:\n Installing: 1 package\n";
         for text in [four, five] {
+            assert_eq!(super::super::answers::dnf_removed(text), ["old"]);
             assert_eq!(
                 lines(&of_dnf(text)),
                 "remove old 1-1\nupgrade long 3:2-1\ninstall new 1-1\n"

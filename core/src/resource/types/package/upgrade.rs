@@ -121,7 +121,7 @@ impl<'a> Upgrade<'a> {
         }))
     }
 
-    fn moves_all(self) -> bool {
+    pub(super) fn moves_all(self) -> bool {
         self.name == ALL && self.wanted.ensure == Ensure::Latest
     }
 

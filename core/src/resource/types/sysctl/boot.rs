@@ -11,6 +11,7 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::property::Ensure;
 use crate::resource::system::document::{Document, Revision};
+use crate::resource::system::layout::BootFiles;
 use crate::resource::system::optional::{find, unless_refused};
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{next_boot, sysupgrade};
@@ -108,6 +109,12 @@ impl Parameter<'_> {
             || next_boot::first_program(host)?.is_some_and(|name| name == "systemd");
         let is_read = |path: &String| !has_systemd || path != LAST_FILE;
         let Some(at) = order.iter().position(|path| is_read(path) && is_own(path)) else {
+            // A system that reads no folder gets the line in its only file too.
+            if matches!(cx.known.layout(host)?.parameters, [BootFiles::File(_)])
+                && own.starts_with(FOLDER)
+            {
+                return self.set(last);
+            }
             self.boot
                 .warnings
                 .push(format!("this system does not read {own} at boot"));
