@@ -91,6 +91,9 @@ properties! {
     /// `content: "{{ template('motd.templ') }}"`. For `into`, `validate` and downloads, see
     /// docs/reference/editing.md.
     ///
+    /// If the path is a symlink to a file that differs, a new file replaces the symlink, and
+    /// that run warns. With `follow: true`, the symlink stays.
+    ///
     /// ## Owner and mode
     ///
     /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
@@ -361,6 +364,14 @@ impl Resource for File {
             && let Some(warning) = self.stand_in(host)
         {
             return [warning].into();
+        }
+        if seen.is_link()
+            && self.part.is_none()
+            && matches!(self.decide(cx, seen), Some(Action::Write { .. }))
+        {
+            let text = "a file replaces this symlink, which the system may put back: `follow: true` \
+                        changes the file that the symlink leads to";
+            return [text.into()].into();
         }
         // Ignore read errors here; they fail the resource when the file is written.
         settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default()
