@@ -42,6 +42,8 @@ ccm:
     - module:
         - i2c-dev: {}
 
+    # The cloud-init of Raspberry Pi OS 13 can reset the name and /etc/hosts at each boot.
+    # An empty file /etc/cloud/cloud-init.disabled prevents that.
     - hostname:
         - "{{ Data.name }}": {}
 

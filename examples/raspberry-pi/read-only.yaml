@@ -7,9 +7,10 @@ data:
 ccm:
   fail_on_error: true
   resources:
-    # This service makes a swap file of its own at each boot.
+    # These services make swap of their own at each boot. Raspberry Pi OS 13 has the second.
     - package:
         - dphys-swapfile: { ensure: absent }
+        - rpi-swap: { ensure: absent }
 
     - swap:
         - "*": { ensure: absent }

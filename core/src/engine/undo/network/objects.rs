@@ -130,8 +130,8 @@ impl Address {
     const LIFETIMES: u16 = 6;
     const FLAGS: u16 = 8;
     const PROTOCOL: u16 = 11;
-    /// The attributes to save: peer, local address, label, broadcast address and metric.
-    const KEPT: [u16; 5] = [Self::PEER, Self::LOCAL, 3, 4, 9];
+    /// The attributes to save: peer, local address, label, broadcast address, metric and protocol.
+    const KEPT: [u16; 6] = [Self::PEER, Self::LOCAL, 3, 4, 9, Self::PROTOCOL];
     const DEPRECATED: u32 = 0x20;
     const PERMANENT: u32 = 0x80;
     /// The flags that users set, such as `nodad` and `noprefixroute`.

@@ -26,8 +26,7 @@ pub(super) fn unit() -> String {
          Wants=local-fs-pre.target\nBefore=local-fs-pre.target ccm-undo.service\n\n\
          [Service]\nType=oneshot\nRemainAfterExit=yes\n\
          ExecStart=-/bin/sh -c 'cmp -s {COPY} {FSTAB} && exit; mount --bind {COPY} {FSTAB} || exit; \
-         systemctl daemon-reload; umount {FSTAB}; {}'\n",
-        START.join(" ")
+         systemctl daemon-reload; umount {FSTAB}; {START}'\n"
     )
 }
 
@@ -48,18 +47,18 @@ pub(super) fn load(has_new_fstab: bool, host: &mut dyn Host) {
     // OpenWrt does not read `/etc/fstab`.
     if has_new_fstab && !has_procd {
         run(&["mount", "-o", "remount", "/"]);
-        run(if has_systemd { &START } else { &MOUNT_ALL });
+        run(if has_systemd {
+            &["/bin/sh", "-c", START]
+        } else {
+            &MOUNT_ALL
+        });
     }
 }
 
 /// The command that mounts the file systems that only the old fstab lists. A reload of systemd
-/// alone would not mount them.
-const START: [&str; 6] = [
-    "systemctl",
-    "--no-block",
-    "start",
-    "local-fs.target",
-    "swap.target",
-    "remote-fs.target",
-];
+/// alone would not mount them. Each target has its own call, since systemd 262 starts none of
+/// several units if one is missing.
+const START: &str = "systemctl --no-block start local-fs.target; \
+                     systemctl --no-block start swap.target; \
+                     systemctl --no-block start remote-fs.target";
 const MOUNT_ALL: [&str; 4] = ["mount", "-a", "-O", "no_netdev"];

@@ -65,6 +65,7 @@ impl<'a> Zone<'a> {
     pub(super) fn missing(&self) -> Error {
         let text = format!(
             "{} does not exist: is the name right, and the package tzdata installed? \
+             Old names such as US/Eastern may need tzdata-legacy. \
              On OpenWrt the packages have names such as zoneinfo-europe",
             self.path
         );
