@@ -7,12 +7,14 @@ use std::process::Command;
 use anyhow::{Context, Result, bail, ensure};
 
 use crate::Outcome;
-use crate::support::{left_out, needs, passed, shell, tools};
+use crate::support::{debian, left_out, machine, needs, passed, shell, tools};
 
 /// What the runner itself needs.
 pub const NEEDS: &[&str] = &["root", "overlay", "apt-get", "ip"];
 /// The exit code of the runner if cases were skipped and none failed.
 const SKIPPED: i32 = 77;
+/// The folders of programs in a tree of `--on`.
+const SYSTEM_PATH: [&str; 2] = ["/usr/sbin", "/usr/bin"];
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -26,17 +28,23 @@ pub struct Flags {
     /// also the cases of `test --slow` and `test --system`
     #[argh(switch)]
     system: bool,
+    /// a suite of Debian, such as trixie, to run on instead of this machine's system
+    #[argh(option)]
+    on: Option<String>,
     #[argh(positional)]
     paths: Vec<PathBuf>,
 }
 
 pub fn run(flags: Flags) -> Outcome {
     let cases = select(&flags)?;
-    if !left_out::can_run("all cases", NEEDS) {
+    if !left_out::can_run("all cases", NEEDS)
+        || flags.on.is_some() && !left_out::can_run("all cases", &["mmdebstrap"])
+    {
         return Ok(());
     }
+    let system = flags.on.as_deref().map(debian_system).transpose()?;
     let wants_all = flags.system || !flags.paths.is_empty();
-    let mut runner = runner(&cases, wants_all)?;
+    let mut runner = runner(&cases, wants_all, system.as_deref())?;
     runner.args(flags.verbose.then_some("-v"));
     follow(runner.arg(shell::ccm(flags.ccm)?).args(cases), wants_all)
 }
@@ -46,7 +54,7 @@ pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
     if !left_out::can_run(&folder.display().to_string(), NEEDS) {
         return Ok(());
     }
-    let mut runner = runner(&shell::files(folder, "sh")?, true)?;
+    let mut runner = runner(&shell::files(folder, "sh")?, true, None)?;
     follow(runner.arg("-f").args([files, ccm, folder]), true)
 }
 
@@ -55,7 +63,7 @@ pub fn show(script: &Path, ccm: &Path, files: &Path) -> Outcome {
     if !left_out::can_run(&script.display().to_string(), NEEDS) {
         return Ok(());
     }
-    let mut runner = runner(&[script.to_owned()], true)?;
+    let mut runner = runner(&[script.to_owned()], true, None)?;
     runner.env("CASE_SECONDS", "900").args(["-v", "-f"]);
     follow(runner.args([files, ccm, script]), true)
 }
@@ -114,8 +122,35 @@ fn select(flags: &Flags) -> Result<Vec<PathBuf>> {
     Ok(cases)
 }
 
-/// The runner, with the tools and packages that these scripts mention.
-fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
+/// The tree of a suite of Debian, with the packages that all cases get. It is made once.
+fn debian_system(suite: &str) -> Result<PathBuf> {
+    ensure!(
+        !suite.is_empty() && suite.bytes().all(|letter| letter.is_ascii_lowercase()),
+        "--on needs a suite of Debian, such as trixie"
+    );
+    let tree = shell::target().join("cases").join(suite);
+    if !tree.exists() {
+        let tarball = tree.with_extension("tar");
+        let partial = tree.with_extension("partial");
+        let packages = needs::missing_packages("", &|_| false).join(",");
+        debian::bootstrap(suite, "minbase", &packages, &tarball)?;
+        machine::unpack(&tarball, &partial)?;
+        std::fs::remove_file(tarball)?;
+        std::fs::rename(partial, &tree)?;
+    }
+    Ok(tree)
+}
+
+/// Whether a tree has a program, or a file with an absolute path.
+fn is_in_tree(name: &str, tree: &Path) -> bool {
+    let paths = SYSTEM_PATH.map(|folder| Path::new(folder).join(name));
+    let mut paths = paths.iter().flat_map(|path| path.strip_prefix("/"));
+    paths.any(|path| tree.join(path).symlink_metadata().is_ok())
+}
+
+/// The runner, with the tools and packages that these scripts mention. It copies the tree `system`,
+/// or else this machine.
+fn runner(cases: &[PathBuf], wants_all: bool, system: Option<&Path>) -> Result<Command> {
     let mut text = String::new();
     for case in cases {
         text += &with_sourced(case)?;
@@ -126,7 +161,10 @@ fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
             needs::get(release.program);
         }
     }
-    let mut path = shell::search_path();
+    let mut path = match system {
+        Some(_) => [&[shell::tools()][..], &SYSTEM_PATH.map(PathBuf::from)].concat(),
+        None => shell::search_path(),
+    };
     for (name, tool) in [("nats", tools::NATS), ("nats-server", tools::NATS_SERVER)] {
         if text.contains(name) && needs::get(name) {
             path.extend(tool.get()?.parent().map(Path::to_owned));
@@ -140,7 +178,9 @@ fn runner(cases: &[PathBuf], wants_all: bool) -> Result<Command> {
     runner.env("PATH", std::env::join_paths(path)?);
     // A case waits for about two thirds of its time.
     runner.args(["-j", "6"]);
-    for package in needs::missing_packages(&text) {
+    runner.envs(system.map(|tree| ("LAYERS", tree)));
+    let has = |name: &str| system.map_or_else(|| shell::have(name), |tree| is_in_tree(name, tree));
+    for package in needs::missing_packages(&text, &has) {
         runner.args(["-i", package]);
     }
     Ok(runner)

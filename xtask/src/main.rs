@@ -39,7 +39,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   test [--slow | --system] [--only PART]…
                            the usual tests; with --slow all that CI runs;
                            with --system also those that need rare programs or virtual machines
-  cases [--ccm BIN] [-v] [--slow | --system] [PATH…]
+  cases [--ccm BIN] [-v] [--slow | --system] [--on SUITE] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
   compat                   the Rust interface of the libraries, against that of the last release
   regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
@@ -76,6 +76,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            undoes runs on a full JFFS2 or UBIFS, and cuts the power after runs on FAT
   lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]
                            trials that cut a virtual machine off, with Debian's network managers and firewalls
+  selinux [--ccm BIN]      new users and files on Debian 13 under qemu, with enforcing SELinux
   rescue [--only TRIAL]… [--ccm BIN]
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM
   ssh [--only processors|openwrt|router|alpine]… [--ccm BIN] [--binaries DIR] [--openwrt TAR] [--alpine TAR] [--cuts N] [--from SEED]
@@ -145,6 +146,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "regressions" => regressions::run(flags::read(rest)?),
         "release" => dist::release::run(flags::read(rest)?),
         "rescue" => system::rescue::run(flags::read(rest)?),
+        "selinux" => system::selinux::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
         "slips" => slips::run(flags::read(rest)?),
         "ssh" => system::ssh::run(flags::read(rest)?),

@@ -28,6 +28,8 @@ target() {
     within 10 ssh -o BatchMode=yes "$1" test 1 2>/dev/null || fail "setup: no login at $1"
     : >/opt/log/$1
 }
+# no_penalties: prints the line of sshd_config that turns off the bans of OpenSSH 9.8 and later.
+no_penalties() { ! ssh -V 2>&1 | grep -qE '^OpenSSH_(9\.[89]|[0-9]{2})' || echo 'PerSourcePenalties no'; }
 # on NAME COMMAND...: runs a command there, without ssh.
 on() { nsenter -m -u -t "$(cat /opt/log/$1.pid)" "${@:2}"; }
 logins() { grep -c '^Accepted' /opt/log/$1; }

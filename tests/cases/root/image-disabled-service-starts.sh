@@ -2,8 +2,8 @@
 # Right: they are still disabled after the first boot, at which systemd enables every unit that no preset disables. So are the units in their `Also`.
 # Evidence: https://github.com/armbian/build/issues/6264; machine-id(5), "first boot semantics"
 need systemctl
-units=disk/lib/systemd/system
-mkdir -p disk/{etc/systemd/system,bin,sbin} $units
+units=disk/usr/lib/systemd/system
+mkdir -p disk/{etc/systemd/system,bin,sbin} $units && ln -s usr/lib disk/lib
 touch disk/lib/systemd/systemd && install /dev/null disk/bin/systemctl && ln -s /lib/systemd/systemd disk/sbin/init
 unit() { printf '%s\n' '[Install]' 'WantedBy=multi-user.target' "${@:2}" >"$units/$1"; }
 unit avahi.service Also=avahi.socket; unit avahi.socket; unit off.service; unit getty@.service DefaultInstance=tty1; unit web.service

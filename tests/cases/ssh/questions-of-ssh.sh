@@ -2,7 +2,8 @@
 # Right: the questions come one at a time, also through a wrapper. No passphrase is shown, and no notice breaks into a prompt.
 . "$LIB/ssh.sh"
 need /usr/bin/python3
-terminals; target gate 2201; installed; wrapper
+# One sshd plays all machines, so it must not add up their failed logins.
+terminals; target gate 2201 "$(no_penalties)"; installed; wrapper
 ends 0 "$DATA/operator" ccm facts --host gate --host root@gate host.info.os
 [ "$(logins gate)" = 2 ] || fail "$(logins gate) logins without a question"
 

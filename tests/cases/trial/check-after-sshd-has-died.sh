@@ -10,7 +10,7 @@ manifest <<'END'
 - file: [/etc/ssh/sshd_config.d/a.conf: {ensure: present, content: "ListenAddress 192.0.2.77\n"}]
 - exec:
     - /usr/sbin/sshd -t: {refreshonly: true, subscribe: ["file#/etc/ssh/*"]}
-    - systemctl reload ssh: {undo: "true"}
+    - systemctl reload ssh: {undo: "true", returns: [0, 1]}   # Debian 13 waits for the result
 END
 applies --confirm-within 1m m.yaml
 within 10 test ! -e /run/sshd || fail "setup: sshd goes on"

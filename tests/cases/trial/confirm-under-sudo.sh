@@ -3,6 +3,7 @@
 # Evidence: docs/undo.md, "Confirm over a new connection"; sudoers(5), env_reset
 need sshd ssh ssh-keygen sudo useradd systemctl
 useradd -m -p '*' ann && echo 'ann ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ann && chmod 755 /case
+ln -sf /usr/local/bin/ccm /usr/bin/   # for a secure_path without /usr/local
 for name in key host; do ssh-keygen -q -t ed25519 -N '' -f $name; done
 install -D -m 644 key.pub /home/ann/.ssh/authorized_keys
 mkdir -p /run/sshd && "$(command -v sshd)" -f /dev/null -h /case/host -o ListenAddress=127.0.0.1 -o LogLevel=QUIET

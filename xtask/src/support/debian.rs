@@ -22,17 +22,7 @@ impl Suite {
         for name in ["lists/partial", "cache/archives/partial"] {
             fs::create_dir_all(folder.join(name))?;
         }
-        let addresses = shell::output(Command::new("apt-get").args([
-            "indextargets",
-            // Also before the first `apt-get update`.
-            "--no-release-info",
-            "--format",
-            "$(REPO_URI)",
-        ]))?;
-        let address = addresses
-            .lines()
-            .find(|line| line.trim_end_matches('/').ends_with("/debian"))
-            .context("apt has no Debian archive in its sources")?;
+        let address = archive()?;
         let key = "/usr/share/keyrings/debian-archive-keyring.gpg";
         let place = |name: &str| folder.join(name).display().to_string();
         fs::write(
@@ -81,4 +71,35 @@ impl Suite {
         shell::run(Command::new("dpkg-deb").arg("-x").arg(&package).arg(&out))?;
         Ok(out)
     }
+}
+
+/// Makes a tarball of a system, unless it exists. The variant is that of mmdebstrap, and commas
+/// separate the packages.
+pub fn bootstrap(suite: &str, variant: &str, packages: &str, tarball: &Path) -> Result<()> {
+    if tarball.exists() {
+        return Ok(());
+    }
+    fs::create_dir_all(tarball.with_file_name(""))?;
+    let partial = tarball.with_extension("partial.tar");
+    let mut make = Command::new("mmdebstrap");
+    make.args(["--quiet", "--dpkgopt=force-unsafe-io"]);
+    make.args(["--variant", variant, "--include", packages, suite]);
+    shell::run(make.arg(&partial).arg(archive()?))?;
+    Ok(fs::rename(partial, tarball)?)
+}
+
+/// The address of the Debian archive that this machine's apt uses.
+fn archive() -> Result<String> {
+    let addresses = shell::output(Command::new("apt-get").args([
+        "indextargets",
+        // Also before the first `apt-get update`.
+        "--no-release-info",
+        "--format",
+        "$(REPO_URI)",
+    ]))?;
+    let address = addresses
+        .lines()
+        .find(|line| line.trim_end_matches('/').ends_with("/debian"))
+        .context("apt has no Debian archive in its sources")?;
+    Ok(address.to_owned())
 }

@@ -87,6 +87,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("mmdebstrap", Package("mmdebstrap")),
     ("shellcheck", Package("shellcheck")),
     ("strace", Package("strace")),
+    ("/usr/bin/ar", Package("binutils")),
     ("size", Package("binutils")),
     ("strip", Package("binutils")),
     ("tar", Package("tar")),
@@ -272,10 +273,10 @@ fn install(package: &str) -> Outcome {
     apt(&["install", "--no-install-recommends", "--no-remove", package])
 }
 
-/// The Debian packages that this machine lacks, and whose programs a text mentions. Those that are
+/// The Debian packages whose programs a text mentions, unless the system `has` them. Those that are
 /// only for cases always count, since cases also use their files.
-pub fn missing_packages(text: &str) -> Vec<&'static str> {
-    let missing = NEEDS.iter().filter(|(name, _)| !shell::have(name));
+pub fn missing_packages(text: &str, has: &dyn Fn(&str) -> bool) -> Vec<&'static str> {
+    let missing = NEEDS.iter().filter(|(name, _)| !has(name));
     let packages = missing.filter_map(|(name, source)| match source {
         Package(package) => text.contains(name).then_some(*package),
         ForCases(package) => Some(*package),

@@ -11,6 +11,7 @@ pub mod packages;
 pub mod reboot;
 pub mod reduced;
 pub mod rescue;
+pub mod selinux;
 pub mod ssh;
 pub mod tree;
 pub mod vm;

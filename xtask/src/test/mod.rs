@@ -16,7 +16,7 @@ use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, passed};
 use crate::system::{
-    flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, ssh, vm,
+    flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
 };
 use crate::{Outcome, cases, compat, powercut, regressions, scenarios, slips};
 
@@ -60,6 +60,7 @@ const SLOW: &[Part] = &[
 const SYSTEM: &[Part] = &[
     ("crates", &[], || crates::run(true)),
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
+    ("cases-trixie", cases::NEEDS, || cases::run(read(&["--on", "trixie"])?)),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
     ("compat", &[], compat::run),
     ("regressions", regressions::NEEDS, || regressions::run(read(&[])?)),
@@ -70,6 +71,7 @@ const SYSTEM: &[Part] = &[
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
+    ("selinux", selinux::NEEDS, || selinux::run(read(&[])?)),
     ("ssh", &["overlay", ZIG], || ssh::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("flash", &[ZIG], || flash::run(read(&[])?)),
