@@ -8,8 +8,7 @@ mount -t overlay -o nosuid,nodev,noatime,lowerdir=/case/lower,upperdir=/case/upp
 mount -t tmpfs none /case && cd /case || exit
 mount -t tmpfs -o noexec,size=1m data /srv/data
 # With the new mount API, mount repeats the options of an overlay, which the kernel refuses.
-mount() { LIBMOUNT_FORCE_MOUNT2=always command mount "$@"; }
-disks() { mount -o "remount,bind,$1" / && mount -o "remount,$1" /var/lib/ccm && mount -o "remount,$1" /srv/data || fail "setup: no remount $1"; }
+disks() { local -x LIBMOUNT_FORCE_MOUNT2=always; mount -o "remount,bind,$1" / && mount -o "remount,$1" /var/lib/ccm && mount -o "remount,$1" /srv/data || fail "setup: no remount $1"; }
 manifest <<<'- file: [/srv/a: {ensure: present, content: new}, /srv/data/b: {ensure: present, content: new}]'
 protect() { disks ro; cat /proc/self/mountinfo >mounts; }
 is_clean() { [ -z "$(find /etc -name '*ccm-undo*')" ] && ! pgrep -f 'undo --.*watch' >/dev/null; }
