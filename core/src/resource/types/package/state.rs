@@ -144,7 +144,7 @@ impl State {
         if wanted.file().is_none() {
             let needs_available = seen.needs_available(&wanted.ensure);
             if needs_available {
-                let query = hold::available(manager, seen.is_held && wanted.hold.is_some());
+                let query = hold::available(manager, seen.is_held);
                 let offered = scope
                     .database(host)
                     .query(&query, seen.real_name(name), host)?;
