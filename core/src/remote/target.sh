@@ -22,7 +22,7 @@ take() {
     dd bs=1 count="$left";
 };
 by_dd='';
-head -c 1 </dev/null || { need dd; by_dd=1; };
+head -c 1 </dev/null || [ $? != 1 ] || { need dd; by_dd=1; };
 uid=$(id -u);
 
 # The folders for ccm: those in RAM that allow programs, and last /tmp on a disk.

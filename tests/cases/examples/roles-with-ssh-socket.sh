@@ -10,6 +10,8 @@ sed -i /^PrivateDevices/d units/*   # the copy has no /dev/pts
 cp units/* /lib/systemd/system/
 # The copy shares its clock with this machine, so chronyd must not set it.
 unit chrony.service '[Service]' Type=forking 'ExecStart=/usr/sbin/chronyd -x' CapabilityBoundingSet=~CAP_SYS_TIME '[Install]' WantedBy=multi-user.target
+# On Debian 12 a generator adds this instance.
+[ "$(grep ^Type= units/postfix.service)" != Type=oneshot ] || quietly systemctl add-wants postfix.service postfix@-.service
 systemctl daemon-reload
 rm -rf ~/.ssh ~/.bashrc; mkdir -m 700 ~/.ssh; chmod 700 ~; usermod -p '*' root
 ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519; cp ~/.ssh/{id_ed25519.pub,authorized_keys}

@@ -55,9 +55,14 @@ pub(super) fn version(
             // program may be built for another architecture.
             if host.is_offline() {
                 failure = error;
-            } else if let Some((program, _)) = pipeline.split_once(' ') && host.find(program).is_none() {
- failure = fault(&format!("cannot be read as a package: its format may need `{program}`, which is not installed"));
-}
+            } else if let Some((program, _)) = pipeline.split_once(' ')
+                && host.find(program).is_none()
+            {
+                failure = fault(&format!(
+                    "cannot be read as a package: its format may need `{program}`, which is not \
+                     installed"
+                ));
+            }
             None
         })
     });
