@@ -53,6 +53,11 @@ fn the_page_on_templates_does_what_it_says() {
 }
 
 #[test]
+fn the_page_on_data_works() {
+    follow("docs/data.md");
+}
+
+#[test]
 #[ignore = "needs mounts, age"]
 fn the_recipes_do_what_they_say() {
     follow("docs/cookbook.md");
