@@ -53,7 +53,8 @@ fn the_page_on_templates_does_what_it_says() {
 }
 
 #[test]
-fn the_page_on_data_works() {
+#[ignore = "needs mounts"]
+fn the_page_on_data_does_what_it_says() {
     follow("docs/data.md");
 }
 

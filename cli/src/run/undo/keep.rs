@@ -128,7 +128,9 @@ impl Setup<'_> {
         let header = record::header(manifest, policy, rollback);
         let console = console.clone();
         let prepare = move |number| {
-            match reserve::create(number) {
+            let has_script =
+                matches!(&trial, Some(Trial { hook: Ok(hook), .. }) if hook.has_script());
+            match reserve::create(number, has_script) {
                 Err(error) if policy == Policy::Trial => return Err(error),
                 Err(error) => problem::warn(&console, &error),
                 Ok(()) => {}

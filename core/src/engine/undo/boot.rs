@@ -2,6 +2,8 @@
 
 use super::{Stored, read_step};
 use crate::engine::Session;
+use crate::error::{Error, Result};
+use crate::resource::system::managed::is_of_hook;
 use crate::resource::undo::{Step, Undo};
 
 /// Whether a boot must do more than restore a path, to undo what a journal entry records.
@@ -12,6 +14,19 @@ pub fn needs_ccm_at_boot(entry: Stored<'_>) -> bool {
         Some(step) => outlasts_boot(&step),
         None => entry.flag("acts") == Some(true) || entry.text("path").is_some_and(is_read_early),
     }
+}
+
+/// Refuses to let a trial replace or remove its own boot hook.
+///
+/// # Errors
+/// If `path` belongs to that hook.
+pub fn require_not_hook(path: &str) -> Result<()> {
+    if is_of_hook(path) {
+        return Err(Error::invalid(
+            [path, " undoes this trial after a reboot, and must stay"].concat(),
+        ));
+    }
+    Ok(())
 }
 
 /// As [`needs_ccm_at_boot`], as far as a dry run can tell.

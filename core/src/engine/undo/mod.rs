@@ -46,7 +46,7 @@ pub use crate::resource::access::is_for_login;
 pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
 #[doc(hidden)]
-pub use boot::needs_ccm_at_boot;
+pub use boot::{needs_ccm_at_boot, require_not_hook};
 #[doc(hidden)]
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 #[doc(hidden)]

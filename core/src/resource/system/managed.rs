@@ -284,12 +284,15 @@ impl Managed {
 impl Others<'_> {
     /// Whether any resource manages the relative path `below`, including everything under it.
     pub(crate) fn has(&self, below: &str, host: &dyn Host) -> bool {
-        self.contains(below, "", host)
+        self.contains(below, "", host) || self.spellings(below).any(|path| is_of_hook(&path))
     }
 
     /// Whether any resource needs the directory at the relative path `below` to exist.
     pub(crate) fn needs(&self, below: &str, host: &dyn Host) -> bool {
-        self.contains(below, "/", host)
+        let has_hook = |path: String| {
+            path == HOOK_WANTS && matches!(host.stat(&(path + "/ccm-undo.service")), Ok(Some(_)))
+        };
+        self.contains(below, "/", host) || self.spellings(below).any(has_hook)
     }
 
     fn contains(&self, below: &str, end: &str, host: &dyn Host) -> bool {
@@ -381,6 +384,15 @@ impl Others<'_> {
         self.tops.iter().map(move |top| path::join(&[top, below]))
     }
 }
+
+/// Whether a path belongs to the hook with which the next boot undoes an open trial.
+pub(crate) fn is_of_hook(path: &str) -> bool {
+    let names = ["ccm-undo", "ccm-undo.service", "ccm-undo-fstab.service"];
+    path.starts_with("/etc/") && names.iter().any(|name| path.ends_with(name))
+}
+
+/// The directory of the hook's link under systemd.
+pub(crate) const HOOK_WANTS: &str = "/etc/systemd/system/sysinit.target.wants";
 
 /// A key that all spellings of a path share, and that is not a path itself.
 fn caseless_key(path: &str) -> String {

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `trial` | the number of the run, what identifies its boot, and the mount point of the state |
 //! | a number | a *task*: a line that describes a record of the journal, then the path and a `/` |
+//! | `left` | the SHA-256 of each file at the end of the run. The script backs up any other content |
 //! | `unused` | nothing. The script removes it before its first task |
 //! | `first` | nothing. The script removes it once it has tried all tasks |
 //!
@@ -67,6 +68,23 @@ pub fn write(number: u64, boot: &str, judge: Box<Judge>) -> Result<()> {
     put(TRIAL, &format!("{number} {boot} {marker} {mount}\n"))?;
     JUDGE.set(Some(judge));
     Ok(())
+}
+
+/// Tells the script which content the run has left.
+pub(super) fn note_left(contents: &super::Contents) {
+    if JUDGE.with_borrow(Option::is_none) {
+        return;
+    }
+    let (mut digests, machine) = (String::new(), Linux::new());
+    for saved in (0..contents.entries().len()).filter_map(|at| contents.saved(at)) {
+        if !matches!(saved.kind, "attributes" | "kernel" | "trigger")
+            && let Ok(digest) = machine.digest(saved.path)
+        {
+            digests += &(digest + "  -\n");
+        }
+    }
+    // Without the list, as on a full flash, the script goes by the times of the files.
+    let _ = put("left", &digests);
 }
 
 /// Removes the script's directory.

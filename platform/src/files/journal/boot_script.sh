@@ -29,7 +29,8 @@ replace() { sync && { [ ! -d "$name" ] || remove; } && mv -f $new "$name"; }
 
 # Keeps a file that was edited after the run.
 back_up() {
-	is_file && [ "$name" -nt "$journal" ] && [ "${journal##*.}" != running ] || return 0
+	is_file && [ "${journal##*.}" != running ] || return 0
+	if [ -e "$tasks/left" ]; then ! grep -q "^$(sha256sum <"$name")" "$tasks/left"; else [ "$name" -nt "$journal" ]; fi || return 0
 	is_saved <"$name" && return
 	set -- "$state/displaced-$number$path"
 	mkdir -p "${1%/*}" && rm -f "$1" && { ln "$name" "$1" || cp -p "$name" "$1"; }
@@ -91,6 +92,7 @@ main() {
 		rm -f "$tasks/first" && sync
 		[ ! -d /run/systemd/system ] || systemctl daemon-reload
 		say "The files of run $number were restored${failed:+ in part}: it was not confirmed before a reboot."
+		[ -z "$failed" ] || say "Not restored:$failed"
 	fi
 	cd / && for it; do mount -o remount,ro "$it"; done
 }

@@ -17,16 +17,17 @@ use crate::files::overlay;
 use crate::os::clock::random;
 use crate::os::errno::io_fault;
 
-/// Writes the reserve of a run that has just begun, unless its journal can reserve space itself.
+/// Writes the reserve of a run that has just begun, unless its journal can reserve space itself. The
+/// boot script cannot free the space of a journal, so a trial that `has_script` always gets a reserve.
 ///
 /// # Errors
 /// When the reserve does not fit.
-pub fn create(number: u64) -> Result<()> {
+pub fn create(number: u64, has_script: bool) -> Result<()> {
     let state = State::Running;
     let mut options = File::options();
     let journal = options.append(true).open(Run { number, state }.path()?);
     let probe = journal.map(|file| fallocate(file, FallocateFlags::KEEP_SIZE, 0, 1));
-    if !matches!(probe, Ok(Err(Errno::OPNOTSUPP))) {
+    if !has_script && !matches!(probe, Ok(Err(Errno::OPNOTSUPP))) {
         return Ok(());
     }
     let path = path();

@@ -252,6 +252,7 @@ impl Run {
     /// # Errors
     /// As [`Run::note`].
     pub fn seal(self, contents: &Contents) -> Result<()> {
+        boot_script::note_left(contents);
         self.append(contents.end(), contents.fingerprints())
     }
 

@@ -369,6 +369,9 @@ impl Open {
 
     fn save(&mut self, path: &str, detail: Detail) -> Result<()> {
         if let Some(progress) = &mut self.progress {
+            if progress.time().is_some() && detail == Detail::All {
+                ccm_core::engine::undo::require_not_hook(path)?;
+            }
             progress.before_change(path);
         }
         let key = [&remove::mount_point_of(split(path).0), "\0", path].concat();
@@ -449,7 +452,7 @@ impl Open {
             // Fail rather than let file content use the space reserved for restoring earlier files.
             // Entries without content are small enough to write anyway.
             Err(errno @ (Errno::NOSPC | Errno::DQUOT)) if content > 0 => Err(errno.into()),
-            Err(Errno::OPNOTSUPP) if content > 0 => {
+            reserved if content > 0 && (task.is_some() || reserved == Err(Errno::OPNOTSUPP)) => {
                 reserve::grow(self.length, length).and_then(|()| record.write(&mut self.file))
             }
             _ => record.write(&mut self.file),

@@ -19,6 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::offer;
 use crate::resource::system::command;
+use crate::resource::system::managed::HOOK_WANTS as WANTS;
 use crate::resource::system::optional::{exists, is_visible, leads_somewhere};
 use crate::resource::system::paths::make_parents;
 use crate::resource::system::text_file::TextFile;
@@ -30,7 +31,6 @@ const FSTAB_UNIT: &str = "/etc/systemd/system/ccm-undo-fstab.service";
 /// The directory for the hook's copies of ccm and the old fstab.
 const FOLDER: &str = "/etc/ccm-undo";
 const SPARE: &str = "/etc/ccm-undo/ccm";
-const WANTS: &str = "/etc/systemd/system/sysinit.target.wants";
 const UNIT_LINK: &str = "/etc/systemd/system/sysinit.target.wants/ccm-undo.service";
 /// A marker in the unit file, if installing the hook has created [`WANTS`].
 const MADE_WANTS: &str = "# The directory of its link is removed with it.\n";
