@@ -8,11 +8,13 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::reads::Reads;
 use super::unused_keys::layers;
 use super::{Inputs, SecretFile, overlay, slips};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::hiera::Resolved;
+use crate::host::Files;
 use crate::render::{Env, Shared};
 use crate::span::Source;
 use crate::value::{Map, Text, Value, merge};
@@ -105,6 +107,9 @@ impl SharedFiles {
             own.warnings.extend(resolved.warnings);
             data = merge::only_maps(data, resolved.data);
             Value::Map(data.clone()).check_extent()?;
+            let after = merge::only_maps(data.clone(), picked(&own.data, &keys));
+            own.warnings
+                .extend(stale_read(file, world.data(), &after.into(), inputs.host));
         }
         let data = merge::only_maps(data, picked(&own.data, &keys));
         let with_external = match inputs.overlay {
@@ -124,6 +129,34 @@ impl SharedFiles {
 pub(super) fn merge_over(own: Map, given: Option<&Map>, shared: &Shared) -> Map {
     let keys = merge::shallow(own.clone(), given.cloned().unwrap_or_default());
     merge::only_maps(own, picked(&shared.data, &keys))
+}
+
+/// Warns of the first value in a file's `data` that reads another key which the file changes.
+fn stale_read(
+    file: &yaml::Document,
+    before: &Value,
+    after: &Value,
+    files: &dyn Files,
+) -> Option<Error> {
+    fn at<'a>(data: &'a Value, path: &[String]) -> Option<&'a Value> {
+        path.iter()
+            .try_fold(data, |map, key| map.as_map()?.get(key))
+    }
+    for entry in file.root().get("data")?.entries()? {
+        for path in &Reads::of_data(&entry.value, files).0 {
+            if path.first().is_some_and(|key| **key != *entry.key)
+                && at(before, path) != at(after, path)
+            {
+                let text = format!(
+                    "{} does not see the {} of its own file: move it to a later file",
+                    entry.key,
+                    path.join(".")
+                );
+                return Some(Error::invalid(text).at(entry.site(file)).into_doubt());
+            }
+        }
+    }
+    None
 }
 
 /// The `shared_data` of a manifest as it is written.

@@ -210,7 +210,7 @@ impl Env<'_> {
             Severity::Mistake
         };
         let text = "no, off and \"false\" are strings, so a condition treats them as true: write \
-            false without quotes in the data, or compare the text, as with != \"\"";
+            false without quotes in the data, or compare the text, as with == \"yes\"";
         self.slip(severity, Error::invalid(text).at(site));
     }
 
