@@ -63,8 +63,8 @@ struct Marks {
 #[derive(Clone, Debug, Default)]
 struct Changes {
     last: EventId,
-    /// [`Identity::whole_file`] of each change.
-    files: BTreeSet<Option<u64>>,
+    /// [`Identity::whole_file`] of each change, or 0 if it has none.
+    files: BTreeSet<u64>,
 }
 
 /// One entry of the `subscribe` of a resource.
@@ -207,11 +207,11 @@ impl Marks {
             } else {
                 &mut self.real
             };
-            changes.files.insert(identity.whole_file);
+            changes.files.insert(identity.whole_file.unwrap_or(0));
             changes.last = record.id;
-        } else if has_run && identity.whole_file.is_some() {
-            self.real.files.remove(&identity.whole_file);
-            self.dry.files.remove(&identity.whole_file);
+        } else if has_run && let Some(file) = identity.whole_file {
+            self.real.files.remove(&file);
+            self.dry.files.remove(&file);
         }
         if !record.is_met() {
             self.failures.insert(identity.attempt);

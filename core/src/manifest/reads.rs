@@ -100,7 +100,7 @@ pub(super) struct Search<'a> {
     reads: Reads,
     folder: &'a Folder,
     files: &'a dyn Files,
-    seen: BTreeSet<(String, Code)>,
+    seen: NameMap<()>,
     /// Files and directories of templates that are yet to be searched.
     waiting: Vec<(String, Code)>,
     /// The file paths found so far, such as arguments of file functions. `None` if this search does
@@ -116,7 +116,7 @@ impl<'a> Search<'a> {
             reads: Reads::default(),
             folder,
             files,
-            seen: BTreeSet::new(),
+            seen: NameMap::default(),
             waiting: Vec::new(),
             paths: None,
             words: None,
@@ -242,7 +242,11 @@ impl<'a> Search<'a> {
     fn follow(&mut self, path: String, code: Code) {
         if self.seen.len() == MOST_FILES {
             self.reads.add_all();
-        } else if self.seen.insert((path.clone(), code)) {
+        } else if self
+            .seen
+            .insert(format!("{} {path}", code as u8).into(), ())
+            .is_none()
+        {
             self.waiting.push((path, code));
         }
     }

@@ -2,12 +2,12 @@
 //! modes.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::os::fd::OwnedFd;
 
 use ccm_core::Result;
 use ccm_core::host::{Attributes, Modeless};
-use nix::libc::{dev_t, ino_t};
+use ccm_core::value::NameMap;
+use nix::libc::dev_t;
 use nix::sys::stat::{fstat, stat};
 
 use super::attributes::{self, Inode, Rights};
@@ -17,9 +17,9 @@ use super::target::Target;
 #[derive(Default)]
 pub(crate) struct Learned {
     /// The directories already cleared of temporary files from killed runs.
-    clean: RefCell<BTreeSet<(dev_t, ino_t)>>,
+    clean: RefCell<NameMap<()>>,
     /// File systems that store neither owners nor modes, and whether that has been reported.
-    modeless: RefCell<BTreeMap<dev_t, bool>>,
+    modeless: RefCell<NameMap<bool>>,
 }
 
 impl Learned {
@@ -29,7 +29,8 @@ impl Learned {
         let is_new = self
             .clean
             .borrow_mut()
-            .insert((status.st_dev, status.st_ino));
+            .insert(format!("{} {}", status.st_dev, status.st_ino).into(), ())
+            .is_none();
         if is_new {
             // If this fails, a later run tries again.
             let _ = remove::leftovers(directory);
@@ -62,7 +63,7 @@ impl Learned {
     }
 
     fn remember(&self, device: dev_t) {
-        self.modeless.borrow_mut().entry(device).or_default();
+        self.modeless.borrow_mut().or_default(&device.to_string());
     }
 
     /// Returns `Some` if the file system of `path` is known to store neither owners nor modes, and
@@ -73,7 +74,7 @@ impl Learned {
             self.remember(device);
         }
         let mut known = self.modeless.borrow_mut();
-        let was_reported = std::mem::replace(known.get_mut(&device)?, true);
+        let was_reported = std::mem::replace(known.get_mut(&device.to_string())?, true);
         Some(Modeless { was_reported })
     }
 }

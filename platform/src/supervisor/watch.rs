@@ -4,7 +4,7 @@
 //! *route*), so all of them are watched. Only the last directory reports changes to its entries, so
 //! unrelated activity in a parent such as `/etc` or `/tmp` does not wake this process.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::ffi::OsStrExt;
@@ -24,7 +24,7 @@ pub(super) struct Watch {
     files: Vec<String>,
     /// For each file, the directories and symlinks that lead to it.
     routes: Vec<Route>,
-    watched: BTreeMap<PathBuf, WatchDescriptor>,
+    watched: Vec<(PathBuf, WatchDescriptor)>,
 }
 
 /// How a path is resolved at present.
@@ -45,7 +45,7 @@ impl Watch {
             inotify,
             files,
             routes: Vec::new(),
-            watched: BTreeMap::new(),
+            watched: Vec::new(),
         };
         watch.renew();
         Ok(watch)
@@ -68,7 +68,11 @@ impl Watch {
     }
 
     fn concerns(&self, event: &InotifyEvent, route: &Route) -> bool {
-        let is_source = |path: &Path| self.watched.get(path) == Some(&event.wd);
+        let is_source = |path: &Path| {
+            self.watched
+                .iter()
+                .any(|(known, watch)| *watch == event.wd && known == path)
+        };
         let Some(name) = &event.name else {
             return event.mask.contains(Flags::IN_Q_OVERFLOW)
                 || route.steps.iter().any(|step| is_source(step));
@@ -104,15 +108,19 @@ impl Watch {
     fn subscribe(&mut self) {
         let steps = self.routes.iter().flat_map(|route| &route.steps);
         let ends = self.routes.iter().filter_map(|route| route.end.parent());
-        let mut wanted: BTreeMap<&Path, Flags> =
-            steps.map(|step| (&**step, ITSELF)).collect_small();
-        wanted.extend(ends.map(|directory| (directory, ITSELF | ENTRIES)));
+        let mut wanted: Vec<(&Path, Flags)> = Vec::new();
+        let ends = ends.map(|directory| (directory, ITSELF | ENTRIES));
+        for (path, events) in ends.chain(steps.map(|step| (&**step, ITSELF))) {
+            if wanted.iter().all(|(known, _)| *known != path) {
+                wanted.push((path, events));
+            }
+        }
         let add = |(path, events): (&Path, Flags)| {
             Some((path.to_owned(), self.inotify.add_watch(path, events).ok()?))
         };
         let new = wanted.into_iter().filter_map(add).collect_small();
-        for old in std::mem::replace(&mut self.watched, new).into_values() {
-            if !self.watched.values().any(|used| *used == old) {
+        for (_, old) in std::mem::replace(&mut self.watched, new) {
+            if !self.watched.iter().any(|(_, used)| *used == old) {
                 // Ignore errors: the kernel has already removed the watch if its file is gone.
                 let _ = self.inotify.rm_watch(old);
             }

@@ -6,19 +6,19 @@
 use crc::{CRC_32_ISO_HDLC, Crc, Digest};
 
 /// The checksum of the bytes that were added so far.
-pub(super) struct Checksum(Digest<'static, u32>);
+pub(crate) struct Checksum(Digest<'static, u32>);
 
 impl Checksum {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         static ALGORITHM: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
         Self(ALGORITHM.digest())
     }
 
-    pub(super) fn add(&mut self, bytes: &[u8]) {
+    pub(crate) fn add(&mut self, bytes: &[u8]) {
         self.0.update(bytes);
     }
 
-    pub(super) fn value(&self) -> u32 {
+    pub(crate) fn value(&self) -> u32 {
         self.0.clone().finalize()
     }
 }

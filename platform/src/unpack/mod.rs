@@ -18,7 +18,7 @@ use crate::Linux;
 use crate::os::errno::io_fault;
 
 mod archive;
-mod checksum;
+pub(crate) mod checksum;
 mod choice;
 mod compression;
 mod extended;

@@ -9,7 +9,7 @@
 
 pub mod remount;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -18,6 +18,7 @@ use std::time::Duration;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::text::mount_table::Info;
+use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::libc::O_NOFOLLOW;
@@ -33,7 +34,7 @@ use crate::{Linux, facts, lock, root};
 #[derive(Default)]
 pub struct Writable {
     /// The line of `mountinfo` for each mount point, if any mount is read-only.
-    mounts: BTreeMap<String, String>,
+    mounts: NameMap<String>,
     /// The list of remounted file systems that all ccm processes share, held with a shared lock.
     list: Option<File>,
     /// The original `mountinfo` lines of the mounts that this process has changed.
@@ -78,7 +79,7 @@ impl Writable {
         };
         self.leave(&info.entry.point);
         // If a command has made the mount writable since the table was read, leave it writable.
-        let present = mounts().remove(&*info.entry.point);
+        let present = mounts().get(&info.entry.point).cloned();
         present.map_or(Ok(()), |line| self.make(line))
     }
 
@@ -234,19 +235,19 @@ fn mount_table() -> String {
     String::from_utf8_lossy(&table).into_owned()
 }
 
-fn mounts() -> BTreeMap<String, String> {
-    let (mut mounts, mut has_any) = (BTreeMap::new(), false);
+fn mounts() -> NameMap<String> {
+    let (mut mounts, mut has_any) = (NameMap::default(), false);
     for line in mount_table().lines() {
         if let Some(info) = Info::parse(line) {
             has_any |= is_read_only(&info);
-            mounts.insert(info.entry.point, line.to_owned());
+            mounts.insert(info.entry.point.into(), line.to_owned());
         }
     }
-    if has_any { mounts } else { BTreeMap::new() }
+    if has_any { mounts } else { NameMap::default() }
 }
 
 /// The `mountinfo` line of the mount that contains `real`, a path without symlinks.
-fn line_above(mounts: &BTreeMap<String, String>, real: &Path) -> Option<String> {
+fn line_above(mounts: &NameMap<String>, real: &Path) -> Option<String> {
     let mut above = real.ancestors().filter_map(|it| it.to_str());
     above.find_map(|it| mounts.get(it)).cloned()
 }

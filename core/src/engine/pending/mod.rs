@@ -70,7 +70,7 @@ pub(super) struct Pending {
     /// wildcard subscription.
     gone: BTreeSet<Text>,
     /// The resources changed in this run, with one [`scoped`] key for each enclosing manifest.
-    changed: BTreeMap<Text, Change>,
+    changed: NameMap<Option<Change>>,
     /// The entries of `changed` as they were before the latest change, kept so that the change can
     /// be reverted.
     latest: Before,
@@ -394,7 +394,7 @@ impl Pending {
         let mut late = NameMap::default();
         for subscriber in self.subscribers.iter().filter(|it| it.served_as.is_some()) {
             for (name, Followed { scope, .. }) in subscriber.followed.iter() {
-                let change = self.changed.get(&scoped(&scope.route, name));
+                let change = self.change(&scoped(&scope.route, name));
                 if change.is_some_and(|change| !subscriber.has_handled(change)) {
                     late.insert(subscriber.name.clone(), name.clone());
                 }
@@ -438,14 +438,11 @@ impl Pending {
     /// an earlier change to `name` need another refresh.
     fn add_change(&mut self, name: &str, depth: usize, is_origin: bool) {
         let key = scoped(&self.open[depth].application.route, name);
-        let is_origin = is_origin || self.changed.get(&key).is_some_and(|it| it.is_origin);
-        let before = self.changed.insert(
-            key.clone(),
-            Change {
-                is_origin,
-                ..Change::default()
-            },
-        );
+        let is_origin = is_origin || self.change(&key).is_some_and(|it| it.is_origin);
+        let before = self.changed.or_default(&key).replace(Change {
+            is_origin,
+            ..Change::default()
+        });
         self.latest.push((key, before));
     }
 
@@ -474,13 +471,15 @@ impl Pending {
         self.wildcards > 0 || !self.unread.is_empty() || self.by_name.get(name).is_some()
     }
 
+    /// The change with this key, unless it was taken back.
+    fn change(&self, key: &str) -> Option<&Change> {
+        self.changed.get(key)?.as_ref()
+    }
+
     /// Forgets the latest change, because it failed without modifying the resource.
     pub(super) fn undo_change(&mut self) {
         while let Some((name, before)) = self.latest.pop() {
-            match before {
-                Some(change) => self.changed.insert(name, change),
-                None => self.changed.remove(&name),
-            };
+            self.changed.insert(name, before);
         }
     }
 
@@ -517,7 +516,7 @@ impl Pending {
         for (name, Followed { scope, is_left }) in subscriber.followed.iter() {
             let scope = &*scope.route;
             let entry = subscriber.entry(scope);
-            if let Some(change) = self.changed.get_mut(&scoped(scope, name)) {
+            if let Some(Some(change)) = self.changed.get_mut(&scoped(scope, name)) {
                 is_first |= change.done.insert(entry.clone());
                 change.effects.insert(effect.clone());
             }

@@ -46,8 +46,8 @@ impl Pending {
         let later = plan.resources.iter();
         let later = later.skip_while(|other| !Arc::ptr_eq(&other.common, &resource.common));
         let later = later.flat_map(|other| names(other.kind, &other.common));
-        let later = later
-            .filter(|it| self.is_followed(it) && !self.changed.contains_key(&scoped(&route, it)));
+        let later =
+            later.filter(|it| self.is_followed(it) && self.change(&scoped(&route, it)).is_none());
         changing.extend(later.take(changes.len()).map(|name| (name, route.clone())));
         if self.writes == MOST_WRITES {
             changing.push((EVERYTHING.into(), ANYWHERE.into()));
@@ -83,7 +83,9 @@ impl Pending {
         may_exist: &dyn Fn(&str) -> bool,
         files: &mut dyn Files,
     ) -> Result<()> {
-        if self.changed.is_empty() && self.store.written().is_empty() {
+        if self.changed.iter().all(|(_, change)| change.is_none())
+            && self.store.written().is_empty()
+        {
             return Ok(());
         }
         for (manifest, changes) in self.others.iter() {
@@ -114,10 +116,11 @@ impl Pending {
     /// Merges the pending changes from earlier runs with the changes of this run.
     fn all_changes(&self) -> Changes {
         let (mut changes, mut reopened) = (self.left.clone(), BTreeSet::<Text>::new());
-        for (key, change) in &self.changed {
+        for (key, change) in self.changed.iter() {
+            let Some(change) = change else { continue };
             let (scope, name) = split(key);
             if reopened.insert(name.into()) {
-                let is_affected = |scope: &str| self.changed.contains_key(&scoped(scope, name));
+                let is_affected = |scope: &str| self.change(&scoped(scope, name)).is_some();
                 changes.insert(
                     name.into(),
                     Due::reopened(self.left.get(name), &is_affected),
@@ -142,7 +145,7 @@ impl Pending {
             let subscriber = &self.subscribers[*at];
             let followed = subscriber.followed.get(name);
             let scope = followed.map_or("", |it| &it.scope.route);
-            let change = self.changed.get(&scoped(scope, name));
+            let change = self.change(&scoped(scope, name));
             // Query the index again: a role that ran after the subscriber may have revealed that
             // the resource moved into this scope.
             let is_concerned =
@@ -151,7 +154,7 @@ impl Pending {
             if is_concerned && !is_handled && subscriber.is_in(&due, scope) {
                 // A subscriber that the run has not reached may mean another resource of this name.
                 let in_own_manifest = scoped(&subscriber.application.route, name);
-                if followed.is_some() || self.changed.contains_key(&in_own_manifest) {
+                if followed.is_some() || self.change(&in_own_manifest).is_some() {
                     due.owed.insert(subscriber.entry(""));
                 }
                 is_open |= !subscriber.is_met;

@@ -41,7 +41,7 @@ pub(crate) struct Managed {
     owned: RefCell<NameMap<Vec<Owned>>>,
     /// For each directory with files that cannot be listed, the resources that write them. Each is
     /// also stored under its [`caseless_key`].
-    unknown: RefCell<NameMap<BTreeMap<String, Extent>>>,
+    unknown: RefCell<NameMap<NameMap<Option<Extent>>>>,
     /// What `purge` has removed.
     purged: RefCell<BTreeSet<Text>>,
     /// The current resource, as [`with_place`] names it.
@@ -125,7 +125,7 @@ impl Managed {
         // may be known by now, as when an archive has unpacked its source.
         for key in [&*common.name, &caseless_key(&common.name)] {
             if let Some(writers) = self.unknown.borrow_mut().get_mut(key) {
-                writers.remove(&id);
+                writers.insert(id.as_str().into(), None);
             }
         }
         self.add(&id, &writes, &mut NameMap::default(), host);
@@ -179,7 +179,7 @@ impl Managed {
                 let mut unknown = self.unknown.borrow_mut();
                 for path in &spellings {
                     for key in [path, &caseless_key(path)] {
-                        unknown.or_default(key).insert(id.into(), extent);
+                        unknown.or_default(key).insert(id.into(), Some(extent));
                     }
                 }
             }
@@ -335,10 +335,10 @@ impl Others<'_> {
                 similar
                     .or(unknown.get(above))?
                     .iter()
-                    .find_map(|(id, extent)| match extent {
+                    .find_map(|(id, extent)| match (*extent)? {
                         // Ignore the purging resource itself, which reads its own source again or
                         // fails.
-                        Extent::Unknown if *id == *self.managed.current.borrow() => None,
+                        Extent::Unknown if **id == **self.managed.current.borrow() => None,
                         Extent::Unknown => Some(format!("the files of {id} cannot be listed")),
                         _ if has_keep || above != directory => None,
                         _ => Some(format!("{id} unpacks files there")),
@@ -362,7 +362,7 @@ impl Others<'_> {
         let unknown = self.managed.unknown.borrow();
         let archive_in = |directory: &str| {
             let mut writers = unknown.get(directory)?.iter();
-            writers.find_map(|(id, extent)| (*extent == Extent::Unpacked).then_some(id))
+            writers.find_map(|(id, extent)| (*extent == Some(Extent::Unpacked)).then_some(id))
         };
         // In the archive's own directory, `keep` is taken for the list of its files.
         if has_keep && self.tops.iter().any(|top| archive_in(top).is_some()) {

@@ -106,7 +106,10 @@ impl Block<'_> {
         };
         warn(name, TextKind::Property, site.span);
         for Entry { key, value, .. } in self.own.iter().chain(self.inherited()) {
-            if value.text().is_some_and(is_plain) {
+            if value
+                .text()
+                .is_some_and(|text| text.len() < "${1}".len() || is_plain(text))
+            {
                 continue;
             }
             let kind = match &**key {

@@ -8,7 +8,6 @@
 //! A run that is not part of the boot sequence, such as the agent's, first waits for the boot to
 //! reach the service, up to 20 seconds per script.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -26,6 +25,7 @@ use crate::resource::system::boot::Turn;
 use crate::resource::system::optional::list_optional;
 use crate::resource::undo::ensure_resource;
 use crate::resource::{Context, Known, Resource};
+use crate::value::NameMap;
 
 pub use crate::resource::system::boot::await_end;
 
@@ -101,15 +101,16 @@ pub fn finish(host: &mut dyn Host) -> Vec<Error> {
         Ok(names) => names.unwrap_or_default(),
         Err(error) => return [error].into(),
     };
-    let (mut errors, mut due) = (Vec::new(), BTreeMap::new());
+    let (mut errors, mut due) = (Vec::new(), NameMap::default());
     let blame = |name: &str, error: Error| error.doing(format!("service#{name}"));
     for name in names {
         match take(&name, host) {
-            Ok(note) => due.extend(note),
+            Ok(Some((order, note))) => drop(due.insert(order.into(), note)),
+            Ok(None) => {}
             Err(error) => errors.push(blame(&name, error)),
         }
     }
-    for (unit, is_due) in due.values() {
+    for (_, (unit, is_due)) in due.iter() {
         let reached = reach(unit, *is_due, &known, host);
         errors.extend(reached.err().map(|error| blame(&unit.name, error)));
     }

@@ -3,13 +3,13 @@
 //! Only simple assignments and `$NAME` are understood. That is enough for the scripts of BusyBox
 //! systems, which set a few variables and call `start-stop-daemon`.
 
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::text::path;
+use crate::value::NameMap;
 
 /// What an init script reveals about the process of its service.
 #[derive(Debug, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl Script {
         service: &str,
         sourced: &dyn Fn(&str) -> Result<String>,
     ) -> Result<Self> {
-        let mut variables = BTreeMap::new();
+        let mut variables = Variables::default();
         let mut statuses = Vec::new();
         let mut pid_files = Vec::new();
         let mut processes = Vec::from([service.to_string()]);
@@ -151,14 +151,14 @@ impl Script {
     }
 }
 
-type Variables = BTreeMap<String, String>;
+type Variables = NameMap<String>;
 
 fn assign(line: &str, variables: &mut Variables) {
     if let Some((name, value)) = line.trim_start().split_once('=')
         && is_name(name)
     {
         let value = expand(first_word(value), variables);
-        variables.insert(name.to_string(), value);
+        variables.insert(name.into(), value);
     }
 }
 
