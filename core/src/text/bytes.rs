@@ -9,48 +9,43 @@ const ONES: usize = usize::from_ne_bytes([1; WORD]);
 
 /// Whether `text` contains the ASCII character `wanted`.
 pub(crate) fn has(text: &str, wanted: u8) -> bool {
-    has_any(text.as_bytes(), 0, [wanted, wanted])
+    let (words, rest) = text.as_bytes().as_chunks();
+    for word in words {
+        // XOR turns each wanted byte into zero. The test below then detects a zero byte anywhere in
+        // the word (SWAR).
+        let word = usize::from_ne_bytes(*word) ^ (ONES * usize::from(wanted));
+        if word.wrapping_sub(ONES) & !word & (ONES << 7) != 0 {
+            return true;
+        }
+    }
+    for byte in rest {
+        if *byte == wanted {
+            return true;
+        }
+    }
+    false
 }
 
 /// Whether `text` contains a brace or a square bracket.
 pub(crate) fn has_bracket(text: &str) -> bool {
     // Setting bit 5 turns square brackets into braces.
-    has_any(text.as_bytes(), 1 << 5, *b"{}")
-}
-
-/// Whether a byte, with `bits` set, is one of two ASCII characters.
-#[inline(always)]
-fn has_any(mut text: &[u8], bits: u8, wanted: [u8; 2]) -> bool {
-    let Some(last) = text.last_chunk() else {
-        for byte in text {
-            if byte | bits == wanted[0] || byte | bits == wanted[1] {
-                return true;
-            }
+    let (words, rest) = text.as_bytes().as_chunks();
+    for word in words {
+        let word = usize::from_ne_bytes(*word) | (ONES << 5);
+        let (open, close) = (
+            word ^ (ONES * usize::from(b'{')),
+            word ^ (ONES * usize::from(b'}')),
+        );
+        if (open.wrapping_sub(ONES) | close.wrapping_sub(ONES)) & !word & (ONES << 7) != 0 {
+            return true;
         }
-        return false;
-    };
-    // The last word may overlap the words before it.
-    let mut found = marks(*last, bits, wanted);
-    while let Some((pair, rest)) = text.split_first_chunk::<{ 2 * WORD }>()
-        && let (Some(first), Some(second)) = (pair.first_chunk(), pair.last_chunk())
-    {
-        found |= marks(*first, bits, wanted) | marks(*second, bits, wanted);
-        text = rest;
     }
-    if let Some(word) = text.first_chunk() {
-        found |= marks(*word, bits, wanted);
+    for byte in rest {
+        if matches!(byte | 1 << 5, b'{' | b'}') {
+            return true;
+        }
     }
-    found & (ONES << 7) != 0
-}
-
-/// Sets the highest bit of some byte if the word has a wanted byte. XOR turns each wanted byte into
-/// zero, and subtracting one from zero sets that bit (SWAR).
-#[inline(always)]
-fn marks(word: [u8; WORD], bits: u8, wanted: [u8; 2]) -> usize {
-    let word = usize::from_ne_bytes(word) | (ONES * usize::from(bits));
-    let first = word ^ (ONES * usize::from(wanted[0]));
-    let second = word ^ (ONES * usize::from(wanted[1]));
-    (first.wrapping_sub(ONES) | second.wrapping_sub(ONES)) & !word
+    false
 }
 
 /// Whether two byte slices are equal.

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::{Content, Document, Entry, Node, Style, Tag};
 use crate::error::{Error, Result};
 use crate::span::{Source, Span};
+use crate::text::bytes;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Slip {
@@ -93,7 +94,7 @@ impl Slips {
                 text.len() != span.end.wrapping_sub(span.start) as usize
                     || matches!(text.as_bytes(), [.., b'"' | b'\'' | b']' | b'}' | b','])
             }
-            Style::Literal => may_have_marker(text.as_bytes()),
+            Style::Literal => bytes::has(text, b'<'),
             _ => false,
         }
     }
@@ -174,11 +175,6 @@ impl Slips {
             self.add(Slip::LoneText, value.span);
         }
     }
-}
-
-/// Whether a text can have the seven `<` of a merge conflict. Every seventh byte is enough to tell.
-fn may_have_marker(text: &[u8]) -> bool {
-    text.as_chunks::<7>().0.iter().any(|chunk| chunk[6] == b'<')
 }
 
 /// Whether a text ends with `key: value,`. In a set such as `{a, b}`, no key has a value.

@@ -34,7 +34,7 @@ pub(crate) fn path() -> String {
 
 /// A path in the directory for the files of the script, and for an unfinished copy.
 pub(crate) fn in_folder(name: &str) -> String {
-    format!("{}.d/{name}", path())
+    format!("{}/ccm-for-boot.d/{name}", state())
 }
 
 /// Whether a hook's `program` is the copy, which this run must write.

@@ -11,7 +11,7 @@ use crate::resource::Type;
 use crate::resource::excerpt::is_secret;
 use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
 use crate::resource::property::tables::HEALTH_CHECK;
-use crate::span::Site;
+use crate::span::{Site, Span};
 use crate::text::secret::Secrets;
 use crate::yaml::pitfalls::odd_space_hint;
 use crate::yaml::{Entry, Node, Style};
@@ -91,25 +91,17 @@ impl Block<'_> {
         self.reading.warn(self.failed(key, node, error));
     }
 
-    /// Warns about positional shell parameters, such as `${1}`, in the name and all properties.
+    /// Warns about positional shell parameters, such as `${1}`, in the name and the properties.
+    /// `content` is often long, so it is searched only once it has shown an expression.
     pub(crate) fn warn_of_arguments(&self, name: Option<&str>, site: &Site) {
         if self.reading.is_repeated {
             return;
         }
-        let warn = |text: Option<&str>, kind, span| {
-            // Skip invalid expressions, which already fail with the same hint.
-            let is_valid = |outer: &&str| self.reading.env.compile_text(outer).is_ok();
-            if let Some(outer) = text.and_then(script_argument).filter(is_valid) {
-                let site = self.reading.site(span);
-                self.reading.warn(argument_warning(outer, kind, Some(site)));
-            }
-        };
-        warn(name, TextKind::Property, site.span);
+        self.warn_of_argument(name, TextKind::Property, site.span);
         for Entry { key, value, .. } in self.own.iter().chain(self.inherited()) {
-            if value
-                .text()
-                .is_some_and(|text| text.len() < "${1}".len() || is_plain(text))
-            {
+            if value.text().is_some_and(|text| {
+                text.len() < "${1}".len() || matches!(key.as_bytes(), b"content") || is_plain(text)
+            }) {
                 continue;
             }
             let kind = match &**key {
@@ -120,7 +112,17 @@ impl Block<'_> {
                 "data" | "each" => TextKind::Other,
                 _ => TextKind::Property,
             };
-            value.each_scalar(&mut |scalar| warn(scalar.text(), kind, scalar.span));
+            value
+                .each_scalar(&mut |scalar| self.warn_of_argument(scalar.text(), kind, scalar.span));
+        }
+    }
+
+    pub(super) fn warn_of_argument(&self, text: Option<&str>, kind: TextKind, span: Span) {
+        // Skip invalid expressions, which already fail with the same hint.
+        let is_valid = |outer: &&str| self.reading.env.compile_text(outer).is_ok();
+        if let Some(outer) = text.and_then(script_argument).filter(is_valid) {
+            let site = self.reading.site(span);
+            self.reading.warn(argument_warning(outer, kind, Some(site)));
         }
     }
 

@@ -18,7 +18,9 @@ use core::time::Duration;
 use self::hints::{kind, meant_reference};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::render::{self, Env, Field, Template, has_expression, is_plain, value_mistake};
+use crate::render::{
+    self, Env, Field, Template, TextKind, has_expression, is_plain, value_mistake,
+};
 use crate::resource::property::Schema;
 use crate::resource::{Property, Reference, Type};
 use crate::span::{Site, Source, Span};
@@ -250,8 +252,10 @@ impl<'a> Block<'a> {
     /// # Errors
     /// When an expression fails.
     pub fn key_text(&self, text: &Text, site: &Site) -> Result<Text> {
+        if !slips::may_have_code(text) {
+            return Ok(text.clone());
+        }
         if !self.reading.is_repeated
-            && slips::may_have_code(text)
             && let Some(mistake) = value_mistake(text, site.source.is_private())
         {
             self.reading.warn(Error::invalid(mistake).at(site.clone()));
@@ -506,6 +510,9 @@ impl<'a> Block<'a> {
             Ok(false) => Ok(Field::Ready(text)),
             Ok(true) | Err(_) => {
                 if !self.reading.is_repeated {
+                    if key == "content" && !matches!(self.flag("template"), Ok(Some(false))) {
+                        self.warn_of_argument(Some(&text), TextKind::Property, node.span);
+                    }
                     self.warn_of_templates(key, node);
                 }
                 Ok(Field::Deferred(Template {
