@@ -508,21 +508,31 @@ impl<'t> Runtime<'t> {
             (other, ..) => return Err(not_function(self, other.kind())),
         };
         if let Function::Writer(escape) = function {
-            let arguments = command
-                .arguments
-                .as_ref()
-                .map_or(&[][..], |arguments| &arguments.list);
-            if let Some(piped) = piped {
-                self.escape(escape, &piped, span)?;
-            }
-            for argument in arguments {
-                let value = self.eval(argument)?;
-                self.escape(escape, &value, argument.span)?;
-            }
-            return Ok(None);
+            return self.print_escaped(escape, command, piped).map(|()| None);
         }
         self.call(function, command.arguments.as_ref(), piped, span)
             .map(Some)
+    }
+
+    /// Prints the piped value and the arguments of a writer such as `raw`.
+    fn print_escaped(
+        &mut self,
+        escape: Escape,
+        command: &'t Command,
+        piped: Option<Val>,
+    ) -> Result<()> {
+        if let Some(piped) = piped {
+            self.escape(escape, &piped, command.base.span)?;
+        }
+        for argument in command
+            .arguments
+            .as_ref()
+            .map_or(&[][..], |arguments| &arguments.list)
+        {
+            let value = self.eval(argument)?;
+            self.escape(escape, &value, argument.span)?;
+        }
+        Ok(())
     }
 
     fn escape(&mut self, escape: Escape, value: &Val, span: Span) -> Result<()> {

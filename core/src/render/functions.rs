@@ -1,6 +1,7 @@
 //! The functions that read data and files: `lookup`, `file`, `template` and others. All three
 //! languages call them through [`Functions`].
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -299,7 +300,9 @@ impl Env<'_> {
         fuel: &Fuel,
     ) -> Result<String> {
         crate::need!("jet");
-        let template = jet::Template::parse(source, delimiters)?;
+        // The box keeps this frame small, since templates can call each other.
+        let parse = || jet::Template::parse(source, delimiters).map(Box::new);
+        let template = parse()?;
         let offered = self.in_code(source.text()).for_jet();
         template.render(&Scope {
             variables: self.variables(),
