@@ -32,7 +32,7 @@ pub(super) struct Needed {
 }
 
 impl Unsent {
-    /// Checks a site that is packed to be run later. `has` tells whether it has an absolute path.
+    /// Checks a site that is packed to be run later. `has` checks whether a path is in the site.
     ///
     /// # Errors
     /// If the site would fail on every machine.

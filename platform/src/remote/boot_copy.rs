@@ -55,7 +55,7 @@ pub fn is_on_flash() -> bool {
 /// Checks that the copy may fit.
 ///
 /// # Errors
-/// If there is no room for it.
+/// If the state directory has no room for the copy.
 pub fn require_room() -> Result<()> {
     let own = fs::metadata(OWN).map_err(|error| io_fault("stat", OWN, &error))?;
     // Expect LZMA, as on OpenWrt. With a weaker compression, it is the write that fails.

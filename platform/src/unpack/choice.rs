@@ -36,7 +36,7 @@ impl Unpacked {
     /// The first `manifest.yaml` of those nearest to the top.
     ///
     /// # Errors
-    /// If there is none, or it seems to be a role or one of several machines.
+    /// If no manifest is found, or the nearest seems to be a role or one of several machines.
     pub(crate) fn nearest(&self, machine: &Linux, archive: &str) -> Result<String> {
         let refuse =
             |text| Err(Error::invalid(text).with_hint("choose a manifest with --manifest"));

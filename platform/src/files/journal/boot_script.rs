@@ -70,7 +70,7 @@ pub fn write(number: u64, boot: &str, judge: Box<Judge>) -> Result<()> {
     Ok(())
 }
 
-/// Tells the script which content the run has left.
+/// Stores the digest of each file at the end of the run, so that the script can detect later edits.
 pub(super) fn note_left(contents: &super::Contents) {
     if JUDGE.with_borrow(Option::is_none) {
         return;
