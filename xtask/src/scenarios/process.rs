@@ -30,15 +30,9 @@ impl Tools {
         })
     }
 
-    /// The path of a program, or of a copy if other users cannot reach it, as below `/root`.
+    /// Copies a program to where every scenario can reach it. The original may be closed to other
+    /// users, as below `/root`, or hidden by a scenario's mount, as below `/home` and `/var`.
     pub fn reachable(&self, program: PathBuf) -> Result<PathBuf> {
-        let is_open = |path: &Path| {
-            path.metadata()
-                .is_ok_and(|stat| stat.permissions().mode() & 1 == 1)
-        };
-        if program.ancestors().all(is_open) {
-            return Ok(program);
-        }
         let copy = self.top.join("ccm");
         fs::copy(program, &copy)?;
         fs::set_permissions(&copy, fs::Permissions::from_mode(0o755))?;
