@@ -170,8 +170,12 @@ fn a_new_configuration_waits_for_the_run_and_a_hundred_of_them_leave_nothing_beh
         let directory = format!("/proc/{}/fd", agent.process.id());
         std::fs::read_dir(directory).unwrap().count()
     };
-    let is_idle = || !agent.status().contains("\"running\"");
-    wait(is_idle, "idle", || agent.log());
+    let is_idle = || {
+        let status = agent.status();
+        status.contains("\"manifests\"") && !status.contains("\"running\"")
+    };
+    // During a reload, the agent has closed its sockets and gives no status.
+    wait(|| starts() == 2 && is_idle(), "idle", || agent.log());
     let before = open();
     (0..100).for_each(|_| reload());
     wait(is_idle, "idle again", || agent.log());
