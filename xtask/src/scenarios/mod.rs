@@ -12,7 +12,7 @@ mod look;
 mod net;
 pub mod player;
 mod prestate;
-mod process;
+pub mod process;
 mod running;
 mod scenario;
 mod text;

@@ -98,7 +98,8 @@ fn machine(
         cells.push(format!("{passed} passed, {failed} failed"));
     }
     if chosen("scenarios") {
-        let ccm = wrapper(target, &build(target, edition)?)?;
+        let folder = scenarios::process::Tools::new(&std::env::temp_dir())?;
+        let ccm = wrapper(target, &folder.reachable(build(target, edition)?)?)?;
         let mut arguments = vec!["--slow", SLOW, "--jobs", "3"];
         arguments.extend(filter.into_iter().flat_map(|filter| ["--filter", filter]));
         arguments.extend((!edition.has_network).then_some("--no-network"));
