@@ -154,17 +154,18 @@ impl Site {
         files.map(|file| &*file.name)
     }
 
-    /// The local path of the first file that is a secret key for signing bundles.
+    /// The local paths of the files that are secret keys for signing bundles.
     #[doc(hidden)]
-    #[must_use]
-    pub fn signing_key(&self) -> Option<&str> {
-        self.entries.iter().find_map(|entry| match &entry.content {
-            Content::File(path) if KEY_SIZES.contains(&entry.size) => {
-                SecretKey::parse(&std::fs::read_to_string(path).ok()?).ok()?;
-                Some(&**path)
-            }
-            Content::File(_) | Content::Folder | Content::Bytes(_) => None,
-        })
+    pub fn signing_keys(&self) -> impl Iterator<Item = &str> {
+        self.entries
+            .iter()
+            .filter_map(|entry| match &entry.content {
+                Content::File(path) if KEY_SIZES.contains(&entry.size) => {
+                    SecretKey::parse(&std::fs::read_to_string(path).ok()?).ok()?;
+                    Some(&**path)
+                }
+                Content::File(_) | Content::Folder | Content::Bytes(_) => None,
+            })
     }
 
     /// Whether the site has a file or folder of this name.

@@ -112,11 +112,6 @@ impl<'a> Checker<'a> {
     /// Checks the manifests of `nodes` and prints all mistakes. Returns true if there are none.
     pub(super) fn passes(&self, nodes: &[&str], further: &Further<'_>) -> bool {
         let console = self.console;
-        // A mistake in a module or role is shown once, however many machines have it.
-        let key = |error: &Error| {
-            let text = console.private.message(error);
-            text.split("(mesh:").next().unwrap_or_default().to_owned()
-        };
         let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
         let mut shown = NameMap::default();
         for node in nodes.iter().copied() {
@@ -128,13 +123,9 @@ impl<'a> Checker<'a> {
                     Vec::new()
                 });
             warnings.extend(check.warnings().map(Error::invalid));
-            for warning in &warnings {
-                if shown.insert(key(warning).into(), ()).is_none() {
-                    problem::warn(console, warning);
-                }
-            }
+            warn_once(&warnings, &mut shown, console);
             for finding in check.findings().filter(|finding| finding.is_mistake) {
-                let text = key(&finding.error);
+                let text = without_machine(&finding.error, console);
                 if let Some(known) = mistakes.get_mut(&text) {
                     known.others += usize::from(known.first != node);
                     continue;
@@ -200,4 +191,20 @@ impl<'a> Checker<'a> {
         }
         Ok(warnings)
     }
+}
+
+/// Prints the warnings of a machine, except those that were `shown` for another machine.
+pub(super) fn warn_once(warnings: &[Error], shown: &mut NameMap<()>, console: &Console) {
+    for warning in warnings {
+        let text = without_machine(warning, console);
+        if shown.insert(text.into(), ()).is_none() {
+            problem::warn(console, warning);
+        }
+    }
+}
+
+/// The part of a message that is the same for all machines with the module or role.
+fn without_machine(error: &Error, console: &Console) -> String {
+    let text = console.private.message(error);
+    text.split("(mesh:").next().unwrap_or_default().to_owned()
 }

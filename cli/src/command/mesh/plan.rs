@@ -42,6 +42,8 @@ pub(super) struct Publisher<'a> {
 pub(super) struct Publication {
     pub(super) manifest: Source,
     pub(super) contents: Contents,
+    /// Warnings about the files, such as a secret key among them.
+    pub(super) warnings: Vec<Error>,
 }
 
 /// The manifest or bundle that is to be published for a machine.

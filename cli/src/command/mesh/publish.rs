@@ -8,7 +8,7 @@ use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{Contents, SecretKey, key_text};
 
-use super::checks::{Checker, Manifests};
+use super::checks::{Checker, Manifests, warn_once};
 use super::choice::selected;
 use super::files::MeshFiles;
 use super::plan::{self, Item, Publication, Publisher};
@@ -146,10 +146,12 @@ impl Publish {
         let Manifests {
             mesh, directory, ..
         } = sites.manifests;
+        let mut warnings = Vec::new();
         // With `--no-check`, unsigned modules are published as they are.
         if self.key.is_some() || !self.no_check || mesh.manifest(node).is_some() {
             let unsent = collection.add_files(&manifest, &sites.left_out, host)?;
             unsent.require_usable(&|_| true)?;
+            warnings = unsent.warnings;
         }
         let contents = match collection.site.first_named() {
             None => Contents::of_manifest(manifest.text())?,
@@ -167,7 +169,11 @@ impl Publish {
                 collection.into_contents(&top)?
             }
         };
-        Ok(Publication { manifest, contents })
+        Ok(Publication {
+            manifest,
+            contents,
+            warnings,
+        })
     }
 
     fn check_flags(&self) -> Result<()> {
@@ -207,8 +213,13 @@ impl Publish {
         console: &Console,
     ) -> Result<Vec<Item<'m>>> {
         let mut items = Vec::with_capacity(nodes.len());
+        let mut shown = NameMap::default();
         for node in nodes {
             let publication = read(node)?;
+            // The check prints these warnings itself.
+            if self.no_check {
+                warn_once(&publication.warnings, &mut shown, console);
+            }
             let item = publisher.plan(node, &publication)?;
             match (self.noop, item.is_new) {
                 (true, false) => self.say(&item.name, "unchanged", console),
