@@ -52,6 +52,7 @@ fn unpack(folder: &Folder, archive: &[u8]) -> ccm_core::Result<()> {
         gid: None,
     };
     let path = folder.file("archive", archive);
+    let _lock = crate::run_lock();
     Linux::new()
         .without_sync()
         .unpack(Archive::File(&path), &how)

@@ -14,6 +14,7 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, lchown, symlink};
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{Attributes, Content, Files, Written};
@@ -31,7 +32,15 @@ fn machine() -> Linux {
     Linux::new().without_sync()
 }
 
+/// Stands in for the run lock. All tests share a state directory, which has one recovery record for
+/// a write in place or an archive.
+fn run_lock() -> MutexGuard<'static, ()> {
+    static LOCK: Mutex<()> = Mutex::new(());
+    LOCK.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 fn write(path: &str, text: &str) -> ccm_core::Result<Written> {
+    let _lock = run_lock();
     machine().write(path, Content::Bytes(text.as_bytes()), &NOTHING)
 }
 
