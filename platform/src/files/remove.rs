@@ -120,9 +120,15 @@ fn unlink(target: &Target<'_>, how: UnlinkatFlags, sync: bool) -> Result<()> {
 /// left in a directory, as far as possible.
 ///
 /// # Errors
-/// The first leftover that could not be removed. A leftover that a process still uses is not an
-/// error, nor is a directory that another program has filled.
+/// The first leftover that could not be removed. It is not an error if another process uses a
+/// leftover, or has meanwhile filled it, renamed it, or swapped it with a symlink.
 pub(super) fn leftovers(directory: &OwnedFd) -> Result<()> {
+    let harmless = [
+        Cause::Busy,
+        Cause::NotEmpty,
+        Cause::NotFound,
+        Cause::Symlink,
+    ];
     let mut listing = Dir::openat(directory, ".", DIRECTORY, Mode::empty())
         .map_err(|errno| fault("list", ".", errno))?;
     let mut result = Ok(());
@@ -130,8 +136,7 @@ pub(super) fn leftovers(directory: &OwnedFd) -> Result<()> {
         let name = entry.file_name();
         if name.to_str().is_ok_and(temporary::is_temporary) {
             match leftover(directory, name) {
-                Err(error)
-                    if has_cause(&error, Cause::Busy) || has_cause(&error, Cause::NotEmpty) => {}
+                Err(error) if harmless.iter().any(|cause| has_cause(&error, *cause)) => {}
                 removed => result = result.and(removed),
             }
         }
@@ -144,17 +149,20 @@ fn leftover(directory: &OwnedFd, name: &CStr) -> Result<()> {
     let path = name.to_string_lossy();
     let fail = |errno| fault("remove", &*path, errno);
     let kind = Scope::around(directory, &path)?.check(directory, name, &path)?;
-    if matches!(kind, FileKind::Regular | FileKind::Directory) {
-        let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY | OFlag::O_CLOEXEC;
-        let file = openat(directory, name, flags, Mode::empty()).map_err(fail)?;
-        if !lock(&file) {
-            return Err(fail(Errno::EBUSY));
-        }
-        if staging::is_staging(&file) {
-            empty(directory, &file, &path)?;
-        }
+    let unlink = || unlinkat(directory, name, how_to_unlink(kind)).map_err(fail);
+    if !matches!(kind, FileKind::Regular | FileKind::Directory) {
+        return unlink();
     }
-    unlinkat(directory, name, how_to_unlink(kind)).map_err(fail)
+    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY | OFlag::O_CLOEXEC;
+    let file = openat(directory, name, flags, Mode::empty()).map_err(fail)?;
+    // The lock is held until the name is gone, so a process that has just created the name notices.
+    if !lock(&file) {
+        return Err(fail(Errno::EBUSY));
+    }
+    if staging::is_staging(&file) {
+        empty(directory, &file, &path)?;
+    }
+    unlink()
 }
 
 fn how_to_unlink(kind: FileKind) -> UnlinkatFlags {

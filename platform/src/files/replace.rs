@@ -17,7 +17,7 @@ use rustix::fs::RenameFlags;
 use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::temporary::{self, Temporary};
-use super::{MAX_KEPT, contents, extended, kind, overwrite, unfinished};
+use super::{MAX_KEPT, contents, extended, kind, overwrite, remove, unfinished};
 use crate::Linux;
 use crate::open::open_regular;
 use crate::os::errno::{fault, io_fault, refusal};
@@ -205,10 +205,13 @@ fn exchange(machine: &Linux, target: &Target<'_>, wanted: &Attributes) -> Result
     let fail = |errno| fault("mkdir", target.path, errno);
     let temporary = complete_directory(machine, target, wanted)?;
     match rename(&temporary, target, RenameFlags::EXCHANGE) {
-        // After the swap, the symlink has the temporary name. Remove it.
+        // After the swap, the symlink has the temporary name. Remove it, unless another process
+        // has already removed it as a leftover.
         Ok(()) => {
             let how = UnlinkatFlags::NoRemoveDir;
-            if let Err(errno) = unlinkat(&target.directory, temporary.name.as_str(), how) {
+            if let Err(errno) = unlinkat(&target.directory, temporary.name.as_str(), how)
+                && errno != Errno::ENOENT
+            {
                 // Swap the symlink back. If that fails too, only the first error is reported.
                 let _ = rename(&temporary, target, RenameFlags::EXCHANGE);
                 return Err(fail(errno));
@@ -228,6 +231,18 @@ fn exchange(machine: &Linux, target: &Target<'_>, wanted: &Attributes) -> Result
 
 /// Puts a symlink at a target, in place of anything but a directory.
 pub(super) fn by_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<()> {
+    // A symlink cannot be locked, so another process may remove it as a leftover before the rename.
+    for _ in 1..temporary::ATTEMPTS {
+        match try_link(machine, target, to) {
+            Err(error) if remove::has_cause(&error, Cause::NotFound) => {}
+            linked => return linked,
+        }
+    }
+    try_link(machine, target, to)
+}
+
+/// Creates a symlink under a temporary name, and renames it to the target.
+fn try_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<()> {
     let fail = |errno| fault("symlink", target.path, errno);
     if target
         .stat()?

@@ -1,13 +1,16 @@
 //! Temporary files and directories: made under a hidden name beside the target, and renamed when
 //! they are complete.
+//!
+//! Any ccm process that writes to the directory removes the temporary names that are not locked:
+//! see [`remove::leftovers`]. That can hit a new name before its lock, so creation is retried.
 
 use std::fs::File;
-use std::os::fd::AsFd;
+use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, openat};
-use nix::sys::stat::{FileStat, Mode, fstat, mkdirat};
+use nix::fcntl::{AtFlags, OFlag, openat};
+use nix::sys::stat::{FileStat, Mode, fstat, fstatat, mkdirat};
 use nix::unistd::{UnlinkatFlags, symlinkat, unlinkat};
 use rustix::fs::{FlockOperation, flock};
 
@@ -28,42 +31,51 @@ impl<'a> Temporary<'a> {
     pub(super) fn file(target: &'a Target<'_>) -> nix::Result<Self> {
         let flags =
             OFlag::O_RDWR | OFlag::O_CREAT | OFlag::O_EXCL | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
-        let (name, descriptor) = with_unused_name(target.name, |name| {
-            openat(
-                &target.directory,
-                name,
-                flags,
-                Mode::S_IRUSR | Mode::S_IWUSR,
-            )
-        })?;
-        remove::lock(&descriptor);
-        Ok(Self {
-            target,
-            name,
-            file: descriptor.into(),
-            remove: Some(UnlinkatFlags::NoRemoveDir),
+        let mode = Mode::S_IRUSR | Mode::S_IWUSR;
+        with_unused_name(target.name, |name| {
+            let descriptor = openat(&target.directory, name, flags, mode)?;
+            Self::lock(target, name, descriptor, UnlinkatFlags::NoRemoveDir)
         })
     }
 
     /// Makes an empty directory that only this user can enter.
     pub(super) fn directory(target: &'a Target<'_>) -> nix::Result<Self> {
-        let (name, ()) = with_unused_name(target.name, |name| {
-            mkdirat(&target.directory, name, Mode::S_IRWXU)
-        })?;
-        let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
-        let opened = openat(&target.directory, name.as_str(), flags, Mode::empty());
-        let descriptor = opened.inspect_err(|_| {
-            let how = UnlinkatFlags::RemoveDir;
-            // The first error is reported, even if this cleanup fails too.
-            let _ = unlinkat(&target.directory, name.as_str(), how);
-        })?;
-        remove::lock(&descriptor);
-        Ok(Self {
-            target,
-            name,
-            file: descriptor.into(),
-            remove: Some(UnlinkatFlags::RemoveDir),
+        let how = UnlinkatFlags::RemoveDir;
+        with_unused_name(target.name, |name| {
+            mkdirat(&target.directory, name, Mode::S_IRWXU)?;
+            match openat(&target.directory, name, remove::DIRECTORY, Mode::empty()) {
+                Ok(descriptor) => Self::lock(target, name, descriptor, how),
+                Err(Errno::ENOENT) => Err(TAKEN),
+                Err(errno) => {
+                    // The first error is reported, even if this cleanup fails too.
+                    let _ = unlinkat(&target.directory, name, how);
+                    Err(errno)
+                }
+            }
         })
+    }
+
+    /// Marks a new file or directory as in use. Fails with [`TAKEN`] if another process is removing
+    /// the name, or has removed it.
+    fn lock(
+        target: &'a Target<'_>,
+        name: &str,
+        descriptor: OwnedFd,
+        how: UnlinkatFlags,
+    ) -> nix::Result<Self> {
+        let temporary = Self {
+            target,
+            name: name.to_owned(),
+            file: descriptor.into(),
+            remove: Some(how),
+        };
+        if !remove::lock(&temporary.file) {
+            return Err(TAKEN);
+        }
+        match fstatat(&target.directory, name, AtFlags::AT_SYMLINK_NOFOLLOW) {
+            Err(Errno::ENOENT) => Err(TAKEN),
+            found => found.map(|_| temporary),
+        }
     }
 
     /// Reopens the file read-only, because the kernel refuses to execute a file that is open for
@@ -141,34 +153,36 @@ impl Drop for Temporary<'_> {
 
 /// Makes a symlink under a temporary name, and returns the name.
 pub(super) fn symlink(target: &Target<'_>, to: &str) -> nix::Result<String> {
-    let made = with_unused_name(target.name, |name| symlinkat(to, &target.directory, name));
-    made.map(|(name, ())| name)
+    with_unused_name(target.name, |name| {
+        symlinkat(to, &target.directory, name).map(|()| name.to_owned())
+    })
 }
 
 /// Length of what is added to a name: two dots, eight digits and `.ccm`.
 const ADDED: usize = 14;
 const SUFFIX: &str = ".ccm";
+/// The error for a name that another process got to first. The next attempt uses a new name.
+const TAKEN: Errno = Errno::EEXIST;
+/// The number of temporary names that are tried for one target.
+pub(super) const ATTEMPTS: u32 = 32;
 
 /// Calls `make` with hidden random names derived from `name`, until one is unused.
-fn with_unused_name<T>(
-    name: &str,
-    make: impl Fn(&str) -> nix::Result<T>,
-) -> nix::Result<(String, T)> {
+fn with_unused_name<T>(name: &str, make: impl Fn(&str) -> nix::Result<T>) -> nix::Result<T> {
     // Shorten the name, so that the result fits the limit of 255 bytes.
     let mut kept = name;
     while kept.len() > 255 - ADDED {
         kept = &kept[..kept.char_indices().next_back().map_or(0, |(last, _)| last)];
     }
-    for _ in 0..32 {
+    for _ in 0..ATTEMPTS {
         let mut random = [0; 4];
         crate::os::clock::random(&mut random);
         let candidate = format!(".{kept}.{:08x}{SUFFIX}", u32::from_le_bytes(random));
         match make(&candidate) {
-            Err(Errno::EEXIST) => {}
-            made => return made.map(|made| (candidate, made)),
+            Err(TAKEN) => {}
+            made => return made,
         }
     }
-    Err(Errno::EEXIST)
+    Err(TAKEN)
 }
 
 /// Whether a name has the form that [`with_unused_name`] generates.

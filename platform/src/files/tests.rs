@@ -76,6 +76,57 @@ fn a_new_file_removes_what_killed_runs_left_beside_it() {
     assert_eq!(folder.names(), [".g.0123abcd.ccm", "f", "f.0123abcd.ccm"]);
 }
 
+/// Calls `create` for many new paths. Each time, other runs clean the directory at the same moment.
+fn create_during_cleanups(expected: FileKind, create: fn(&str) -> ccm_core::Result<()>) {
+    for round in 0..500 {
+        let folder = Folder::new();
+        let path = folder.path("new");
+        let directory = crate::open::open_directory(&folder.path("")).unwrap();
+        let start = std::sync::Barrier::new(2);
+        std::thread::scope(|scope| {
+            scope.spawn(|| {
+                start.wait();
+                std::thread::sleep(std::time::Duration::from_micros(round % 50 * 4));
+                for _ in 0..8 {
+                    super::remove::leftovers(&directory).unwrap();
+                }
+            });
+            start.wait();
+            create(&path).unwrap();
+        });
+        assert_eq!(machine().stat(&path).unwrap().unwrap().kind, expected);
+        assert_eq!(folder.names(), ["new"]);
+    }
+}
+
+#[test]
+fn a_file_is_written_while_other_runs_clean_its_directory() {
+    create_during_cleanups(FileKind::Regular, |path| {
+        let content = Content::Bytes(b"x");
+        machine().write(path, content, &MODE_640).map(drop)
+    });
+}
+
+#[test]
+fn a_directory_is_made_while_other_runs_clean_its_parent() {
+    create_during_cleanups(FileKind::Directory, |path| {
+        machine().make_directory(path, &Attributes::default())
+    });
+}
+
+#[test]
+fn a_link_is_made_while_other_runs_clean_its_directory() {
+    create_during_cleanups(FileKind::Symlink, |path| machine().make_link(path, "to"));
+}
+
+#[test]
+fn a_link_becomes_a_directory_while_other_runs_clean_its_parent() {
+    create_during_cleanups(FileKind::Directory, |path| {
+        symlink("to", path).unwrap();
+        machine().replace_link_by_directory(path, &Attributes::default())
+    });
+}
+
 #[test]
 fn a_check_sees_the_complete_new_file_in_its_directory_before_the_old_one_is_touched() {
     let folder = Folder::new();
