@@ -16,7 +16,7 @@ use nix::dir::Dir;
 use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, OFlag, openat};
 use nix::libc::dev_t;
-use nix::sys::stat::{Mode, fstat};
+use nix::sys::stat::{Mode, fstat, fstatat};
 use nix::unistd::{UnlinkatFlags, unlinkat};
 use rustix::fs::{AtFlags, FlockOperation, StatxFlags, flock};
 
@@ -156,7 +156,7 @@ fn leftover(directory: &OwnedFd, name: &CStr) -> Result<()> {
     let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY | OFlag::O_CLOEXEC;
     let file = openat(directory, name, flags, Mode::empty()).map_err(fail)?;
     // The lock is held until the name is gone, so a process that has just created the name notices.
-    if !lock(&file) {
+    if !lock(directory, &path, &file).map_err(fail)? {
         return Err(fail(Errno::EBUSY));
     }
     if staging::is_staging(&file) {
@@ -173,9 +173,16 @@ fn how_to_unlink(kind: FileKind) -> UnlinkatFlags {
 }
 
 /// Marks a temporary file or directory as in use for as long as the descriptor is open. `false` if
-/// another process uses it.
-pub(super) fn lock(file: impl AsFd) -> bool {
-    flock(file, FlockOperation::NonBlockingLockExclusive) != Err(rustix::io::Errno::WOULDBLOCK)
+/// another process uses it, or has removed or renamed it since it was opened as `name`.
+pub(super) fn lock(directory: &OwnedFd, name: &str, file: impl AsFd) -> nix::Result<bool> {
+    if flock(file, FlockOperation::NonBlockingLockExclusive) == Err(rustix::io::Errno::WOULDBLOCK) {
+        return Ok(false);
+    }
+    match fstatat(directory, name, nix::fcntl::AtFlags::AT_SYMLINK_NOFOLLOW) {
+        Err(Errno::ENOENT) => Ok(false),
+        // A directory that was swapped into place leaves its temporary name to the old symlink.
+        found => found.map(|status| kind(status.st_mode) != FileKind::Symlink),
+    }
 }
 
 /// Removes everything in a directory, or nothing if a part of it must not be removed.

@@ -9,8 +9,8 @@ use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
 use nix::errno::Errno;
-use nix::fcntl::{AtFlags, OFlag, openat};
-use nix::sys::stat::{FileStat, Mode, fstat, fstatat, mkdirat};
+use nix::fcntl::{OFlag, openat};
+use nix::sys::stat::{FileStat, Mode, fstat, mkdirat};
 use nix::unistd::{UnlinkatFlags, symlinkat, unlinkat};
 use rustix::fs::{FlockOperation, flock};
 
@@ -69,13 +69,8 @@ impl<'a> Temporary<'a> {
             file: descriptor.into(),
             remove: Some(how),
         };
-        if !remove::lock(&temporary.file) {
-            return Err(TAKEN);
-        }
-        match fstatat(&target.directory, name, AtFlags::AT_SYMLINK_NOFOLLOW) {
-            Err(Errno::ENOENT) => Err(TAKEN),
-            found => found.map(|_| temporary),
-        }
+        let is_locked = remove::lock(&target.directory, name, &temporary.file)?;
+        is_locked.then_some(temporary).ok_or(TAKEN)
     }
 
     /// Reopens the file read-only, because the kernel refuses to execute a file that is open for

@@ -69,11 +69,24 @@ fn a_new_file_removes_what_killed_runs_left_beside_it() {
     folder.file("f.0123abcd.ccm", "not a temporary name");
     std::fs::create_dir(folder.path(".d.0123abcd.ccm")).unwrap();
     let used = std::fs::File::open(folder.file(".g.0123abcd.ccm", "")).unwrap();
-    assert!(super::remove::lock(&used));
+    let directory = crate::open::open_directory(&folder.path("")).unwrap();
+    assert!(super::remove::lock(&directory, ".g.0123abcd.ccm", &used).unwrap());
     machine()
         .write(&folder.path("f"), Content::Bytes(b"x"), &MODE_640)
         .unwrap();
     assert_eq!(folder.names(), [".g.0123abcd.ccm", "f", "f.0123abcd.ccm"]);
+}
+
+#[test]
+fn a_temporary_directory_is_not_locked_after_it_got_its_final_name() {
+    let (folder, name) = (Folder::new(), ".d.0123abcd.ccm");
+    let directory = crate::open::open_directory(&folder.path("")).unwrap();
+    std::fs::create_dir(folder.path(name)).unwrap();
+    let opened = std::fs::File::open(folder.path(name)).unwrap();
+    std::fs::rename(folder.path(name), folder.path("d")).unwrap();
+    assert_eq!(super::remove::lock(&directory, name, &opened), Ok(false));
+    symlink("d", folder.path(name)).unwrap();
+    assert_eq!(super::remove::lock(&directory, name, &opened), Ok(false));
 }
 
 /// Calls `create` for many new paths. Each time, other runs clean the directory at the same moment.
