@@ -32,8 +32,8 @@ fn machine() -> Linux {
     Linux::new().without_sync()
 }
 
-/// Stands in for the run lock. All tests share a state directory, which has one recovery record for
-/// a write in place or an archive.
+/// Lets one test at a time write or unpack, as the run lock does for real runs. The tests share a
+/// state directory, which can hold only one recovery record.
 fn run_lock() -> MutexGuard<'static, ()> {
     static LOCK: Mutex<()> = Mutex::new(());
     LOCK.lock().unwrap_or_else(PoisonError::into_inner)
