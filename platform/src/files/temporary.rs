@@ -2,7 +2,7 @@
 //! they are complete.
 //!
 //! Any ccm process that writes to the directory removes the temporary names that are not locked:
-//! see [`remove::leftovers`]. That can hit a new name before its lock, so creation is retried.
+//! see [`remove::leftovers`]. If a new name is removed before it is locked, another name is tried.
 
 use std::fs::File;
 use std::os::fd::{AsFd, OwnedFd};

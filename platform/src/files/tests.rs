@@ -99,7 +99,9 @@ fn create_during_cleanups(expected: FileKind, create: fn(&str) -> ccm_core::Resu
         std::thread::scope(|scope| {
             scope.spawn(|| {
                 start.wait();
+                // Vary the delay, so that a cleanup meets each step of the creation.
                 std::thread::sleep(std::time::Duration::from_micros(round % 50 * 4));
+                // Too few cleanups to use up all attempts of the writer.
                 for _ in 0..8 {
                     super::remove::leftovers(&directory).unwrap();
                 }
