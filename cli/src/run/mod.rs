@@ -198,7 +198,7 @@ impl<'a> Setup<'a> {
         let mut shown = NameMap::default();
         for warning in &plan.warnings {
             // The check does not see what depends on the files of the machine.
-            if loader.is_some() && plan.is_strict() {
+            if loader.is_some() && plan.is_strict() && !warning.is_plain() {
                 return Err(warning.copy().doing("strict"));
             }
             if shown.insert(warning.to_string().into(), ()).is_none() {

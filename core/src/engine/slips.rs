@@ -31,10 +31,10 @@ impl Stage<'_> {
     /// Shows the warnings about a manifest that this run has not shown yet.
     ///
     /// # Errors
-    /// With `is_strict`, the first warning.
+    /// With `is_strict`, the first warning that is not plain.
     pub(super) fn report_warnings(&mut self, warnings: &[Error], is_strict: bool) -> Result<()> {
         for warning in warnings {
-            if is_strict {
+            if is_strict && !warning.is_plain() {
                 return Err(warning.copy().doing("strict"));
             }
             if self

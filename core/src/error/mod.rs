@@ -44,6 +44,8 @@ struct Inner {
     output: String,
     /// Whether this is a warning about something that right manifests do too.
     is_doubt: bool,
+    /// Whether this is a warning that changes no exit code, also with `strict`.
+    is_plain: bool,
     /// The other properties that the wrong property does not go with.
     clashes: &'static [&'static str],
     /// The message without its advice to give a default.
@@ -145,6 +147,7 @@ impl Error {
             property: None,
             output: String::new(),
             is_doubt: false,
+            is_plain: false,
             clashes: &[],
             brief: None,
             is_locked: false,
@@ -263,6 +266,21 @@ impl Error {
     /// See [`Error::into_doubt`].
     pub(crate) fn is_doubt(&self) -> bool {
         self.0.is_doubt
+    }
+
+    /// Makes a warning about a manifest a plain warning: a run and `ccm check` show it and go on,
+    /// also with `strict`. A new check must use this level if a right manifest can meet it.
+    #[must_use]
+    pub(crate) fn into_plain(mut self) -> Self {
+        self.0.is_plain = true;
+        self
+    }
+
+    /// Whether this is a warning that changes no exit code, also with `strict`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_plain(&self) -> bool {
+        self.0.is_plain
     }
 
     /// Returns a copy of the error.

@@ -60,8 +60,10 @@ pub(crate) fn take(slips: &Slips, site: &Site, files: &dyn Files) -> Vec<Slip> {
     all.retain(|slip| slip.severity != Severity::Silent);
     for slip in &mut all {
         slip.error = placed(slip.error.copy(), site);
-        if slip.severity == Severity::Doubt {
-            slip.error = slip.error.copy().into_doubt();
+        match slip.severity {
+            Severity::Plain => slip.error = slip.error.copy().into_plain(),
+            Severity::Doubt => slip.error = slip.error.copy().into_doubt(),
+            Severity::Silent | Severity::Mistake | Severity::Error => {}
         }
     }
     all

@@ -25,7 +25,9 @@ use crate::value::{NameMap, Text, Value};
 pub(crate) enum Severity {
     /// Nothing is reported.
     Silent,
-    /// Right manifests do this too. A run and `ccm check` warn.
+    /// A run and `ccm check` warn, also with `strict`.
+    Plain,
+    /// Right manifests do this too. A run and `ccm check` warn, unless `strict` refuses.
     Doubt,
     /// There is evidence of a slip. A run warns, and `ccm check` fails.
     Mistake,
