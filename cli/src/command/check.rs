@@ -119,6 +119,7 @@ impl Check {
         let loaded = load("", manifest)?;
         parts::require_for_manifest(&loaded, &host)?;
         let mut data = secrets::Cache::default().load(&loaded, Some(check), &host, console)?;
+        let secrets = data.len();
         if hiera.is_none() {
             let read = |name: &String| load::read(console, name, || load_overlay(&host, name));
             *hiera = Some(self.hiera.iter().map(read).collect_small());
@@ -133,7 +134,8 @@ impl Check {
         let environ = inputs::environ(false, console)?;
         let run = |file| {
             let facts = self.facts_of(file, &host, console)?;
-            let overlay = inputs::resolve_overlay(&data, &facts, &environ, &host, console)?;
+            let overlay =
+                inputs::resolve_overlay(&data, secrets, &facts, &environ, &host, console)?;
             let overlay = inputs::with_misspelt_keys(overlay, &data, &loaded, &host);
             Ok(Run {
                 overlay: overlay.map(Arc::new),

@@ -135,10 +135,11 @@ impl Parse {
         let document = Document::read(&document)?;
         let shared = load_shared(document.source(), &host)?;
         let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect();
+        let secrets = sources.len();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);
         let facts = gathered(self.env_facts, self.facts.as_deref(), facts, console)?;
         let (facts, environ) = (Value::Map(facts), inputs::environ(true, console)?);
-        let overlay = inputs::resolve_overlay(&sources, &facts, &environ, &host, console)?;
+        let overlay = inputs::resolve_overlay(&sources, secrets, &facts, &environ, &host, console)?;
         let world = World::sandbox(facts.clone()).with_environ(environ.clone());
         let env = Env::timed(&world, &host);
         let mut resolved = document.resolve(&env, &Options::default())?;

@@ -1,11 +1,12 @@
 //! The inputs of a run besides its manifests: facts, data and the environment.
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, misspelt_keys};
 use ccm_core::span::Source;
-use ccm_core::value::{Map, Text, Value, json};
+use ccm_core::value::{LazyMap, Map, Text, Value, json};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
 use ccm_platform::facts::Lazy;
@@ -152,16 +153,18 @@ pub(crate) fn require_one_stdin<'a>(sources: impl Iterator<Item = &'a String>) -
 }
 
 /// Resolves each source of external data with its own hierarchy, and merges it over the earlier
-/// ones. `None` without a source.
+/// ones. The first `secrets` sources are the manifest's `secrets`. `None` without a source.
 pub(crate) fn resolve_overlay(
     sources: &[Source],
+    secrets: usize,
     facts: &Value,
     environ: &Map,
     host: &Linux,
     console: &Console,
 ) -> Result<Option<hiera::Resolved>> {
     let mut all = hiera::Resolved::default();
-    for source in sources {
+    let mut of_secrets = None;
+    for (number, source) in (1..).zip(sources) {
         let resolved = resolve(source, facts, environ, host)?;
         if source.is_private() {
             console.private.add(&resolved.data);
@@ -170,8 +173,38 @@ pub(crate) fn resolve_overlay(
         all.merge(&resolved);
         all.levels.extend(resolved.levels);
         all.warnings.extend(resolved.warnings);
+        if number == secrets {
+            of_secrets = Some(all.data.clone());
+        }
+    }
+    if let Some(secrets) = of_secrets {
+        all.data = Map::lazy(Arc::new(WithSecrets {
+            all: all.data,
+            secrets,
+        }));
     }
     Ok((!sources.is_empty()).then_some(all))
+}
+
+/// External data that can tell which of its values the manifest's `secrets` give.
+#[derive(Debug)]
+struct WithSecrets {
+    all: Map,
+    secrets: Map,
+}
+
+impl LazyMap for WithSecrets {
+    fn get(&self, key: &str) -> Option<&Value> {
+        self.all.get(key)
+    }
+
+    fn all(&self) -> &Map {
+        &self.all
+    }
+
+    fn secrets(&self) -> Option<&Map> {
+        Some(&self.secrets)
+    }
 }
 
 /// Adds warnings about the keys in `sources` that look like misspelt keys of the manifest.

@@ -155,9 +155,10 @@ impl<'a> Setup<'a> {
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
+        let secrets = data.len();
         let overlay = outside(|| {
             data.extend(inputs::overlay_sources(&options.hiera, host, console)?);
-            inputs::resolve_overlay(&data, &facts, &environ, host, console)
+            inputs::resolve_overlay(&data, secrets, &facts, &environ, host, console)
         })?;
         let overlay = inputs::with_misspelt_keys(overlay, &data, loaded, host);
         if let Some(overlay) = &overlay {

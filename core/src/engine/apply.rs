@@ -1,6 +1,7 @@
 //! The main loop of a run, which applies each resource in a plan and stops early on a signal or a
 //! fatal failure.
 
+use alloc::string::ToString;
 use core::time::Duration;
 
 use super::batch::Batch;
@@ -62,6 +63,10 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
 fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     if run.within.is_none() {
         stage.session.begin_run();
+        // The caller has shown these warnings, and a role can meet the same ones.
+        for warning in &plan.warnings {
+            stage.session.warned.or_default(&warning.to_string());
+        }
     }
     announce::begin(plan, run, stage);
     let env = plan.env(&*stage.host);

@@ -24,6 +24,16 @@ pub(super) fn is_managed(common: &Common, env: &Env<'_>) -> Result<bool> {
         && !holds(control.unless.as_ref(), "control.unless", false)?)
 }
 
+/// Whether `control` skips the resource on the machine as it is now. The errors and slips of
+/// `control` itself are left to the resource's turn.
+pub(super) fn is_skipped_now(common: &Common, env: &Env<'_>) -> bool {
+    let count = env.world().slips.len();
+    let is_skipped = env.on_this_machine(&|| matches!(is_managed(common, env), Ok(false)));
+    env.forget_error();
+    env.world().slips.truncate(count);
+    is_skipped
+}
+
 /// Evaluates a resource ahead of time. `None` if it is not managed, or if that fails: the error is
 /// reported when the resource runs.
 pub(super) fn resolve_if_managed(resource: &Planned, env: &Env<'_>) -> Option<Ready> {

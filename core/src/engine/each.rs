@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use super::limit::MOST;
 use crate::error::{Error, Result};
-use crate::manifest::Item;
-use crate::render::{Entry, Env, Known};
+use crate::manifest::{Item, suspect_reads};
+use crate::render::{Entry, Env, Known, Slip};
 use crate::resource::property::common::Condition;
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
@@ -59,15 +59,23 @@ impl<'a> Reader<'a> {
         let reading = self.reading;
         let kind =
             Type::named(&item.kind).map_err(|error| error.at(reading.source.at(item.span)))?;
+        let suspects = suspect_reads::of_item(item, &reading.env);
         let Some((block, entries)) = entries(item, kind, reading, all.len())? else {
-            all.push(read_one(item, kind, reading)?);
+            all.push(read_one(item, kind, &suspects, reading)?);
             return Ok(());
         };
         let count = all.len() + entries.len();
         if count > MANY && !core::mem::replace(&mut self.has_counted, true) {
             count_later(later, reading, count)?;
         }
-        Ok(read_each((item, kind), &block, entries, reading, all)?)
+        Ok(read_each(
+            (item, kind),
+            &block,
+            entries,
+            &suspects,
+            reading,
+            all,
+        )?)
     }
 }
 
@@ -127,10 +135,18 @@ fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Resul
     Ok(())
 }
 
-fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
-    let earlier = reading.env.world().slips.len();
-    let resource = read_properties(item, kind, reading)?;
-    super::slips::excuse_if_skipped(&resource, earlier, &reading.env);
+/// Reads one resource. `suspects` are its slips about shared data.
+fn read_one(
+    item: &Item,
+    kind: &'static Type,
+    suspects: &[Slip],
+    reading: &Reading<'_>,
+) -> Result<Planned> {
+    let slips = &reading.env.world().slips;
+    let earlier = slips.len();
+    suspects.iter().for_each(|slip| slips.add(slip.copy()));
+    let mut resource = read_properties(item, kind, reading)?;
+    super::slips::excuse_if_skipped(&mut resource, earlier, &reading.env);
     Ok(resource)
 }
 
@@ -144,6 +160,7 @@ fn read_each(
     (item, kind): (&Item, &'static Type),
     block: &Block<'_>,
     entries: Entries,
+    suspects: &[Slip],
     reading: &Reading<'_>,
     all: &mut Vec<Planned>,
 ) -> Result<()> {
@@ -167,7 +184,7 @@ fn read_each(
         let mut of_entry = reading.of_entry(&entry);
         // `ccm check` checks the templates for every entry. A run warns only for the first.
         of_entry.is_repeated = all.len() > first && !reading.env.is_for_target();
-        let resource = read_one(item, kind, &of_entry);
+        let resource = read_one(item, kind, suspects, &of_entry);
         warnings.add(of_entry.take_warnings());
         let failed = |error| with_filter(error, block).doing(context_of(&entry));
         all.push(resource.map_err(failed)?);

@@ -28,6 +28,8 @@ pub(super) struct Caller {
     data: Map,
     /// The values of `shared_data` that the child inherits.
     shared: Map,
+    /// Whether the `apply` itself keeps its child from changing the machine.
+    pub(super) is_dry: bool,
 }
 
 /// A key whose value breaks its rules.
@@ -109,6 +111,7 @@ impl Caller {
                 .as_ref()
                 .map(|shared| shared.data.clone())
                 .unwrap_or_default(),
+            is_dry: wanted.noop || wanted.health_check_only,
         }
     }
 

@@ -26,6 +26,8 @@ pub(super) struct Earlier {
     pub(super) is_incomplete: bool,
     /// Whether an earlier `apply` has resources that only the run will know.
     pub(super) is_after_apply: bool,
+    /// Whether `control` skips an earlier `apply`, which a wildcard may have been meant for.
+    pub(super) has_skipped_child: bool,
     reported: usize,
 }
 
@@ -82,7 +84,8 @@ impl Earlier {
                 || self.names.get(text).is_some()
                 || session.knows(reference);
         }
-        if self.emptied.iter().any(|kind| **kind == *reference.kind())
+        if self.has_skipped_child
+            || self.emptied.iter().any(|kind| **kind == *reference.kind())
             || wildcard::has_match(&self.names, text)
         {
             return true;

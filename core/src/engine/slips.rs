@@ -1,6 +1,7 @@
 //! Reports the slips of the author during a run: as warnings, or with `strict` as errors.
 
 use alloc::string::ToString;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{Note, Plan, Stage, control};
@@ -51,20 +52,18 @@ impl Stage<'_> {
 }
 
 /// Drops the slips that reading a resource has added to the `earlier` slips, if `control` skips the
-/// resource. If that depends on the state of the machine, they are only warnings.
-pub(super) fn excuse_if_skipped(resource: &Planned, earlier: usize, env: &Env<'_>) {
-    let (world, count) = (env.world(), env.world().slips.len());
-    if count == earlier {
+/// resource. If that depends on the state of the machine, they are kept for the resource's turn.
+pub(super) fn excuse_if_skipped(resource: &mut Planned, earlier: usize, env: &Env<'_>) {
+    let world = env.world();
+    if world.slips.len() == earlier {
         return;
     }
     world.take_has_looked();
-    let is_skipped = matches!(control::is_managed(&resource.common, env), Ok(false));
-    env.forget_error();
-    // The slips of `control` itself are reported at the resource's turn.
-    world.slips.truncate(count);
-    match (is_skipped, world.take_has_looked()) {
-        (true, false) => world.slips.truncate(earlier),
-        (true, true) => world.slips.only_warn(earlier),
-        (false, _) => {}
+    if !control::is_skipped_now(&resource.common, env) {
+        return;
+    }
+    let slips = world.slips.split_off(earlier);
+    if world.take_has_looked() {
+        Arc::make_mut(&mut resource.common).postponed = Some(Arc::new(slips));
     }
 }

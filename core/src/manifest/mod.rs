@@ -20,6 +20,8 @@ mod reads;
 mod secrets;
 pub(crate) mod shared;
 pub(crate) mod slips;
+pub(crate) mod suspect_reads;
+mod suspects;
 mod unknown_keys;
 mod unsent;
 mod unused_keys;
@@ -122,21 +124,30 @@ impl Manifest {
     /// Like [`Manifest::resolve`], also for a child or another machine. `enforce` checks the merged
     /// data against its rules. The slips of the data and the messages are left in the world.
     pub(crate) fn resolve_with(
-        document: Document,
+        mut document: Document,
         inputs: &Inputs<'_>,
         call: Option<&Call<'_>>,
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
-        let slips = slips::begin(
-            &document,
-            inputs,
-            call.map(|call| call.caller.slips.clone()),
-        )?;
-        let files = SharedFiles::beside(&document.yaml, inputs)?;
+        let slips = slips::begin(&document, inputs, call)?;
+        let (files, paths) = SharedFiles::beside(&document.yaml, inputs, target.as_deref())?;
         let mut resolved = own_data(&document.yaml, inputs, &slips)?;
         let inherited = call.and_then(|call| call.caller.shared.clone());
-        let shared = files.resolve(inherited, &mut resolved, inputs, &mut |_, _| Ok(()))?;
+        let before = resolved.warnings.len();
+        let shared = files.share(
+            (&document.yaml, paths),
+            inherited,
+            &mut resolved,
+            inputs,
+            &slips,
+        );
+        if let Some(target) = target.as_ref().filter(|target| target.lacks_a_file()) {
+            // The other files may read values of the file that only the target has.
+            resolved.warnings.truncate(before);
+            target.set_unknown(shared.is_err());
+        }
+        let shared = shared?;
         merge_sources(
             &mut resolved,
             shared.as_deref(),
@@ -146,12 +157,12 @@ impl Manifest {
         );
         let keys = shared.as_ref().map(|shared| shared.keys.clone());
         let unused = unused_keys::in_manifest(&document, &files, &keys.unwrap_or_default(), inputs);
-        let mut warnings = document.warnings;
+        let mut warnings = core::mem::take(&mut document.warnings);
         warnings.extend(unused);
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
-        if let Some(target) = target.as_ref().filter(|it| it.has_unknown_data) {
+        if let Some(target) = target.as_ref().filter(|it| it.has_unknown_data.get()) {
             target.add_unset(&resolved.data);
             resolved.remove_unset();
         }
@@ -169,6 +180,7 @@ impl Manifest {
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
+        suspect_reads::of_template(&document, &env);
         let mut items = match document.resources {
             Resources::Inline(items) => items,
             Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)

@@ -38,6 +38,29 @@ impl Reads {
         search.reads
     }
 
+    /// Searches one item of a manifest, and the templates that it names.
+    pub(super) fn of_item(item: &Item, folder: &Folder, files: &dyn Files) -> Self {
+        let mut search = Search::new(folder, files);
+        search.item(item);
+        while let Some((path, code)) = search.waiting.pop() {
+            search.file(&path, code);
+        }
+        search.reads
+    }
+
+    /// Searches the properties of an item that say how often it runs.
+    pub(super) fn of_conditions(item: &Item, files: &dyn Files) -> Self {
+        let folder = Folder::default();
+        let mut search = Search::new(&folder, files);
+        let maps = [&item.body].into_iter().chain(&item.defaults);
+        for entry in maps.filter_map(Node::entries).flatten() {
+            if matches!(&*entry.key, "control" | "each") {
+                search.entry(entry, Code::Property);
+            }
+        }
+        search.reads
+    }
+
     /// Searches the expressions in a file of data.
     pub(super) fn of_data(root: &Node, files: &dyn Files) -> Self {
         let folder = Folder::default();
@@ -50,6 +73,11 @@ impl Reads {
     pub(super) fn has_below(&self, path: &[String]) -> bool {
         let next = self.0.range(path.to_vec()..).next();
         next.is_some_and(|next| next.starts_with(path))
+    }
+
+    /// Whether a part of the value at `path` is read, or a map around that value.
+    pub(super) fn covers(&self, path: &[String]) -> bool {
+        self.has_below(path) || (0..path.len()).any(|length| self.has(&path[..length]))
     }
 
     /// Whether exactly `path` was recorded as read, which covers all data below it.

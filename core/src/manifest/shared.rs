@@ -2,6 +2,7 @@
 //!
 //! The manifest that names the files resolves them once, and its own data wins over them. A role
 //! gets the result from its caller's world, and there the result wins over the role's own data.
+//! `suspects` finds the values that this order makes doubtful.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -10,19 +11,34 @@ use alloc::vec::Vec;
 
 use super::reads::Reads;
 use super::unused_keys::layers;
-use super::{Inputs, SecretFile, overlay, slips};
+use super::{Inputs, SecretFile, overlay, slips, suspects};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::hiera::Resolved;
 use crate::host::Files;
-use crate::render::{Env, Shared};
+use crate::render::{Env, Shared, Slips, Target};
 use crate::span::Source;
+use crate::text::path;
 use crate::value::{Map, Text, Value, merge};
 use crate::yaml::{self, Limits, Node};
 
 /// The files that a manifest names in `shared_data`, in order.
 #[derive(Debug, Default)]
 pub struct SharedFiles(pub(super) Vec<yaml::Document>);
+
+/// A file that was resolved.
+#[derive(Clone)]
+pub(super) struct Step<'a> {
+    pub(super) file: &'a yaml::Document,
+    pub(super) path: String,
+    pub(super) reads: Rc<Reads>,
+    /// The top-level keys of the earlier files.
+    pub(super) earlier_keys: Map,
+    /// The `Data` that the file has seen.
+    pub(super) seen: Map,
+    /// The values that the file has given.
+    pub(super) data: Map,
+}
 
 /// Receives a file with the environment that its expressions see.
 type Visit<'a> = dyn FnMut(&Source, &Env<'_>) -> Result<()> + 'a;
@@ -36,8 +52,15 @@ impl SharedFiles {
         manifest: &yaml::Document,
         read: &dyn Fn(&SecretFile) -> Result<Vec<u8>>,
     ) -> Result<Self> {
+        Self::load_listed(SecretFile::listed(manifest, KEY)?, read)
+    }
+
+    fn load_listed(
+        files: Vec<SecretFile>,
+        read: &dyn Fn(&SecretFile) -> Result<Vec<u8>>,
+    ) -> Result<Self> {
         let mut documents = Vec::new();
-        for file in SecretFile::listed(manifest, KEY)? {
+        for file in files {
             let document = read(&file).and_then(|bytes| parse(&file.name, bytes));
             documents.push(document.map_err(|error| match error.place() {
                 Some(_) => error,
@@ -47,13 +70,28 @@ impl SharedFiles {
         Ok(Self(documents))
     }
 
-    /// Loads the files from the manifest's directory.
-    pub(super) fn beside(manifest: &yaml::Document, inputs: &Inputs<'_>) -> Result<Self> {
-        Self::load(manifest, &|file| {
-            inputs
-                .host
-                .read(&file.path(inputs.directory, inputs.unpacked)?, LARGEST)
-        })
+    /// Loads the files from the manifest's directory, and also returns their paths. A check for
+    /// another machine leaves out the files of that machine, and tells `target`.
+    pub(super) fn beside(
+        manifest: &yaml::Document,
+        inputs: &Inputs<'_>,
+        target: Option<&Target>,
+    ) -> Result<(Self, Vec<String>)> {
+        let path_of = |file: &SecretFile| file.path(inputs.directory, inputs.unpacked);
+        let mut files = SecretFile::listed(manifest, KEY)?;
+        if let Some(target) = target.filter(|target| !target.is_local) {
+            files.retain(|file| {
+                let is_of_target = path::is_absolute(&file.written) && path_of(file).is_ok();
+                if is_of_target {
+                    let error = Error::invalid(format!("{} is read on the target", file.written));
+                    target.add_unread(error.at(file.site.clone()));
+                }
+                !is_of_target
+            });
+        }
+        let paths = files.iter().flat_map(path_of).collect_small();
+        let read = |file: &SecretFile| inputs.host.read(&path_of(file)?, LARGEST);
+        Ok((Self::load_listed(files, &read)?, paths))
     }
 
     /// The texts of the files.
@@ -71,34 +109,80 @@ impl SharedFiles {
         inputs: &Inputs<'_>,
         visit: &mut Visit<'_>,
     ) -> Result<()> {
-        if let Some(shared) = self.resolve(None, own, inputs, visit)? {
-            own.data = merge::shallow(own.data.clone(), shared.data.clone());
-        }
+        let (shared, _) = self.resolve(&Shared::default(), own, inputs, visit)?;
+        own.data = merge::shallow(own.data.clone(), shared.data);
         Ok(())
     }
 
     /// Returns the values that a manifest shares with its roles. Adds the rules, levels and warnings
-    /// of the files to `own`, the manifest's data.
-    pub(super) fn resolve(
+    /// of the files to `own`, the manifest's data. `paths` are those of the files.
+    pub(super) fn share(
         &self,
+        (manifest, paths): (&yaml::Document, Vec<String>),
         inherited: Option<Rc<Shared>>,
         own: &mut Resolved,
         inputs: &Inputs<'_>,
-        visit: &mut Visit<'_>,
+        slips: &Slips,
     ) -> Result<Option<Rc<Shared>>> {
         if self.0.is_empty() {
             return Ok(inherited);
         }
-        let Shared {
-            mut data, mut keys, ..
-        } = inherited.as_deref().cloned().unwrap_or_default();
+        let before = inherited.unwrap_or_default();
+        let (mut shared, mut steps) = self.resolve(&before, own, inputs, &mut |_, _| Ok(()))?;
+        // Loading the files again would reset what the callers have put over them.
+        let is_loaded = |path: &String| {
+            let mut files = before.files.iter();
+            files.any(|loaded| loaded == path || inputs.host.is_same_inode(loaded, path))
+        };
+        if picked(&own.data, &before.keys).is_empty() && paths.iter().all(is_loaded) {
+            return Ok(Some(before));
+        }
+        for (step, path) in steps.iter_mut().zip(paths) {
+            shared.files.push(path.clone());
+            step.path = path;
+        }
+        let search = suspects::Search {
+            manifest,
+            own: &own.data,
+            inherited: &before,
+            shared: &shared,
+            steps: &steps,
+            inputs,
+        };
+        shared.suspects = search.all(&|| paths_of_secrets(slips), &mut own.warnings);
+        Ok(Some(Rc::new(shared)))
+    }
+
+    /// Resolves the files in order, over the inherited values.
+    fn resolve(
+        &self,
+        inherited: &Shared,
+        own: &mut Resolved,
+        inputs: &Inputs<'_>,
+        visit: &mut Visit<'_>,
+    ) -> Result<(Shared, Vec<Step<'_>>)> {
+        let (mut data, mut keys) = (inherited.data.clone(), inherited.keys.clone());
+        let mut steps = Vec::new();
         for file in &self.0 {
             let earlier = merge::only_maps(data.clone(), picked(&own.data, &keys));
             let world = slips::world_of_data(file.source(), inputs.facts, inputs.environ)
-                .with_earlier_data(earlier);
+                .with_earlier_data(earlier.clone());
             let env = Env::timed(&world, inputs.host);
             let resolved = slips::resolve_in(file.source(), &env, inputs.host)?;
             visit(file.source(), &env)?;
+            let reads = Reads::of_data(file.root(), inputs.host);
+            steps.push(Step {
+                file,
+                path: String::new(),
+                earlier_keys: keys.clone(),
+                seen: if reads.0.is_empty() {
+                    Map::new()
+                } else {
+                    earlier
+                },
+                reads: Rc::new(reads),
+                data: resolved.data.clone(),
+            });
             let entries = layers(file.root()).filter_map(Node::entries).flatten();
             let named = entries.map(|entry| (entry.key.clone(), Value::Null));
             keys = merge::shallow(keys, Map::from_entries(named.collect_small()));
@@ -111,16 +195,34 @@ impl SharedFiles {
             own.warnings
                 .extend(stale_read(file, world.data(), &after.into(), inputs.host));
         }
-        let data = merge::only_maps(data, picked(&own.data, &keys));
+        let own = picked(&own.data, &keys);
+        let data = merge::only_maps(data, own.clone());
         let with_external = match inputs.overlay {
             Some(external) => overlay::merged(&data, None, &external.data, &external.data),
             None => data.clone(),
         };
-        Ok(Some(Rc::new(Shared {
+        let shared = Shared {
             data,
             keys,
             with_external,
-        })))
+            own: merge::only_maps(inherited.own.clone(), own),
+            files: inherited.files.clone(),
+            suspects: Vec::new(),
+        };
+        Ok((shared, steps))
+    }
+}
+
+/// The paths of the `secrets` of the top manifest. The nesting limit of `apply` bounds the recursion.
+fn paths_of_secrets(slips: &Slips) -> Vec<String> {
+    match (&slips.caller, &slips.manifest) {
+        (Some(caller), _) => paths_of_secrets(caller),
+        (None, Some((source, directory))) => {
+            let files = SecretFile::all_of(source).unwrap_or_default();
+            let path_of = |file: &SecretFile| path::resolve(directory, &file.written);
+            files.iter().map(path_of).collect_small()
+        }
+        (None, None) => Vec::new(),
     }
 }
 
@@ -166,7 +268,7 @@ pub(crate) fn written(manifest: &Source) -> Option<Value> {
 }
 
 /// The entries of `map` whose keys are in `keys`.
-fn picked(map: &Map, keys: &Map) -> Map {
+pub(super) fn picked(map: &Map, keys: &Map) -> Map {
     let entry = |(key, _): (&Text, _)| Some((key.clone(), map.get(key)?.clone()));
     Map::from_entries(keys.iter().filter_map(entry).collect_small())
 }

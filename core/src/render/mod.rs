@@ -42,8 +42,8 @@ pub(crate) use template_name::is_template_name;
 pub use tree::literals;
 pub(crate) use unevaluated::{undelimited, value_mistake};
 pub(crate) use whole::whole_expression;
-pub(crate) use world::Shared;
 pub use world::{Missing, World};
+pub(crate) use world::{Shared, Suspect};
 
 use self::compile::cached;
 use self::template_name::Caller;

@@ -18,7 +18,7 @@ use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
-use crate::value::{NameMap, Text, Value};
+use crate::value::{Map, NameMap, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,6 +57,14 @@ impl Slip {
         }
     }
 
+    pub(crate) fn copy(&self) -> Self {
+        Self {
+            error: self.error.copy(),
+            near: self.near.clone(),
+            ..*self
+        }
+    }
+
     fn is_at(&self, other: &Self) -> bool {
         match (self.error.sites().first(), other.error.sites().first()) {
             (Some(a), Some(b)) => a.span == b.span && a.source.text() == b.source.text(),
@@ -81,6 +89,10 @@ pub(crate) struct Slips {
     /// A strict top manifest, until the check before its run takes it.
     pub(crate) parsed: RefCell<Option<crate::yaml::Document>>,
     pub(crate) ciphertext: Rc<Ciphertext>,
+    /// For the whole run: whether a check of `strict` has reached the child of each `apply`.
+    pub(crate) checked: Rc<RefCell<NameMap<bool>>>,
+    /// The `data` of the manifest's `apply`, unless that only passes on all data of the caller.
+    pub(crate) given: Option<Map>,
 }
 
 // `World` must stay `UnwindSafe`. No invariant spans several cells.
@@ -130,6 +142,13 @@ impl Slips {
     /// Forgets all slips but the first `count`.
     pub(crate) fn truncate(&self, count: usize) {
         self.list.borrow_mut().truncate(count);
+    }
+
+    /// Takes all slips but the first `count`.
+    pub(crate) fn split_off(&self, count: usize) -> Vec<Slip> {
+        let mut list = self.list.borrow_mut();
+        let count = count.min(list.len());
+        list.split_off(count)
     }
 
     /// Changes all slips but the first `count`.

@@ -6,6 +6,7 @@
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 use core::panic::RefUnwindSafe;
 
@@ -22,7 +23,11 @@ pub(crate) struct Target {
     /// facts.
     pub(crate) has_sample_facts: bool,
     /// Whether the target may receive data that is not available to the check.
-    pub(crate) has_unknown_data: bool,
+    pub(crate) has_unknown_data: Cell<bool>,
+    /// The files of `shared_data` that the latest manifest lists, and that only the target has.
+    unread: RefCell<Vec<Error>>,
+    /// Whether expressions may look at the machine for now: see [`Env::on_this_machine`].
+    may_look: Cell<bool>,
     /// Whether the target is this process, whose environment and files are known: see `strict`.
     pub(crate) is_local: bool,
     /// The names of the keys that a manifest declares without a value.
@@ -52,6 +57,21 @@ impl Target {
 
     pub(crate) fn set_unknown(&self, is_unknown: bool) {
         self.is_unknown.set(is_unknown);
+    }
+
+    /// Notes a file of data that only the target has. Missing data is no mistake from now on.
+    pub(crate) fn add_unread(&self, file: Error) {
+        self.has_unknown_data.set(true);
+        self.unread.borrow_mut().push(file);
+    }
+
+    /// Whether [`Target::take_unread`] would return a file.
+    pub(crate) fn lacks_a_file(&self) -> bool {
+        !self.unread.borrow().is_empty()
+    }
+
+    pub(crate) fn take_unread(&self) -> Vec<Error> {
+        self.unread.take()
     }
 
     /// Notes the keys that are declared without a value. The nesting limit of documents bounds the
@@ -89,7 +109,7 @@ impl Target {
 
     pub(super) fn may_have(&self, root: &str, has_similar: bool) -> bool {
         is_environment(root) && !self.is_local
-            || root.eq_ignore_ascii_case("data") && self.has_unknown_data
+            || root.eq_ignore_ascii_case("data") && self.has_unknown_data.get()
             || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar
     }
 
@@ -125,6 +145,21 @@ impl Env<'_> {
             .is_none_or(|target| target.is_local)
     }
 
+    /// Whether this is a check that lacks some data of the target.
+    pub(crate) fn has_unknown_data(&self) -> bool {
+        let target = self.world.target.as_ref();
+        target.is_some_and(|target| target.has_unknown_data.get())
+    }
+
+    /// Evaluates something with the machine's present state, also in the check before a strict run.
+    pub(crate) fn on_this_machine(&self, evaluate: &dyn Fn() -> bool) -> bool {
+        let target = self.world.target.as_ref().filter(|target| target.is_local);
+        target.inspect(|target| target.may_look.set(true));
+        let result = evaluate();
+        target.inspect(|target| target.may_look.set(false));
+        result
+    }
+
     /// Clears the target's `is_unknown` flag after an error was discarded, so that the flag does
     /// not excuse the next error.
     pub(crate) fn forget_error(&self) {
@@ -136,7 +171,12 @@ impl Env<'_> {
     /// Notes that a failed expression is not a mistake if it names data that only the target may
     /// have, such as a secret that cannot be decrypted here.
     pub(super) fn excuse_unknown_data(&self, expression: &str) {
-        let Some(target) = self.world.target.as_ref().filter(|it| it.has_unknown_data) else {
+        let Some(target) = self
+            .world
+            .target
+            .as_ref()
+            .filter(|_| self.has_unknown_data())
+        else {
             return;
         };
         for path in expression.split(|it: char| !(it.is_alphanumeric() || "._".contains(it))) {
@@ -150,7 +190,8 @@ impl Env<'_> {
     /// target's state is not available.
     pub(crate) fn require_machine(&self, what: &str) -> Result<()> {
         self.world.has_looked.set(true);
-        let Some(target) = &self.world.target else {
+        let target = self.world.target.as_ref();
+        let Some(target) = target.filter(|target| !target.may_look.get()) else {
             return Ok(());
         };
         target.is_unknown.set(true);

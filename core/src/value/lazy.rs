@@ -27,6 +27,11 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
     fn unread_source(&self) -> Option<&str> {
         None
     }
+
+    /// Of a run's external data, the part that its `secrets` give.
+    fn secrets(&self) -> Option<&Map> {
+        None
+    }
 }
 
 impl Map {
@@ -42,6 +47,14 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => self,
             Content::Lazy(source) => source.outline(),
+        }
+    }
+
+    /// See [`LazyMap::secrets`].
+    pub(crate) fn secrets(&self) -> Option<&Self> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.secrets(),
         }
     }
 

@@ -171,6 +171,7 @@ impl<'a> Checker<'a> {
         let mut warnings: Vec<Error> = missing
             .map(|finding| finding.error.copy().doing("not checked"))
             .collect_small();
+        let secrets = data.len();
         data.extend(self.hiera.iter().flatten().cloned());
         let options = Options {
             gathered: Some(self.facts.clone()),
@@ -178,7 +179,8 @@ impl<'a> Checker<'a> {
             ..Options::default()
         };
         let facts = inputs::facts(&options, host, console)?;
-        let overlay = inputs::resolve_overlay(&data, &facts, &self.environ, host, console)?;
+        let overlay =
+            inputs::resolve_overlay(&data, secrets, &facts, &self.environ, host, console)?;
         let run = Run {
             overlay: inputs::with_misspelt_keys(overlay, &data, &top, host).map(Arc::new),
             environ: self.environ.clone(),

@@ -327,14 +327,20 @@ impl Conflicts {
             self.absent.insert(path.as_str().into(), own);
             return Some(Conflict {
                 earlier: self.present.user_of(&path)?,
-                text: format!("needs {written}, which this resource removes in each run"),
+                text: format!(
+                    "needs {written}, which this resource removes in each run: {}",
+                    if_temporary(written)
+                ),
             });
         }
         self.present.add(&path, own);
         let (removed, earlier) = with_parents(&path).find_map(|it| self.absent.get_full(it))?;
         Some(Conflict {
             earlier: *earlier,
-            text: format!("removes {removed}, which this resource creates again in each run"),
+            text: format!(
+                "removes {removed}, which this resource creates again in each run: {}",
+                if_temporary(removed)
+            ),
         })
     }
 
@@ -487,6 +493,12 @@ impl Editor {
     fn is_whole(&self) -> bool {
         matches!(self.edit, Edit::Whole | Edit::Followed)
     }
+}
+
+/// The advice for a path that each run creates and removes. A resource whose `control` looks at the
+/// machine is not compared.
+fn if_temporary(path: &str) -> String {
+    format!("if that is meant, give the removal control: {{if: \"fileExists('{path}')\"}}")
 }
 
 fn disagreement(setting: &Setting, earlier: usize) -> Conflict {

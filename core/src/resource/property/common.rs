@@ -50,6 +50,8 @@ pub struct Common {
     pub(crate) entry: Option<Arc<render::Entry>>,
     /// The secrets to redact from the event's other properties. Only set in a display copy.
     pub(crate) private: Secrets,
+    /// The slips from reading a resource that `control` skipped at that time.
+    pub(crate) postponed: Option<Arc<Vec<render::Slip>>>,
 }
 
 impl Common {
@@ -158,6 +160,7 @@ impl Common {
             written: written.map(Option::<&Node>::cloned),
             entry,
             private: Secrets::default(),
+            postponed: None,
         })
     }
 }

@@ -3,7 +3,9 @@
 //! The check follows the same steps as a run, up to the point where a resource would inspect the
 //! machine: the data and its rules, properties, `control`, templates, sources and child manifests.
 //! It continues after a mistake, and treats a run's warnings as mistakes too, except for doubts.
-//! A manifest with `strict` gets the same check before it runs.
+//! A manifest with `strict` gets the same check before it runs: see the module `strict`.
+
+mod strict;
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -12,12 +14,11 @@ use alloc::vec::Vec;
 
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
-use super::{Loaded, Plan, Run, Session, Stage, control, each, health, limit, nested, register};
-use crate::collect::CollectSmall;
+use super::{Loaded, Run, Session, control, each, health, limit, nested, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message, slips};
-use crate::render::{Env, Known, Severity, Target, World, has_expression};
+use crate::render::{Env, Known, Severity, Slips, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
@@ -91,8 +92,8 @@ impl Check {
         has_sample_facts: bool,
         (host, load): (&dyn Host, &Load<'_>),
     ) {
-        let mut target = Target::new(has_sample_facts);
-        target.has_unknown_data = self.has_unknown_data;
+        let target = Target::new(has_sample_facts);
+        target.has_unknown_data.set(self.has_unknown_data);
         let session = Session::default();
         let mut walk = Walk::new(self, target, &session, (host, load));
         match run {
@@ -107,70 +108,6 @@ impl Check {
     #[doc(hidden)]
     pub fn files(&self) -> impl Iterator<Item = &str> {
         self.beside.iter().map(|(path, ())| &**path)
-    }
-
-    /// The mistakes of a manifest with `strict`, on the machine that is about to run it.
-    #[doc(hidden)]
-    pub fn before_run(
-        loaded: &Loaded,
-        plan: &Plan,
-        run: &Run,
-        host: &dyn Host,
-        load: &Load<'_>,
-    ) -> Vec<Error> {
-        let parsed = plan.world.slips.parsed.take();
-        Self {
-            parsed,
-            ..Self::default()
-        }
-        .on_this_machine(loaded, run, None, &Session::default(), (host, load))
-    }
-
-    /// As [`Check::before_run`], for a child. Fails with its first mistake.
-    pub(super) fn require_clean_child(
-        loaded: &Loaded,
-        run: &Run,
-        parent: Parent<'_>,
-        stage: &Stage<'_>,
-    ) -> Result<()> {
-        let mistakes = Self::default().on_this_machine(
-            loaded,
-            run,
-            Some(parent),
-            stage.session,
-            (&*stage.host, stage.load),
-        );
-        mistakes
-            .into_iter()
-            .next()
-            .map_or(Ok(()), |first| Err(first.doing("strict")))
-    }
-
-    fn on_this_machine(
-        mut self,
-        loaded: &Loaded,
-        run: &Run,
-        parent: Option<Parent<'_>>,
-        session: &Session,
-        machine: (&dyn Host, &Load<'_>),
-    ) -> Vec<Error> {
-        let mut target = Target::new(false);
-        target.is_local = true;
-        Walk::new(&mut self, target, session, machine).all(loaded, run, parent);
-        let mistakes = self
-            .findings
-            .into_iter()
-            .filter(|finding| finding.is_mistake);
-        let explain = |Finding {
-                           error,
-                           is_missing_fact,
-                           ..
-                       }| match error.missing() {
-            Some(_) if !is_missing_fact => error
-                .with_hint("with `strict`, name a file that the run builds by its absolute path"),
-            _ => error,
-        };
-        mistakes.map(explain).collect_small()
     }
 
     /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
@@ -246,6 +183,10 @@ struct Walk<'a> {
     conflicts: Conflicts,
     /// Whether the `control` of every enclosing `apply` is known to let it run.
     is_certain: bool,
+    /// Whether `control` skips the current resource for now, so that it is only read for its names.
+    is_muted: bool,
+    /// In the checks of `strict`, the slips of the run's manifest.
+    run_slips: Option<Rc<Slips>>,
     /// The number of resources in the manifests so far.
     size: usize,
     /// Whether an earlier walk has found the run to be within the limit of resources.
@@ -281,6 +222,8 @@ impl<'a> Walk<'a> {
             earlier: Earlier::default(),
             conflicts: Conflicts::default(),
             is_certain: true,
+            is_muted: false,
+            run_slips: None,
             size: 0,
             is_counted: false,
             callers: Vec::new(),
@@ -337,7 +280,9 @@ impl<'a> Walk<'a> {
     /// Adds an error as a mistake, or as not checked if the latest step needed a value that only
     /// the target knows.
     fn fault(&mut self, error: Error) {
-        self.check.add(error, !self.target.take_unknown(), false);
+        let may_be_built = self.is_lenient() && error.missing().is_some();
+        let is_open = self.target.take_unknown() || may_be_built;
+        self.check.add(error, !is_open, false);
     }
 
     fn mistakes(&mut self, errors: Vec<Error>) {
@@ -364,7 +309,7 @@ impl<'a> Walk<'a> {
         if is_default && self.check.lacks_secrets {
             return;
         }
-        let is_open = is_unset && self.target.has_unknown_data;
+        let is_open = is_unset && self.target.has_unknown_data.get();
         let error = match self.callers.last() {
             Some(caller) => caller.with_context(error),
             None if is_unset => error.with_hint("use --hiera to supply a value for this check"),
@@ -373,7 +318,15 @@ impl<'a> Walk<'a> {
         self.check.add(error, !is_open, false);
     }
 
+    /// Checks a manifest. The data that it lacks here is unknown only to itself and its children.
     fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
+        let before = (self.target.has_unknown_data.get(), self.check.lacks_secrets);
+        self.data_and_items(loaded, run, parent);
+        self.target.has_unknown_data.set(before.0);
+        self.check.lacks_secrets = before.1;
+    }
+
+    fn data_and_items(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
         let (parent, call) = parent.unzip();
         let mut faults = Vec::new();
         let parsed = self.check.parsed.take();
@@ -408,6 +361,10 @@ impl<'a> Walk<'a> {
                 messages,
             ))
         });
+        for file in self.target.take_unread() {
+            self.check.lacks_secrets = true;
+            self.check.add(file, false, false);
+        }
         broken.into_iter().for_each(|key| self.parameter(key));
         let (manifest, messages) = match resolved {
             Ok(resolved) => resolved,
@@ -532,10 +489,24 @@ impl<'a> Walk<'a> {
             env.world().slips.clear();
         }
         let is_managed = self.with_slips(is_managed, &common.site, env);
-        let is_managed = self.step(resource, is_managed);
-        if is_managed == Some(false) {
-            return;
+        match self.step(resource, is_managed) {
+            Some(false) => self.earlier.has_skipped_child |= resource.kind.name == "apply",
+            None if self.target.is_local && control::is_skipped_now(common, env) => {
+                // The run may change the condition, and then checks the resource at its turn.
+                let findings = core::mem::take(&mut self.check.findings);
+                let indices = core::mem::take(&mut self.check.indices);
+                let was_muted = core::mem::replace(&mut self.is_muted, true);
+                self.managed(resource, false, env, run);
+                (self.check.findings, self.check.indices) = (findings, indices);
+                self.is_muted = was_muted;
+            }
+            is_managed => self.managed(resource, is_managed.is_some(), env, run),
         }
+    }
+
+    /// Checks a resource that may run. `is_sure` says that its `control` is known to let it run.
+    fn managed(&mut self, resource: &Planned, is_sure: bool, env: &Env<'_>, run: &Run) {
+        let common = &*resource.common;
         let ready = self.with_slips(resource.resolve(env), &common.site, env);
         let ready = self.step(resource, ready);
         for text in env.world().take_warnings() {
@@ -543,8 +514,8 @@ impl<'a> Walk<'a> {
             self.check
                 .add(Error::invalid(text).into_doubt(), true, false);
         }
-        let is_certain = self.is_certain && is_managed == Some(true);
-        if is_certain && run.mode.changes() {
+        let is_certain = self.is_certain && is_sure;
+        if is_certain && !run.mode.health_only && !self.is_lenient() {
             self.compare(resource, ready.as_ref(), env);
         }
         env.world().slips.clear();
@@ -555,6 +526,9 @@ impl<'a> Walk<'a> {
             self.step(resource, read.map_err(|it| it.at(check.site.clone())));
         }
         let Some(wanted) = ready.as_ref().and_then(|ready| ready.child()) else {
+            if resource.kind.name == "apply" {
+                self.note_child(common, run, false);
+            }
             return;
         };
         let name = &*common.name;
@@ -565,6 +539,7 @@ impl<'a> Walk<'a> {
         };
         let child =
             is_beside.and_then(|()| nested::open(name, wanted, env.world(), run, self.load));
+        self.note_child(common, run, child.is_ok());
         match self.step(resource, child) {
             Some((loaded, run)) => {
                 // Ignore a read error here. It is reported when the child manifest is checked
@@ -574,7 +549,7 @@ impl<'a> Walk<'a> {
                     self.mistakes(unknown);
                     self.step(resource, child.refuse_secrets());
                 }
-                let around = core::mem::replace(&mut self.is_certain, is_certain);
+                let around = core::mem::replace(&mut self.is_certain, is_certain && !wanted.noop);
                 self.callers
                     .push(Caller::new(&resource.common, wanted, env.world()));
                 let (call, is_strict) = (

@@ -1,0 +1,359 @@
+//! Finds values of `shared_data` that are probably not what their author meant.
+//!
+//! A value is a suspect if it is built from a key that changes later, if a role replaces its
+//! caller's own value, or if it belongs to a file that only a shared file lists. Nothing is reported
+//! here: `suspect_reads` does that for the resources that read a suspect.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::reads::Reads;
+use super::shared::{self, Step, picked};
+use super::unused_keys::layers;
+use super::{Inputs, SecretFile, slips};
+use crate::collect::CollectSmall;
+use crate::error::Error;
+use crate::render::{Env, Severity, Shared, Suspect};
+use crate::span::Source;
+use crate::text::path;
+use crate::value::{Map, NameMap, Text, Value, merge};
+use crate::yaml::{self, Entry, Node};
+
+/// The search in the shared files of one manifest.
+pub(super) struct Search<'a> {
+    pub(super) manifest: &'a yaml::Document,
+    /// The manifest's own data.
+    pub(super) own: &'a Map,
+    pub(super) inherited: &'a Shared,
+    /// The values that the files have given.
+    pub(super) shared: &'a Shared,
+    pub(super) steps: &'a [Step<'a>],
+    pub(super) inputs: &'a Inputs<'a>,
+}
+
+/// The files, resolved again as if each could see the sources that follow it.
+struct Rebuilt<'a> {
+    steps: Vec<Step<'a>>,
+    /// The values that the manifest would get.
+    data: Map,
+}
+
+impl<'a> Search<'a> {
+    /// The inherited and the new suspects, sorted by path. Adds warnings about files that cannot be
+    /// searched. `secrets` gives the paths of the run's files of secrets.
+    pub(super) fn all(
+        &self,
+        secrets: &dyn Fn() -> Vec<String>,
+        warnings: &mut Vec<Error>,
+    ) -> Vec<Rc<Suspect>> {
+        let mut found = Vec::new();
+        self.add_lost(&mut found);
+        self.add_built(&mut found);
+        self.add_unlisted(secrets, &mut found, warnings);
+        let mut all = NameMap::default();
+        let inherited = self.inherited.suspects.iter().cloned();
+        for suspect in inherited.chain(found.into_iter().map(Rc::new)) {
+            // Such keys have the same order as their paths.
+            all.insert(suspect.path.join("\0").into(), suspect);
+        }
+        all.iter()
+            .map(|(_, suspect)| Rc::clone(suspect))
+            .collect_small()
+    }
+
+    /// Adds the values that would differ if their file could see the final data.
+    fn add_built(&self, suspects: &mut Vec<Suspect>) {
+        if self.steps.iter().all(|step| step.reads.0.is_empty()) {
+            return;
+        }
+        let (none, external) = (Map::new(), self.external());
+        let own = merge::only_maps(self.own.clone(), self.inputs.given.unwrap_or(&none).clone());
+        let meant = self.rebuild(&own, &external, true);
+        if (self.steps.iter().zip(&meant.steps)).all(|(step, again)| step.data == again.data) {
+            return;
+        }
+        let secrets = external.secrets().unwrap_or(&none);
+        let certain = self.rebuild(self.own, secrets, false);
+        // For each key that is built, the key at the start of its chain.
+        let mut causes = NameMap::<Vec<String>>::default();
+        for (step, again) in self.steps.iter().zip(&meant.steps) {
+            let changed = |node: &Node| {
+                let reads = Reads::of_data(node, self.inputs.host).0;
+                (reads.into_iter()).find(|path| differ_at(&step.seen, &again.seen, path))
+            };
+            let of_levels = step.file.root().get("hierarchy").and_then(changed);
+            for entry in entries(step.file) {
+                let Some(cause) = changed(&entry.value).or_else(|| of_levels.clone()) else {
+                    continue;
+                };
+                let first = cause.first().and_then(|key| causes.get(key));
+                let cause = first.cloned().unwrap_or(cause);
+                for path in differences(&step.data, &again.data, &entry.key) {
+                    let used = find(&self.shared.data, &path);
+                    if used == find(&meant.data, &path) || external_replaces(&external, &path) {
+                        continue;
+                    }
+                    causes.insert(entry.key.clone(), cause.clone());
+                    let is_certain = used != find(&certain.data, &path);
+                    let reason = built_from(&cause, is_certain, find(secrets, &cause).is_some());
+                    let severity = if is_certain {
+                        Severity::Mistake
+                    } else {
+                        Severity::Plain
+                    };
+                    let meant = find(&meant.data, &path).cloned();
+                    let error = Error::invalid(format!("{} {reason}", path.join(".")));
+                    suspects.push(self.suspect(
+                        path,
+                        meant,
+                        severity,
+                        error.at(entry.site(step.file)),
+                    ));
+                }
+            }
+        }
+    }
+
+    /// Resolves each file again, with the values that `own`, `external` and optionally the later
+    /// files have for the keys that the file does not set itself.
+    fn rebuild(&self, own: &Map, external: &Map, with_later_files: bool) -> Rebuilt<'a> {
+        let (mut later, mut all_later) = (own.clone(), Vec::new());
+        for step in self.steps.iter().rev() {
+            all_later.push(later.clone());
+            if with_later_files {
+                later = merge::only_maps(step.data.clone(), later);
+            }
+        }
+        let (mut data, mut steps) = (self.inherited.data.clone(), Vec::new());
+        for (step, later) in self.steps.iter().zip(all_later.iter().rev()) {
+            let mut again = step.clone();
+            if !step.reads.0.is_empty() {
+                let seen = merge::only_maps(data.clone(), picked(self.own, &step.earlier_keys));
+                let seen = merge::only_maps(seen, without(later, &step.data));
+                again.seen = merge::deep_maps(seen, without(external, &step.data));
+            }
+            let differs = |path: &Vec<String>| differ_at(&step.seen, &again.seen, path);
+            if step.reads.0.iter().any(differs) {
+                let data = self.resolve(step.file.source(), again.seen.clone());
+                again.data = data.unwrap_or(again.data);
+            }
+            data = merge::only_maps(data, again.data.clone());
+            steps.push(again);
+        }
+        let data = merge::only_maps(data, picked(self.own, &self.shared.keys));
+        Rebuilt { steps, data }
+    }
+
+    /// The data of a file that sees `earlier`. `None` if the file cannot be resolved.
+    fn resolve(&self, file: &Source, earlier: Map) -> Option<Map> {
+        let Inputs {
+            facts,
+            environ,
+            host,
+            ..
+        } = *self.inputs;
+        let world = slips::world_of_data(file, facts, environ).with_earlier_data(earlier);
+        let resolved = slips::resolve_in(file, &Env::timed(&world, host), host);
+        Some(resolved.ok()?.data)
+    }
+
+    /// Adds the own values of the callers that this manifest or its files replace.
+    fn add_lost(&self, suspects: &mut Vec<Suspect>) {
+        let (theirs, external) = (&self.inherited.own, self.external());
+        let none = Reads::default();
+        let files = self.steps.iter().rev();
+        let files = files.map(|step| (step.file, &step.data, &*step.reads));
+        for (file, data, reads) in [(self.manifest, self.own, &none)].into_iter().chain(files) {
+            for entry in entries(file) {
+                for path in differences(theirs, data, &entry.key) {
+                    let (meant, value) = (find(theirs, &path), find(data, &path));
+                    // A file that reads the value extends it.
+                    if meant.is_some()
+                        && meant == find(&self.inherited.data, &path)
+                        && value.is_some()
+                        && value == find(&self.shared.data, &path)
+                        && !reads.covers(&path)
+                        && !external_replaces(&external, &path)
+                    {
+                        let error = Error::invalid(format!(
+                            "{} replaces the caller's own value, since this role lists \
+                             `shared_data`: remove the key here, or set it in the `data` of the \
+                             `apply`",
+                            path.join(".")
+                        ));
+                        let error = error.at(entry.site(file));
+                        suspects.push(self.suspect(path, meant.cloned(), Severity::Plain, error));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Adds the values of the files that a shared file lists below `ccm`, and that nothing loads.
+    fn add_unlisted(
+        &self,
+        secrets: &dyn Fn() -> Vec<String>,
+        suspects: &mut Vec<Suspect>,
+        warnings: &mut Vec<Error>,
+    ) {
+        let (host, external) = (self.inputs.host, self.external());
+        for (at, step) in self.steps.iter().enumerate() {
+            let has = |key| step.file.root().get("ccm").and_then(|ccm| ccm.get(key));
+            // A manifest can serve as a file of data, and then lists files for its own run.
+            if has("resources").or(has("resources_jet_file")).is_some() {
+                continue;
+            }
+            for key in ["secrets", shared::KEY] {
+                for file in SecretFile::listed(step.file, key).unwrap_or_default() {
+                    let paths = [&path::parent(&step.path), self.inputs.directory]
+                        .map(|directory| path::resolve(directory, &file.written));
+                    let is_same = |other: &String| {
+                        paths.iter().any(|path| {
+                            path::clean(path) == path::clean(other)
+                                || host.is_same_inode(path, other)
+                        })
+                    };
+                    if self.shared.files.iter().chain(&secrets()).any(is_same) {
+                        continue;
+                    }
+                    let error = Error::invalid(format!(
+                        "{} is not loaded, since a shared file cannot have `{key}`: list it in \
+                         the manifest",
+                        file.written
+                    ));
+                    let error = error.at(file.site);
+                    let Some(data) = paths.iter().find_map(|path| self.read(path)) else {
+                        warnings.push(error.into_plain());
+                        continue;
+                    };
+                    // Shared data would have come before this file, and secrets after all files.
+                    let later = self.steps.iter().skip(at).map(|step| &step.data);
+                    let later = later.chain([self.own]).filter(|_| key == shared::KEY);
+                    let later: Vec<&Map> = later.chain([&external]).collect_small();
+                    for (name, _) in data.iter() {
+                        for path in differences(&data, &self.shared.data, name) {
+                            let meant = find(&data, &path).cloned();
+                            if meant.is_some() && later.iter().all(|map| find(map, &path).is_none())
+                            {
+                                let error = error.copy();
+                                suspects.push(self.suspect(path, meant, Severity::Mistake, error));
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /// The data of a file, if the file can be read without a key.
+    fn read(&self, path: &str) -> Option<Map> {
+        let bytes = self.inputs.host.read(path, shared::LARGEST).ok()?;
+        let file = Source::anonymous(str::from_utf8(&bytes).ok()?);
+        let data = self.resolve(&file, self.shared.data.clone());
+        data.filter(|data| !data.is_empty())
+    }
+
+    /// The data of `secrets` and `--hiera`.
+    fn external(&self) -> Map {
+        let overlay = self.inputs.overlay;
+        overlay.map_or_else(Map::new, |overlay| overlay.data.clone())
+    }
+
+    fn suspect(
+        &self,
+        path: Vec<String>,
+        meant: Option<Value>,
+        severity: Severity,
+        error: Error,
+    ) -> Suspect {
+        Suspect {
+            used: find(&self.shared.with_external, &path).cloned(),
+            path,
+            meant,
+            severity,
+            error,
+        }
+    }
+}
+
+/// The warning for a value that is built from `cause`, without the name of the value.
+fn built_from(cause: &[String], is_certain: bool, is_secret: bool) -> String {
+    let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
+    let advice = if is_secret && is_certain {
+        "a secret sets, but a shared file sees no secret: build the value in the resource or its \
+         template"
+    } else if is_certain {
+        "the manifest sets, but no earlier shared file has: give that key a default in an earlier \
+         file"
+    } else {
+        "gets another value later: build the value in a later file or in the resource, or from a \
+         key that does not change"
+    };
+    let cause = cause.as_deref().unwrap_or("a key");
+    format!("is built from {cause}, which {advice}")
+}
+
+/// Whether the external data replaces the value at `path`. Its lists are only joined.
+fn external_replaces(external: &Map, path: &[String]) -> bool {
+    find(external, path).is_some_and(|value| !matches!(value, Value::List(_)))
+}
+
+/// The entries of the overrides and of the `data` of a file.
+fn entries(file: &yaml::Document) -> impl Iterator<Item = &Entry> {
+    layers(file.root()).filter_map(Node::entries).flatten()
+}
+
+/// The value at a path that is not empty.
+pub(super) fn find<'a>(data: &'a Map, path: &[String]) -> Option<&'a Value> {
+    let (first, rest) = path.split_first()?;
+    (rest.iter()).try_fold(data.get(first)?, |map, key| map.as_map()?.get(key))
+}
+
+/// Whether code that reads `path` gets different values from two maps. The path may lead into a list.
+fn differ_at(left: &Map, right: &Map, path: &[String]) -> bool {
+    let Some((key, rest)) = path.split_first() else {
+        return left != right;
+    };
+    match (left.get(key), right.get(key)) {
+        (Some(Value::Map(left)), Some(Value::Map(right))) => differ_at(left, right, rest),
+        (left, right) => left != right,
+    }
+}
+
+/// The paths at or below `key` at which two maps differ. None of them leads to a map, unless the
+/// other side has a value of another type.
+fn differences(left: &Map, right: &Map, key: &str) -> Vec<Vec<String>> {
+    // The nesting limit of data bounds the recursion.
+    fn add(values: [Option<&Value>; 2], path: &mut Vec<String>, found: &mut Vec<Vec<String>>) {
+        let none = Map::new();
+        match values.map(|value| value.map_or(Some(&none), Value::as_map)) {
+            _ if values[0] == values[1] => {}
+            [Some(left), Some(right)] => {
+                for (key, _) in merge::shallow(left.clone(), right.clone()).iter() {
+                    path.push(String::from(&**key));
+                    add([left.get(key), right.get(key)], path, found);
+                    path.pop();
+                }
+            }
+            _ => found.push(path.clone()),
+        }
+    }
+    let mut found = Vec::new();
+    let values = [left.get(key), right.get(key)];
+    add(values, &mut [key.into()].into(), &mut found);
+    found
+}
+
+/// `map` without the paths that `other` sets. The nesting limit of data bounds the recursion.
+fn without(map: &Map, other: &Map) -> Map {
+    let entry = |(key, value): (&Text, &Value)| match (value, other.get(key)) {
+        (_, None) => Some((key.clone(), value.clone())),
+        (Value::Map(inner), Some(Value::Map(other))) => {
+            Some((key.clone(), without(inner, other).into()))
+        }
+        (_, Some(_)) => None,
+    };
+    Map::from_entries(map.iter().filter_map(entry).collect_small())
+}

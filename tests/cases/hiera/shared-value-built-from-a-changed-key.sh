@@ -1,0 +1,52 @@
+# A shared file builds a value from a key that a later file, --hiera, a secret or the machine sets differently.
+# Right: a mistake for a secret or the machine, and otherwise a plain warning; both only if a resource reads the value.
+. "$LIB/levels.sh"
+echo 'data: {domain: example.org, password: changeme, stage: test}' >all.yaml
+cat >web.yaml <<'END'
+data:
+  db: {host: "db.{{ Data.domain }}", port: 5432}
+  login: "app:{{ Data.password }}"
+  zone: "{{ Data.site ?? 'main' }}"
+  memory: small
+hierarchy: {order: ["stage:{{ Data.stage }}"]}
+overrides: {"stage:live": {memory: large}}
+END
+echo 'data: {url: "https://{{ Data.db.host }}"}' >app.yaml
+echo 'data: {password: "k3Jx9qLm"}' >private.yaml
+# site KEY [DATA OF THE LAST FILE [OWN DATA [PROPERTIES]]]: m.yaml writes that key.
+site() {
+    data=${3-} writes "content: '{{ Data.$1 }}', ${4-}"
+    sed -i 's/^data:/  shared_data: [all.yaml, web.yaml, app.yaml, last.yaml]\n&/' m.yaml
+    echo "data: {${2-}}" >last.yaml
+}
+with_secrets() { sed -i 's/^data:/  secrets: [private.yaml]\n&/' m.yaml; }
+
+site db.host 'domain: staging.org'; is plain 'db.host is built from domain'; wrote db.example.org
+site url 'domain: staging.org'; is plain 'is built from domain'
+site memory 'stage: live'; is plain 'memory is built from stage'
+site memory 'stage: staging'; is silent ''
+site db.port 'domain: staging.org'; is silent ''
+site db.host 'domain: staging.org, db: {host: mine}'; is silent ''
+site db.host '' 'domain: gate.org'; is silent ''; wrote db.gate.org
+echo 'data: {domain: hiera.org}' >hiera.yaml; chmod 600 hiera.yaml
+site db.host; with_secrets; is plain 'db.host is built from domain' --hiera hiera.yaml
+
+site login; with_secrets; is mistake 'login is built from password, which a secret sets'
+exits 1 grep k3Jx9qLm ./*.txt || fail "the secret is shown"
+site login; is plain 'login is built from password' --hiera private.yaml
+site password; with_secrets; is silent ''
+site zone '' 'site: branch'; is mistake 'zone is built from site'
+site zone '' 'site: main'; is silent ''
+site zone '' 'site: branch, zone: mine'; is silent ''
+site zone '' 'site: branch' 'control: {if: "false"}'; is silent ''
+site stage '' 'site: branch' "control: {if: \"Data.zone == 'branch'\"}"; is mistake 'zone is built from site'
+
+# The value is read in a role's template, unless the role is skipped or gets another value.
+echo '[[ Data.login ]]' >login.jet
+manifest role.yaml <<<"- file: [/srv/role: {ensure: present, content: \"{{ jet('login.jet') }}\"}]"
+role() { site "${2-stage}"; with_secrets; sed -i "s/^  shared_data/    - apply: [role.yaml: {$1}]\n&/" m.yaml; rm -f /srv/role; }
+role ''; is mistake 'login is built from password'
+role '' login; is mistake 'login is built from password'
+role 'data: "{{ Data }}"'; is mistake 'login is built from password'
+role 'control: {if: "false"}'; is silent ''
+role 'data: {login: guest}'; is silent ''

@@ -1,0 +1,16 @@
+# A role with a slip is named by its absolute path, so the check before the run does not reach it.
+# Right: the role changes nothing if it or its caller is strict. Without a shell, `rm` would get /srv/data.
+mkdir -p /etc/site/role /srv/data
+for strict in 'false true' 'true true' 'true false'; do
+    echo "ccm: {strict: ${strict% *}, resources: [apply: [/etc/site/role: {}]]}" >m.yaml
+    echo "ccm: {strict: ${strict#* }, resources: [exec: [tidy: {command: 'rm -rf /srv/cache && ls /srv/data'}]]}" >/etc/site/role/manifest.yaml
+    refuses 4 'provider: shell'
+    [ -d /srv/data ] || fail "with strict: $strict, the command has run"
+done
+
+# A role that only inherits `strict` may build its own source.
+manifest /etc/site/role/manifest.yaml <<'END'
+- exec: [touch /etc/site/role/built: {}]
+- file: [/srv/built: {ensure: present, source: built}]
+END
+applies; [ -e /srv/built ] || fail "the role has not run"
