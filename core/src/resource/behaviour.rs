@@ -4,7 +4,8 @@
 //! [`Behaviour`], and as a field to [`BehaviourTable`].
 
 use super::system::sweep::Sweep;
-use super::{Known, Planned, Ready, Resource};
+use super::{Common, Known, Planned, Ready, Resource};
+use crate::render::Env;
 use crate::value::Text;
 
 /// The private part of a resource type. Most types keep all defaults.
@@ -32,6 +33,9 @@ pub(crate) trait Behaviour: Resource {
     fn sweep(&self, _name: &str) -> Option<Sweep> {
         None
     }
+
+    /// Drops the slips of properties that will not be used. Called after `read` was evaluated.
+    fn excuse_slips(&self, _read: &Self::Read, _common: &Common, _env: &Env<'_>) {}
 
     /// A file that the resource is known to unpack.
     fn unpacked_file(&self) -> Option<&str> {

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use core::any::Any;
 use core::fmt::{self, Debug};
 
+use super::behaviour::Behaviour;
 use super::converge::{self, Ask, StepContext, Taken};
 use super::property::Properties;
 use super::property::read::Block;
@@ -78,13 +79,14 @@ pub(super) trait DynPlanned {
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
 }
 
-impl<R: Properties<Resolved: Resource<Read = R>>> DynPlanned for R {
+impl<R: Properties<Resolved: Behaviour<Read = R>>> DynPlanned for R {
     fn is_literal(&self) -> bool {
         R::Resolved::is_literal(self)
     }
 
     fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn DynReady>> {
         let mut resolved = Properties::resolve(self, env)?;
+        resolved.excuse_slips(self, common, env);
         resolved.render(common, env)?;
         Ok(Arc::new(resolved))
     }

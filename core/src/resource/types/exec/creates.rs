@@ -1,12 +1,37 @@
-//! Warns of a relative `creates`, which is not resolved against the directory of its command.
+//! Excuses the slips of a command whose `creates` exists, and warns of a relative `creates`, which is
+//! not resolved against the directory of its command.
 
 use alloc::format;
 use alloc::string::String;
 
 use super::Exec;
 use crate::host::Host;
-use crate::resource::Context;
+use crate::render::{Env, Field};
+use crate::resource::property::PropertyType;
+use crate::resource::{Common, Context};
 use crate::text::path;
+use crate::value::Text;
+
+/// Drops the slips of a command that will not run, such as a token for the first run. A refresh runs
+/// a command in spite of `creates`.
+pub(super) fn excuse_finished(
+    exec: &Exec,
+    read: &Exec<Field<Text>>,
+    common: &Common,
+    env: &Env<'_>,
+) {
+    let slips = &env.world().slips;
+    if slips.len() > 0
+        && env.is_local()
+        && common.subscribe.is_empty()
+        && let (Some(path), Some(files)) = (&exec.creates, env.files())
+        && matches!(files.stat_target(path), Ok(Some(_)))
+    {
+        slips.clear();
+        // Collect the slips of `creates` again: they may be why its path exists.
+        let _ = read.creates.resolve("creates", env);
+    }
+}
 
 /// The warning during a run, if `creates` is relative and the command has its own directory.
 pub(super) fn warning(exec: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) -> Option<String> {

@@ -160,6 +160,10 @@ impl Provider for &'static dyn Shell {
 
 impl Behaviour for Exec {
     const IS_COMMAND: bool = true;
+
+    fn excuse_slips(&self, read: &Self::Read, common: &Common, env: &Env<'_>) {
+        creates::excuse_finished(self, read, common, env);
+    }
 }
 
 impl Resource for Exec {
