@@ -319,6 +319,7 @@ impl Files for Traced<'_> {
         fn is_same_inode(&self, path: &str, other: &str) -> bool;
         fn journal(&self) -> Option<std::rc::Rc<dyn ccm_core::host::Journal>>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
+        fn umask(&self) -> u32;
     }
 
     forward_to_host! {

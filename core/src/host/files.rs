@@ -333,6 +333,12 @@ pub trait Files {
     /// modes, like FAT.
     fn modeless(&self, path: &str) -> Option<Modeless>;
 
+    /// The umask of this process.
+    #[doc(hidden)]
+    fn umask(&self) -> u32 {
+        0o022
+    }
+
     /// Access to block devices, or `None` if this host does not support it.
     fn disks(&self) -> Option<&dyn Disks> {
         None

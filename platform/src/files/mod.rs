@@ -25,6 +25,7 @@ use std::io::{ErrorKind, Read};
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::rc::Rc;
+use std::sync::OnceLock;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
@@ -34,7 +35,7 @@ use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
-use nix::sys::stat::{FileStat, lstat, stat};
+use nix::sys::stat::{FileStat, Mode, lstat, stat, umask};
 use nix::sys::statvfs::statvfs;
 use rustix::fs::OFlags;
 use sha2::{Digest, Sha256};
@@ -376,6 +377,16 @@ impl Files for Linux {
 
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.learned.modeless(path)
+    }
+
+    fn umask(&self) -> u32 {
+        // The umask can only be read by setting it. Do that once, and to a value that opens nothing.
+        static UMASK: OnceLock<u32> = OnceLock::new();
+        *UMASK.get_or_init(|| {
+            let mask = umask(Mode::S_IRWXG | Mode::S_IRWXO);
+            umask(mask);
+            mask.bits()
+        })
     }
 
     fn disks(&self) -> Option<&dyn Disks> {

@@ -150,6 +150,7 @@ impl Files for Preview<'_> {
         fn usage(&self, path: &str) -> Result<u8>;
         fn free(&self, path: &str) -> Result<u64>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
+        fn umask(&self) -> u32;
         fn disks(&self) -> Option<&dyn Disks>;
         fn journal(&self) -> Option<Rc<dyn Journal>>;
     }

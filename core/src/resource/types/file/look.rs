@@ -1,6 +1,7 @@
 //! Reading the state of a path, and comparing the content with the wanted one.
 
 use alloc::format;
+use alloc::vec::Vec;
 
 use super::{
     Action, Bytes, Ensure, File, Source, State, attributes_differ, block, caused_by, difference,
@@ -48,6 +49,7 @@ pub(super) fn observe(
         ids: (None, None),
         modeless: None,
         tree: tree::Changes::default(),
+        tree_warnings: Vec::new(),
         owners: Survey::default(),
     };
     if wanted.ensure == Ensure::Absent {
@@ -69,7 +71,7 @@ pub(super) fn observe(
         state.modeless = host.modeless(path);
     }
     if wanted.is_tree() {
-        state.tree = tree::compare(wanted, path, managed, host)?;
+        (state.tree, state.tree_warnings) = tree::compare(wanted, path, managed, host)?;
     } else if wanted.owns_tree() {
         state.owners = owners::survey(wanted, path, &state, managed, host)?;
         state.tree.written = state.owners.differing.count;

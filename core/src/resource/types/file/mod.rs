@@ -100,7 +100,8 @@ properties! {
     /// group clears setuid or setgid. A new file belongs to the caller and has the mode 0644.
     ///
     /// In a copied directory, programs get x where `mode` has r. Without `mode`, the copy keeps
-    /// the modes of the source.
+    /// the modes of the source, and warns if that opens a private path. An existing sticky
+    /// directory, such as /tmp, keeps its mode unless its source is sticky too.
     ///
     /// ## Purge a directory
     ///
@@ -362,6 +363,9 @@ impl Resource for File {
         }
         if self.backup && matches!(self.decide(cx, seen), Some(Action::RemoveTree)) {
             return ["`backup` keeps nothing of a directory: `--undoable` does".into()].into();
+        }
+        if !seen.tree_warnings.is_empty() {
+            return seen.tree_warnings.clone();
         }
         if self.source.is_some()
             && self.decide(cx, seen).is_some()

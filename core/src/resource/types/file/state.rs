@@ -1,5 +1,8 @@
 //! The observed state of a `file` resource.
 
+use alloc::string::String;
+use alloc::vec::Vec;
+
 use super::{Ensure, tree};
 use crate::host::{FileKind, Modeless, Stat, Survey};
 
@@ -18,6 +21,8 @@ pub struct State {
     pub(super) modeless: Option<Modeless>,
     /// The number of pending changes inside a directory with `recurse`.
     pub(super) tree: tree::Changes,
+    /// The warnings about these changes.
+    pub(super) tree_warnings: Vec<String>,
     /// The entries of a directory whose owner or group differs.
     pub(super) owners: Survey,
 }

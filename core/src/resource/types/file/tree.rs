@@ -1,7 +1,8 @@
 //! `recurse: true`: a directory with everything in it, copied from `source`.
 //!
 //! Owners and modes come from the properties. A file keeps the execute permission that it has in
-//! the source. Without a mode, everything has the mode of the source.
+//! the source. Without a mode, everything has the mode of the source, except for the existing
+//! directories of `Walk::mode_over_directory`.
 //!
 //! A file keeps the setuid and setgid of its source only if the copy has the same owner and group,
 //! and no other user can replace the source.
@@ -23,6 +24,8 @@ use crate::value::NameMap;
 
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
+
+const STICKY: u32 = 0o1000;
 
 /// The number of paths to write and to remove in a directory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,18 +63,59 @@ enum Step {
     RemoveTree,
 }
 
-/// Counts the differences between the source and the directory.
+/// Counts the differences between the source and the directory, and lists the warnings about them.
 pub(super) fn compare(
     wanted: &File,
     top: &str,
     managed: &Managed,
     host: &dyn Host,
-) -> Result<Changes> {
+) -> Result<(Changes, Vec<String>)> {
     let (removed, written) = changes(wanted, top, managed, host)?;
-    Ok(Changes {
+    let mut warnings = Vec::new();
+    for (path, step, attributes) in &written {
+        if wanted.mode.is_none()
+            && let Some((found, mode)) = mode_change(path, step, attributes, host)
+            && opens(&found, mode)
+        {
+            warnings.push(format!(
+                "the copy opens {path} to other users, from {:04o} to {mode:04o}: if it must stay \
+                 private, make its source private, or set `mode`",
+                found.mode
+            ));
+        }
+    }
+    let changes = Changes {
         written: written.len(),
         removed: removed.len(),
-    })
+    };
+    Ok((changes, warnings))
+}
+
+/// The status and the new mode of an existing file or directory whose mode a step changes.
+fn mode_change(
+    path: &str,
+    step: &Step,
+    attributes: &Attributes,
+    host: &dyn Host,
+) -> Option<(Stat, u32)> {
+    if !matches!(step, Step::Copy(_) | Step::SetAttributes) {
+        return None;
+    }
+    let (found, mode) = (host.stat(path).ok()??, attributes.mode?);
+    let is_changed =
+        found.kind != FileKind::Symlink && found.mode != mode && host.modeless(path).is_none();
+    is_changed.then_some((found, mode))
+}
+
+/// Whether `mode` lets more users read a file or directory that not all users can read.
+fn opens(found: &Stat, mode: u32) -> bool {
+    let reading = if found.kind == FileKind::Directory {
+        0o055
+    } else {
+        0o044
+    };
+    let denied = reading & !found.mode;
+    denied & 0o007 != 0 && denied & mode != 0
 }
 
 /// Shows the differences between the source and the directory.
@@ -101,7 +145,15 @@ pub(super) fn difference(
         Step::MakeDirectory => Difference::of_path("create", path),
         _ => Difference::of_path("change", path),
     };
-    Ok(Difference::in_directory(&removed, &written, show))
+    let mut parts = Vec::from([Difference::in_directory(&removed, &written, show)]);
+    // The list above is truncated, but every change of a mode is shown.
+    for (path, step, attributes) in &written {
+        if let Some((found, mode)) = mode_change(path, step, attributes, host) {
+            let change = format!("{path} from {:04o} to {mode:04o}", found.mode);
+            parts.push(Difference::of_path("change mode of", &change));
+        }
+    }
+    Ok(Difference::joined(parts))
 }
 
 /// The paths to remove, and the steps that create or change something.
@@ -370,20 +422,30 @@ impl Walk<'_> {
 
     fn attributes(&self, from: &str, source: &Stat, found: Option<&Stat>) -> Attributes {
         let has_ids = self.wanted.mode.is_none() && source.mode & 0o6000 != 0;
-        let mode = if has_ids && self.keeps_ids(from, source, found) {
-            source.mode
-        } else if let Some(found) = found.filter(|found| found.kind == FileKind::Directory)
-            && self.is_from_archive
-            && self.wanted.mode.is_none()
-        {
-            mode_over_existing(source.mode, found.mode)
-        } else {
-            mode_of_copy(self.wanted, source)
+        let mode = match found.and_then(|found| self.mode_over_directory(source, found)) {
+            Some(mode) => mode,
+            None if has_ids && self.keeps_ids(from, source, found) => source.mode,
+            None => mode_of_copy(self.wanted, source),
         };
         Attributes {
             mode: Some(mode),
             ..*self.owner
         }
+    }
+
+    /// The mode for an existing directory that does not simply take the mode of its source.
+    fn mode_over_directory(&self, source: &Stat, found: &Stat) -> Option<u32> {
+        if self.wanted.mode.is_some() || found.kind != FileKind::Directory {
+            return None;
+        }
+        // Git, FAT and archives do not store a mode such as that of /tmp.
+        if found.mode & STICKY != 0 && (self.is_from_archive || source.mode & STICKY == 0) {
+            return Some(found.mode);
+        }
+        // A directory of an archive may be private or open by accident. So it shuts nobody out, and
+        // lets users in only as far as the umask allows.
+        self.is_from_archive
+            .then(|| found.mode & 0o755 | source.mode & !self.host.umask())
     }
 
     /// Whether a copy with setuid or setgid would run as the same user and group as its source.
@@ -438,21 +500,11 @@ pub(super) fn mode_of_copy(wanted: &File, source: &Stat) -> u32 {
     }
 }
 
-/// The mode for an existing directory whose source came in an archive. The source may be private by
-/// accident, and has lost a mode such as that of /tmp, so it must not shut users out.
-fn mode_over_existing(source: u32, found: u32) -> u32 {
-    if found & 0o1000 == 0 {
-        source | found & 0o755
-    } else {
-        found
-    }
-}
-
 /// Whether only root and the caller can replace what is at a path. False if that is not known, which
 /// is the safe answer.
 fn is_protected(path: &str, host: &dyn Host) -> bool {
     let is_safe = |stat: Stat| {
-        let is_shared = stat.mode & 0o022 != 0 && stat.mode & 0o1000 == 0;
+        let is_shared = stat.mode & 0o022 != 0 && stat.mode & STICKY == 0;
         !is_shared && [0, host.current().0].contains(&stat.uid)
     };
     let path = if path::is_absolute(path) {
