@@ -41,6 +41,9 @@ pub(super) fn splices(
             }
         }
         (Some(begin), Some(end)) if begin < end && begins.len() + ends.len() == 2 => {
+            if !is_removed && !wanted.replace {
+                return Some(Vec::new());
+            }
             let after = next_line(text, end);
             if begin == 0 && text[after..].starts_with(b"#!") {
                 return None;

@@ -172,6 +172,9 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
         }
         (Ensure::Present | Ensure::Directory, _, None) => {
             let old = before.unwrap_or_default();
+            if !wanted.replace && region::content(old, &region)?.is_some() {
+                return Ok(After::Same);
+            }
             let anchor = anchor_of(wanted).filter(|it| it.offset(old).is_some());
             let anchor = anchor.or_else(|| above_match(wanted, &common.name, old));
             region::put_at(before, &region, anchor, content_of(wanted).as_bytes())?
