@@ -150,6 +150,11 @@ impl Files for Traced<'_> {
         self.saw("file read", path, |host| host.read(path, limit), bytes)
     }
 
+    fn read_start(&self, path: &str, count: usize) -> Result<Vec<u8>> {
+        let read = |host: &Linux| host.read_start(path, count);
+        self.saw("start of file read", path, read, bytes)
+    }
+
     fn read_unfollowed(&self, path: &str, limit: u64) -> Result<Vec<u8>> {
         let read = |host: &Linux| host.read_unfollowed(path, limit);
         self.saw("file read", path, read, bytes)

@@ -20,8 +20,12 @@ pub(super) fn is_managed(common: &Common, env: &Env<'_>) -> Result<bool> {
         }
         None => Ok(default),
     };
-    Ok(holds(control.when.as_ref(), "control.if", true)?
-        && !holds(control.unless.as_ref(), "control.unless", false)?)
+    let earlier = env.world().slips.len();
+    let is_managed = holds(control.when.as_ref(), "control.if", true)?
+        && !holds(control.unless.as_ref(), "control.unless", false)?;
+    // A condition writes nothing, and may ask whether a file is still locked.
+    env.world().slips.excuse_stand_ins(earlier, &|| true);
+    Ok(is_managed)
 }
 
 /// Whether `control` skips the resource on the machine as it is now. The errors and slips of

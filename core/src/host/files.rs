@@ -33,6 +33,17 @@ pub trait Files {
     /// [`crate::error::Kind::Limit`] when the file is larger than `limit` bytes.
     fn read(&self, path: &str, limit: u64) -> Result<Vec<u8>>;
 
+    /// As [`Files::read`], but returns only the first `count` bytes of a file of any size.
+    ///
+    /// # Errors
+    /// When the file cannot be read.
+    #[doc(hidden)]
+    fn read_start(&self, path: &str, count: usize) -> Result<Vec<u8>> {
+        let mut bytes = self.read(path, u64::MAX)?;
+        bytes.truncate(count);
+        Ok(bytes)
+    }
+
     /// Reads the regular file at `path`. A symlink is refused, and so is a hard link that another
     /// user may have put there.
     ///

@@ -63,6 +63,10 @@ pub(crate) fn take(slips: &Slips, site: &Site, files: &dyn Files) -> Vec<Slip> {
     }
     all.retain(|slip| slip.severity != Severity::Silent);
     for slip in &mut all {
+        // Such a message quotes no expression, so a private manifest need not hide it.
+        if slip.is_stand_in && slip.error.place().is_none() {
+            slip.error = slip.error.copy().at(site.clone());
+        }
         slip.error = placed(slip.error.copy(), site);
         match slip.severity {
             Severity::Plain => slip.error = slip.error.copy().into_plain(),

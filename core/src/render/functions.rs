@@ -205,8 +205,7 @@ impl Env<'_> {
             .read(full, fuel.mark())
             .map_err(|fault| fault.doing(format!("reading file {full}")))?;
         fuel.allocate(bytes.len())?;
-        String::from_utf8(bytes)
-            .map_err(|_| Error::invalid(format!("file {full} is not UTF-8 text")))
+        self.text_of_file(full, bytes)
     }
 
     /// Implements `template(given)`, where `given` is either inline template text or the name of a

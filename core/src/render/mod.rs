@@ -74,6 +74,7 @@ mod scan;
 mod shared;
 mod slips;
 mod sprig;
+mod stand_in;
 mod target;
 mod template_name;
 mod tree;

@@ -45,6 +45,8 @@ pub(crate) struct Slip {
     pub(crate) near: Option<Text>,
     /// In `ccm check`: whether the target may have the missing value.
     pub(crate) is_open: bool,
+    /// Whether the slip is about a file that only stands in for its content.
+    pub(crate) is_stand_in: bool,
 }
 
 impl Slip {
@@ -54,6 +56,7 @@ impl Slip {
             severity,
             near: None,
             is_open: false,
+            is_stand_in: false,
         }
     }
 
@@ -165,6 +168,18 @@ impl Slips {
         self.amend(count, &|slip| {
             slip.severity = slip.severity.min(Severity::Mistake)
         });
+    }
+
+    /// Drops the slips about stand-ins among all but the first `count`, if nothing is written.
+    pub(crate) fn excuse_stand_ins(&self, count: usize, is_unwritten: &dyn Fn() -> bool) {
+        let mut list = self.list.borrow_mut();
+        if list.iter().skip(count).any(|slip| slip.is_stand_in) && is_unwritten() {
+            let mut index = 0;
+            list.retain(|slip| {
+                index += 1;
+                index <= count || !slip.is_stand_in
+            });
+        }
     }
 
     /// Counts a notice, and says whether there is still time to examine it.

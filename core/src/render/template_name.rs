@@ -17,6 +17,8 @@ pub(super) struct Caller<'a> {
     code: &'a str,
     /// The expression that is the whole `content` of a file, if that is being evaluated.
     content: &'a str,
+    /// Whether any part of the `content` of a file is being evaluated.
+    pub(super) is_in_content: bool,
 }
 
 impl<'a> Env<'a> {
@@ -29,6 +31,7 @@ impl<'a> Env<'a> {
     /// This environment, for evaluating `text` as the `content` of a file.
     pub(crate) fn for_content(mut self, text: &'a str) -> Self {
         self.caller.content = whole_expression(text).unwrap_or("");
+        self.caller.is_in_content = true;
         self
     }
 

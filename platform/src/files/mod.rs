@@ -92,6 +92,15 @@ impl Files for Linux {
         contents(open::open_regular(path)?, path, limit)
     }
 
+    fn read_start(&self, path: &str, count: usize) -> Result<Vec<u8>> {
+        self.reach(path)?;
+        let (mut file, _) = open::open_regular(path)?;
+        let mut bytes = Vec::with_capacity(count);
+        read_up_to(count as u64, &mut file, &mut bytes)
+            .map_err(|error| io_fault("read", path, &error))?;
+        Ok(bytes)
+    }
+
     fn read_unfollowed(&self, path: &str, limit: u64) -> Result<Vec<u8>> {
         self.reach(path)?;
         contents(open::open_unfollowed(path)?, path, limit)

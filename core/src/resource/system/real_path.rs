@@ -9,12 +9,12 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Host};
+use crate::host::{FileKind, Files, Host};
 use crate::text::path;
 use crate::text::walk::Walk;
 
 /// Resolves all symlinks in `path`, without checking who owns them. Use this to compare paths.
-pub(crate) fn of(path: &str, host: &dyn Host) -> Result<String> {
+pub(crate) fn of(path: &str, host: &dyn Files) -> Result<String> {
     resolve(path, &|_, _| Ok(()), host)
 }
 
@@ -44,7 +44,11 @@ pub(crate) fn is_within(path: &str, directory: &str, host: &dyn Host) -> Result<
 
 /// Resolves an absolute path one component at a time, calling `check` with each symlink and its
 /// owner.
-fn resolve(path: &str, check: &dyn Fn(&str, u32) -> Result<()>, host: &dyn Host) -> Result<String> {
+fn resolve(
+    path: &str,
+    check: &dyn Fn(&str, u32) -> Result<()>,
+    host: &dyn Files,
+) -> Result<String> {
     let mut walk = Walk::new(path.as_bytes());
     let mut links = 0;
     while walk.advance() {

@@ -94,6 +94,9 @@ properties! {
     /// If the path is a symlink to a file that differs, a new file replaces the symlink, and
     /// that run warns. With `follow: true`, the symlink stays.
     ///
+    /// A run warns before it writes a file that git-crypt has locked, or a pointer of Git LFS, and
+    /// `strict` refuses. To copy such a file on purpose, give its `checksum`.
+    ///
     /// ## Owner and mode
     ///
     /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
@@ -151,7 +154,7 @@ properties! {
         force: bool = false,
         /// create missing directories above the path
         parents: bool = false,
-        /// replace the content of an existing file
+        /// replace the content of an existing file or block
         replace: bool = true,
         /// manage only a part of the file: a marked block with the content, or the keys in values
         #[flag("into")]
@@ -271,9 +274,9 @@ impl Resource for File {
     }
 
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
-        self.excuse_unwritten(&common.name, env);
+        self.excuse_unwritten(common, env);
         settings::check(self)?;
-        self.check_copied(env)?;
+        self.check_copied(&common.name, env)?;
         // A run warns when it copies the file.
         if env.is_for_target()
             && self.ensure == Ensure::Present
@@ -364,12 +367,12 @@ impl Resource for File {
         if self.backup && matches!(self.decide(cx, seen), Some(Action::RemoveTree)) {
             return ["`backup` keeps nothing of a directory: `--undoable` does".into()].into();
         }
-        if !seen.tree_warnings.is_empty() {
+        if self.is_tree() {
             return seen.tree_warnings.clone();
         }
-        if self.source.is_some()
-            && self.decide(cx, seen).is_some()
-            && let Some(warning) = self.stand_in(host)
+        if let Some(Source(source)) = &self.source
+            && matches!(self.decide(cx, seen), Some(Action::Write { .. }))
+            && let Some(warning) = self.stand_in_warning(source, host)
         {
             return [warning].into();
         }

@@ -4,18 +4,21 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::act::SEARCHED;
+use super::block::{self, After};
 use super::{Ensure, File, tree};
 use crate::error::{Error, Result};
-use crate::host::{Content, Download, FileKind, Host, Stat};
+use crate::host::{Content, Download, FileKind, Files, Host};
 use crate::render::Env;
+use crate::resource::Common;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, TextValue};
 use crate::resource::system::download::{self, Digest};
 use crate::resource::system::paths::locate_source;
+use crate::resource::system::real_path;
 use crate::resource::system::sources::Copied;
 use crate::text::address::is_remote;
-use crate::text::{path, stand_in};
+use crate::text::path;
+use crate::text::stand_in::StandIn;
 use crate::value::{Text, Value};
 
 /// A path relative to the directory of the manifest, or the address of a file on a server.
@@ -81,61 +84,115 @@ impl Source<Text> {
 
 impl File {
     /// Drops the slips of a content that is not written, such as a token for the first run.
-    pub(super) fn excuse_unwritten(&self, path: &str, env: &Env<'_>) {
+    pub(super) fn excuse_unwritten(&self, common: &Common, env: &Env<'_>) {
         let slips = &env.world().slips;
-        if slips.len() == 0 || self.content.is_none() || !env.is_local() {
+        let Some(files) = env.files().filter(|_| slips.len() > 0 && env.is_local()) else {
             return;
-        }
-        let exists = || {
-            env.files()
-                .is_some_and(|files| matches!(files.stat_target(path), Ok(Some(_))))
         };
-        let is_kept = !self.replace && exists();
-        if self.ensure != Ensure::Present || is_kept && self.into.is_none() {
+        let is_in_place = || self.is_in_place(common, files) == Some(true);
+        let is_kept = || match self.into {
+            Some(_) => is_in_place(),
+            None => matches!(files.stat_target(&common.name), Ok(Some(_))),
+        };
+        if self.content.is_some() && (self.ensure != Ensure::Present || !self.replace && is_kept())
+        {
             slips.clear();
-        } else if is_kept {
-            // Whether the file has the block is not known yet.
-            slips.only_warn(0);
+        } else {
+            slips.excuse_stand_ins(0, &is_in_place);
         }
     }
 
-    /// Checks the source of a file or directory that is copied; see [`Copied::check`].
-    pub(super) fn check_copied(&self, env: &Env<'_>) -> Result<()> {
+    /// Whether `content` or `values` leave the file as it is. `None` if that is not known.
+    fn is_in_place(&self, common: &Common, files: &dyn Files) -> Option<bool> {
+        let old = files.read(&common.name, block::LIMIT).ok()?;
+        if self.part.is_none() {
+            return Some(old == self.content.as_ref()?.0.as_bytes());
+        }
+        // The marks of a block have the path that the symlinks lead to.
+        let mut common = common.clone();
+        if self.follow {
+            common.name = real_path::of(&common.name, files).ok()?.into();
+        }
+        Some(block::changed(self, &common, Some(&old)).ok()? == After::Same)
+    }
+
+    /// Checks the source of a file or directory that is copied to `target`; see [`Copied::check`].
+    pub(super) fn check_copied(&self, target: &str, env: &Env<'_>) -> Result<()> {
         let is_copied = self.ensure == Ensure::Present || self.is_tree();
-        let Some(source) = self.source.as_ref().filter(|_| is_copied) else {
+        let Some(Source(source)) = self.source.as_ref().filter(|_| is_copied) else {
             return Ok(());
         };
         let copied = Copied {
             property: "source",
-            source: &source.0,
+            source,
             is_directory: self.is_tree(),
             checksum: self.checksum.as_ref(),
         };
-        copied.check(env)
+        let checked = copied.check(env);
+        if matches!(&checked, Err(error) if error.property() != Some("checksum")) {
+            return checked;
+        }
+        // Other runs warn when they copy the file, so that an unchanged source is not opened twice.
+        let is_judged = env.is_for_target() || env.world().slips.is_strict;
+        if !is_judged || env.world().is_for_paths() {
+            return checked;
+        }
+        let Some(files) = env.files() else {
+            return checked;
+        };
+        if !self.is_tree() {
+            // The checksum is that of the real content, which a locked file cannot have.
+            let is_locked = self.note_stand_in(source, target, files, env);
+            return if is_locked { Ok(()) } else { checked };
+        }
+        // Errors are reported when the source is copied.
+        let _ = tree::list(self, files, &mut |below, found| {
+            if found.kind == FileKind::Regular {
+                let [source, target] = [&**source, target].map(|top| path::join(&[top, below]));
+                self.note_stand_in(&source, &target, files, env);
+            }
+        });
+        Ok(())
     }
 
-    /// Warns of the first local source that only stands in for its content, as an LFS pointer does.
-    pub(super) fn stand_in(&self, host: &dyn Host) -> Option<String> {
-        let source = self.source.as_ref()?;
-        if source.address().is_some() || self.ensure == Ensure::Absent {
+    /// Notes a slip if `source` only stands in for its content, unless it is known not to be
+    /// written to `target`. Returns whether writing it would be a mistake.
+    fn note_stand_in(&self, source: &str, target: &str, files: &dyn Files, env: &Env<'_>) -> bool {
+        let Some(found) = self.stand_in(source, files) else {
+            return false;
+        };
+        let is_kept = || {
+            if !self.replace && !self.is_tree() {
+                return matches!(files.stat_target(target), Ok(Some(_)));
+            }
+            let wanted = match &self.checksum {
+                Some(checksum) => Some(checksum.as_str().into()),
+                None => files.digest(source).ok(),
+            };
+            files.digest(target).is_ok_and(|old| Some(old) == wanted)
+        };
+        // A run gives the plain warnings when it copies the file.
+        if !env.is_local() || found.is_mistake && !is_kept() {
+            env.note_stand_in(&format!("the source {source}"), found);
+        }
+        found.is_mistake
+    }
+
+    /// The warning for a source that is about to be copied, if it only stands in for its content.
+    pub(super) fn stand_in_warning(&self, source: &str, files: &dyn Files) -> Option<String> {
+        let found = self.stand_in(source, files)?;
+        Some(found.message(&format!("the source {source}")))
+    }
+
+    /// Recognises a local source that only stands in for its content, as an LFS pointer does. With
+    /// its own checksum, it is meant. Errors are reported when the source is copied.
+    fn stand_in(&self, source: &str, files: &dyn Files) -> Option<StandIn> {
+        if is_remote(source) {
             return None;
         }
-        let describe = |path: &str, found: &Stat| {
-            if found.kind != FileKind::Regular || found.size > SEARCHED {
-                return None;
-            }
-            let text = stand_in::describe(&host.read(path, SEARCHED).ok()?)?;
-            Some(format!("the source {path} {text}"))
-        };
-        // Errors are reported when the source is copied.
-        let mut warning = describe(&source.0, &host.stat_target(&source.0).ok()??);
-        let mut visit = |below: &str, found: &Stat| {
-            if warning.is_none() {
-                warning = describe(&path::join(&[&source.0, below]), found);
-            }
-        };
-        tree::list(self, host, &mut visit).ok()?;
-        warning
+        let found = StandIn::of(&files.read_start(source, StandIn::START).ok()?)?;
+        let is_own = |sum: &Digest| files.digest(source).is_ok_and(|own| own == sum.as_str());
+        (!self.checksum.as_ref().is_some_and(is_own)).then_some(found)
     }
 
     pub(super) fn request_headers(&self) -> Vec<(String, String)> {

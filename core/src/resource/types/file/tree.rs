@@ -73,6 +73,9 @@ pub(super) fn compare(
     let (removed, written) = changes(wanted, top, managed, host)?;
     let mut warnings = Vec::new();
     for (path, step, attributes) in &written {
+        if let Step::Copy(source) = step {
+            warnings.extend(wanted.stand_in_warning(source, host));
+        }
         if wanted.mode.is_none()
             && let Some((found, mode)) = mode_change(path, step, attributes, host)
             && opens(&found, mode)

@@ -14,6 +14,7 @@ use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::paths::locate_source;
 use crate::text::path;
+use crate::text::stand_in::StandIn;
 use crate::value::{NameMap, Text, Value};
 
 /// The directory of the templates, and their rendered output.
@@ -87,25 +88,30 @@ pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Re
         return Ok(());
     };
     if scaffold.ensure == Ensure::Present {
-        return render_source(scaffold, files, env);
+        return render_source(scaffold, target, files, env);
     }
     let rendered = if scaffold.source.is_missing() {
         Ok(())
     } else if env.is_for_target() {
         // `ccm check` renders the files only to detect conflicts. Ignore errors, since the target
         // machine may have a record and not need the templates.
-        render_source(scaffold, files, env).or(Ok(()))
+        render_source(scaffold, target, files, env).or(Ok(()))
     } else if Record::exists(target, files)? {
         Ok(())
     } else {
-        render_source(scaffold, files, env)
+        render_source(scaffold, target, files, env)
     };
     // Only the names of the files are used.
     env.world().slips.clear();
     rendered
 }
 
-fn render_source(scaffold: &mut Scaffold, files: &dyn Files, env: &Env<'_>) -> Result<()> {
+fn render_source(
+    scaffold: &mut Scaffold,
+    target: &str,
+    files: &dyn Files,
+    env: &Env<'_>,
+) -> Result<()> {
     let directory = scaffold.source.directory.clone();
     env.require_readable(&directory)?;
     match files.stat_target(&directory)? {
@@ -147,8 +153,10 @@ fn render_source(scaffold: &mut Scaffold, files: &dyn Files, env: &Env<'_>) -> R
     );
     let mut rendering = Rendering {
         templates: FileTemplates::new(&env, language, (&left, &right), &directory),
+        env: &env,
         files,
         source: &directory,
+        target,
         skip_empty: scaffold.skip_empty,
         size: 0,
         made: Templates::default(),
@@ -164,8 +172,10 @@ fn render_source(scaffold: &mut Scaffold, files: &dyn Files, env: &Env<'_>) -> R
 
 struct Rendering<'a> {
     templates: FileTemplates<'a>,
+    env: &'a Env<'a>,
     files: &'a dyn Files,
     source: &'a str,
+    target: &'a str,
     skip_empty: bool,
     /// Bytes of all rendered files.
     size: usize,
@@ -206,12 +216,26 @@ impl Rendering<'_> {
 
     fn file(&mut self, name: String, full: &str) -> Result<()> {
         let bytes = self.files.read(full, MOST_BYTES as u64)?;
+        let (env, slips) = (self.env, &self.env.world().slips);
+        let earlier = slips.len();
+        if let Some(kind) = StandIn::of(&bytes) {
+            env.note_stand_in(&format!("the source {full}"), kind);
+        }
         // Copy binary files unchanged.
         let rendered = match String::from_utf8(bytes) {
             Ok(text) => self.templates.render(full, &text)?.into_bytes(),
             Err(binary) => binary.into_bytes(),
         };
-        for (name, text) in self.templates.take_written() {
+        let written = self.templates.take_written();
+        let is_in_place = || {
+            let path = path::join(&[self.target, &name]);
+            let old = self.files.read(&path, rendered.len() as u64);
+            old.is_ok_and(|old| old == rendered)
+        };
+        slips.excuse_stand_ins(earlier, &|| {
+            env.is_local() && written.is_empty() && is_in_place()
+        });
+        for (name, text) in written {
             self.add(name, text.into_bytes())?;
         }
         if self.skip_empty && rendered.trim_ascii().is_empty() {
