@@ -389,7 +389,7 @@ impl Files for Linux {
     }
 
     fn umask(&self) -> u32 {
-        // The umask can only be read by setting it. Do that once, and to a value that opens nothing.
+        // The umask can only be read by setting it. Do that once, to a value that opens nothing.
         static UMASK: OnceLock<u32> = OnceLock::new();
         *UMASK.get_or_init(|| {
             let mask = umask(Mode::S_IRWXG | Mode::S_IRWXO);

@@ -1,5 +1,5 @@
-//! Excuses the slips of a command whose `creates` exists, and warns of a relative `creates`, which is
-//! not resolved against the directory of its command.
+//! Excuses the slips of a command whose `creates` exists, and warns of a relative `creates`, which
+//! is not resolved against the directory of its command.
 
 use alloc::format;
 use alloc::string::String;
@@ -12,8 +12,8 @@ use crate::resource::{Common, Context};
 use crate::text::path;
 use crate::value::Text;
 
-/// Drops the slips of a command that will not run, such as a token for the first run. A refresh runs
-/// a command in spite of `creates`.
+/// Drops the slips of a command that will not run, such as a token for the first run. A refresh
+/// runs a command in spite of `creates`.
 pub(super) fn excuse_finished(
     exec: &Exec,
     read: &Exec<Field<Text>>,
