@@ -10,6 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::Session;
 use super::each;
 use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
@@ -98,6 +99,13 @@ pub(super) fn enforce(
             let sentences = several.iter().map(|it| it.error.to_string());
             Err(Kind::Hiera(HieraFault::Broken(sentences.collect_small())).into())
         }
+    }
+}
+
+impl Session {
+    /// Whether an enclosing `apply` keeps the current resource from changing the machine.
+    pub(super) fn is_in_dry_child(&self) -> bool {
+        self.callers.iter().any(|caller| caller.is_dry)
     }
 }
 

@@ -185,6 +185,8 @@ struct Walk<'a> {
     is_certain: bool,
     /// Whether `control` skips the current resource for now, so that it is only read for its names.
     is_muted: bool,
+    /// Whether an earlier resource is a command that may run.
+    follows_command: bool,
     /// In the checks of `strict`, the slips of the run's manifest.
     run_slips: Option<Rc<Slips>>,
     /// The number of resources in the manifests so far.
@@ -223,6 +225,7 @@ impl<'a> Walk<'a> {
             conflicts: Conflicts::default(),
             is_certain: true,
             is_muted: false,
+            follows_command: false,
             run_slips: None,
             size: 0,
             is_counted: false,
@@ -507,7 +510,10 @@ impl<'a> Walk<'a> {
     /// Checks a resource that may run. `is_sure` says that its `control` is known to let it run.
     fn managed(&mut self, resource: &Planned, is_sure: bool, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
-        let ready = self.with_slips(resource.resolve(env), &common.site, env);
+        let ready = resource.resolve(env);
+        self.excuse_locked_files(env);
+        self.follows_command |= resource.kind.behaviour.is_command;
+        let ready = self.with_slips(ready, &common.site, env);
         let ready = self.step(resource, ready);
         for text in env.world().take_warnings() {
             let text = format!("in {}: {text} ({})", resource.id(), common.site);

@@ -50,7 +50,7 @@ impl Check {
         }
         let mut check = Self::default();
         let mut walk = Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
-        walk.is_certain = !stage.session.callers.iter().any(|caller| caller.is_dry);
+        walk.is_certain = !stage.session.is_in_dry_child();
         walk.all(loaded, runs.1, Some(parent));
         check.require_no_mistake()
     }
@@ -109,6 +109,15 @@ impl<'a> Walk<'a> {
     /// may build its own sources, and create a file that it removes again.
     pub(super) fn is_lenient(&self) -> bool {
         self.target.is_local && !self.check.is_strict
+    }
+
+    /// Leaves the locked files of the latest resource to its turn, if an earlier command may unlock
+    /// them, or if the resource will write nothing.
+    pub(super) fn excuse_locked_files(&self, env: &Env<'_>) {
+        let is_dry =
+            || self.session.is_in_dry_child() || self.callers.iter().any(|caller| caller.is_dry);
+        let is_excused = || self.target.is_local && (self.follows_command || is_dry());
+        env.world().slips.excuse_stand_ins(0, &is_excused);
     }
 
     /// Records whether the child of an `apply` was checked. All entries of an `each` share a record.
