@@ -359,13 +359,16 @@ pub(crate) fn reload_network(programs: Programs, host: &mut dyn Host) -> Vec<Str
     warnings
 }
 
-/// The names of the active ssh server services and sockets.
+/// The names of the active ssh server services and sockets, and of the units that stop with them.
 pub(crate) fn running_servers(host: &dyn Host) -> Vec<String> {
     let mut names = Vec::new();
     for name in SERVERS.split(',') {
         if Services::runs(name, host) == Some(true) {
             names.push(name.into());
         }
+    }
+    if !names.is_empty() {
+        names.extend(super::service::running_dependents(host));
     }
     names
 }

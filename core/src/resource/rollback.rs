@@ -134,6 +134,20 @@ impl Passes {
         errors
     }
 
+    /// Starts the units that `ran` before a trial, and have stopped with an ssh server. One of them
+    /// may be the tunnel that leads to it. Returns the errors.
+    pub(crate) fn restore_dependents(&mut self, ran: &[String], host: &mut dyn Host) -> Vec<Error> {
+        let mut errors = Vec::new();
+        for name in ran {
+            if access::SERVERS.split(',').all(|server| server != name)
+                && Services::runs(name, host) == Some(false)
+            {
+                errors.extend(self.services.bring_up(name, None, &self.known, host).err());
+            }
+        }
+        errors
+    }
+
     /// Whether interface addresses must be flushed before a retry, because ifupdown fails to add an
     /// address that is already assigned.
     pub(crate) fn needs_bare_links(&self) -> bool {

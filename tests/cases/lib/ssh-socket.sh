@@ -23,3 +23,28 @@ mkdir -p "$1/ssh.socket.d"
 END
     quietly systemctl add-requires ssh.service ssh.socket
 }
+# sshd_setting TEXT [PROPERTY]: m.yaml writes that drop-in, and refreshes ssh.
+sshd_setting() {
+    manifest <<END
+- file: [/etc/ssh/sshd_config.d/10-site.conf: {ensure: present, content: "$1\n"}]
+- service: [ssh: {ensure: running, subscribe: ["file#/etc/ssh/sshd_config.d/10-site.conf"], ${2-}}]
+END
+}
+# tunnel NAME KEY UNIT: a service that depends on the unit by that key.
+tunnel() { unit "$1.service" '[Unit]' "$2=$3" "After=$3" StartLimitIntervalSec=0 '[Service]' Restart=always 'ExecStart=/bin/sleep infinity'; }
+# tunnels: starts a service for each way to depend on ssh.service and ssh.socket, and two that depend on each of those.
+tunnels() {
+    local key on; TUNNELS=
+    for key in Requires PartOf BindsTo; do for on in service socket; do
+        tunnel $key-$on $key ssh.$on; tunnel $key-$on-2 Requires $key-$on.service; tunnel $key-$on-3 PartOf $key-$on-2.service
+        TUNNELS+=" $key-$on $key-$on-2 $key-$on-3"
+    done; done
+    systemctl daemon-reload; quietly systemctl start $TUNNELS
+}
+# are_running UNIT...: waits until systemd has no job left, and demands that all of the units run.
+are_running() {
+    has_no_jobs() { [ -z "$(systemctl list-jobs --no-legend)" ]; }
+    within 60 has_no_jobs || fail "systemd is still busy"
+    local stopped=$(paste <(printf '%s\n' "$@") <(systemctl is-active "$@") | grep -v $'\tactive$')
+    [ -z "$stopped" ] || fail "not running: $stopped"
+}

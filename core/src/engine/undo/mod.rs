@@ -132,7 +132,8 @@ pub struct Changes {
     subscribers: Vec<Step>,
     /// The snapshot of the network state, taken before the first change of a trial.
     network: Option<Snapshot>,
-    /// The ssh servers that were running before the trial. `None` unless the trial ran a program.
+    /// The ssh servers that were running before the trial, and the units that depend on them.
+    /// `None` unless the trial ran a program.
     servers: Option<Vec<String>>,
     /// The key files of the login that has started the trial.
     keys: Vec<String>,

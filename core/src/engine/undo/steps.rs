@@ -90,6 +90,9 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
         && (options.is_on_trial || options.has_booted || access::has_server(restored))
     {
         errors.extend(forwards.passes.restore_servers(ran, stale, host));
+        if options.is_on_trial {
+            errors.extend(forwards.passes.restore_dependents(ran, host));
+        }
     }
     forwards.left = forwards.checks.take().unwrap_or_default();
     errors.extend(forwards.take_left(host));

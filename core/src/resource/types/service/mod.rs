@@ -55,6 +55,7 @@ pub use all::Known;
 pub use hook::Hook;
 pub use init::Init;
 pub use inits::INITS;
+pub(crate) use inits::systemd::ssh::running_dependents;
 pub use state::State;
 pub(crate) use undo::{Before, Services, load_units};
 
@@ -86,6 +87,7 @@ properties! {
     /// does the restart.
     ///
     /// While `ssh.socket` is active, any refresh of `ssh` restarts the socket and the service.
+    /// Running units that depend on either, such as a tunnel, run afterwards too.
     ///
     /// To only enable a service, write `ensure: unmanaged`. `subscribe` then restarts it only
     /// if it runs. The service that runs ccm is restarted or stopped after the run.

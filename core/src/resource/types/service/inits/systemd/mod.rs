@@ -3,7 +3,8 @@
 //! `file` reads unit files, `install` compares them with the links that enable units, and `order`
 //! finds out whether a start would wait for this run. `links` does the work of `systemctl` for a
 //! system that is not running, and `preset` keeps its first boot from undoing that. `socket` starts a
-//! socket whose service runs, and `ssh` refreshes an sshd that has a socket.
+//! socket whose service runs, and `ssh` refreshes an sshd that has a socket. Both ask `dependents`
+//! what else they stop.
 //!
 //! `enable: true` adds missing links and removes none. It also turns an unmet `Condition…=` of the
 //! unit from an error into a warning.
@@ -28,6 +29,7 @@ use crate::resource::types::service::unit::Unit;
 use crate::resource::types::service::{Service, mark, own};
 use crate::resource::{Done, Offer};
 
+mod dependents;
 mod file;
 mod install;
 mod links;
@@ -202,7 +204,8 @@ impl Rules for Systemd {
     fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
         Ok(contains_run(unit, host)?
             && (value(&show(unit, "KillMode", host), "KillMode") != "process"
-                || own::is_own(unit, "", host)?))
+                || own::is_own(unit, "", host)?)
+            || ssh::ends_run(unit, host)?)
     }
 
     fn waits_for_run(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
@@ -224,10 +227,11 @@ impl Rules for Systemd {
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
         forget_failures(unit, verb, host);
         if matches!(verb, Verb::Restart | Verb::Reload) && ssh::has_socket(unit, host) {
-            return ssh::restart(unit, host);
+            return ssh::refresh(unit, verb, host);
         }
+        let dependents = socket::dependents(unit, verb, host);
         let output = match unit.act(verb, host) {
-            Err(error) => return socket::retry(unit, verb, error, host),
+            Err(error) => return socket::retry(unit, verb, error, dependents, host),
             Ok(output) => output,
         };
         let said = String::from_utf8_lossy(&output.stderr);
@@ -341,6 +345,15 @@ fn show(unit: &Unit, properties: &str, host: &dyn Host) -> String {
         &format!("systemctl show --system --property={properties} <name>"),
         host,
     )
+}
+
+/// Parses the unit names in the property `key`, removing the quoting that systemctl adds to a name
+/// with a backslash.
+fn unit_names(shown: &str, key: &str) -> Vec<String> {
+    let names = value(shown, key).split_whitespace();
+    names
+        .map(|name| name.trim_matches('"').replace(r"\\", r"\"))
+        .collect_small()
 }
 
 /// The value of the property `key` in the output of `systemctl show`; empty if it is missing.

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::value;
+use super::{unit_names, value};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
@@ -56,11 +56,6 @@ fn has_job(shown: &str) -> bool {
     !matches!(value(shown, "Job"), "" | "0")
 }
 
-/// Parses the unit names in the `After` property, removing the quoting that systemctl adds to a
-/// name with a backslash.
 fn earlier(shown: &str) -> Vec<String> {
-    let names = value(shown, "After").split_whitespace();
-    names
-        .map(|name| name.trim_matches('"').replace(r"\\", r"\"))
-        .collect_small()
+    unit_names(shown, "After")
 }
