@@ -411,6 +411,8 @@ pub struct Progress {
     pub(crate) was_overdue: bool,
     /// The path of this program, until [`RESCUE`] was called.
     rescue: Option<String>,
+    /// Whether [`AFTER_CHANGE`] belongs to this run.
+    has_after_change: bool,
 }
 
 /// A callback that receives the content of this executable.
@@ -420,6 +422,8 @@ thread_local! {
     /// The callback to run before this executable is replaced. As a field, it would keep
     /// [`Progress`] from being `Send` and `Sync`.
     static RESCUE: RefCell<Option<Box<Rescue>>> = const { RefCell::new(None) };
+    /// See [`Progress::after_each_change`].
+    static AFTER_CHANGE: RefCell<Option<Box<dyn Fn()>>> = const { RefCell::new(None) };
 }
 
 impl Progress {
@@ -441,6 +445,7 @@ impl Progress {
             time: (time, uptime()),
             was_overdue: false,
             rescue: None,
+            has_after_change: false,
         };
         progress.command(None);
         Ok(progress)
@@ -452,6 +457,13 @@ impl Progress {
     pub fn before_program_changes(&mut self, rescue: Box<Rescue>) {
         self.rescue = program();
         RESCUE.set(Some(rescue));
+    }
+
+    /// Calls a function after each resource that may have changed the machine.
+    #[doc(hidden)]
+    pub fn after_each_change(&mut self, call: Box<dyn Fn()>) {
+        self.has_after_change = true;
+        AFTER_CHANGE.set(Some(call));
     }
 
     /// Runs `work` with the trial's timer stopped, as it is for a package manager.
@@ -491,6 +503,9 @@ impl Progress {
             let seconds = i32::try_from(now.as_secs()).unwrap_or(0);
             self.report.changed = (seconds, now.subsec_millis().cast_signed());
             self.rescue_if(&|own| std::env::current_exe().is_ok_and(|it| it.as_os_str() != own));
+            if self.has_after_change {
+                AFTER_CHANGE.with_borrow(|call| call.as_ref().map(|call| call()));
+            }
         }
         let (time, since) = &mut self.time;
         let began = std::mem::replace(since, uptime());

@@ -60,6 +60,12 @@ impl Trial {
             remove_hook(&self.console);
             accept(error, self.is_risky, &self.console)?;
         } else if let Ok(hook) = self.hook.clone() {
+            let (installed, console) = (hook.clone(), self.console.clone());
+            progress.after_each_change(Box::new(move || {
+                if let Err(error) = installed.repair(&mut Linux::new()) {
+                    problem::warn(&console, &error.doing("a reboot would not undo the trial"));
+                }
+            }));
             let console = self.console.clone();
             progress.before_program_changes(Box::new(move |program| {
                 if let Err(error) = hook.use_copy(program, &mut Linux::new()) {

@@ -10,8 +10,10 @@ use super::{
 use crate::error::{Cause, Error, Result};
 use crate::host::{FileKind, Files, Host, Stat, Survey};
 use crate::resource::property::RawText;
+use crate::resource::system::inittab;
 use crate::resource::system::optional::unless_refused;
 use crate::resource::{Common, Known};
+use crate::text::sha256;
 
 /// Reads the state of the path.
 ///
@@ -138,6 +140,10 @@ fn compare(
             Bytes::Unmanaged
         });
     }
+    // The boot hook of an open trial is no drift.
+    if inittab::without_hook(path, host).is_some_and(|found| is_wanted(&found, wanted, host)) {
+        return Ok(Bytes::Same);
+    }
     if let Some(checksum) = &wanted.checksum {
         let same = host.digest(path)? == checksum.as_str();
         return Ok(if same { Bytes::Same } else { Bytes::Other });
@@ -185,6 +191,18 @@ fn compare_block(
             Ok(if differs { Bytes::Other } else { Bytes::Same })
         }
         _ => Ok(Bytes::Unmanaged),
+    }
+}
+
+/// Whether `found` is known to be the wanted content.
+fn is_wanted(found: &[u8], wanted: &File, host: &dyn Host) -> bool {
+    match (&wanted.checksum, &wanted.content, &wanted.source) {
+        (Some(checksum), ..) => sha256(found) == checksum.as_str(),
+        (_, Some(RawText(content)), _) => content.as_bytes() == found,
+        (.., Some(source)) if source.address().is_none() => {
+            host.holds(&source.0, found).unwrap_or(false)
+        }
+        _ => false,
     }
 }
 

@@ -10,20 +10,19 @@
 
 use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use super::inits::{INITS, runit};
-use super::unit::{Unit, text_of};
+use super::unit::{MAX_SCRIPT, Unit, is_started_in, text_of};
 use super::{fstab, links};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::offer;
 use crate::resource::system::command;
+use crate::resource::system::inittab::{self, ARGUMENTS, INITTAB, starts_services};
 use crate::resource::system::managed::HOOK_WANTS as WANTS;
 use crate::resource::system::optional::{exists, is_visible, leads_somewhere};
 use crate::resource::system::paths::make_parents;
 use crate::resource::system::text_file::TextFile;
-use crate::text::lines;
 
 const NAME: &str = "ccm-undo";
 const UNIT: &str = "/etc/systemd/system/ccm-undo.service";
@@ -40,9 +39,7 @@ const OPENRC_LINK: &str = "/etc/runlevels/boot/ccm-undo";
 /// The OpenRC link on Debian, which runs early services in `sysinit` and never enters the `boot`
 /// runlevel.
 const OPENRC_EARLY_LINK: &str = "/etc/runlevels/sysinit/ccm-undo";
-const INITTAB: &str = "/etc/inittab";
 const RUNIT_FOLDER: &str = "/etc/sv/ccm-undo";
-const ARGUMENTS: &str = " undo --boot";
 const ABOUT: &str = "Undo a change of ccm that was not confirmed";
 
 /// The kinds of hooks.
@@ -173,6 +170,40 @@ impl Hook {
         self.add(SPARE, host)
     }
 
+    /// Installs the hook again if a change of the trial has removed it. Otherwise writes nothing.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    #[doc(hidden)]
+    pub fn repair(&self, host: &mut dyn Host) -> Result<()> {
+        let program = if exists(SPARE, host)? {
+            SPARE
+        } else {
+            &self.program
+        };
+        let has = |path: &str| leads_somewhere(path, host);
+        let is_intact = match self.kind {
+            Kind::Systemd => has(UNIT_LINK)?,
+            Kind::OpenRc => has(OPENRC_LINK)? || has(OPENRC_EARLY_LINK)?,
+            Kind::Procd => has(PROCD_LINK)?,
+            Kind::SysV => has(SCRIPT)? && is_started_in(&["/etc/rcS.d"], NAME, host)?,
+            Kind::Runit => has(&(runit_link(host)? + "/run"))?,
+            // Without the file, BusyBox uses a built-in table. A file with only the hook would
+            // replace that.
+            Kind::BusyBox if !has(INITTAB)? => true,
+            Kind::BusyBox => {
+                let (old, (early, line)) =
+                    (host.read(INITTAB, MAX_SCRIPT)?, self.inittab_lines(program));
+                inittab::with_hook(&old, early.as_deref(), Some(&line)) == old
+            }
+        };
+        if is_intact {
+            Ok(())
+        } else {
+            self.add(program, host)
+        }
+    }
+
     /// Makes the rest of the boot use the files that `ccm undo --boot` has restored at these paths.
     #[doc(hidden)]
     pub fn load<'a>(mut paths: impl Iterator<Item = &'a str>, host: &mut dyn Host) {
@@ -260,11 +291,8 @@ impl Hook {
                 command::run(&["sync"], host)
             }
             Kind::BusyBox => {
-                // The directory goes if ccm replaces the script. ccm needs the mounts of rcS.
-                let early =
-                    format!("::sysinit:/bin/sh -c '[ ! -d {program}.d ] || {program}'{ARGUMENTS}");
-                let early = self.has_script.then_some(&*early);
-                set_inittab(early, Some(&format!("::sysinit:{run}")), host)
+                let (early, line) = self.inittab_lines(program);
+                set_inittab(early.as_deref(), Some(&line), host)
             }
             Kind::Runit => {
                 let script = format!("#!/bin/sh\n# {ABOUT}\nsv once .\nexec {run}\n");
@@ -272,6 +300,16 @@ impl Hook {
                 links::make(&runit_link(host)?, RUNIT_FOLDER, host)
             }
         }
+    }
+
+    /// The line that comes before BusyBox's init scripts, if there is one, and the line after them.
+    fn inittab_lines(&self, program: &str) -> (Option<String>, String) {
+        // The directory goes if ccm replaces the script. ccm needs the mounts of rcS.
+        let early = format!("::sysinit:/bin/sh -c '[ ! -d {program}.d ] || {program}'{ARGUMENTS}");
+        (
+            self.has_script.then_some(early),
+            format!("::sysinit:{program}{ARGUMENTS}"),
+        )
     }
 
     /// Removes the hook of any init system. Nothing is written if there is none.
@@ -336,31 +374,9 @@ fn runit_link(host: &dyn Host) -> Result<String> {
     runit::link(&Unit::find(NAME, init, host)?, host)
 }
 
-/// Whether a line of BusyBox's inittab runs the init scripts.
-fn starts_services(line: &str) -> bool {
-    !line.starts_with('#') && line.contains("::sysinit:") && line.contains("/rcS")
-}
-
-/// Sets or removes the hook's lines in `/etc/inittab`. `early` comes before the init scripts. `line`
-/// is appended, so BusyBox runs it after the other `sysinit` lines.
+/// Sets or removes the hook's lines in `/etc/inittab`: see [`inittab::with_hook`].
 fn set_inittab(early: Option<&str>, line: Option<&str>, host: &mut dyn Host) -> Result<()> {
-    let edit = |old: Option<&[u8]>| {
-        let is_hook = |line: &&[u8]| {
-            let line = lines::text(line);
-            line.starts_with("::sysinit:") && line.ends_with(ARGUMENTS)
-        };
-        let mut new = Vec::new();
-        for kept in lines::split(old.unwrap_or_default()).filter(|line| !is_hook(line)) {
-            if let Some(early) = early.filter(|_| starts_services(&lines::text(kept))) {
-                lines::push(&mut new, early);
-            }
-            new.extend(kept);
-        }
-        if let Some(line) = line {
-            lines::push(&mut new, line);
-        }
-        Ok(new)
-    };
+    let edit = |old: Option<&[u8]>| Ok(inittab::with_hook(old.unwrap_or_default(), early, line));
     let path = TextFile::at(INITTAB, host)?.path;
     host.write(&path, Content::Edited(&edit), &Attributes::default())
         .map(drop)
