@@ -133,22 +133,31 @@ impl<'a> Filter<'a> {
     }
 
     /// Reads the patterns of the site's folder and of those above it, up to the top of the
-    /// repository. A folder that another user can write to ends the search too.
+    /// repository. A folder of another user ends the search too. So does one that all can write to,
+    /// unless it is in a checkout of the site's owner: build servers often clone with umask 0.
     fn start_in(&mut self, folder: &str) -> Result<()> {
         let fail = |error| io_fault("open", folder, &error);
         let real = fs::canonicalize(format!("{folder}/")).map_err(fail)?;
         let owner = fs::metadata(&real).map_err(fail)?.uid();
-        let is_own = |meta: Metadata| meta.uid() == owner && meta.mode() & 0o002 == 0;
+        let is_foreign =
+            |path: &Path| fs::symlink_metadata(path).is_ok_and(|meta| meta.uid() != owner);
+        let repository = real.ancestors().find_map(|above| {
+            let mut markers = ignore::VERSION_CONTROL.iter().map(|name| above.join(name));
+            markers.find(|marker| marker.exists())
+        });
+        let is_own_checkout = repository
+            .as_deref()
+            .is_some_and(|marker| !is_foreign(marker));
         let with_slash = |path: &Path| path.join("").to_string_lossy().into_owned();
         for above in real.ancestors() {
+            let may_be_open = is_own_checkout && !is_foreign(&above.join(self.file));
+            let is_own =
+                |meta: Metadata| meta.uid() == owner && (may_be_open || meta.mode() & 0o002 == 0);
             if above != real && !fs::metadata(above).is_ok_and(is_own) {
                 break;
             }
             self.read_patterns(&above.to_string_lossy(), &with_slash(above))?;
-            if ignore::VERSION_CONTROL
-                .iter()
-                .any(|name| above.join(name).exists())
-            {
+            if repository.as_deref().and_then(Path::parent) == Some(above) {
                 break;
             }
         }
