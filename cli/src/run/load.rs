@@ -77,7 +77,30 @@ impl Loader {
         if directory.is_empty() {
             return self.hand_over(host, console, loaded);
         }
+        if loaded.digest.is_some() {
+            return self.skip_generated(host, console, loaded);
+        }
         Ok(loaded)
+    }
+
+    /// Replaces the generated manifest of a bundle that is a child by the manifest that its author
+    /// wrote, which then gets the `data` of the `apply`.
+    fn skip_generated(&self, host: &Linux, console: &Console, mut child: Loaded) -> Result<Loaded> {
+        // The manifest of a bundle may lead to a composed one.
+        for _ in 0..2 {
+            let handover = Handover::of(&child.source);
+            let Some(handover) = handover.filter(|handover| handover.modules.is_none()) else {
+                break;
+            };
+            let file = handover.path(&child.directory, child.unpacked)?;
+            let main = self.load_file(host, console, ".", &file)?;
+            child = Loaded {
+                identity: child.identity,
+                digest: child.digest,
+                ..main
+            };
+        }
+        Ok(child)
     }
 
     /// Replaces a generated top manifest by the manifest that it hands the run over to. The run

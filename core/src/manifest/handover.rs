@@ -5,7 +5,8 @@
 //! `shared_data`, `secrets` and `fail_on_error` hold for everything. The resources before the
 //! `apply` become the first child of that manifest.
 //!
-//! Anywhere but at the top of a run, and for ccm 0.4.0, the `apply` is an ordinary one.
+//! A bundle that is a child hands over too, unless it has such resources. Anywhere else, and for
+//! ccm 0.4.0, the `apply` is an ordinary one.
 
 use alloc::format;
 use alloc::string::String;
