@@ -106,7 +106,7 @@ impl Publish {
             )));
         }
         let manifests = Manifests::of(&mesh, &files.record);
-        let mut sites = Sites::of(&manifests, host);
+        let mut sites = Sites::of(&manifests, host)?;
         for file in self.key.iter().chain(&self.hiera) {
             sites.left_out.add(file);
         }

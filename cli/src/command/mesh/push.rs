@@ -34,7 +34,7 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     (call.command, call.arguments) = (vec!["apply"], vec!["mesh".into()]);
     let request = job::request(&mut call, &mut settings, host, console)?;
     let manifests = Manifests::of(&mesh, &files.record);
-    let mut sites = Sites::of(&manifests, host);
+    let mut sites = Sites::of(&manifests, host)?;
     request
         .files
         .iter()

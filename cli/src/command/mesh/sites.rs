@@ -5,6 +5,7 @@ use ccm_core::host::{FileKind, Files};
 use ccm_core::manifest::{SecretFile, Unsent};
 use ccm_core::span::Source;
 use ccm_core::text::path;
+use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result};
 use ccm_platform::bundle::LeftOut;
 use ccm_platform::site::Site;
@@ -22,28 +23,35 @@ pub(super) struct Sites<'a> {
 impl<'a> Sites<'a> {
     /// Leaves out the private files of all machines, since a folder that one machine gets may hold
     /// those of another.
-    pub(super) fn of(manifests: &'a Manifests<'a>, host: &Linux) -> Self {
+    ///
+    /// # Errors
+    /// If a manifest is so broken that its `secrets` are not known. Other mistakes are reported for
+    /// their own machine, which `--only` may leave out.
+    pub(super) fn of(manifests: &'a Manifests<'a>, host: &Linux) -> Result<Self> {
         let Manifests {
             mesh, directory, ..
         } = manifests;
         let mut left_out = private_files(directory);
-        for written in mesh.record().names().filter_map(|node| mesh.manifest(node)) {
-            let file = source::manifest_of(&path::join(&[directory, written]));
-            // A broken manifest is reported for its own machine, which `--only` may leave out.
-            let Ok(manifest) = file.and_then(|file| source::load_data(host, &file)) else {
+        for node in mesh.record().names() {
+            let file = mesh
+                .manifest(node)
+                .map(|written| path::join(&[directory, written]));
+            let Some(Ok(file)) = file.as_deref().map(source::manifest_of) else {
                 continue;
             };
             for name in DATA_FILES {
-                left_out.add(&path::join(&[&manifest.folder, name]));
+                left_out.add(&path::join(&[&path::parent(&file), name]));
             }
-            for file in SecretFile::all_of(&manifest.into_data()).unwrap_or_default() {
+            let secrets = secrets_of(&file, host)
+                .map_err(|error| error.doing(format!("looking for the secrets of {node}")))?;
+            for file in secrets {
                 left_out.add(&file.name);
             }
         }
-        Self {
+        Ok(Self {
             manifests,
             left_out,
-        }
+        })
     }
 
     /// A machine's composed manifest, and a collection that has only that manifest.
@@ -81,4 +89,22 @@ impl<'a> Sites<'a> {
         }
         Ok(unsent.warnings)
     }
+}
+
+/// The files of secrets that the manifest in `file` lists.
+///
+/// # Errors
+/// If the manifest has the word `secrets`, and it or that list is invalid.
+fn secrets_of(file: &str, host: &Linux) -> Result<Vec<SecretFile>> {
+    let has_word = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).contains("secrets");
+    let manifest = match source::load_data(host, file) {
+        Ok(loaded) => loaded.into_data(),
+        // One byte that is not UTF-8 is enough for this error.
+        Err(error) if host.read(file, 16 << 20).is_ok_and(has_word) => return Err(error),
+        Err(_) => return Ok(Vec::new()),
+    };
+    if manifest.text().contains("secrets") {
+        yaml::read(&manifest, &Limits::default())?;
+    }
+    SecretFile::all_of(&manifest)
 }
