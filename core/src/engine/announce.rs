@@ -10,7 +10,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::render::Env;
-use crate::resource::system::manifests::{Child, Content, Gap, Manifest};
+use crate::resource::system::manifests::{Child, Content, Gap, Manifest, is_seed};
 use crate::resource::{Planned, Ready};
 use crate::text::address::{has_scheme, is_remote, local_path};
 use crate::value::{NameMap, Text};
@@ -31,7 +31,7 @@ pub(super) struct ReadAhead {
 /// Pushes the manifest of `plan` onto the stack of running manifests.
 pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     let state = &stage.session.known.run;
-    let manifest = listed(plan, run, current_place(stage), stage);
+    let manifest = listed(plan, run, current_place(stage), false, stage);
     state.managed.begin(
         &manifest,
         plan.world.unpacked(),
@@ -66,6 +66,16 @@ pub(super) fn forget_current(stage: &Stage<'_>) {
     let place = current_place(stage);
     let mut manifests = stage.session.known.run.manifests.borrow_mut();
     manifests.set(&place, Content::None, true);
+}
+
+/// Notes that `control` skips the current `apply`. `has_looked` says whether it has inspected the
+/// machine for that.
+pub(super) fn skip_current(has_looked: bool, stage: &Stage<'_>) {
+    forget_current(stage);
+    if has_looked {
+        let place = current_place(stage);
+        stage.session.known.run.manifests.borrow_mut().skip(&place);
+    }
 }
 
 /// Reads the child manifests that a resource must know, and checks that a sweep, such as `purge`,
@@ -115,13 +125,25 @@ fn current_place(stage: &Stage<'_>) -> Text {
 }
 
 /// Builds a plan's entry in the run's list of manifests.
-fn listed(plan: &Plan, run: &Run, place: Text, stage: &Stage<'_>) -> Rc<Manifest> {
+fn listed(
+    plan: &Plan,
+    run: &Run,
+    place: Text,
+    is_skipped: bool,
+    stage: &Stage<'_>,
+) -> Rc<Manifest> {
     let (env, all) = (plan.env(&*stage.host), plan.resources.iter());
+    let is_listed = |resource: &&Planned| match outlook(resource, &env) {
+        Outlook::MayRun if !is_skipped => true,
+        Outlook::MayRun | Outlook::NotNow => is_seed(resource),
+        Outlook::Never => false,
+    };
     let manifest = Manifest {
         place,
         chain: run.chain.clone(),
         world: plan.world.for_paths(),
-        resources: all.filter(|it| may_run(it, &env)).cloned().collect_small(),
+        resources: all.filter(is_listed).cloned().collect_small(),
+        is_skipped,
         applies: plan
             .applies()
             .map(|(at, it)| (at, it.clone()))
@@ -138,9 +160,23 @@ fn listed(plan: &Plan, run: &Run, place: Text, stage: &Stage<'_>) -> Rc<Manifest
     Rc::new(manifest)
 }
 
-/// Whether a resource may run. A `control` that cannot be evaluated yet may be true later.
-fn may_run(resource: &Planned, env: &Env<'_>) -> bool {
-    is_managed(&resource.common, env).unwrap_or(true)
+/// What `control` says about a resource ahead of its step.
+#[derive(PartialEq, Eq)]
+enum Outlook {
+    /// `control` is true, or cannot be evaluated yet.
+    MayRun,
+    /// `control` is false, but has inspected the machine, which may change.
+    NotNow,
+    Never,
+}
+
+fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
+    env.world().take_has_looked();
+    match is_managed(&resource.common, env) {
+        Ok(false) if env.world().take_has_looked() => Outlook::NotNow,
+        Ok(false) => Outlook::Never,
+        Ok(true) | Err(_) => Outlook::MayRun,
+    }
 }
 
 fn read_children(may_fetch: bool, run: &Run, stage: &mut Stage<'_>) -> Result<()> {
@@ -157,19 +193,37 @@ fn read_children(may_fetch: bool, run: &Run, stage: &mut Stage<'_>) -> Result<()
     Ok(())
 }
 
-/// Reads a child manifest. Errors are reported later, when its `apply` runs.
+/// Reads a child manifest, unless `control` rules that out.
 fn read_child(
+    place: &Text,
+    child: &Child,
+    may_fetch: bool,
+    run: &Run,
+    stage: &mut Stage<'_>,
+) -> Content {
+    let outlook = outlook(&child.apply, &Env::new(&child.parent.world, &*stage.host));
+    let is_skipped = outlook == Outlook::NotNow || child.is_skipped || child.parent.is_skipped;
+    if outlook == Outlook::Never || is_skipped && is_remote(&child.apply.common.name) {
+        return Content::None;
+    }
+    match read_manifest(place, child, may_fetch, is_skipped, run, stage) {
+        // A manifest that does not run need not be readable.
+        Content::Unknown(_) if is_skipped => Content::None,
+        content => content,
+    }
+}
+
+/// Reads a child manifest. Errors are reported later, when its `apply` runs.
+fn read_manifest(
     place: &Text,
     Child { parent, apply, .. }: &Child,
     may_fetch: bool,
+    is_skipped: bool,
     run: &Run,
     stage: &mut Stage<'_>,
 ) -> Content {
     let env = Env::new(&parent.world, &*stage.host);
     let (name, ahead) = (&apply.common.name, &mut stage.session.read_ahead);
-    if !may_run(apply, &env) {
-        return Content::None;
-    }
     if is_remote(name) && ahead.fetched.get(name).is_none() {
         ahead.is_outdated |= !may_fetch;
         match may_fetch.then(|| (stage.load)(parent.world.directory(), name)) {
@@ -184,7 +238,7 @@ fn read_child(
     if is_pipe(name, &env, &*stage.host) {
         return Content::Unknown(Gap::Unfetched);
     }
-    if !has_scheme(name) {
+    if !has_scheme(name) && !is_skipped {
         let managed = &stage.session.known.run.managed;
         managed.keep(&env.locate(name), &*stage.host);
     }
@@ -194,7 +248,7 @@ fn read_child(
     };
     let read = nested::read_ahead(apply, &env, &run, stage);
     match read.and_then(|(plan, run)| limit::admit(&plan, &run, stage).map(|()| (plan, run))) {
-        Ok((plan, run)) => Content::Read(listed(&plan, &run, place.clone(), stage)),
+        Ok((plan, run)) => Content::Read(listed(&plan, &run, place.clone(), is_skipped, stage)),
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),
         Err(_) if !is_remote(name) && matches!(kind(name, &env, &*stage.host), Ok(None)) => {
             Content::Unknown(Gap::Missing)

@@ -46,8 +46,11 @@ pub(crate) struct Manifest {
     pub(crate) chain: Vec<Text>,
     /// See [`World::for_paths`].
     pub(crate) world: World,
-    /// The resources that `control` does not rule out.
+    /// The resources that `control` does not rule out, and the [seeds](is_seed) that it rules out
+    /// only in the present state of the machine.
     pub(crate) resources: Vec<Planned>,
+    /// Whether such a `control` skips the whole manifest, so that only its seeds are listed.
+    pub(crate) is_skipped: bool,
     /// All `apply` resources, each with its index in the manifest.
     pub(crate) applies: Vec<(usize, Planned)>,
     /// The total number of resources in the manifest.
@@ -62,6 +65,8 @@ pub(crate) struct Child {
     content: Content,
     /// Whether the content is final, because the `apply` has run.
     is_final: bool,
+    /// Whether the run has skipped the `apply` because of the state of the machine.
+    pub(crate) is_skipped: bool,
 }
 
 /// The result of reading a child manifest.
@@ -81,6 +86,13 @@ pub(crate) enum Gap {
     /// The manifest or a file that it needs does not exist. Another resource may still write it.
     Missing,
     Unreadable,
+}
+
+/// Whether a resource may write its file only once. No later run could bring back what has become
+/// of such a file, so `purge` must spare it as long as the resource may run again.
+pub(crate) fn is_seed(resource: &Planned) -> bool {
+    let replace = resource.common.node("replace");
+    replace.is_some_and(|node| node.text() != Some("true"))
 }
 
 impl Child {
@@ -126,6 +138,15 @@ impl Manifests {
         }
     }
 
+    /// Notes that the run has skipped the `apply` at `place` because of the state of the machine.
+    /// A later sweep reads its seeds.
+    pub(crate) fn skip(&mut self, place: &Text) {
+        if let Some(child) = self.children.get_mut(place) {
+            child.is_skipped = true;
+            self.unread.insert(place.clone());
+        }
+    }
+
     fn add(&mut self, manifest: &Rc<Manifest>) {
         self.size += manifest.size;
         self.unlisted.push(manifest.clone());
@@ -135,6 +156,7 @@ impl Manifests {
                 apply: apply.clone(),
                 content: Content::None,
                 is_final: false,
+                is_skipped: false,
             };
             let place = manifest.place_of(*index);
             self.children.insert(place.clone(), child);
