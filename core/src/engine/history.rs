@@ -20,6 +20,7 @@ use super::event::Record;
 use super::id::EventId;
 use super::key::Key;
 use crate::resource::{Identity, Reference};
+use crate::roster::aliases_of;
 use crate::text::secret::{hide_credentials, hide_user_info};
 use crate::value::{NameMap, Text};
 
@@ -98,8 +99,9 @@ impl History {
             &mut self.add_to(&record.name, record, is_dry, identity).is_name,
             true,
         );
-        if let Some(alias) = &record.alias {
-            self.add_to(alias, record, is_dry, identity).is_alias |= *alias != record.name;
+        for alias in aliases_of(record.alias.as_deref()) {
+            self.add_to(&alias.into(), record, is_dry, identity)
+                .is_alias |= *alias != *record.name;
         }
         !is_repeated
     }
@@ -141,8 +143,8 @@ impl History {
 
     /// Marks a resource as failed after its event was already recorded as a change.
     pub(super) fn add_late_failure(&mut self, record: &Record, identity: Identity) {
-        for name in [&record.name].into_iter().chain(&record.alias) {
-            let key = Key::new(record.kind.clone(), name.clone());
+        for name in aliases_of(record.alias.as_deref()).chain([&*record.name]) {
+            let key = Key::new(record.kind.clone(), name.into());
             if let Some(past) = self.names.get_mut(&key) {
                 let marks = past.marks.get_or_insert_default();
                 marks.failures.insert(identity.attempt);

@@ -9,6 +9,7 @@ use super::{Event, Note, Session, Stage, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::resource::{Planned, Reference};
+use crate::roster::aliases_of;
 use crate::text::nearest::hint;
 use crate::value::{NameMap, Text};
 
@@ -34,7 +35,10 @@ pub(super) struct Earlier {
 impl Earlier {
     pub(super) fn add(&mut self, resource: &Planned) {
         let common = &resource.common;
-        for name in [&common.name].into_iter().chain(&common.alias) {
+        for name in [&*common.name]
+            .into_iter()
+            .chain(aliases_of(common.alias.as_deref()))
+        {
             self.add_name(resource.kind.name, name);
         }
     }

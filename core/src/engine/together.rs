@@ -9,6 +9,7 @@ use super::{Event, Plan, Run, Session, Stage, pending, wildcard};
 use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::resource::{Common, Planned, Ready, Reference, Undo};
+use crate::roster::aliases_of;
 use crate::value::NameMap;
 
 /// Resources that were prepared in one transaction, and have not run yet.
@@ -106,8 +107,8 @@ fn group<'a>(rest: &'a [Planned], session: &Session, checks_health: bool) -> &'a
             alias,
             ..
         } = &*resource.common;
-        for name in [name].into_iter().chain(alias) {
-            members.insert(name.clone(), ());
+        for name in aliases_of(alias.as_deref()).chain([&**name]) {
+            members.insert(name.into(), ());
         }
         let is_met = |reference: &Reference| session.is_met(reference).unwrap_or(false);
         // Whether a requirement may refer to a member of this group, by name or by wildcard. The

@@ -3,7 +3,8 @@
 //! A module's own alias wins; otherwise an alias means that of all modules. The composed manifest
 //! has one scope, so such references are rewritten to the names of the resources. Where a name is
 //! computed or not unique, the alias becomes `ALIAS@MODULE@ALIAS` instead, which wildcards for
-//! either end still match. All other manifests keep their bytes.
+//! either end still match. All other manifests keep their bytes. A machine's own manifest is not
+//! rewritten, so such a resource also answers to `ALIAS`: see [`aliases_of`].
 
 use alloc::format;
 use alloc::string::String;
@@ -40,6 +41,20 @@ impl Aliases {
     pub(super) fn rewritten(&self, machine: &Machine) -> Option<&NameMap<Vec<Node>>> {
         self.0.get(&list_of(machine))
     }
+}
+
+/// The aliases by which references find a resource: its own, and what that was before it was
+/// rewritten.
+pub(crate) fn aliases_of(alias: Option<&str>) -> impl Iterator<Item = &str> {
+    [alias, alias.and_then(as_written)].into_iter().flatten()
+}
+
+/// The `ALIAS` of `ALIAS@MODULE@ALIAS`. It may contain `@` itself.
+fn as_written(alias: &str) -> Option<&str> {
+    let before_module = (alias.matches('@').count() / 2).checked_sub(1)?;
+    let (end, _) = alias.match_indices('@').nth(before_module)?;
+    let (_, written) = alias[end + 1..].split_once('@')?;
+    (written == &alias[..end]).then_some(written)
 }
 
 fn list_of(machine: &Machine) -> String {

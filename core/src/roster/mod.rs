@@ -23,6 +23,7 @@ mod strict;
 pub mod view;
 pub mod wireguard;
 
+pub(crate) use aliases::aliases_of;
 pub use compose::{Composition, Mesh};
 pub use login::Logins;
 pub use module::Module;

@@ -44,6 +44,7 @@ use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Files;
 use crate::resource::{Common, Identity, Planned, Ready, Reference, Type};
+use crate::roster::aliases_of;
 use crate::text::secret::hide_user_info;
 use crate::value::{NameMap, Text};
 
@@ -569,9 +570,9 @@ fn name(to: &Reference) -> Text {
 /// The names by which a resource can be referenced: `type#name` and, if it has an alias,
 /// `type#alias`.
 fn names(kind: &Type, common: &Common) -> Vec<Text> {
-    let names = [Some(&common.name), common.alias.as_ref()];
-    let names = names.into_iter().flatten();
-    names
+    [&*common.name]
+        .into_iter()
+        .chain(aliases_of(common.alias.as_deref()))
         .map(|name| [kind.name, "#", &hide_user_info(name)].concat().into())
         .collect_small()
 }

@@ -14,6 +14,7 @@ use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
 use crate::host::Files;
 use crate::resource::{Identity, Planned, Ready, Reference};
+use crate::roster::aliases_of;
 use crate::text::secret::hide_credentials;
 use crate::value::NameMap;
 
@@ -138,11 +139,14 @@ impl Session {
         let common = &resource.common;
         self.held
             .add(resource.kind.name, &common.name, common.alias.as_deref());
-        [&common.name].into_iter().chain(&common.alias).all(|name| {
-            let name = [resource.kind.name, "#", name].concat();
-            let past = self.history_at(self.depth_of(&name)).named(&name);
-            past.is_none_or(|past| past.is_met())
-        })
+        [&*common.name]
+            .into_iter()
+            .chain(aliases_of(common.alias.as_deref()))
+            .all(|name| {
+                let name = [resource.kind.name, "#", name].concat();
+                let past = self.history_at(self.depth_of(&name)).named(&name);
+                past.is_none_or(|past| past.is_met())
+            })
     }
 
     /// Ends [`Session::hold`] for all resources.

@@ -14,6 +14,7 @@ use crate::engine::event::Record;
 use crate::engine::history::{History, Subscription};
 use crate::engine::wildcard;
 use crate::resource::{Common, Identity, Ready, Reference, Type};
+use crate::roster::aliases_of;
 use crate::text::secret::{hide_credentials, hide_user_info};
 use crate::value::{NameMap, Text};
 
@@ -40,7 +41,7 @@ pub(in crate::engine) struct Names {
 impl Names {
     pub(in crate::engine) fn add(&mut self, kind: &str, name: &str, alias: Option<&str>) {
         self.names.or_default(&[kind, "#", name].concat());
-        if let Some(alias) = alias {
+        for alias in aliases_of(alias) {
             self.aliases.or_default(&[kind, "#", alias].concat());
         }
     }
@@ -211,7 +212,10 @@ impl Session {
     /// each enclosing manifest.
     pub(in crate::engine) fn journal_names(&self, kind: &str, common: &Common) -> Vec<String> {
         let mut all = Vec::new();
-        for name in [&common.name].into_iter().chain(&common.alias) {
+        for name in [&*common.name]
+            .into_iter()
+            .chain(aliases_of(common.alias.as_deref()))
+        {
             let name = [kind, "#", name].concat();
             all.extend((0..=self.depth()).map(|depth| self.journal_name(&name, depth)));
         }

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 
 use crate::host::{FileKind, Host};
 use crate::resource::{Common, Extent, Known, Planned, Reference};
+use crate::roster::aliases_of;
 use crate::text::{path, wildcard};
 use crate::value::Text;
 
@@ -57,7 +58,8 @@ fn visit_paths(
     }
     let is_named = |resource: &Planned| {
         references.iter().any(|reference| {
-            let mut names = resource.common.alias.iter().chain([&resource.common.name]);
+            let mut names =
+                aliases_of(resource.common.alias.as_deref()).chain([&*resource.common.name]);
             reference.kind() == resource.kind.name
                 && names.any(|name| wildcard::matches(reference.name(), name))
         })
