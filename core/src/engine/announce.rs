@@ -203,7 +203,7 @@ fn read_child(
 ) -> Content {
     let outlook = outlook(&child.apply, &Env::new(&child.parent.world, &*stage.host));
     let is_skipped = outlook == Outlook::NotNow || child.is_skipped || child.parent.is_skipped;
-    if outlook == Outlook::Never || is_skipped && is_remote(&child.apply.common.name) {
+    if outlook == Outlook::Never {
         return Content::None;
     }
     match read_manifest(place, child, may_fetch, is_skipped, run, stage) {
