@@ -23,7 +23,8 @@ impl Env<'_> {
         site: Site,
     ) -> Result<()> {
         let parent = parent_path(&site, name);
-        self.absent(map, parent, name, usage, &|error| error.at(site.clone()))
+        let placed = |error: Error| error.at(site.clone());
+        self.absent(map, parent, name, usage, &|_| false, &placed)
     }
 
     /// Notes that `lookup` has found no value at `path`.
@@ -47,12 +48,14 @@ impl Env<'_> {
             }
             return Ok(());
         };
+        let is_computed = |name: &str| !self.caller.has_path_with(name);
         let (mut value, mut end) = (top, root.len());
         for name in names {
             let Some(map) = value.as_map() else { break };
             match map.field(name) {
                 None | Some(Value::Null) => {
-                    return self.absent(map, &path[..end], name, usage, &placed);
+                    let parent = &path[..end];
+                    return self.absent(map, parent, name, usage, &is_computed, &placed);
                 }
                 Some(member) => (value, end) = (member, end + 1 + name.len()),
             }
@@ -60,13 +63,15 @@ impl Env<'_> {
         Ok(())
     }
 
-    /// `parent` is the path of `map` as the code spells it, and `placed` adds the position.
+    /// `parent` is the path of `map` as the code spells it, and `placed` adds the position. A name
+    /// that `is_computed` cannot be misspelt.
     fn absent(
         &self,
         map: &Map,
         parent: &str,
         name: &str,
         usage: Usage,
+        is_computed: &dyn Fn(&str) -> bool,
         placed: &dyn Fn(Error) -> Error,
     ) -> Result<()> {
         let is_null = map.field(name).is_some();
@@ -89,13 +94,15 @@ impl Env<'_> {
                 .take(if is_null { 0 } else { COMPARED })
                 .map(|(key, _)| key)
         };
-        let near = keys().find(|key| is_one_edit(name, key));
+        let near = keys()
+            .find(|key| is_one_edit(name, key) && self.is_evidence(map, key, name))
+            .filter(|_| !is_computed(name));
         let mut similar = near.map(|key| &**key);
         let (severity, remedy) = match usage {
             Usage::Optional | Usage::Deliberate if near.is_none() => return Ok(()),
             Usage::Optional | Usage::Deliberate => (
-                // `wan` beside `lan` is usual, but `rakc` beside `rack` is not. Only variables such as
-                // `http_proxy` come in both cases.
+                // `wan` beside `lan` is usual, but `rakc` beside `rack` is not. A variable of the shell
+                // counts only if nothing reads it.
                 if similar.is_some_and(|key| has_same_letters(name, key))
                     && variable_of(root) != Some("environ")
                 {
@@ -105,10 +112,14 @@ impl Env<'_> {
                 },
                 "write the name as an index, such as Data[\"name\"]",
             ),
-            Usage::Read => (
-                Severity::Doubt,
-                "give a default with ?? or lookup(key, default)",
-            ),
+            Usage::Read => {
+                let mut names = keys().map(|key| &**key);
+                similar = similar.or_else(|| names.find(|key| is_one_edit(name, key)));
+                (
+                    Severity::Doubt,
+                    "give a default with ?? or lookup(key, default)",
+                )
+            }
             Usage::Printed => {
                 similar = nearest(name, keys().map(|key| &**key));
                 // A lower-case root is a variable of the template, such as the entry of a loop.
@@ -147,6 +158,17 @@ impl Env<'_> {
         }
         self.world.slips.add(slip);
         Ok(())
+    }
+
+    /// Whether the similar `key` of `map` suggests that `name` is misspelt. Nobody is expected to read
+    /// a built-in fact or a variable of the shell, so `gpu` beside `cpu` means nothing.
+    fn is_evidence(&self, map: &Map, key: &str, name: &str) -> bool {
+        let is = |variable: &Value| variable.as_map().is_some_and(|own| own.is(map));
+        if is(self.world.environ()) {
+            // Variables such as `http_proxy` come in both cases.
+            return has_same_letters(name, key) && !name.eq_ignore_ascii_case(key);
+        }
+        has_same_letters(name, key) || !(is(self.world.facts()) && BUILT_IN.contains(&key))
     }
 
     /// Refuses to go on without a fact that a broken file of facts may hold.
@@ -309,6 +331,9 @@ fn members(value: &Value) -> Vec<&Value> {
 
 /// The names of the variables in the paths of `lookup`.
 const ROOTS: [&str; 5] = ["facts", "data", "environ", "item", "key"];
+
+/// The top-level facts that no author has set.
+const BUILT_IN: [&str; 6] = ["cpu", "host", "memory", "network", "offline", "partition"];
 
 /// The maximum length of a path that is examined.
 const LONGEST: usize = 200;

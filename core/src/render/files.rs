@@ -183,7 +183,7 @@ impl Functions for FileTemplates<'_> {
     fn call(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
         match name {
             "render" => self.partial(arguments, fuel),
-            "template" | "jet" => self
+            "template" | "jet" | "lookup" => self
                 .env
                 .in_code(self.current.borrow().text())
                 .call(name, arguments, fuel),

@@ -273,7 +273,8 @@ impl<'a> Env<'a> {
     /// As [`Env::typed`], and if the result is not a boolean.
     pub fn condition(&self, expression: &str) -> Result<bool> {
         let fuel = Fuel::new();
-        let scope = self.scope(&fuel);
+        let env = self.in_code(expression);
+        let scope = env.scope(&fuel);
         let compile = |source: &Source| Program::compile_bool(source, &scope);
         cached(&self.compiled().conditions, expression, compile)?
             .evaluate_bool(&scope)

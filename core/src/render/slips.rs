@@ -290,6 +290,14 @@ fn meant_boolean(text: &str) -> Option<bool> {
     looks_like("true", ["yes", "on"]).then_some(true)
 }
 
+/// The position of the first `word` in `text` that is not the start of a longer name.
+pub(super) fn find_word(text: &str, word: &str) -> Option<usize> {
+    let is_of_name = |letter: char| letter.is_alphanumeric() || letter == '_';
+    text.match_indices(word)
+        .map(|(at, _)| at)
+        .find(|at| !text[at + word.len()..].starts_with(is_of_name))
+}
+
 /// The next thousand characters of `text` from `start` on.
 fn nearby(text: &str, start: usize) -> &str {
     let rest = text.get(start..).unwrap_or("");

@@ -5,6 +5,7 @@
 
 use alloc::format;
 
+use super::slips::find_word;
 use super::{Env, Severity, whole_expression};
 use crate::error::{Error, Result};
 use crate::host::FileKind;
@@ -87,6 +88,11 @@ impl<'a> Env<'a> {
 }
 
 impl Caller<'_> {
+    /// Whether the code spells `name` as a part of a path.
+    pub(super) fn has_path_with(&self, name: &str) -> bool {
+        find_word(self.code, &format!(".{name}")).is_some()
+    }
+
     /// Whether the code passes `given` in quotes to `template` or `jet`, also through a pipe.
     fn has_literal(&self, given: &str) -> bool {
         self.code.match_indices(given).any(|(at, _)| {

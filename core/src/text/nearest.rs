@@ -53,14 +53,33 @@ pub fn hint<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> alloc::
 /// Whether two names differ only in case and by at most one edit or swap. Very short names, and
 /// names that differ in a digit, such as `eth0` and `eth1`, are taken as different.
 pub(crate) fn is_one_edit(name: &str, other: &str) -> bool {
+    edit_between(name, other).is_some()
+}
+
+/// Whether two names differ only in case, by a swap or by a doubled letter. Any other edit often
+/// gives another word, as in `lan` and `wan`, or `user` and `users`.
+pub(crate) fn has_same_letters(name: &str, other: &str) -> bool {
+    edit_between(name, other).is_some_and(|edit| edit != Edit::OtherLetter)
+}
+
+/// How two similar names differ.
+#[derive(PartialEq, Eq)]
+enum Edit {
+    Case,
+    Swap,
+    Doubled,
+    OtherLetter,
+}
+
+fn edit_between(name: &str, other: &str) -> Option<Edit> {
     if name.len().abs_diff(other.len()) > 1 {
-        return false;
+        return None;
     }
-    let (mut a, mut b) = (name.as_bytes(), other.as_bytes());
+    let (mut a, mut b, mut before) = (name.as_bytes(), other.as_bytes(), 0);
     while let ([x, rest @ ..], [y, others @ ..]) = (a, b)
         && x.eq_ignore_ascii_case(y)
     {
-        (a, b) = (rest, others);
+        (a, b, before) = (rest, others, *x);
     }
     while let ([rest @ .., x], [others @ .., y]) = (a, b)
         && x.eq_ignore_ascii_case(y)
@@ -68,21 +87,15 @@ pub(crate) fn is_one_edit(name: &str, other: &str) -> bool {
         (a, b) = (rest, others);
     }
     match (a, b) {
-        ([], []) => name != other,
-        _ if a.iter().chain(b).all(u8::is_ascii_digit) => false,
-        ([w, x], [y, z]) => w.eq_ignore_ascii_case(z) && x.eq_ignore_ascii_case(y),
-        _ => a.len().max(b.len()) == 1 && name.len().max(other.len()) > 2,
+        ([], []) => (name != other).then_some(Edit::Case),
+        _ if a.iter().chain(b).all(u8::is_ascii_digit) => None,
+        ([w, x], [y, z]) => {
+            (w.eq_ignore_ascii_case(z) && x.eq_ignore_ascii_case(y)).then_some(Edit::Swap)
+        }
+        _ if a.len().max(b.len()) > 1 || name.len().max(other.len()) <= 2 => None,
+        ([x], []) | ([], [x]) if x.eq_ignore_ascii_case(&before) => Some(Edit::Doubled),
+        _ => Some(Edit::OtherLetter),
     }
-}
-
-/// Whether two names differ only in the order, the case or the repetition of their letters.
-pub(crate) fn has_same_letters(one: &str, other: &str) -> bool {
-    let letters = |name: &str| {
-        name.bytes().fold(0_u128, |set, byte| {
-            set | 1 << (byte.to_ascii_lowercase() % 128)
-        })
-    };
-    letters(one) == letters(other)
 }
 
 fn folded(name: &str) -> Option<Vec<char>> {
@@ -132,6 +145,18 @@ mod tests {
     #[test]
     fn a_difference_in_case_is_the_closest() {
         assert_eq!(nearest("facts", ["fact", "Facts"]), Some("Facts"));
+    }
+
+    #[test]
+    fn an_added_letter_keeps_the_letters_only_if_it_doubles_its_neighbour() {
+        for name in ["Server", "sevrer", "sserver", "serrver", "serverr"] {
+            assert!(has_same_letters(name, "server"), "{name}");
+            assert!(has_same_letters("server", name), "{name}");
+        }
+        for name in ["servers", "sever", "serves", "rserver"] {
+            assert!(is_one_edit(name, "server"), "{name}");
+            assert!(!has_same_letters(name, "server"), "{name}");
+        }
     }
 
     #[test]

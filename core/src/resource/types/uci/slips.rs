@@ -90,33 +90,21 @@ pub(super) fn warning(
         .find_map(|option| {
             let near = known
                 .iter()
-                .find(|other| is_similar(option, other) && !options.contains(other))?;
+                .find(|other| has_same_letters(option, other) && !options.contains(other))?;
             Some(missing("option", option, near))
         })
 }
 
 fn nearly_selects(selector: Selector<'_>, section: &Section, config: &Config) -> bool {
     match selector {
-        Selector::Named(name) => !section.is_unnamed() && is_similar(name, &section.name()),
+        Selector::Named(name) => !section.is_unnamed() && has_same_letters(name, &section.name()),
         Selector::ByOption(_, option, wanted) => {
             config.value(section, option).is_some_and(|value| {
-                is_similar(wanted, value) || wanted.strip_prefix('=') == Some(value)
+                has_same_letters(wanted, value) || wanted.strip_prefix('=') == Some(value)
             })
         }
         Selector::Numbered(..) | Selector::ByOptions(..) => false,
     }
-}
-
-/// Whether two names differ by case, by a swap or by a doubled letter.
-fn is_similar(name: &str, other: &str) -> bool {
-    let is_substitution = name.len() == other.len()
-        && name
-            .bytes()
-            .zip(other.bytes())
-            .filter(|(a, b)| !a.eq_ignore_ascii_case(b))
-            .count()
-            == 1;
-    is_one_edit(name, other) && has_same_letters(name, other) && !is_substitution
 }
 
 /// Limits that keep the work for one resource constant.
