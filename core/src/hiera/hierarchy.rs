@@ -113,8 +113,11 @@ impl Level<'_> {
             Known::Missing(nearest) => {
                 let near =
                     nearest.map_or_else(String::new, |near| format!("did you mean {near}? "));
-                let reason =
-                    format!("fact {path} does not exist; {near}\"ccm facts\" lists the facts");
+                let name = path.get("facts.".len()..)?;
+                let reason = format!(
+                    "fact {path} does not exist; {near}\"ccm facts\" lists the facts; if only some \
+                     machines have it, write lookup('facts.{name}', '')"
+                );
                 Some((path, reason))
             }
         }

@@ -246,10 +246,15 @@ impl Document {
             }
             resolved.note_nils(env, self.source());
             let slips = env.world().slips.len();
+            let lacks_default = &env.world().slips.lacks_default;
+            lacks_default.set(false);
             let filled = env.level(level.text, fuel);
             let filled = filled.map_err(|fault| level.blame(fault))?;
             let (name, counts) = (filled.text, filled.matched);
-            if !counts && let Some((fact, reason)) = level.unknown_path(env.world()) {
+            if !counts
+                && lacks_default.get()
+                && let Some((fact, reason)) = level.unknown_path(env.world())
+            {
                 resolved.warn_of_level(level, Some(reason));
                 let warning = resolved.warnings.pop();
                 resolved
@@ -550,9 +555,19 @@ mod tests {
             assert_eq!(warnings(family, fine), "");
         }
         assert_eq!(warnings("site:{{ lookup('facts.site') }}", "site:x"), "");
-        assert_eq!(
-            warnings("site:{{ lookup('facts.rack', 'none') }}", "site:x"),
-            ""
+        for optional in [
+            "lookup('facts.rack', 'none')",
+            "lookup('facts.rack.room', '')",
+            "Facts.rack ?? ''",
+            "Facts.rack?.room ?? Facts.room ?? ''",
+            "Facts.rack != nil ? Facts.rack : ''",
+        ] {
+            let level = format!("site:{{{{ {optional} }}}}");
+            assert_eq!(warnings(&level, "site:x"), "", "{optional}");
+        }
+        assert!(
+            warnings("site:{{ Facts.rack?.room }}", "site:x")
+                .contains("write lookup('facts.rack', '')")
         );
     }
 

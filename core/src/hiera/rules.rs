@@ -189,7 +189,10 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
                 text
             };
             resolved.warn(
-                format!("unknown annotation {text} on key {key}, expected @require or @validate"),
+                format!(
+                    "unknown annotation {text} on key {key}, expected @require or @validate; start \
+                     any other comment with ##"
+                ),
                 Some(site),
             );
             continue;

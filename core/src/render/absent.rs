@@ -79,6 +79,9 @@ impl Env<'_> {
         if !is_null {
             self.require_all_facts(map, root, name).map_err(placed)?;
         }
+        if usage == Usage::Read {
+            self.world.slips.lacks_default.set(true);
+        }
         let is_allowed = usage == Usage::Deliberate || usage == Usage::Optional && is_null;
         // Data that reads data has a warning of its own.
         if is_allowed

@@ -446,6 +446,7 @@ impl<'a> Env<'a> {
             (Printed::AsNil, Nil::Noted(noted)) => {
                 // One warning is enough.
                 self.world.slips.truncate(earlier);
+                self.world.slips.lacks_default.set(true);
                 noted.borrow_mut().push(inner.to_owned());
             }
             (Printed::AsNil, Nil::Printed) => {}

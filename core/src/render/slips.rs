@@ -82,6 +82,8 @@ pub(crate) struct Slips {
     list: RefCell<Vec<Slip>>,
     /// The notices that were examined since the slips were last taken.
     examined: Cell<usize>,
+    /// Whether code has read a missing value without a default or a test.
+    pub(crate) lacks_default: Cell<bool>,
     /// The manifest and its directory.
     pub(crate) manifest: Option<(Source, String)>,
     /// The names in the code of the manifest, its templates and its children.
@@ -234,19 +236,25 @@ impl Env<'_> {
             return;
         }
         // As in `if Data.dns`, followed by `UseDNS [[ Data.dns ]]`.
-        let is_also_printed = || {
-            let all = site.source.text();
-            let body = nearby(all, site.span.end as usize).split(" end").next();
-            body.unwrap_or("").contains(site.span.of(all).trim())
-        };
-        let is_doubt = text.eq_ignore_ascii_case("false") && is_also_printed();
+        let all = site.source.text();
+        let after = nearby(all, site.span.end as usize);
+        let body = find_word(after, " end").map_or(after, |end| &after[..end]);
+        let is_also_printed = find_word(body, site.span.of(all).trim()).is_some();
+        let is_doubt = text.eq_ignore_ascii_case("false") && is_also_printed;
         let severity = if is_doubt {
             Severity::Doubt
         } else {
             Severity::Mistake
         };
-        let text = "no, off and \"false\" are strings, so a condition treats them as true: write \
-            false without quotes in the data, or compare the text, as with == \"yes\"";
+        let remedy = if is_also_printed {
+            "to print such a text, test (x ?? \"\") != \"\", or use `with` in a Go template; to \
+             leave it out, write false without quotes in the data"
+        } else {
+            "write false without quotes in the data, or compare the text, as with == \"yes\""
+        };
+        let text = format!(
+            "no, off and \"false\" are strings, so a condition treats them as true: {remedy}"
+        );
         self.slip(severity, Error::invalid(text).at(site));
     }
 
