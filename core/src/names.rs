@@ -108,6 +108,8 @@ pub enum Notice<'a> {
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
     Needed,
+    /// Code that `strict` does not refuse, with the text of the warning.
+    Plain(&'static str),
     /// Code that right templates have too, with the text of the warning.
     Doubt(&'static str),
     /// Code with evidence of a slip, with the text of the warning.

@@ -114,7 +114,7 @@ impl Template {
         }
         Ok(Self {
             source: source.clone(),
-            parsed: parser::parse(source, tokens)
+            parsed: parser::parse(source, tokens, delimiters)
                 .map_err(|error| hints::with_hint(error, delimiters))?,
             delimiters: delimiters.clone(),
         })

@@ -8,6 +8,7 @@ use alloc::format;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::Delimiters;
 use super::ast::{
     Block, Catch, Closer, Command, Expr, ExprKind, Id, List, Name, Node, Parameter, Piece, Pipe,
     Set, Variable, Yield,
@@ -32,9 +33,15 @@ pub(super) struct Parsed {
     pub(super) names: NameMap<Id>,
     /// The warning about the first variable that is written between `{{` and `}}`.
     pub(super) in_braces: Option<(Notice<'static>, Span)>,
+    /// The first action that has only half of its left delimiter.
+    pub(super) half_action: Option<Span>,
 }
 
-pub(super) fn parse(source: &Source, tokens: Vec<Token>) -> Result<Parsed> {
+pub(super) fn parse(
+    source: &Source,
+    tokens: Vec<Token>,
+    delimiters: &Delimiters,
+) -> Result<Parsed> {
     let mut names = NameMap::default();
     names.insert(".".into(), Id::DOT);
     let mut parser = Parser {
@@ -45,11 +52,13 @@ pub(super) fn parse(source: &Source, tokens: Vec<Token>) -> Result<Parsed> {
         names,
         depth: 0,
         braces: Braces::default(),
+        delimiters,
     };
     let root = parser.template()?;
     Ok(Parsed {
         root,
         in_braces: parser.braces.notice(source.text(), &parser.tokens),
+        half_action: parser.braces.half_action,
         blocks: parser.blocks,
         names: parser.names,
     })
@@ -63,6 +72,7 @@ pub(super) struct Parser<'a> {
     names: NameMap<Id>,
     depth: u16,
     braces: Braces,
+    delimiters: &'a Delimiters,
 }
 
 /// A node, a part of a text node, or the end of a list.
@@ -249,7 +259,8 @@ impl Parser<'_> {
         let token = self.next();
         match token.kind {
             TokenKind::Text => {
-                self.braces.search(self.source.text(), token.span);
+                self.braces
+                    .search(self.source.text(), token.span, self.delimiters);
                 Ok(Part::Piece(Piece {
                     before: token.span.of(self.source.text()).into(),
                     variable: None,

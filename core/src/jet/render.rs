@@ -84,6 +84,7 @@ impl<'t> Runtime<'t> {
         if let Some((notice, span)) = template.parsed.in_braces {
             self.notice(notice, span)?;
         }
+        self.notice_half_action()?;
         self.list(&template.parsed.root)?;
         self.out.finish()
     }

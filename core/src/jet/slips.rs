@@ -3,42 +3,77 @@
 use alloc::format;
 use alloc::vec::Vec;
 
+use super::Delimiters;
 use super::ast::{Expr, ExprKind, Set};
 use super::lexer::{Keyword, Token, TokenKind, is_word};
 use super::render::Runtime;
 use super::value::Val;
 use crate::collect::CollectSmall;
 use crate::error::Result;
-use crate::names::Notice;
+use crate::names::{ITEM, KEY, Notice};
 use crate::span::Span;
 use crate::value::Value;
 
-/// The search for a variable of the template that is written as `{{ name }}`.
+/// The search for a variable of the template that is written as `{{ name }}` or `[ name ]]`.
 #[derive(Default)]
 pub(super) struct Braces {
     /// The declarations of the variables that are visible at the parser's position.
     pub(super) variables: Vec<Span>,
     found: Option<Span>,
+    pub(super) half_action: Option<Span>,
 }
 
 impl Braces {
     /// Searches the plain text at `span`.
     #[inline(never)]
-    pub(super) fn search(&mut self, source: &str, span: Span) {
+    pub(super) fn search(&mut self, source: &str, span: Span, delimiters: &Delimiters) {
+        if self.half_action.is_none() {
+            self.half_action = self.find_half_action(source, span, delimiters);
+        }
         let mut rest = span.of(source);
         while self.found.is_none()
             && let Some((before, after)) = rest.split_once("{{")
         {
             rest = after.trim_start_matches(['-', ' ']);
-            let name = &rest[..rest.len() - rest.trim_start_matches(is_word).len()];
-            let mut visible = self.variables.iter().rev().take(MOST_VARIABLES);
-            // `${{ name }}` belongs to GitHub's workflows, and `_("text")` translates.
-            if name != "_"
-                && !before.ends_with('$')
-                && visible.any(|known| known.of(source) == name)
-            {
+            let name = first_word(rest);
+            // `${{ name }}` belongs to GitHub's workflows.
+            if !before.ends_with('$') && self.is_variable(source, name) {
                 let start = span.end as usize - rest.len();
                 self.found = Some(Span::new(start, start + name.len()));
+            }
+        }
+    }
+
+    fn is_variable(&self, source: &str, name: &str) -> bool {
+        let mut visible = self.variables.iter().rev().take(MOST_VARIABLES);
+        // `_("text")` translates.
+        name != "_" && visible.any(|known| known.of(source) == name)
+    }
+
+    /// Finds a right delimiter that closes a single bracket with a variable after it.
+    fn find_half_action(&self, source: &str, span: Span, delimiters: &Delimiters) -> Option<Span> {
+        let (left, right) = delimiters.pair();
+        let (opening, closing) = (left.chars().next()?, right.chars().last()?);
+        let mut rest = span.of(source);
+        loop {
+            let (text, after) = rest.split_once(right)?;
+            rest = after;
+            let Some((before, code)) = split_at_open_bracket(text, opening, closing) else {
+                continue;
+            };
+            // As in `a[b[i]]` and `<![CDATA[ name ]]>`.
+            let follows_value = before.ends_with(is_word) || before.ends_with([']', ')']);
+            let is_foreign = follows_value && !code.starts_with(' ') || before.ends_with("CDATA");
+            let has_variable = code.split('(').any(|part| {
+                let name = first_word(part.trim_start_matches(['-', ' ']));
+                self.is_variable(source, name) || ["Data", "Facts", ITEM, KEY].contains(&name)
+            });
+            if has_variable && !is_foreign {
+                let end = span.end as usize - rest.len();
+                return Some(Span::new(
+                    end - right.len() - text.len() + before.len(),
+                    end,
+                ));
             }
         }
     }
@@ -70,6 +105,24 @@ impl Braces {
             span,
         ))
     }
+}
+
+fn first_word(text: &str) -> &str {
+    &text[..text.len() - text.trim_start_matches(is_word).len()]
+}
+
+/// Splits a text at the innermost bracket that its last line leaves open.
+fn split_at_open_bracket(text: &str, opening: char, closing: char) -> Option<(&str, &str)> {
+    let mut depth = 0_usize;
+    for (at, letter) in text.char_indices().rev() {
+        if letter == '\n' {
+            break;
+        } else if letter == opening && depth == 0 {
+            return Some((&text[..at], &text[at + letter.len_utf8()..]));
+        }
+        depth = depth + usize::from(letter == closing) - usize::from(letter == opening);
+    }
+    None
 }
 
 /// Whether the body of a loop only prints its variable or compares it with text, and does not read
@@ -106,6 +159,15 @@ pub(super) fn is_used_as_entry(source: &str, variable: Span, body: &[Token]) -> 
 }
 
 impl Runtime<'_> {
+    /// Warns of an action that has only half of its left delimiter.
+    #[inline(never)]
+    pub(super) fn notice_half_action(&self) -> Result<()> {
+        let text = "a variable after half a delimiter is treated as plain text: complete the \
+            delimiter, as in [[ name ]]; to keep the text, write [[ `TEXT` ]]";
+        let found = self.template.parsed.half_action;
+        found.map_or(Ok(()), |span| self.notice(Notice::Plain(text), span))
+    }
+
     /// Warns if a loop takes the index of a list for its entry.
     #[inline(never)]
     pub(super) fn notice_index(&self, set: Option<&Set>, over: &Val, span: Span) -> Result<()> {

@@ -223,7 +223,7 @@ impl Env<'_> {
         }
         let source = self.template_file(given, fuel)?;
         self.warn_of_argument(&source);
-        self.examine_file(&source, ("{{", "}}"));
+        self.examine_expressions(&source);
         self.typed_with(
             source.text(),
             &Pass {

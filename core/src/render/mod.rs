@@ -40,7 +40,7 @@ pub(crate) use slips::{Severity, Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
 pub use tree::literals;
-pub(crate) use unevaluated::{undelimited, value_mistake};
+pub(crate) use unevaluated::{unclosed, undelimited, value_mistake};
 pub(crate) use whole::whole_expression;
 pub use world::{Missing, World};
 pub(crate) use world::{Shared, Suspect};

@@ -13,7 +13,7 @@ use core::panic::RefUnwindSafe;
 
 use super::Env;
 use super::ciphertext::Ciphertext;
-use super::unevaluated::text_mistake;
+use super::unevaluated::{text_mistake, unclosed};
 use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
@@ -211,6 +211,16 @@ impl Env<'_> {
         }
     }
 
+    /// As [`Env::examine_file`], for a file with expressions.
+    #[inline(never)]
+    pub(super) fn examine_expressions(&self, file: &Source) {
+        if let Some(mistake) = text_mistake(file, ("{{", "}}")) {
+            self.slip(Severity::Mistake, mistake);
+        } else if let Some((span, warning)) = unclosed(file.text(), file.is_private()) {
+            self.slip(Severity::Plain, warning.at(file.at(span)));
+        }
+    }
+
     /// Applies the rule for what a language has noticed.
     pub(super) fn examine(&self, notice: Notice<'_>, site: Site) -> Result<()> {
         match notice {
@@ -221,6 +231,7 @@ impl Env<'_> {
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
             Notice::Needed => return Err(self.needed(site)),
             Notice::Doubt(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
+            Notice::Plain(text) => self.slip(Severity::Plain, Error::invalid(text).at(site)),
             Notice::Doubt(text) => self.slip(Severity::Doubt, Error::invalid(text).at(site)),
             Notice::Mistake(text) => self.slip(Severity::Mistake, Error::invalid(text).at(site)),
         }

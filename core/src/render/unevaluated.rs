@@ -12,6 +12,7 @@ use super::scan::expressions;
 use super::{Env, Known};
 use crate::collect::CollectSmall;
 use crate::error::Error;
+use crate::names::KEY;
 use crate::span::{Source, Span};
 use crate::text::bytes;
 
@@ -21,7 +22,7 @@ pub(crate) fn text_mistake(source: &Source, delimiters: (&str, &str)) -> Option<
     let conflict = text.starts_with(&CONFLICT[1..]).then_some(0);
     let range = match conflict.or_else(|| Some(text.find(CONFLICT)? + 1)) {
         Some(at) => at..at + "<<<<<<<".len(),
-        None => stray_code(text, delimiters)?,
+        None => stray_code(text, delimiters, code_length)?,
     };
     let message = message(text.get(range.clone())?, source.is_private(), delimiters);
     Some(Error::invalid(message).at(source.at(Span::new(range.start, range.end))))
@@ -30,10 +31,21 @@ pub(crate) fn text_mistake(source: &Source, delimiters: (&str, &str)) -> Option<
 /// Warns of code in a property or in data that would be copied as text.
 pub(crate) fn value_mistake(text: &str, is_private: bool) -> Option<String> {
     Some(message(
-        text.get(stray_code(text, BRACES)?)?,
+        text.get(stray_code(text, BRACES, code_length)?)?,
         is_private,
         BRACES,
     ))
+}
+
+/// Finds an expression that is never closed, in a text without a mistake. Returns its position and
+/// a plain warning, since the text of another program may look the same.
+pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
+    if !text.contains("${ ") && !text.contains(KEY) {
+        return None;
+    }
+    let range = stray_code(text, BRACES, unclosed_length)?;
+    let warning = Error::invalid(message(text.get(range.clone())?, is_private, BRACES));
+    Some((Span::new(range.start, range.end), warning.into_plain()))
 }
 
 /// Warns of a property that names an existing value without braces, or in the brackets of jet.
@@ -93,8 +105,13 @@ fn code_ranges(text: &str, delimiters: (&str, &str)) -> Option<Vec<Range<usize>>
     Some(ranges)
 }
 
-/// Finds the first apparent code outside of the delimiters.
-fn stray_code(text: &str, delimiters: (&str, &str)) -> Option<Range<usize>> {
+/// Finds the first apparent code outside of the delimiters. `length_of` recognises it, as
+/// [`code_length`] does.
+fn stray_code(
+    text: &str,
+    delimiters: (&str, &str),
+    length_of: fn(&str, usize, (&str, &str)) -> Option<usize>,
+) -> Option<Range<usize>> {
     let (opening, closing) = (delimiters.0.bytes().next()?, delimiters.1.bytes().last()?);
     let (mut from, mut depth, mut budget) = (0, 0_usize, 0..MOST_BRACKETS);
     let mut ranges = code_ranges(text, delimiters)?.into_iter();
@@ -106,7 +123,7 @@ fn stray_code(text: &str, delimiters: (&str, &str)) -> Option<Range<usize>> {
             if (byte == opening || byte == b'{' || byte == b'$')
                 && budget.next().is_some()
                 && let Some(rest) = plain.get(at..)
-                && let Some(length) = code_length(line_start(rest), depth, delimiters)
+                && let Some(length) = length_of(line_start(rest), depth, delimiters)
             {
                 return Some(from + at..from + at + length);
             }
@@ -157,8 +174,19 @@ fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<
     let code = inner.trim_start_matches(['-', ' ']);
     let is_code =
         code.starts_with(|letter: char| letter.is_alphabetic() || ".$!(".contains(letter));
-    let is_unbalanced = depth == 0 && !inner.ends_with('\\') && !inner.contains(half);
+    // In `${disks[n]} ]]` of bash, the bracket is closed before the delimiter.
+    let has_bracket = inner.contains(half) || inner.contains(right.chars().last()?);
+    let is_unbalanced = depth == 0 && !inner.ends_with('\\') && !has_bracket;
     (is_code && (is_unbalanced || names_variable(inner))).then(|| until(right))
+}
+
+/// The length of the unclosed expression with which `line` starts, if any. A shell has no space
+/// after `${`.
+fn unclosed_length(line: &str, _: usize, _: (&str, &str)) -> Option<usize> {
+    let code = line.strip_prefix("${").or(line.strip_prefix("{{"))?;
+    let is_spaced = line.starts_with("${ ") && code.trim_start().starts_with(char::is_alphabetic);
+    let mut words = code.split(|letter: char| !letter.is_alphanumeric() && !"._".contains(letter));
+    (is_spaced || words.any(|word| word == KEY)).then(|| line.trim_end().len())
 }
 
 /// Whether code has a word such as `Data.port` or `Item`. `.Data` belongs to other programs too.
@@ -240,10 +268,27 @@ mod tests {
                 r#"[[ "[[" ]] -f a ]] && grep '[^]]' <![CDATA[ a ]]> a[b[c]]"#,
                 JET,
             ),
+            (r#"[[ "[[" ]] -b ${disks[n]} ]] || exit"#, JET),
             ("{* was {{ Data.port }} *}", JET),
             ("[[ `{{ Data.port }}` ]]", JET),
         ] {
             assert_eq!(found(text, delimiters), None);
+        }
+    }
+
+    #[test]
+    fn an_expression_that_is_never_closed_is_found() {
+        for code in ["${ Key =", "${Key =", "{{ Key =", "${ upper(Environ.A) ="] {
+            let text = format!("ä {code} ${{ Item }}\n");
+            assert_eq!(unclosed(&text, false).unwrap().0.of(&text), code);
+        }
+        for text in [
+            "{{ '${ Key' }}",
+            "${Key}",
+            "Key ${name:-don't}",
+            "a {{ b ${ 1",
+        ] {
+            assert!(unclosed(text, false).is_none(), "{text}");
         }
     }
 

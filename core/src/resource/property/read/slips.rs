@@ -2,7 +2,7 @@
 
 use super::{Block, find};
 use crate::error::Error;
-use crate::render::{mistake_in, undelimited};
+use crate::render::{mistake_in, unclosed, undelimited};
 use crate::resource::property::Schema;
 use crate::text::bytes;
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number};
@@ -52,10 +52,12 @@ impl Block<'_> {
     pub(super) fn warn_of_mistake(&self, key: &str, node: &Node) {
         let doubt =
             || Some(Error::invalid(undelimited(node.text()?, &self.reading.env)?).into_doubt());
+        let plain = || Some(unclosed(node.text()?, self.reading.source.is_private())?.1);
         if !self.reading.is_repeated
             && let Some(slip) = mistake_in(node, self.reading.source)
                 .map(Error::invalid)
                 .or_else(doubt)
+                .or_else(plain)
             && !(matches!(key, "content" | "values")
                 && matches!(self.flag("template"), Ok(Some(false))))
         {
