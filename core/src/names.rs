@@ -100,6 +100,8 @@ pub enum Notice<'a> {
     Absent(&'a Map, &'a str, Usage),
     /// This placeholder is printed for null.
     Placeholder(&'static str),
+    /// A list with these items is printed in brackets.
+    List(&'a [Value]),
     /// A text is used as a condition.
     Condition(&'a [u8]),
     /// A text is compared with a value of another type.

@@ -8,7 +8,7 @@ use super::value::Val;
 use crate::error::Result;
 use crate::names::{Notice, Usage};
 use crate::span::Span;
-use crate::value::{Map, NameMap, Text};
+use crate::value::{Map, NameMap, Text, Value};
 
 /// A failed lookup: the map, the name of the missing field, and the span of the expression.
 type Field = (Map, Text, Span);
@@ -86,6 +86,23 @@ impl Runtime<'_> {
         self.scope
             .functions
             .notice(notice, self.template.source.at(span))
+    }
+
+    /// Reports that null or a list becomes text.
+    pub(super) fn notice_printed(&self, value: &Val, span: Span) -> Result<()> {
+        match value {
+            Val::Inside(Value::Null) => self.notice(Notice::Placeholder("<nil>"), span),
+            other => self.notice_list(other, span),
+        }
+    }
+
+    pub(super) fn notice_list(&self, value: &Val, span: Span) -> Result<()> {
+        match value {
+            Val::Plain(Value::List(items))
+            | Val::Inside(Value::List(items))
+            | Val::Texts(items) => self.notice(Notice::List(items), span),
+            _ => Ok(()),
+        }
     }
 
     #[inline(never)]

@@ -390,6 +390,7 @@ impl<'t> Runtime<'t> {
                 }
                 self.look_at(&left)?;
                 self.look_at(&right)?;
+                self.notice_list(&right, right_span)?;
                 let (left, right) = (left.joined(), right.joined());
                 self.scope.fuel.text(left.len() + right.len())?;
                 let joined = format!("{left}{right}");

@@ -118,23 +118,23 @@ impl<'t> Runtime<'t> {
             let Some(variable) = variable else { continue };
             match self.variables.get(&variable.name) {
                 Some(Slot::Item(items, at)) => match items.get(*at) {
-                    Some(Value::Null) => self.print_null(variable.span)?,
+                    Some(item @ (Value::Null | Value::List(_))) => {
+                        self.print(&Val::Inside(item.clone()), variable.span)?;
+                    }
                     Some(item) => self.out.data(item)?,
                     None => {}
                 },
-                Some(Slot::Value(Val::Inside(Value::Null))) => self.print_null(variable.span)?,
+                Some(Slot::Value(
+                    value @ (Val::Inside(Value::Null | Value::List(_))
+                    | Val::Plain(Value::List(_))
+                    | Val::Texts(_)),
+                )) => self.print(&value.clone(), variable.span)?,
                 Some(Slot::Value(Val::Missing)) => self.print_missing_variable(&variable.name)?,
                 Some(Slot::Value(value)) => self.out.value(value)?,
                 None => self.print_other(variable)?,
             }
         }
         Ok(())
-    }
-
-    #[cold]
-    fn print_null(&mut self, span: Span) -> Result<()> {
-        self.notice(Notice::Placeholder("<nil>"), span)?;
-        self.out.data(&Value::Null)
     }
 
     /// Prints a name that is not a variable: `.` or a function.
@@ -468,10 +468,8 @@ impl<'t> Runtime<'t> {
     }
 
     fn print(&mut self, value: &Val, span: Span) -> Result<()> {
-        match value {
-            Val::Inside(Value::Null) => self.print_null(span),
-            other => self.out.value(other),
-        }
+        self.out.value(value)?;
+        self.notice_printed(value, span)
     }
 
     /// Evaluates an expression as a condition.
@@ -540,9 +538,6 @@ impl<'t> Runtime<'t> {
         if matches!(value, Val::Missing) {
             return Err(self.fault(span, JetFault::InvalidValue("the value to print")));
         }
-        if matches!(value, Val::Inside(Value::Null)) {
-            self.notice(Notice::Placeholder("<nil>"), span)?;
-        }
         let weight = value.data().map_or(0, |data| data.extent().weight);
         // Charge for twice the size: an escaped byte can grow to six bytes, but few bytes need
         // escaping.
@@ -553,6 +548,7 @@ impl<'t> Runtime<'t> {
         )?;
         let mut text = String::new();
         value.print(&mut text);
+        self.notice_printed(value, span)?;
         self.out.push(&escape(text.as_bytes()))
     }
 }

@@ -291,7 +291,8 @@ pub(crate) fn message(
     let Some(message) = message else {
         return Ok(None);
     };
-    env.strict_text(&message.text).map(Some).map_err(|error| {
+    let text = env.allowing_lists().strict_text(&message.text);
+    text.map(Some).map_err(|error| {
         error
             .at(message.site.clone())
             .doing(format!("resolving {key}"))

@@ -178,8 +178,8 @@ fn placed(mut error: Error, start: &Site) -> Error {
     });
     if start.source.is_private() {
         error = error.reworded(|_| {
-            "an expression reads a missing name, or compares different types \
-             (not shown because the file is private)"
+            "an expression reads a missing name, compares different types, or prints a list \
+             without join (not shown because the file is private)"
                 .into()
         });
     }

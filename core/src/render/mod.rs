@@ -66,6 +66,7 @@ mod field;
 mod files;
 mod foreign;
 mod functions;
+mod lists;
 mod nearest;
 mod printf;
 mod reboot;
@@ -89,6 +90,8 @@ pub struct Env<'a> {
     world: &'a World,
     entry: Option<&'a Entry>,
     caller: Caller<'a>,
+    /// Whether a list can be printed into text without a warning.
+    allows_lists: bool,
     files: Option<&'a dyn Files>,
     network: Option<&'a dyn Network>,
     clock: Option<&'a dyn Clock>,
@@ -104,6 +107,7 @@ impl<'a> Env<'a> {
             world,
             entry: None,
             caller: Caller::default(),
+            allows_lists: false,
             files: Some(host),
             network: Some(host),
             clock: Some(host),
@@ -156,6 +160,7 @@ impl<'a> Env<'a> {
             world,
             entry: None,
             caller: Caller::default(),
+            allows_lists: false,
             files: None,
             network: None,
             clock: None,
@@ -171,6 +176,7 @@ impl<'a> Env<'a> {
             world,
             entry: None,
             caller: Caller::default(),
+            allows_lists: false,
             files: None,
             network: None,
             clock: Some(clock),
@@ -263,7 +269,8 @@ impl<'a> Env<'a> {
 
     /// Like [`Env::matched`], but also reports whether a list or map was printed.
     pub(crate) fn level(&self, text: &str, fuel: &Fuel) -> Result<Filled> {
-        self.filled(text, &Pass::of_other(fuel, Printed::AsNil))
+        self.allowing_lists()
+            .filled(text, &Pass::of_other(fuel, Printed::AsNil))
     }
 
     /// Evaluates an expression without braces that must result in a boolean: `if` and `unless` of a
@@ -371,6 +378,9 @@ impl<'a> Env<'a> {
                     filled.text.push_str(text);
                 }
                 other => append_bounded(&mut filled.text, other, &may_grow)?,
+            }
+            if let Value::List(items) = &value {
+                self.list_in_text(items, text, expression, pass);
             }
         }
         filled.text.push_str(text.get(plain..).unwrap_or(""));

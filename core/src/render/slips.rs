@@ -2,7 +2,7 @@
 //!
 //! Evaluation goes on after a slip, in runs and in `ccm check` alike. Whoever has started the
 //! evaluation takes the slips afterwards, with `manifest::slips`. `absent` has the rules for missing
-//! names, and `ciphertext` those for values that are still encrypted.
+//! names, `lists` those for printed lists, and `ciphertext` those for values that are still encrypted.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -189,6 +189,11 @@ impl Slips {
         self.examined.replace(self.examined.get().saturating_add(1)) < EXAMINED
     }
 
+    /// In `ccm check`: whether a value was missing that the target may have.
+    pub(super) fn has_open(&self) -> bool {
+        self.list.borrow().iter().any(|slip| slip.is_open)
+    }
+
     pub(super) fn has_error(&self) -> bool {
         self.list
             .borrow()
@@ -227,6 +232,7 @@ impl Env<'_> {
             Notice::Absent(map, name, usage) => return self.absent_member(map, name, usage, site),
             Notice::Indexed(text) => return self.world.slips.ciphertext.refuse_in(text),
             Notice::Placeholder(placeholder) => self.placeholder(placeholder, site),
+            Notice::List(items) => self.printed_list(items, site, &|error| error),
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
             Notice::Needed => return Err(self.needed(site)),

@@ -242,6 +242,9 @@ impl<'a> Renderer<'a> {
             other => {
                 let text = printf::sprint(slice::from_ref(other), self.fuel)
                     .map_err(|error| self.place(error, span))?;
+                if let Val::List(list) = other {
+                    self.notice(Notice::List(list.items()), span)?;
+                }
                 self.write(&text)
             }
         }

@@ -486,7 +486,7 @@ impl<'a> Block<'a> {
             // Without `each`, only warn about a list or a map in a name, and print it as the
             // reference does.
             Err(warning) if self.reading.entry.is_none() => {
-                let name = env.scalar_text(text).map_err(placed)?;
+                let name = env.allowing_lists().scalar_text(text).map_err(placed)?;
                 self.reading.warn(warning);
                 Ok(name)
             }

@@ -1,0 +1,77 @@
+//! The rule for a list that is printed into text, in all three languages.
+//!
+//! Few programs read `[a b]`, but it can be meant in a comment. A list of numbers is left alone, and
+//! so is a list that the author has converted with a function.
+
+use alloc::format;
+
+use super::slips::{Severity, Slip};
+use super::{Env, Pass, scan};
+use crate::error::Error;
+use crate::span::{Site, Source, Span};
+use crate::value::Value;
+
+impl Env<'_> {
+    /// This environment, for a text that may have lists: a message, or a name that warns itself.
+    pub(crate) fn allowing_lists(self) -> Self {
+        Self {
+            allows_lists: true,
+            ..self
+        }
+    }
+
+    /// Notes that the code at `site` prints a list. `placed` adds the outer position.
+    pub(super) fn printed_list(
+        &self,
+        items: &[Value],
+        site: Site,
+        placed: &dyn Fn(Error) -> Error,
+    ) {
+        let (severity, slips) = (severity_of(items), &self.world.slips);
+        if self.allows_lists || severity == Severity::Silent || !slips.may_examine() {
+            return;
+        }
+        // Other code may quote a secret.
+        let is_of_path = |letter: char| letter.is_alphanumeric() || "._$".contains(letter);
+        let code = Some(site.span.of(site.source.text()).trim())
+            .filter(|code| code.len() > 1 && code.chars().all(is_of_path))
+            .unwrap_or("the value");
+        let (result, remedy) = if severity == Severity::Mistake {
+            ("[a <nil>]", "remove its null, and ")
+        } else {
+            ("[a b]", "")
+        };
+        let error = Error::invalid(format!(
+            "{code} is a list, and is printed like {result}: {remedy}convert it with join; to keep \
+             the brackets, use string, or toString in a Go template"
+        ));
+        let mut slip = Slip::new(severity, placed(error.at(site)));
+        slip.is_open = severity == Severity::Mistake && slips.has_open();
+        slips.add(slip);
+    }
+
+    /// As [`Env::printed_list`], for an expression of `text`.
+    #[inline(never)]
+    pub(super) fn list_in_text(
+        &self,
+        items: &[Value],
+        text: &str,
+        expression: &scan::Found,
+        pass: &Pass<'_>,
+    ) {
+        let code = text.get(expression.inner.clone()).unwrap_or("");
+        let site = Source::anonymous(code).at(Span::new(0, code.len()));
+        self.printed_list(items, site, &|error| pass.sited(error, expression));
+    }
+}
+
+/// The nesting limit of values bounds the recursion.
+fn severity_of(items: &[Value]) -> Severity {
+    let of_item = |item: &Value| match item {
+        Value::Null => Severity::Mistake,
+        Value::Text(_) | Value::Map(_) => Severity::Plain,
+        Value::List(inner) => severity_of(inner),
+        Value::Bool(_) | Value::Int(_) | Value::Float(_) => Severity::Silent,
+    };
+    items.iter().map(of_item).fold(Severity::Silent, Ord::max)
+}

@@ -1,0 +1,49 @@
+# An author forgets `join`, so that sshd would get `AllowUsers [ops admin]`.
+# Right: in each language and property, a list with text gives a plain warning, and one with null is a mistake.
+. "$LIB/levels.sh"
+data='admins: [ops, admin], holes: [ops, null], ports: [80, 443], none: [], groups: [[a, b], [c]]'
+prints() { writes "content: \"$1\""; }
+jet() { echo "$1" >t.jet; prints "{{ jet('t.jet') }}"; }
+resource() { manifest <<<"- $1"; echo "data: {$data}" >>m.yaml; }
+mkdir go
+go() { echo "$1" >go/t; resource 'scaffold: [/srv/go: {ensure: present, source: go, engine: go}]'; }
+
+prints 'AllowUsers {{ Data.admins }}'; is plain 'convert it with join'; wrote 'AllowUsers [ops admin]'
+prints '${ Data.admins }'; is plain 'Data.admins is a list'
+prints '{{ Data.holes }}'; is mistake '<nil>'
+echo 'a {{ Data.admins }}' >t.templ; prints "{{ template('t.templ') }}"; is plain t.templ:1:6
+for code in '[[ Data.admins ]]' '[[ x := Data.admins ]][[ x ]]' '[[ range _, x := Data.groups ]][[ x ]][[ end ]]' \
+    '[[ range Data.groups ]][[ . ]][[ end ]]' '[[ split("a b", " ") ]]' '[[ raw: Data.admins ]]' '[[ "a" + Data.admins ]]'; do
+    jet "$code"; is plain t.jet:1
+done
+jet '[[ Data.holes ]]'; is mistake '<nil>'
+go '{{ .data.admins }}'; is plain '.data.admins is a list'
+go '{{ range .data.groups }}{{ . }}{{ end }}'; is plain go/t:1
+go '{{ .data.holes }}'; is mistake '<nil>'
+resource 'line: [users: {path: /srv/out, line: "AllowUsers {{ Data.admins }}"}]'; is plain join
+resource 'exec: [greet: {command: "echo {{ Data.admins }}", environment: ["A=1"]}]'; is plain join
+resource 'file: [/srv/ini: {ensure: present, into: ini, values: {a: {b: "c {{ Data.admins }}"}}}]'; is plain join
+
+prints "{{ Data.ports }} {{ Data.none }} {{ join(Data.admins, ',') }} {{ toJSON(Data.holes) }} {{ string(Data.holes) }}"; is silent ''
+jet '[[ Data.ports ]] [[ Data.admins | join(",") ]] [[ json(Data.holes) ]] [[ string(Data.admins) ]]'; is silent ''
+go '{{ .data.ports }} {{ join "," .data.admins }} {{ toJson .data.holes }} {{ toString .data.admins }}'; is silent ''
+resource 'file: [/srv/json: {ensure: present, into: json, values: {a: "{{ Data.admins }}"}}]'; is silent ''
+prints a; sed -i 's/^ccm:$/&\n  pre_message: "{{ Data.admins }}"\n  post_message: "{{ Data.holes }}"/' m.yaml; is silent ''
+
+# A name has a warning of its own.
+resource 'file: ["/srv/a{{ Data.admins }}": {ensure: present}]'; is mistake 'where text is needed'
+
+# The check cannot know whether the target has the fact.
+prints '{{ [Facts.rack, 1] }}'; ends 0 ccm check m.yaml
+
+echo 'roles: [web, db]' >facts.yaml
+data='line: "roles {{ Facts.roles }}"'; prints '{{ Data.line }}'; is plain 'Facts.roles is a list' --facts facts.yaml
+data='roles: "{{ Facts.roles }}"'; prints "{{ join(Data.roles, ',') }}"; is silent '' --facts facts.yaml
+
+# No warning shows a secret.
+data=; prints '{{ Data.keys }} {{ Data.key }}'
+(umask 077; echo "data: {keys: [hunter2], key: \"a {{ ['hunter3'] }}\"}" >private.yaml)
+for command in check apply 'apply --format report'; do
+    ends 0 ccm $command --hiera private.yaml m.yaml
+    [ "$(grep -c join out.txt)" = 2 ] && exits 1 grep hunter out.txt || fail "$command: $(cat out.txt)"
+done
