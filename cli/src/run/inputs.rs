@@ -34,7 +34,7 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
         if outside(|| Ok(source::is_private(file)))? {
             console.private.add(&given);
         }
-        facts.merge(given);
+        facts.merge_file(file, given);
     }
     for fact in &options.fact {
         let (key, value) = pair(fact)?;

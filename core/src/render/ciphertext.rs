@@ -11,16 +11,28 @@ use crate::error::{Error, Result};
 use crate::text::stand_in::SOPS_VALUE;
 use crate::value::{Map, Text, Value};
 
-/// The encrypted values: the path of each, and a part of its text that no escaping changes.
+/// The encrypted facts and variables.
 #[derive(Debug, Default)]
-pub(crate) struct Ciphertext(Vec<(String, Text)>);
+pub(crate) struct Ciphertext {
+    /// The path of each value, and a part of its text that no escaping changes.
+    values: Vec<(String, Text)>,
+    /// The facts, which know their files.
+    facts: Option<Map>,
+}
 
 impl Ciphertext {
     pub(crate) fn find(facts: &Value, environ: &Map) -> Self {
-        let mut found = Self::default();
+        let mut found = Self {
+            values: Vec::new(),
+            facts: facts.as_map().cloned(),
+        };
         found.search(facts, &mut Vec::from(["facts"]));
         found.search(&environ.clone().into(), &mut Vec::from(["environ"]));
         found
+    }
+
+    fn in_facts(facts: &Map) -> Self {
+        Self::find(&facts.clone().into(), &Map::new())
     }
 
     /// The nesting limit of documents bounds the recursion.
@@ -30,7 +42,7 @@ impl Ciphertext {
             .filter(|text| STARTS.iter().any(|start| text.starts_with(start)))
         {
             let longest = text.split_whitespace().max_by_key(|word| word.len());
-            self.0
+            self.values
                 .push((path.join("."), longest.unwrap_or(text).into()));
         }
         for item in value.as_list().unwrap_or_default() {
@@ -48,27 +60,41 @@ impl Ciphertext {
 
     /// Fails if `is_named` accepts the path of an encrypted value.
     pub(crate) fn refuse_named(&self, is_named: &dyn Fn(&str) -> bool) -> Result<()> {
-        refuse(self.0.iter().find(|(path, _)| is_named(path)))
+        self.refuse(self.values.iter().find(|(path, _)| is_named(path)))
     }
 
     /// Fails if a text contains an encrypted value.
     pub(super) fn refuse_in(&self, text: &str) -> Result<()> {
-        refuse(self.0.iter().find(|(_, part)| text.contains(&**part)))
+        self.refuse(self.values.iter().find(|(_, part)| text.contains(&**part)))
     }
 
     pub(super) fn refuse_in_value(&self, value: &Value) -> Result<()> {
-        if self.0.is_empty() {
+        if self.values.is_empty() {
             return Ok(());
         }
         self.refuse_in(&crate::value::show::text(value))
     }
+
+    fn refuse(&self, found: Option<&(String, Text)>) -> Result<()> {
+        let Some(found @ (path, _)) = found else {
+            return Ok(());
+        };
+        let files = self.facts.as_ref().map_or(&[][..], Map::encrypted_files);
+        let file = files
+            .iter()
+            .rfind(|(_, facts)| Self::in_facts(facts).values.contains(found));
+        let place = file.map_or_else(String::new, |(name, _)| format!(" in {name}"));
+        Err(Error::invalid(format!(
+            "{path} is encrypted{place}, and ccm decrypts neither .env nor facts: move the value \
+             into a file of `secrets`"
+        )))
+    }
 }
 
-fn refuse(found: Option<&(String, Text)>) -> Result<()> {
-    found.map_or(Ok(()), |(path, _)| Err(Error::invalid(format!(
-        "{path} is encrypted, and ccm decrypts neither .env nor facts: move the value into a file \
-         of `secrets`"
-    ))))
+/// Whether facts have an encrypted value.
+#[must_use]
+pub fn has_ciphertext(facts: &Map) -> bool {
+    !Ciphertext::in_facts(facts).values.is_empty()
 }
 
 /// How a value of sops and of Ansible's vault starts.

@@ -26,6 +26,8 @@ use alloc::string::String;
 
 pub(crate) use absent::variable_of;
 pub(crate) use ciphertext::Ciphertext;
+#[doc(hidden)]
+pub use ciphertext::has_ciphertext;
 pub(crate) use each::Entry;
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};

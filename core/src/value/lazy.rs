@@ -3,6 +3,7 @@
 //! A lazy map behaves like any other. Reading a key computes only that key's value. Any other
 //! operation, such as iterating, measuring or modifying the map, computes all values.
 
+use alloc::string::String;
 use alloc::sync::Arc;
 use core::fmt::Debug;
 use core::panic::RefUnwindSafe;
@@ -31,6 +32,12 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
     /// Of a run's external data, the part that its `secrets` give.
     fn secrets(&self) -> Option<&Map> {
         None
+    }
+
+    /// The files that have supplied encrypted values, each with all its entries, in the order in
+    /// which they were merged.
+    fn encrypted_files(&self) -> &[(String, Map)] {
+        &[]
     }
 }
 
@@ -65,6 +72,16 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => None,
             Content::Lazy(source) => source.unread_source(),
+        }
+    }
+
+    /// See [`LazyMap::encrypted_files`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn encrypted_files(&self) -> &[(String, Self)] {
+        match &*self.0 {
+            Content::Stored(_) => &[],
+            Content::Lazy(source) => source.encrypted_files(),
         }
     }
 }

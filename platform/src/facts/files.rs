@@ -124,7 +124,7 @@ impl Merged {
         match load(directory, name, &path) {
             Ok(Some((more, ignored))) => {
                 self.warnings.extend(ignored);
-                facts.merge(more);
+                facts.merge_file(&path, more);
                 self.files.push(path);
             }
             Ok(None) => {}

@@ -10,6 +10,7 @@ use std::cell::Cell;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
+use ccm_core::render::has_ciphertext;
 use ccm_core::value::{LazyMap, Map, Value, merge};
 
 use super::{Family, Options, Roots, gather};
@@ -25,6 +26,8 @@ pub struct Lazy {
     system: Option<Arc<System>>,
     /// The first file of facts that is broken or was refused.
     pub(super) unread: Option<String>,
+    /// See [`LazyMap::encrypted_files`].
+    encrypted: Vec<(String, Map)>,
 }
 
 impl Lazy {
@@ -45,6 +48,7 @@ impl Lazy {
             known: Map::new(),
             system: Some(system),
             unread: None,
+            encrypted: Vec::new(),
         }
     }
 
@@ -52,6 +56,14 @@ impl Lazy {
     pub fn merge(&mut self, over: Map) {
         over.iter().for_each(|(key, _)| self.include(key));
         self.known = merge::deep_maps(std::mem::take(&mut self.known), over);
+    }
+
+    /// As [`Lazy::merge`], for the facts of the file `name`.
+    pub fn merge_file(&mut self, name: &str, over: Map) {
+        if has_ciphertext(&over) {
+            self.encrypted.push((name.into(), over.clone()));
+        }
+        self.merge(over);
     }
 
     /// Gathers the family `key` if needed, and returns the map so that the caller can modify that
@@ -71,7 +83,7 @@ impl Lazy {
     /// The facts as a map.
     #[must_use]
     pub fn into_map(self) -> Map {
-        if self.system.is_none() && self.unread.is_none() {
+        if self.system.is_none() && self.unread.is_none() && self.encrypted.is_empty() {
             return self.known;
         }
         Map::lazy(Arc::new(Layers {
@@ -87,6 +99,7 @@ impl From<Map> for Lazy {
     fn from(known: Map) -> Self {
         Self {
             unread: known.unread_source().map(Into::into),
+            encrypted: known.encrypted_files().to_vec(),
             known,
             system: None,
         }
@@ -170,5 +183,9 @@ impl LazyMap for Layers {
 
     fn unread_source(&self) -> Option<&str> {
         self.facts.unread.as_deref()
+    }
+
+    fn encrypted_files(&self) -> &[(String, Map)] {
+        &self.facts.encrypted
     }
 }
