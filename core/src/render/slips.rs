@@ -165,13 +165,6 @@ impl Slips {
             .for_each(change);
     }
 
-    /// Turns the errors among all slips but the first `count` into mistakes.
-    pub(crate) fn only_warn(&self, count: usize) {
-        self.amend(count, &|slip| {
-            slip.severity = slip.severity.min(Severity::Mistake)
-        });
-    }
-
     /// Drops the slips about stand-ins among all but the first `count`, if nothing is written.
     pub(crate) fn excuse_stand_ins(&self, count: usize, is_unwritten: &dyn Fn() -> bool) {
         let mut list = self.list.borrow_mut();
