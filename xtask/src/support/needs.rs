@@ -141,7 +141,10 @@ const NEEDS: &[(&str, Source)] = &[
     ("ufw", ForCases("ufw")),
     ("systemctl", ForCases("systemd")),
     ("wget", ForCases("wget")),
+    ("wg", ForCases("wireguard-tools")),
+    ("wg-quick", ForCases("wireguard-tools")),
     ("/var/cache/cases/nslcd", ForSlowCases("nslcd.deb")),
+    ("wireguard-go", ForCases("wireguard-go")),
     (
         "/var/cache/cases/nullmailer",
         ForSlowCases("nullmailer.deb"),
