@@ -140,11 +140,11 @@ const NEEDS: &[(&str, Source)] = &[
     ("fail2ban-server", ForCases("fail2ban")),
     ("ufw", ForCases("ufw")),
     ("systemctl", ForCases("systemd")),
-    ("wget", ForCases("wget")),
     ("wg", ForCases("wireguard-tools")),
     ("wg-quick", ForCases("wireguard-tools")),
-    ("/var/cache/cases/nslcd", ForSlowCases("nslcd.deb")),
+    ("wget", ForCases("wget")),
     ("wireguard-go", ForCases("wireguard-go")),
+    ("/var/cache/cases/nslcd", ForSlowCases("nslcd.deb")),
     (
         "/var/cache/cases/nullmailer",
         ForSlowCases("nullmailer.deb"),
