@@ -11,9 +11,17 @@ use serde_json::Value;
 use super::site::Site;
 use crate::support::shell;
 
+/// A machine of a site. It shares no state with the machines before it.
+#[derive(Clone, Default, PartialEq)]
+pub struct Machine {
+    pub name: String,
+    pub umask: u32,
+}
+
 /// One call of ccm.
 #[derive(Default)]
 pub struct Run {
+    pub machine: Machine,
     pub arguments: String,
     /// What is compared, as lines: the `exit` code, the calls of each `mark` command, and the
     /// attributes and content of each path.
@@ -28,14 +36,21 @@ impl Run {
         self.results.get(key).map_or(&[], Vec::as_slice)
     }
 
-    pub fn is_trial(&self) -> bool {
-        self.arguments.contains("--confirm-within")
+    pub fn is_check(&self) -> bool {
+        self.arguments.starts_with("check ")
     }
 
-    /// Whether this is `ccm undo`, or a run that has undone itself.
-    pub fn has_undone(&self) -> bool {
-        let undoes_itself = self.is_trial() || self.arguments.contains("--undo-on-failure");
-        self.arguments == "undo" || undoes_itself && self.get("exit") == ["4"]
+    /// Whether the run is meant to change the machine.
+    pub fn is_real(&self) -> bool {
+        !self.is_check() && !self.arguments.contains("--noop")
+    }
+
+    /// The first line of each error that has refused a run or failed a check.
+    pub fn errors(&self) -> impl Iterator<Item = &str> {
+        self.messages.lines().filter_map(|line| {
+            let error = line.trim_start_matches("ccm: ").strip_prefix("error: ")?;
+            Some(error.trim_start_matches("strict: "))
+        })
     }
 
     fn read(&mut self, line: &str) -> Result<()> {
@@ -66,7 +81,8 @@ impl Run {
 
 impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "ccm {}", self.arguments)?;
+        let (name, exit) = (&self.machine.name, self.get("exit").concat());
+        writeln!(f, "{name}$ ccm {} # exit {exit}", self.arguments)?;
         for event in &self.events {
             let outcome = ["failed", "skipped", "changed"]
                 .into_iter()
@@ -87,16 +103,27 @@ pub fn play(site: &Site, ccm: &Path) -> Result<Vec<Run>> {
     command.args(["--mount", "sh", "-ec", ENTER]);
     command.args([&folder, &shell::root().join("tests"), ccm]);
     let output = shell::output(command.arg(format!("{}{site}", include_str!("machine.sh"))))?;
+    read_runs(&output).with_context(|| ccm.display().to_string())
+}
 
-    let mut runs = Vec::new();
+/// Reads the output of `machine.sh`.
+pub fn read_runs(output: &str) -> Result<Vec<Run>> {
+    let (mut runs, mut machine) = (Vec::new(), Machine::default());
     for line in output.lines() {
-        if let Some(arguments) = line.strip_prefix("run ") {
+        if let Some(words) = line.strip_prefix("machine ") {
+            let (name, umask) = words.split_once(' ').context(line.to_owned())?;
+            machine = Machine {
+                name: name.into(),
+                umask: u32::from_str_radix(umask, 8)?,
+            };
+        } else if let Some(arguments) = line.strip_prefix("run ") {
             runs.push(Run {
+                machine: machine.clone(),
                 arguments: arguments.trim().into(),
                 ..Run::default()
             });
         } else if let Some(run) = runs.last_mut() {
-            run.read(line).with_context(|| ccm.display().to_string())?;
+            run.read(line)?;
         }
     }
     Ok(runs)

@@ -15,14 +15,29 @@ echo "mark $*" >>/tmp/marks
 [ "$3" != flaky ] || [ ! -e /site/broken ]
 END
 cd /site
+mask=022
+echo "machine gw $mask"
+
+# machine NAME UMASK: goes on as a new machine of a fleet, with the facts of facts/NAME.json.
+machine() {
+    echo "machine $1 $2"
+    mask=$2
+    hostname "$1"
+    rm -rf /srv/fleet /var/lib/ccm
+    mkdir /srv/fleet
+    cp "facts/$1.json" /etc/choria/ccm/facts.json
+}
 
 # run ARGUMENTS: calls ccm, and prints its events, its exit code, the marks and the files.
 run() {
     local code=0 paths=(/etc /srv /root /var/packages '(' -name 'ccm*' -o -name systemd ')' -prune -o)
     echo "run $*"
     : >/tmp/marks
-    [ "$1" != apply ] || set -- "$@" --format json /site
+    [ "$1" != apply ] || set -- "$@" --format json
+    umask "$mask"
     timeout -s KILL 120 env PATH=/tmp/init /tools/ccm "$@" >/tmp/out 2>/tmp/errors || code=$?
+    umask 022
+    [ "$1" != check ] || cat /tmp/out >>/tmp/errors
     sed -n 's/^{"protocol"/event &/p' /tmp/out
     sed 's/^/says /' /tmp/errors
     echo "exit $code"

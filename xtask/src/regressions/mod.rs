@@ -1,10 +1,13 @@
 //! `cargo xtask regressions`: applies generated sites with the last release and with this ccm, and
 //! compares files, refreshes and exit codes after each run.
 //!
-//! `site` generates, `machine` runs, and `allowed` names the intended differences.
+//! `roles` and `fleet` generate, `machine` runs, and `allowed` names the intended differences.
 
 mod allowed;
+mod features;
+mod fleet;
 mod machine;
+mod roles;
 mod site;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +17,8 @@ use std::thread;
 use anyhow::{Context, Result, anyhow, ensure};
 
 use self::allowed::{ALLOWED, Difference};
-use self::machine::play;
+use self::fleet::Fleet;
+use self::machine::{Run, play};
 use self::site::Site;
 use crate::Outcome;
 use crate::support::{left_out, passed, shell, tools};
@@ -30,7 +34,7 @@ pub struct Flags {
     ccm: Option<PathBuf>,
     #[argh(option, default = "0")]
     from: u64,
-    #[argh(option, default = "50")]
+    #[argh(option, default = "SEEDS")]
     seeds: u64,
     /// for how many kinds of difference a small site is searched
     #[argh(option, default = "1")]
@@ -54,8 +58,12 @@ pub fn run(flags: Flags) -> Outcome {
     let binaries = [shell::ccm(Some(old))?, shell::ccm(flags.ccm)?];
 
     let (mut counts, mut kinds) = (BTreeMap::<_, usize>::new(), BTreeSet::new());
+    let (mut applied, mut checked) = (Tally::default(), Tally::default());
     for seed in (flags.from..).take(flags.seeds.try_into()?) {
-        let site = Site::of(seed);
+        let fleet = Fleet::of(seed);
+        let site = fleet
+            .as_ref()
+            .map_or_else(|| roles::site(seed), Fleet::site);
         if flags.verbose {
             println!("{site}");
             for ccm in &binaries {
@@ -65,19 +73,30 @@ pub fn run(flags: Flags) -> Outcome {
         }
         let found = compare(&site, &binaries).with_context(|| format!("\n{site}seed {seed}"))?;
         passed::add(usize::from(found.faults.is_empty()));
+        if fleet.is_some() {
+            for run in &found.released {
+                if run.is_check() {
+                    checked.add(run);
+                } else if run.is_real() {
+                    applied.add(run);
+                }
+            }
+        }
         for note in found.notes {
             *counts.entry(note).or_default() += 1;
         }
         for (kind, text) in found.faults {
             println!("seed {seed}: {kind}: {text}");
             if kinds.insert(kind.clone()) && kinds.len() <= flags.shrink {
-                println!("\n{}\n", shrink(site.clone(), &kind, text, &binaries)?);
+                println!("\n{}\n", shrink(site.clone(), &kind, text, &binaries));
             }
         }
     }
     for (note, count) in &counts {
         println!("{count:>5} {note}");
     }
+    applied.print("strict runs that the last release has", "applied");
+    checked.print("checks that the last release has", "passed");
     ensure!(
         kinds.is_empty(),
         "the binaries differ; `--from SEED --seeds 1` repeats a site"
@@ -87,7 +106,39 @@ pub fn run(flags: Flags) -> Outcome {
         flags.seeds == 1 || counts.contains_key(APPLIED),
         "no site was applied"
     );
+    ensure!(
+        applied.is_enough() && checked.is_enough(),
+        "the last release accepts too few strict sites; `-v` shows its messages"
+    );
     Ok(())
+}
+
+/// How the last release has answered for the strict sites. A site that it refuses cannot show a
+/// regression.
+#[derive(Default)]
+struct Tally {
+    accepted: usize,
+    refused: usize,
+}
+
+impl Tally {
+    fn add(&mut self, run: &Run) {
+        if run.get("exit") == ["0"] {
+            self.accepted += 1;
+        } else {
+            self.refused += 1;
+        }
+    }
+
+    /// At most one of a fleet's three machines is meant to be refused.
+    fn is_enough(&self) -> bool {
+        self.accepted >= 2 * self.refused
+    }
+
+    fn print(&self, subject: &str, accepted: &str) {
+        println!("{:>5} {subject} {accepted}", self.accepted);
+        println!("{:>5} {subject} refused or failed", self.refused);
+    }
 }
 
 /// The result of one site.
@@ -97,9 +148,11 @@ struct Findings {
     faults: BTreeMap<String, String>,
     /// What the summary counts.
     notes: Vec<String>,
+    /// The runs of the last release, without its first call.
+    released: Vec<Run>,
 }
 
-/// Compares the runs of a site, until the two machines are no longer the same.
+/// Plays a site with both binaries.
 fn compare(site: &Site, [old, new]: &[PathBuf; 2]) -> Result<Findings> {
     let (old, new) = thread::scope(|scope| {
         let old = scope.spawn(|| play(site, old));
@@ -107,56 +160,69 @@ fn compare(site: &Site, [old, new]: &[PathBuf; 2]) -> Result<Findings> {
         (old.join(), new)
     });
     let (old, new) = (old.map_err(|_| anyhow!("a thread has panicked"))??, new?);
-    let (mut found, mut has_diverged) = (Findings::default(), false);
-    for at in 1..old.len() {
-        has_diverged |= allowed::new_refresh_has_failed(&old[..=at], &new[..=at]);
-        if has_diverged {
-            found
-                .notes
-                .push("runs not compared, after a difference".into());
-            continue;
+    Ok(Findings::of(old, &new))
+}
+
+impl Findings {
+    /// Compares the runs of each machine, until the binaries have left it in different states.
+    fn of(mut old: Vec<Run>, new: &[Run]) -> Self {
+        let (mut found, mut diverged) = (Self::default(), None);
+        for at in 1..old.len() {
+            let run = &new[at];
+            if diverged == Some(&run.machine) {
+                found.notes.push(NOT_COMPARED.into());
+            } else if found.add(&old[..=at], &new[..=at]) && run.is_real() {
+                diverged = Some(&run.machine);
+            }
         }
-        let note = if new[at].events.is_empty() {
-            OTHER
-        } else {
-            APPLIED
+        found.released = old.split_off(1);
+        found
+    }
+
+    /// Compares the last of these runs. Returns whether a difference would affect later runs.
+    fn add(&mut self, old: &[Run], new: &[Run]) -> bool {
+        let (Some(released), Some(run)) = (old.last(), new.last()) else {
+            return false;
         };
-        found.notes.push(note.into());
-        let keys: BTreeSet<_> = old[at]
-            .results
-            .keys()
-            .chain(new[at].results.keys())
+        let has_applied = run.is_real() && !run.events.is_empty();
+        let mut notes = BTreeSet::from([if has_applied { APPLIED } else { OTHER }.to_owned()]);
+        let keys = released.results.keys().chain(run.results.keys());
+        let others: BTreeSet<_> = keys
+            .map(String::as_str)
+            .filter(|key| *key != "exit")
             .collect();
-        for key in keys {
-            let difference = Difference {
-                key,
-                old: &old[..=at],
-                new: &new[..=at],
-            };
+        let mut diverges = false;
+        for key in ["exit"].into_iter().chain(others) {
+            let difference = Difference { key, old, new };
             let (was, is) = difference.values();
             if was == is {
                 continue;
             }
             if let Some(rule) = ALLOWED.iter().find(|rule| (rule.covers)(&difference)) {
-                found
-                    .notes
-                    .push(format!("allowed, {}: {}", rule.name, rule.reason));
-                has_diverged |= rule.diverges;
-            } else {
-                let text = format!(
-                    "run {at} (ccm {}): `{key}` was {was:?}, is {is:?}",
-                    new[at].arguments
-                );
-                found.faults.entry(kind(&difference)).or_insert(text);
-                has_diverged = true;
+                notes.insert(format!("allowed, {}: {}", rule.name, rule.reason));
+                diverges |= rule.diverges;
+                continue;
+            }
+            let (at, name, arguments) = (new.len() - 1, &run.machine.name, &run.arguments);
+            let mut text =
+                format!("run {at} on {name} (ccm {arguments}): `{key}` was {was:?}, is {is:?}");
+            if key == "exit" {
+                text.extend(run.errors().map(|error| format!("\n#   {error}")));
+            }
+            self.faults.entry(kind(&difference, run)).or_insert(text);
+            diverges = true;
+            // Another exit code explains all other differences of the run.
+            if key == "exit" {
+                break;
             }
         }
+        self.notes.extend(notes);
+        diverges
     }
-    Ok(found)
 }
 
 /// A short name such as "lost refresh-by-path", which stays the same while a site shrinks.
-fn kind(difference: &Difference<'_>) -> String {
+fn kind(difference: &Difference<'_>, run: &Run) -> String {
     let how = match difference.values() {
         (_, []) => "lost",
         ([], _) => "new",
@@ -168,23 +234,57 @@ fn kind(difference: &Difference<'_>) -> String {
     ) {
         (Some(mark), _) => format!("{how} {mark}"),
         (_, Some((folder, _))) => format!("{how} file in {folder}"),
-        _ => "other exit code".into(),
+        _ if run.is_check() => format!("check exits {}", run.get("exit").concat()),
+        _ => format!("run exits {}", run.get("exit").concat()),
     }
 }
 
 /// Removes ever smaller groups of lines while the kind of difference stays. Returns the report.
-fn shrink(mut site: Site, kind: &str, mut text: String, binaries: &[PathBuf; 2]) -> Result<String> {
+fn shrink(mut site: Site, kind: &str, mut text: String, binaries: &[PathBuf; 2]) -> String {
     for size in [8, 3, 1] {
         for start in (0..site.0.len()).step_by(size).rev() {
             let mut smaller = site.clone();
             smaller.0.drain(start..site.0.len().min(start + size));
-            if let Some(fault) = compare(&smaller, binaries)?.faults.remove(kind) {
+            // A step fails if a file that it needs was removed.
+            if let Ok(mut found) = compare(&smaller, binaries)
+                && let Some(fault) = found.faults.remove(kind)
+            {
                 (site, text) = (smaller, fault);
             }
         }
     }
-    Ok(format!("{site}# {text}"))
+    format!("{site}# {text}")
 }
 
+const SEEDS: u64 = 50;
 const APPLIED: &str = "runs compared that have applied a site";
-const OTHER: &str = "runs compared that have undone, confirmed or refused";
+const OTHER: &str = "runs compared that have checked, previewed, undone, confirmed or refused";
+const NOT_COMPARED: &str = "runs not compared, after a difference";
+
+#[cfg(test)]
+mod tests {
+    use super::machine::read_runs;
+    use super::*;
+
+    #[test]
+    fn a_difference_hides_only_the_later_runs_of_its_machine() {
+        let runs = |code| {
+            let runs = format!("run check a\nexit {code}\nrun apply a\nexit {code}\nrun apply a");
+            read_runs(&format!(
+                "run --version\nmachine a 022\n{runs}\nmachine b 022\n{runs}"
+            ))
+            .unwrap()
+        };
+        let found = Findings::of(runs(0), &runs(1));
+        let kinds: Vec<_> = found.faults.keys().collect();
+        assert_eq!(kinds, ["check exits 1", "run exits 1"]);
+        assert_eq!(found.notes, [OTHER, OTHER, NOT_COMPARED].repeat(2));
+    }
+
+    #[test]
+    fn two_thirds_of_the_strict_runs_must_be_accepted() {
+        let tally = |accepted, refused| Tally { accepted, refused };
+        assert!(tally(4, 2).is_enough());
+        assert!(!tally(3, 2).is_enough());
+    }
+}
