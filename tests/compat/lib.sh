@@ -12,7 +12,7 @@ start_nats() { nats-server -a 127.0.0.1 -js -sd /srv/nats "$@" 2>/tmp/nats.log &
 # manifest FILE: writes a manifest with the resources on standard input.
 manifest() { { printf 'ccm:\n  resources:\n'; sed 's/^/    /'; } >"$1"; }
 # without_kernel COMMAND...: without /proc, only the files for the next boot are changed.
-without_kernel() { local code=0; umount /proc; "$@" || code=$?; mount -t proc proc /proc; return $code; }
+without_kernel() { local code=0; umount -l /proc; "$@" || code=$?; mount -t proc proc /proc; return $code; }
 # ends CODE COMMAND...: the command must end with that code.
 ends() { local code=0; "${@:2}" || code=$?; [ $code = "$1" ] || { echo "exit $code, not $1: ${*:2}" >&2; return 1; }; }
 # one_boot SCRIPT: runs a line of bash. At its end the power fails: its processes and the files in /run are gone.

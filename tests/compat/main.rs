@@ -12,6 +12,7 @@ mod support;
 mod interface;
 mod since_0_3;
 mod since_0_4;
+mod since_0_5;
 mod states;
 mod stored;
 
@@ -23,7 +24,7 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 4] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"];
+const RELEASES: [&str; 5] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"];
 
 /// The path of a file that was recorded.
 fn recorded(release: &str, name: &str) -> String {
@@ -49,7 +50,7 @@ fn copy_of(machine: &str, parent: PathBuf) -> Folder {
     println!("on {machine}");
     let folder = Folder::below(parent);
     let copy = r#"umask 022 && cp -R "$0/." "$1" && cd "$1" && chmod 755 . &&
-        for path in var/lib/ccm etc/ccm-state srv/{session,test-only.key,crontabs}; do
+        for path in var/lib/ccm etc/{ccm-state,choria/ccm/identity} srv/{session,test-only.key,crontabs}; do
             [ ! -e $path ] || chmod -R go= $path
         done"#;
     bash(&["-c", copy, machine, &folder.path("")]);

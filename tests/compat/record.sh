@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # record.sh CCM VERSION: records what a released binary stores and prints, in the folder VERSION.
-# Needs root, busybox, debconf, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
+# Needs root, age, busybox, debconf, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
 set -eu
 here=$(dirname "$(realpath "$0")")
 ccm=$(realpath "$1")
@@ -18,8 +18,9 @@ cp -R "$top"/machine/{etc,srv,var} "$to/machine"
 on machine '. /compat/print.sh'
 cp -R "$top/machine/printed" "$to"
 for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,runit} agent-{undone,trial} archives job router fleet \
-    network steps aborted refreshes-{all,last} answers runlevels roles-{all,last,skipped} etc-{undo,stays,cut}; do
-    on "$state" ". /compat/states.sh; ${state/-/ }"
+    network steps aborted refreshes-{all,last} answers runlevels roles-{all,last,skipped} etc-{undo,stays,cut} \
+    cron owed secrets-{kept,killed} accounts commands script-{systemd,procd,busybox} repository; do
+    on "$state" ". /compat/states.sh; . /compat/states_0_5.sh; ${state/-/ }"
     mkdir "$to/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"
 done

@@ -2,6 +2,8 @@
 mkdir -p /var/lib
 echo 'root:x:0:0::/root:/bin/sh' >/etc/passwd
 echo 'root:x:0:' >/etc/group
+# No journal may have the id of a real boot.
+echo 0 >/tmp/first_boot && mount --bind /tmp/first_boot /proc/sys/kernel/random/boot_id
 echo old >conf
 change='- file: {name: /srv/conf, ensure: present, content: "new\n"}'
 manifest change.yaml <<<"$change"
