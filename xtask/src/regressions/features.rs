@@ -216,6 +216,8 @@ pub const FEATURES: &[Feature] = &[
     ]),
     feature("a locked file of file() is not written", &[
         Checkout("printf '\\0GITCRYPT\\0ciphertext' >tape.key"),
+        Before("echo working >/srv/fleet/backup.key"),
+        Resource("file: [/srv/fleet/backup.key: {ensure: present, content: \"{{ file('tape.key') }}\", replace: false}]"),
         Resource("file: [/srv/fleet/tape.key: {ensure: present, content: \"{{ file('tape.key') }}\", control: {if: \"fileExists('/dev/st0')\"}}]"),
     ]),
 

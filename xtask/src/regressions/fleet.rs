@@ -35,8 +35,8 @@ impl Fleet {
                 features.push((feature, dice.pick(&[BOTH, BOTH, &[GATE], &[WEB]])));
             }
         }
-        // A false alarm hides all other features of its manifest. So only one machine of every
-        // second fleet has one, and they take turns.
+        // A false alarm hides all other features of its manifest. So only half of the fleets have
+        // one, on one machine. The alarms take turns.
         let turn = seed / 3 % (2 * FALSE_ALARMS.len() as u64 + 1);
         if let Some(alarm) = FALSE_ALARMS.get(turn as usize) {
             features.push((alarm, &[GATE]));
