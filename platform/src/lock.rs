@@ -180,6 +180,7 @@ impl Drop for Held {
 mod tests {
     use super::*;
     use crate::support::Folder;
+    use crate::support::waiting::PATIENCE;
     use ccm_core::error::Kind;
 
     fn take(folder: &Folder, millis: u64) -> Result<RunLock> {
@@ -212,7 +213,7 @@ mod tests {
         let folder = Folder::new();
         let first = take(&folder, 0).unwrap();
         let waiting = std::thread::scope(|scope| {
-            let waiting = scope.spawn(|| take(&folder, 5000).unwrap());
+            let waiting = scope.spawn(|| take(&folder, PATIENCE.as_secs() * 1000).unwrap());
             std::thread::sleep(Duration::from_millis(60));
             drop(first);
             waiting.join().unwrap()

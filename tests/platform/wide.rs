@@ -85,9 +85,12 @@ fn a_digest_is_the_same_from_either_end() {
 fn the_clock_and_the_clock_of_files_agree() {
     let folder = Folder::new();
     let path = folder.path("now");
+    let before = ccm_platform::now().seconds;
     File::create(&path).unwrap();
+    let after = ccm_platform::now().seconds;
     let stat = Linux::new().stat(&path).unwrap().unwrap();
-    assert!((stat.modified.seconds - ccm_platform::now().seconds).abs() < 10);
+    // The clock of files advances in ticks, so it can be a little behind.
+    assert!((before - 10..=after).contains(&stat.modified.seconds));
 }
 
 #[test]

@@ -178,27 +178,38 @@ fn show(console: &Console, quiet: Duration, progress: Option<Progress>) {
 mod tests {
     use super::*;
 
-    /// Tasks that began this many seconds ago.
-    fn after(seconds: u64, steps: &[&str]) -> Activity {
-        let activity = Activity::default();
-        for step in steps {
-            activity.begin(Work::Step((*step).into()));
+    /// Asks about tasks that began this many seconds ago. Starts again if a further second has
+    /// passed before the answer.
+    fn after<T>(seconds: u64, steps: &[&str], ask: impl Fn(&Activity) -> T) -> T {
+        loop {
+            let (activity, now) = (Activity::default(), Instant::now());
+            for step in steps {
+                activity.begin(Work::Step((*step).into()));
+            }
+            for task in activity.0.borrow_mut().iter_mut() {
+                task.began -= Duration::from_secs(seconds);
+            }
+            let answer = ask(&activity);
+            if now.elapsed() < Duration::from_secs(1) {
+                return answer;
+            }
         }
-        for task in activity.0.borrow_mut().iter_mut() {
-            task.began -= Duration::from_secs(seconds);
-        }
-        activity
     }
 
     #[test]
     fn the_status_line_has_the_innermost_task_and_its_time() {
-        assert_eq!(after(0, &["a"]).status(None), None);
-        let activity = after(75, &["a", "b"]);
-        assert_eq!(activity.status(None).unwrap(), "b: 1m15s");
-        activity.end();
-        assert_eq!(activity.status(None).unwrap(), "a: 1m15s");
-        activity.end();
-        assert_eq!(activity.status(None), None);
+        assert_eq!(after(0, &["a"], |activity| activity.status(None)), None);
+        let lines = after(75, &["a", "b"], |activity| {
+            [(); 3].map(|()| {
+                let line = activity.status(None);
+                activity.end();
+                line
+            })
+        });
+        assert_eq!(
+            lines.each_ref().map(Option::as_deref),
+            [Some("b: 1m15s"), Some("a: 1m15s"), None]
+        );
     }
 
     #[test]
@@ -208,16 +219,15 @@ mod tests {
             size: Some(12_000_000),
         };
         assert_eq!(
-            after(3, &["a"]).status(Some(progress)).unwrap(),
+            after(3, &["a"], |activity| activity.status(Some(progress))).unwrap(),
             "a: 1.5 MB of 12.0 MB, 3s"
         );
     }
 
     #[test]
     fn a_log_says_once_that_a_task_is_still_running() {
-        assert!(after(9, &["a"]).overdue(QUIET).is_none());
-        let activity = after(10, &["a"]);
-        assert!(activity.overdue(QUIET).is_some());
-        assert!(activity.overdue(QUIET).is_none());
+        let twice = |activity: &Activity| [(); 2].map(|()| activity.overdue(QUIET).is_some());
+        assert_eq!(after(9, &["a"], twice), [false, false]);
+        assert_eq!(after(10, &["a"], twice), [true, false]);
     }
 }

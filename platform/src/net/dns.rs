@@ -185,30 +185,33 @@ const TYPES: [(&str, TYPE); 9] = [
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::support::waiting::PATIENCE;
 
     /// Asks a server that answers with one record of this type number.
     fn records(kind: &str, number: u8, data: &'static [u8]) -> Vec<String> {
         answer(Some(kind), number, data)
     }
 
-    /// The server ends after its first answer.
+    /// The server refuses all questions after the first.
     fn answer(kind: Option<&str>, number: u8, data: &'static [u8]) -> Vec<String> {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let server = socket.local_addr().unwrap().to_string();
         std::thread::spawn(move || {
             let mut query = [0; 512];
             let (length, client) = socket.recv_from(&mut query).unwrap();
+            // Each question comes from a new port, which this socket no longer accepts.
+            socket.connect(client).unwrap();
             // The flag of a reply, and the number of answers.
             (query[2], query[7]) = (0x81, 1);
             // A pointer to the name in the question, then type, class, TTL and length.
             let head = [0xc0, 12, 0, number, 0, 1, 0, 0, 0, 9, 0, data.len() as u8];
-            socket.send_to(&[&query[..length], &head, data].concat(), client)
+            socket.send(&[&query[..length], &head, data].concat())
         });
         let question = DnsQuestion {
             server: &server,
             kind,
             name: "lan",
-            timeout: Duration::from_secs(if kind.is_some() { 20 } else { 3 }),
+            timeout: PATIENCE,
         };
         prepare(&question).unwrap()().unwrap()
     }

@@ -140,27 +140,25 @@ mod tests {
     use std::net::TcpListener;
 
     use super::*;
+    use crate::support::waiting::{PATIENCE, wait_until};
 
     #[test]
     fn a_connection_shows_whether_somebody_listens() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let place = listener.local_addr().unwrap().to_string();
         let machine = Linux::new();
-        machine
-            .connect(&place, None, Duration::from_secs(9))
-            .unwrap();
+        machine.connect(&place, None, PATIENCE).unwrap();
         drop(listener);
-        assert!(
-            machine
-                .connect(&place, None, Duration::from_secs(9))
-                .is_err()
-        );
+        // A command that another test is starting holds a copy of the socket for a moment.
+        wait_until("a refusal", || {
+            machine.connect(&place, None, PATIENCE).is_err()
+        });
     }
 
     #[test]
     fn a_question_without_an_answer_ends_at_its_deadline() {
         let silent = || {
-            std::thread::sleep(Duration::from_secs(60));
+            std::thread::sleep(PATIENCE);
             Ok(())
         };
         let asked = Linux::new().in_time("ask", "nobody", Duration::from_millis(20), silent);
@@ -177,9 +175,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let place = listener.local_addr().unwrap().to_string();
         let local = IpAddr::from([127, 0, 0, 7]);
-        Linux::new()
-            .connect(&place, Some(local), Duration::from_secs(9))
-            .unwrap();
+        Linux::new().connect(&place, Some(local), PATIENCE).unwrap();
         assert_eq!(listener.accept().unwrap().1.ip(), local);
     }
 }

@@ -133,8 +133,9 @@ mod tests {
 
     #[test]
     fn the_time_of_day_is_that_of_others() {
-        let theirs = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs() as i64;
-        assert!((theirs..theirs + 5).contains(&now().seconds));
+        let theirs = || std::time::UNIX_EPOCH.elapsed().unwrap().as_secs() as i64;
+        let (before, ours, after) = (theirs(), now().seconds, theirs());
+        assert!((before..=after).contains(&ours));
     }
 
     #[test]

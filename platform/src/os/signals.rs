@@ -273,6 +273,7 @@ fn ignored_signals() -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::support::waiting::{FOREVER, in_time};
     use std::rc::Rc;
 
     fn after(millis: u64) -> Option<Instant> {
@@ -315,24 +316,39 @@ mod tests {
 
     #[test]
     fn a_long_wait_calls_the_ticker_and_still_ends_at_its_deadline() {
-        let signals = Rc::new(Signals::default());
-        let calls = Rc::new(Cell::new(0));
-        let progress = Progress {
-            received: 7,
-            size: None,
-        };
-        signals.set_progress(Some(progress));
-        let (count, inner) = (calls.clone(), signals.clone());
-        signals.while_waiting(Duration::from_secs(1), move |seen| {
-            assert_eq!(seen, Some(progress));
-            count.set(count.get() + 1);
-            // Wait inside the callback, as its output may have to.
-            assert_eq!(inner.wait(&[], after(1), 0), Ok(Woken::TimedOut));
+        in_time(|| {
+            let signals = Rc::new(Signals::default());
+            let calls = Rc::new(Cell::new(0));
+            let progress = Progress {
+                received: 7,
+                size: None,
+            };
+            signals.set_progress(Some(progress));
+            let (reader, writer) = std::io::pipe().unwrap();
+            let (count, inner, writer) = (calls.clone(), signals.clone(), Cell::new(Some(writer)));
+            signals.while_waiting(FOREVER, move |seen| {
+                assert_eq!(seen, Some(progress));
+                count.set(count.get() + 1);
+                // Wait inside the callback, as its output may have to.
+                assert_eq!(inner.wait(&[], after(1), 0), Ok(Woken::TimedOut));
+                drop(writer.take());
+            });
+            assert_eq!(signals.wait(&[], after(1), 0), Ok(Woken::TimedOut));
+            assert_eq!(calls.get(), 0);
+
+            // The call becomes due during a wait that only the callback can end.
+            let last = &signals.ticker.get().unwrap().last;
+            last.set(after(50).unwrap() - FOREVER);
+            let closed = [PollFd::new(reader.as_fd(), PollFlags::POLLIN)];
+            assert_eq!(signals.wait(&closed, None, 0), Ok(Woken::Ready));
+            assert_eq!(calls.get(), 1);
+
+            last.set(Instant::now() - FOREVER);
+            let deadline = after(50);
+            assert_eq!(signals.wait(&[], deadline, 0), Ok(Woken::TimedOut));
+            assert!(Some(Instant::now()) >= deadline);
+            assert_eq!(calls.get(), 2);
         });
-        assert_eq!(signals.wait(&[], after(1), 0), Ok(Woken::TimedOut));
-        assert_eq!(calls.get(), 0);
-        assert_eq!(signals.wait(&[], after(1100), 0), Ok(Woken::TimedOut));
-        assert_eq!(calls.get(), 1);
     }
 
     #[test]

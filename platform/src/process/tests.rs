@@ -1,12 +1,22 @@
+use std::fs::{File, Permissions};
+use std::io::Write;
+use std::os::unix::fs::PermissionsExt;
 use std::time::{Duration, Instant};
 
+use ccm_core::Error;
 use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{Command, Processes};
+use rustix::fs::{FlockOperation, flock};
 
 use crate::Linux;
 use crate::support::Folder;
+use crate::support::processes::has_ended;
+use crate::support::waiting::{PATIENCE, in_time, wait_until, with_growing_limit};
 
-fn shell(script: &str) -> Command {
+/// The first time limit of a command that must reach it.
+const SHORT: Duration = Duration::from_millis(200);
+
+pub(super) fn shell(script: &str) -> Command {
     Command {
         program: "/bin/sh".to_owned(),
         arguments: vec!["-c".to_owned(), script.to_owned()],
@@ -15,18 +25,62 @@ fn shell(script: &str) -> Command {
     }
 }
 
-fn limited(script: &str, millis: u64) -> Command {
+fn limited(script: &str, limit: Duration) -> Command {
     Command {
-        timeout: Some(Duration::from_millis(millis)),
+        timeout: Some(limit),
         ..shell(script)
     }
 }
 
 fn cause(command: &Command) -> Cause {
-    match Linux::new().ask(command).unwrap_err().kind() {
+    cause_of(&Linux::new().ask(command).unwrap_err())
+}
+
+fn cause_of(error: &Error) -> Cause {
+    match error.kind() {
         Kind::System(system) => system.cause,
         other => panic!("{other:?}"),
     }
+}
+
+/// Runs a script until its time limit, and returns the error's text.
+///
+/// `READY` in the script notes the shell's process ID and waits for ever. That process must have
+/// ended afterwards. Returns `None` if the limit has expired before `READY`.
+fn timed_out(script: &str, limit: Duration) -> Option<String> {
+    let folder = Folder::new();
+    let ready = format!("echo $$ >{}; {}", folder.path("ready"), folder.endless());
+    let script = script.replace("READY", &ready);
+    let error = in_time(move || {
+        let mut command = limited(&script, limit);
+        command.secrets.add("hunter2-canary");
+        let mut machine = Linux::new();
+        machine.watch_signals().unwrap();
+        let error = machine.ask(&command).unwrap_err();
+        assert_eq!(cause_of(&error), Cause::TimedOut, "{error}");
+        error.to_string()
+    });
+    let process = folder.process("ready")?;
+    wait_until("the end of the command", || has_ended(process));
+    Some(error)
+}
+
+/// As [`timed_out`]. Also returns `None` if the command has stalled for so long that ccm gave up
+/// waiting for its end, since that error does not show the output.
+fn terminated(script: &str, limit: Duration) -> Option<String> {
+    timed_out(script, limit).filter(|error| !error.contains("cannot be killed"))
+}
+
+/// Writes a program. A command that another test is starting may hold a copy of the descriptor,
+/// and the kernel refuses to run a file that is open for writing. So wait for all copies to close.
+fn program(folder: &Folder, name: &str, text: &str) -> String {
+    let path = folder.path(name);
+    let mut file = File::create(&path).unwrap();
+    file.write_all(text.as_bytes()).unwrap();
+    file.set_permissions(Permissions::from_mode(0o755)).unwrap();
+    flock(file, FlockOperation::LockExclusive).unwrap();
+    flock(File::open(&path).unwrap(), FlockOperation::LockShared).unwrap();
+    path
 }
 
 #[test]
@@ -95,15 +149,11 @@ fn a_command_can_be_ended_by_the_signals_that_this_process_blocks() {
             .to_string();
         assert!(error.contains(&format!("SIG{signal}")), "{error}");
     }
-    let began = Instant::now();
-    assert!(
-        machine
-            .ask(&limited("sleep 5", 200))
-            .unwrap_err()
-            .to_string()
-            .contains("timed out")
-    );
-    assert!(began.elapsed() < Duration::from_millis(1500));
+    // KILL would end the command too, but without this output.
+    with_growing_limit(SHORT, |limit| {
+        let script = "exec 2>/dev/null; trap 'echo got TERM; exit' TERM; READY";
+        timed_out(script, limit).filter(|error| error.contains("got TERM"))
+    });
 }
 
 /// As `nohup` and some build services start them.
@@ -112,7 +162,7 @@ fn a_test_of_signals_also_passes_if_it_is_started_with_signals_ignored() {
     let tests = std::env::current_exe().unwrap();
     let name = "process::tests::a_command_can_be_ended_by_the_signals_that_this_process_blocks";
     let line = format!("trap '' HUP INT TERM; '{}' --exact {name}", tests.display());
-    let ended = Linux::new().ask(&limited(&line, 60_000)).unwrap();
+    let ended = Linux::new().ask(&limited(&line, PATIENCE)).unwrap();
     let output = String::from_utf8_lossy(&ended.stdout);
     assert!(output.contains("1 passed"), "{output}");
 }
@@ -139,58 +189,39 @@ fn input_that_nobody_reads_does_no_harm() {
 
 #[test]
 fn a_deadline_ends_the_whole_group() {
-    let folder = Folder::new();
-    let late = folder.path("late");
-    let start = Instant::now();
-    let script = format!("echo so far; (sleep 1; echo x > {late}) & sleep 5; echo x > {late}");
-    let error = Linux::new().ask(&limited(&script, 200)).unwrap_err();
+    let (error, limit) = with_growing_limit(SHORT, |limit| {
+        let script = "echo so far; sh -c 'READY' 2>/dev/null & wait";
+        Some((terminated(script, limit)?, limit))
+    });
     assert!(
-        start.elapsed() < Duration::from_millis(900),
-        "{:?}",
-        start.elapsed()
-    );
-    assert!(
-        error.to_string().contains("timed out after 200ms") && error.to_string().contains("so far"),
+        error.contains(&format!("timed out after {limit:?}")) && error.contains("so far"),
         "{error}"
     );
-    std::thread::sleep(Duration::from_millis(1200));
-    assert!(folder.names().is_empty());
 }
 
 #[test]
 fn a_deadline_ends_processes_that_left_the_group_and_lost_their_parent() {
-    let folder = Folder::new();
-    let late = folder.path("late");
-    let script = format!("(setsid sh -c 'sleep 1; echo x > {late}' &); sleep 5");
-    assert_eq!(cause(&limited(&script, 200)), Cause::TimedOut);
-    std::thread::sleep(Duration::from_millis(1200));
-    assert!(folder.names().is_empty());
+    with_growing_limit(SHORT, |limit| {
+        timed_out("(setsid sh -c 'READY' &); sleep 3600", limit)
+    });
 }
 
 #[test]
 fn one_that_ignores_term_is_killed_after_two_seconds() {
-    let start = Instant::now();
-    assert_eq!(
-        cause(&limited("trap '' TERM; while :; do sleep 1; done", 100)),
-        Cause::TimedOut
-    );
-    let took = start.elapsed();
-    assert!(
-        took >= Duration::from_secs(2) && took < Duration::from_secs(3),
-        "{took:?}"
-    );
+    let took = with_growing_limit(SHORT, |limit| {
+        let start = Instant::now();
+        timed_out("trap '' TERM; READY", limit)?;
+        Some(start.elapsed() - limit)
+    });
+    assert!(took >= Duration::from_secs(2), "{took:?}");
 }
 
 #[test]
 fn a_child_left_behind_holds_nobody_up() {
-    let start = Instant::now();
-    let output = Linux::new().ask(&shell("sleep 3 & echo done")).unwrap();
+    let folder = Folder::new();
+    let command = shell(&format!("{} & echo done", folder.endless()));
+    let output = in_time(move || Linux::new().ask(&command).unwrap());
     assert_eq!(output.stdout, b"done\n");
-    assert!(
-        start.elapsed() < Duration::from_millis(1500),
-        "{:?}",
-        start.elapsed()
-    );
 }
 
 #[test]
@@ -214,9 +245,7 @@ fn what_cannot_run_says_why() {
     assert_eq!(cause(&missing), Cause::NotFound);
     let nothing = Command::default();
     assert_eq!(cause(&nothing), Cause::NotFound);
-    use std::os::unix::fs::PermissionsExt;
-    let script = folder.file("script", "#!/no/such/shell\n");
-    std::fs::set_permissions(&script, std::fs::Permissions::from_mode(0o755)).unwrap();
+    let script = program(&folder, "script", "#!/no/such/shell\n");
     for (program, reason) in [
         ("./setup.sh", "no such file in /"),
         (&script, "its interpreter /no/such/shell is missing"),
@@ -232,10 +261,8 @@ fn what_cannot_run_says_why() {
 
 #[test]
 fn the_search_path_of_a_command_is_its_own() {
-    use std::os::unix::fs::PermissionsExt;
     let folder = Folder::new();
-    let path = folder.file("ls", "#!/bin/sh\necho mine\n");
-    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o755)).unwrap();
+    program(&folder, "ls", "#!/bin/sh\necho mine\n");
     let search = Some(format!("relative:{}:/bin", folder.path("")));
     let command = Command {
         program: "ls".to_owned(),
@@ -267,16 +294,14 @@ fn lines_are_handed_on_while_a_command_runs() {
 fn commands_leave_no_descriptors_behind() {
     let machine = Linux::new();
     let count = || std::fs::read_dir("/proc/self/fd").unwrap().count();
-    let mut counts = Vec::new();
-    for _ in 0..5 {
-        machine.ask(&shell("true")).unwrap();
-        counts.push(count());
-    }
-    // Other tests run beside this one, so only a steady growth would be a leak.
-    assert!(
-        counts.windows(2).any(|pair| pair[1] <= pair[0]),
-        "{counts:?}"
-    );
+    // Other tests open and close descriptors meanwhile, so one round without growth is enough.
+    wait_until("commands that leave no descriptors", || {
+        let before = count();
+        for _ in 0..10 {
+            machine.ask(&shell("true")).unwrap();
+        }
+        count() <= before
+    });
     // A command gets what this process inherited itself, and `ls` opens the directory.
     let is_inherited = |info: &String| {
         let flags = info.lines().find_map(|line| line.strip_prefix("flags:\t"));
@@ -297,9 +322,8 @@ fn commands_leave_no_descriptors_behind() {
 #[test]
 fn a_secret_is_removed_before_the_output_of_a_command_is_cut_off() {
     // The last 4096 bytes begin in the middle of the secret.
-    let mut command = limited("printf hunter2-canary; printf %4090s x; sleep 9", 300);
-    command.secrets.add("hunter2-canary");
-    let said = Linux::new().run(&command).unwrap_err().to_string();
+    let script = "exec 2>/dev/null; printf hunter2-canary; printf %4090s x; READY";
+    let said = with_growing_limit(SHORT, |limit| terminated(script, limit));
     assert!(
         said.contains("it said: ") && !said.contains("nary"),
         "{said}"
@@ -311,9 +335,9 @@ fn an_unattended_question_has_a_time_limit() {
     let machine = Linux::new().unattended(Duration::from_millis(20), Duration::ZERO);
     let sleep = Command {
         program: "sleep".into(),
-        arguments: vec!["30".into()],
+        arguments: vec![PATIENCE.as_secs().to_string()],
         ..Command::default()
     };
-    let error = machine.ask(&sleep).unwrap_err().to_string();
-    assert!(error.contains("timed out"), "{error}");
+    let error = machine.ask(&sleep).unwrap_err();
+    assert_eq!(cause_of(&error), Cause::TimedOut, "{error}");
 }

@@ -354,3 +354,21 @@ impl<'a> Stream<'a> {
 fn unblock(pipe: &impl AsFd) -> bool {
     fcntl(pipe, FcntlArg::F_SETFL(OFlag::O_NONBLOCK)).is_ok()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::process::{start::start, tests::shell};
+    use crate::support::waiting::{FOREVER, in_time};
+
+    #[test]
+    fn the_time_of_grace_ends_with_the_last_process() {
+        let is_gone = in_time(|| {
+            let (command, signals) = (shell("sleep 0.05"), Signals::default());
+            let started = start("/bin/sh", &command).unwrap();
+            let mut watch = Watch::new(started, &command, &signals, None);
+            watch.is_gone_by(FOREVER, 0, None, &mut [0]).unwrap()
+        });
+        assert!(is_gone);
+    }
+}

@@ -455,22 +455,23 @@ mod tests {
     use std::net::TcpListener;
 
     use super::*;
+    use crate::support::waiting::{FOREVER, in_time};
 
     #[test]
     fn a_silent_server_is_given_up_in_time() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = format!("http://{}/x", listener.local_addr().unwrap());
         let limits = Limits {
-            connect: Duration::from_secs(10),
+            connect: FOREVER,
             answer: Duration::from_millis(100),
             retry: Duration::from_millis(150),
         };
-        let start_time = Instant::now();
-        let url = Url::parse(&address).unwrap().unwrap();
-        let (mut data, download) = start(url, None, limits).unwrap();
-        assert_eq!(data.read(&mut [0]).unwrap(), 0);
-        let error = download.finish().unwrap_err().to_string();
+        let error = in_time(move || {
+            let url = Url::parse(&address).unwrap().unwrap();
+            let (mut data, download) = start(url, None, limits).unwrap();
+            assert_eq!(data.read(&mut [0]).unwrap(), 0);
+            download.finish().unwrap_err().to_string()
+        });
         assert!(error.contains("timed out waiting"), "{error}");
-        assert!(start_time.elapsed() < Duration::from_secs(5));
     }
 }

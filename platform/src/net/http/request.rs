@@ -201,7 +201,7 @@ mod tests {
             login: None,
             body: "ping",
             follow: true,
-            timeout: Duration::from_secs(20),
+            timeout: crate::support::waiting::PATIENCE,
             proxy: None,
             insecure: false,
             authorities: None,
