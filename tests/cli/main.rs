@@ -30,3 +30,5 @@ mod terminal;
 mod usage;
 mod waits;
 mod web;
+
+use support::waiting;

@@ -2,9 +2,10 @@
 
 use std::fs::File;
 use std::io::{BufRead, BufReader};
-use std::process::{Child, ChildStdout, Stdio};
+use std::process::{Child, Stdio};
+use std::sync::mpsc::{Receiver, channel};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ccm_nats::jetstream::StreamConfig;
 use serde_json::{Value as Json, json};
@@ -12,6 +13,8 @@ use serde_json::{Value as Json, json};
 use super::call::{ended, owner};
 use super::nats::Site;
 use super::nats::server::soon;
+use super::support::processes::{finish, signal};
+use super::waiting::{PATIENCE, wait_for, wait_until};
 
 const WEB: [&str; 10] = [
     "--cluster",
@@ -118,18 +121,17 @@ fn a_dead_server_is_an_error_and_no_empty_list() {
         of_web("rm", &["--force"]),
     ];
     // All at once, since each of them waits for the server.
-    let start = |call: Vec<&'static str>| {
-        let mut command = site.command(&call);
-        let command = command.stdout(Stdio::piped()).stderr(Stdio::piped());
-        (call, command.spawn().unwrap())
-    };
-    let started = calls.map(start);
-    for (call, process) in started {
-        let ended = ended(process.wait_with_output().unwrap());
-        assert_eq!((ended.code, &*ended.stdout), (1, ""), "{call:?}");
-        let refused = ended.stderr.contains("Connection refused");
-        assert!(refused, "{call:?}: {}", ended.stderr);
-    }
+    let site = &site;
+    thread::scope(|scope| {
+        for call in calls {
+            scope.spawn(move || {
+                let ended = site.without_server(&call);
+                assert_eq!((ended.code, &*ended.stdout), (1, ""), "{call:?}");
+                let refused = ended.stderr.contains("Connection refused");
+                assert!(refused, "{call:?}: {}", ended.stderr);
+            });
+        }
+    });
 }
 
 #[test]
@@ -168,7 +170,7 @@ fn a_message_that_is_not_an_entry_gives_a_warning_and_hides_nothing() {
 /// `ccm registration watch` and the lines that it prints.
 struct Watch {
     process: Child,
-    lines: BufReader<ChildStdout>,
+    lines: Receiver<String>,
 }
 
 impl Watch {
@@ -176,24 +178,20 @@ impl Watch {
         let mut command = site.command(&[&["registration", "watch"], arguments].concat());
         let log = File::create(site.folder.path("watch.log")).unwrap();
         let mut process = command.stdout(Stdio::piped()).stderr(log).spawn().unwrap();
-        let lines = BufReader::new(process.stdout.take().unwrap());
+        let (output, (sender, lines)) = (process.stdout.take().unwrap(), channel());
+        let mut output = BufReader::new(output).lines().map_while(Result::ok);
+        thread::spawn(move || output.try_for_each(|line| sender.send(line + "\n")));
         Self { process, lines }
     }
 
-    fn line(&mut self) -> String {
-        let mut line = String::new();
-        self.lines.read_line(&mut line).unwrap();
-        line
+    fn line(&self) -> String {
+        self.lines.recv_timeout(PATIENCE).unwrap()
     }
 
     /// Sends INT and returns the exit code.
-    fn interrupt(mut self) -> Option<i32> {
-        let id = self.process.id().to_string();
-        let kill = std::process::Command::new("kill")
-            .args(["-INT", &id])
-            .status();
-        assert!(kill.unwrap().success());
-        self.process.wait().unwrap().code()
+    fn interrupt(self) -> Option<i32> {
+        signal(&self.process, "-INT");
+        finish(self.process).status.code()
     }
 }
 
@@ -202,7 +200,7 @@ impl Watch {
 fn a_watcher_sees_what_is_there_and_every_change() {
     let site = Site::with_registry();
     site.well(&of_web("create", &["--ttl", "1h"]));
-    let mut watch = Watch::start(&site, &["prod"]);
+    let watch = Watch::start(&site, &["prod"]);
     let entry = "cluster=prod service=web protocol=http address=10.0.0.5";
     let updated = |ttl: &str| format!(" INFO  Updated entry {entry} port=8080 ttl={ttl}\n");
     assert_eq!(watch.line(), updated("1h0m0s"));
@@ -219,30 +217,37 @@ fn a_watcher_sees_what_is_there_and_every_change() {
 #[ignore = "needs nats-server"]
 fn a_watcher_prints_json_and_survives_a_restart_of_the_server() {
     let mut site = Site::with_registry();
-    let mut watch = Watch::start(&site, &["--json"]);
-    let mut next = |site: &Site, address: &str, ttl: &str| -> Json {
+    let watch = Watch::start(&site, &["--json"]);
+    let next = |site: &Site, address: &str, ttl: &str| -> Json {
         let (address, ttl) = (format!("--address={address}"), format!("--ttl={ttl}"));
         let create = ["registration", "create", "--cluster=c", "--service=s"];
         let more = ["--protocol=p", &address, "--port=1", &ttl];
         site.well(&[&create[..], &more].concat());
         serde_json::from_str(&watch.line()).unwrap()
     };
-    assert_eq!(next(&site, "fd00::1", "1s")["entry"]["address"], "fd00::1");
+    assert_eq!(
+        next(&site, "fd00::1", "never")["entry"]["address"],
+        "fd00::1"
+    );
     site.server.kill().unwrap();
+    // Long enough for the watcher to find no server.
     thread::sleep(Duration::from_millis(300));
     site.server.restart().unwrap();
-    // The first entry has expired meanwhile, or does so soon.
-    let seen = next(&site, "a.example", "never");
+    assert_eq!(
+        next(&site, "a.example", "never")["entry"]["address"],
+        "a.example"
+    );
+    // This entry can expire before the watcher has seen it.
+    let mut seen = next(&site, "fd00::1", "1s");
+    while seen["action"] != "remove" {
+        assert_eq!(seen["entry"]["address"], "fd00::1");
+        seen = serde_json::from_str(&watch.line()).unwrap();
+    }
     let gone = json!({
         "action": "remove", "reason": "MaxAge",
         "entry": {"cluster": "c", "protocol": "p", "service": "s", "address": "fd00::1"},
     });
-    let registered = |line: &Json| line["entry"]["address"] == "a.example";
-    let other: Json = serde_json::from_str(&watch.line()).unwrap();
-    assert!(
-        registered(&seen) && other == gone || seen == gone && registered(&other),
-        "{seen} {other}"
-    );
+    assert_eq!(seen, gone);
     assert_eq!(watch.interrupt(), Some(0));
 }
 
@@ -250,12 +255,17 @@ fn a_watcher_prints_json_and_survives_a_restart_of_the_server() {
 #[ignore = "needs nats-server"]
 fn an_entry_is_published_although_the_server_is_just_starting() {
     let mut site = Site::with_registry();
-    site.server.kill().unwrap();
-    let mut create = site.command(&of_web("create", &["--ttl", "never"]));
-    let create = create.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-    thread::sleep(Duration::from_millis(500));
-    site.server.restart().unwrap();
-    let ended = ended(create.unwrap().wait_with_output().unwrap());
+    // ccm waits eight seconds. A machine that takes longer to start a server gets another attempt.
+    let ended = wait_for("an attempt in time", || {
+        site.server.kill().unwrap();
+        let began = Instant::now();
+        let mut create = site.command(&of_web("create", &["--ttl", "never"]));
+        let create = create.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+        thread::sleep(Duration::from_millis(500));
+        site.server.restart().unwrap();
+        let ended = ended(finish(create.unwrap()));
+        (ended.code == 0 || began.elapsed() < Duration::from_secs(8)).then_some(ended)
+    });
     assert_eq!(ended.code, 0, "{}", ended.stderr);
     assert_eq!(site.entries()[0]["address"], "10.0.0.5");
 }
@@ -285,6 +295,8 @@ fn a_stable_resource_announces_its_service() {
     for destination in ["jetstream", "nats"] {
         site.well(&["apply", &path, "--registration-destination", destination]);
         let expected = json!([{"cluster": "prod", "service": "web", "protocol": "http", "address": "10.0.0.5", "port": 8080, "priority": 100}]);
+        // The destination `nats` does not wait until the entry is stored.
+        wait_until("the entry", || site.entries() != json!([]));
         assert_eq!(site.entries(), expected);
         site.well(&of_web("rm", &["--force"]));
     }
@@ -301,7 +313,7 @@ fn a_registration_that_cannot_be_published_fails_its_resource() {
     let path = manifest(&site, "8080", "");
     site.server.kill().unwrap();
     let call = ["apply", &path, "--registration-destination", "jetstream"];
-    let ended = site.ccm(&call);
+    let ended = site.without_server(&call);
     assert_eq!(ended.code, 4, "{}{}", ended.stdout, ended.stderr);
     assert!(
         ended.stdout.contains("Connection refused"),

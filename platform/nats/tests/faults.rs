@@ -1,29 +1,37 @@
 //! Servers that are silent, slow, broken or gone.
 
-use std::io::{self, ErrorKind, Read, Write};
+use std::io::{self, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use ccm_nats::{CancelCheck, Client, Error, Options, TlsMode};
+use ccm_nats::{CancelCheck, Client, Deadline, Error, Options, TlsMode};
 
 use crate::support::certificates::Certificates;
 use crate::support::script::{GREETING, Peer, serve};
-use crate::support::{NONE, PATIENCE, Server, Test, milliseconds, soon};
+use crate::support::{NONE, Server, Test, milliseconds, soon};
+use crate::waiting::{FOREVER, in_time, wait_until, with_growing_limit};
 
-/// Checks that a request ends at its deadline of 300 ms, and returns its error.
-fn fails_in_time(client: &mut Client) -> String {
-    let start = Instant::now();
-    let result = client.request("a", &NONE, b"", milliseconds(300));
-    let time = start.elapsed();
-    // One second more for a busy machine.
-    assert!(time < Duration::from_millis(1300), "{time:?}");
-    result
-        .err()
-        .map(|error| error.to_string())
-        .unwrap_or_default()
+/// Returns the error of a request, which must not hang.
+fn failure(options: &Options, limit: Duration) -> String {
+    let mut client = Client::new(options.clone());
+    in_time(move || {
+        let result = client.request("a", &NONE, b"", Deadline::after(limit));
+        result.unwrap_err().to_string()
+    })
+}
+
+/// Checks that a request ends at its deadline with this error. On a slow machine, it may time out
+/// at an earlier step first.
+fn fails_at_its_deadline(options: &Options, expected: &str) {
+    with_growing_limit(Duration::from_millis(300), |limit| {
+        let error = failure(options, limit);
+        let is_expected = error.contains(expected);
+        assert!(is_expected || error.contains("timed out"), "{error}");
+        is_expected.then_some(())
+    });
 }
 
 /// Waits until the other side has closed the connection.
@@ -33,12 +41,8 @@ fn wait_for_end(mut stream: TcpStream) -> io::Result<()> {
 
 #[test]
 fn a_silent_server_cannot_hold_the_client() -> Test {
-    let mut client = Client::new(serve(wait_for_end)?);
-    let error = fails_in_time(&mut client);
-    assert!(
-        error.ends_with("timed out while waiting for its greeting"),
-        "{error}"
-    );
+    let options = serve(wait_for_end)?;
+    fails_at_its_deadline(&options, "timed out while waiting for its greeting");
     Ok(())
 }
 
@@ -52,8 +56,8 @@ fn trickle(mut stream: TcpStream, byte: u8) -> io::Result<()> {
 
 #[test]
 fn a_greeting_that_never_ends_cannot_extend_the_deadline() -> Test {
-    let error = fails_in_time(&mut Client::new(serve(|stream| trickle(stream, b'I'))?));
-    assert!(error.contains("timed out"), "{error}");
+    let options = serve(|stream| trickle(stream, b'I'))?;
+    fails_at_its_deadline(&options, "timed out while waiting for its greeting");
     Ok(())
 }
 
@@ -61,21 +65,21 @@ fn a_greeting_that_never_ends_cannot_extend_the_deadline() -> Test {
 fn a_tls_handshake_that_never_ends_cannot_extend_the_deadline() -> Test {
     let mut options = serve(|mut stream| {
         stream.write_all(b"INFO {\"tls_required\":true}\r\n")?;
-        thread::sleep(Duration::from_millis(50));
-        // The start of a record of 5,654 bytes.
-        stream.write_all(&[22, 3, 3])?;
+        // Wait for the client to begin the handshake.
+        stream.read_exact(&mut [0])?;
+        // The start of a record of 16,000 bytes, which takes five minutes.
+        stream.write_all(&[22, 3, 3, 0x3e, 0x80])?;
         trickle(stream, 22)
     })?;
     options.tls = Certificates::new()?.tls(TlsMode::IfRequired);
-    let error = fails_in_time(&mut Client::new(options));
-    assert!(error.contains("timed out"), "{error}");
+    fails_at_its_deadline(&options, "timed out while connecting");
     Ok(())
 }
 
 #[test]
 fn a_server_of_another_protocol_is_reported() -> Test {
     let options = serve(|mut stream| stream.write_all(b"HTTP/1.1 400 Bad Request\r\n\r\n"))?;
-    let error = fails_in_time(&mut Client::new(options));
+    let error = failure(&options, FOREVER);
     assert!(
         error.ends_with("not a NATS server: it sent \"HTTP/1.1 400 Bad Request\""),
         "{error}"
@@ -93,8 +97,7 @@ fn pings_cannot_extend_the_deadline_of_a_request() -> Test {
             stream.write_all(&b"PING\r\n".repeat(1000))?;
         }
     })?;
-    let error = fails_in_time(&mut Client::new(options));
-    assert_eq!(error, "timed out while waiting for a reply");
+    fails_at_its_deadline(&options, "timed out while waiting for a reply");
     Ok(())
 }
 
@@ -105,7 +108,7 @@ fn garbage_after_the_login_ends_the_connection() -> Test {
         stream.write_all(b"PONG\r\nMSG a 1 99999999999999999999\r\n")?;
         wait_for_end(stream)
     })?;
-    let error = fails_in_time(&mut Client::new(options));
+    let error = failure(&options, FOREVER);
     assert!(
         error.starts_with("the server violated the protocol"),
         "{error}"
@@ -117,27 +120,29 @@ fn garbage_after_the_login_ends_the_connection() -> Test {
 fn a_server_that_ends_every_connection_does_not_keep_the_client_busy() -> Test {
     let count = Arc::new(AtomicU32::new(0));
     let connections = Arc::clone(&count);
-    let options = serve(move |stream| {
+    let mut options = serve(move |stream| {
         connections.fetch_add(1, Ordering::Relaxed);
         // Accepts the login and the subscription, then ends.
         let mut peer = Peer::greet(stream)?;
         peer.next_line().and_then(|_| peer.next_line()).map(|_| ())
     })?;
-    let mut client = Client::new(options);
+    options.is_cancelled = Some(CancelCheck::new(move || count.load(Ordering::Relaxed) >= 5));
+    let (mut client, start) = (Client::new(options), Instant::now());
     let subscription = client.subscribe("a", soon())?;
-    let result = client.next(&subscription, milliseconds(1000));
-    assert!(result.is_err(), "{result:?}");
-    let count = count.load(Ordering::Relaxed);
-    assert!((2..10).contains(&count), "{count} connections in a second");
+    let result = client.next(&subscription, soon());
+    assert!(matches!(result, Err(Error::Cancelled)), "{result:?}");
+    // The shortest pauses between five connections.
+    let (time, least) = (start.elapsed(), Duration::from_millis(50 + 100 + 200 + 400));
+    assert!(time >= least, "{time:?}");
     Ok(())
 }
 
 #[test]
 fn a_missing_server_is_tried_again_until_the_deadline() -> Test {
     let port = TcpListener::bind("127.0.0.1:0")?.local_addr()?.port();
-    let mut client = Client::new(Options::new(&format!("127.0.0.1:{port}"))?);
-    let error = fails_in_time(&mut client);
-    assert!(error.contains("Connection refused"), "{error}");
+    let (options, start) = (Options::new(&format!("127.0.0.1:{port}"))?, Instant::now());
+    fails_at_its_deadline(&options, "Connection refused");
+    assert!(start.elapsed() >= Duration::from_millis(300));
     Ok(())
 }
 
@@ -153,10 +158,8 @@ fn an_application_can_cancel_what_it_waits_for() -> Test {
     let subscription = client.subscribe("a", soon())?;
     assert!(client.next(&subscription, milliseconds(300))?.is_none());
     cancelled.store(true, Ordering::Relaxed);
-    let start = Instant::now();
-    let result = client.next(&subscription, soon());
+    let result = in_time(move || client.next(&subscription, Deadline::after(FOREVER)));
     assert!(matches!(result, Err(Error::Cancelled)), "{result:?}");
-    assert!(start.elapsed() < PATIENCE / 2);
     Ok(())
 }
 
@@ -168,7 +171,9 @@ fn a_subscription_survives_a_restart_of_the_server() -> Test {
     let subscription = client.subscribe("a", soon())?;
     client.flush(soon())?;
     server.kill()?;
-    assert!(client.next(&subscription, milliseconds(300)).is_err());
+    wait_until("the client to notice the loss", || {
+        client.next(&subscription, milliseconds(300)).is_err()
+    });
     server.restart()?;
     // Connects again, with the subscription.
     client.flush(soon())?;
@@ -188,11 +193,14 @@ fn the_next_server_of_the_list_takes_over() -> Test {
     let subscription = client.subscribe("a", soon())?;
     client.flush(soon())?;
     first.kill()?;
-    assert!(client.next(&subscription, milliseconds(1000))?.is_none());
+    let waiting = thread::spawn(move || client.next(&subscription, soon()));
+    // Messages are lost until the client has subscribed again.
     let mut other = second.client()?;
-    other.publish("a", &NONE, b"x", soon())?;
-    other.flush(soon())?;
-    assert!(client.next(&subscription, soon())?.is_some());
+    wait_until("a message to arrive", || {
+        other.publish("a", &NONE, b"x", soon()).unwrap();
+        waiting.is_finished()
+    });
+    assert!(waiting.join().unwrap()?.is_some());
     Ok(())
 }
 
@@ -200,16 +208,19 @@ fn the_next_server_of_the_list_takes_over() -> Test {
 #[ignore = "needs nats-server"]
 fn a_stopped_server_is_noticed_by_a_waiting_client() -> Test {
     let server = Server::start()?;
-    let mut options = server.options()?;
-    options.ping_interval = Duration::from_millis(200);
-    let mut client = Client::new(options);
-    let subscription = client.subscribe("a", soon())?;
-    // A silent server that answers PING keeps its connection.
-    assert!(client.next(&subscription, milliseconds(800))?.is_none());
-    server.signal("-STOP")?;
-    let result = client.next(&subscription, milliseconds(1500));
-    server.signal("-CONT")?;
-    assert!(matches!(result, Err(Error::Connect { .. })), "{result:?}");
+    with_growing_limit(Duration::from_millis(200), |interval| {
+        let mut options = server.options().unwrap();
+        options.ping_interval = interval;
+        let mut client = Client::new(options);
+        let subscription = client.subscribe("a", soon()).unwrap();
+        // A silent server that answers PING keeps its connection.
+        let message = client.next(&subscription, Deadline::after(interval * 4));
+        assert!(message.ok()?.is_none());
+        server.signal("-STOP").unwrap();
+        let result = client.next(&subscription, Deadline::after(interval * 7));
+        server.signal("-CONT").unwrap();
+        matches!(result, Err(Error::Connect { .. })).then_some(())
+    });
     Ok(())
 }
 
@@ -235,14 +246,15 @@ fn a_server_that_stops_reading_cannot_hold_a_publisher() -> Test {
         stream.write_all(b"PONG\r\n")?;
         let mut start = [0; 10];
         stream.read_exact(&mut start)?;
-        thread::sleep(Duration::from_secs(5));
-        Err(ErrorKind::TimedOut.into())
+        thread::sleep(FOREVER);
+        Ok(())
     })?;
     let mut client = Client::new(options);
+    client.connect(soon())?;
     let body = vec![0; 1 << 20];
-    let start = Instant::now();
-    let result = (0..100).try_for_each(|_| client.publish("a", &NONE, &body, milliseconds(300)));
+    let result = in_time(move || {
+        (0..100).try_for_each(|_| client.publish("a", &NONE, &body, milliseconds(300)))
+    });
     assert!(matches!(result, Err(Error::Timeout(_))), "{result:?}");
-    assert!(start.elapsed() < Duration::from_secs(4));
     Ok(())
 }

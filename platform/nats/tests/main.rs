@@ -12,3 +12,6 @@ mod scripted;
 mod storage;
 mod support;
 mod tls;
+#[path = "../../../tests/support/waiting.rs"]
+#[allow(unreachable_pub)]
+mod waiting;

@@ -2,10 +2,12 @@
 
 use std::ops::ControlFlow;
 use std::thread;
+use std::time::Duration;
 
-use ccm_nats::{Client, Error, Headers};
+use ccm_nats::{Client, Deadline, Error, Headers};
 
 use crate::support::{NONE, Server, Test, milliseconds, soon};
+use crate::waiting::with_growing_limit;
 
 #[test]
 #[ignore = "needs nats-server"]
@@ -80,12 +82,12 @@ fn a_late_reply_is_not_taken_for_the_next_one() -> Test {
     let (mut client, mut other) = (server.client()?, server.client()?);
     let requests = other.subscribe("slow", soon())?;
     other.flush(soon())?;
-    client.connect(soon())?;
-    assert!(
-        client
-            .request("slow", &NONE, b"", milliseconds(50))
-            .is_err()
-    );
+    // The request must have been sent before its time is up.
+    with_growing_limit(Duration::from_millis(50), |limit| {
+        client.connect(soon()).unwrap();
+        let result = client.request("slow", &NONE, b"", Deadline::after(limit));
+        matches!(result, Err(Error::Timeout("waiting for a reply"))).then_some(())
+    });
     let first = other
         .next(&requests, soon())?
         .and_then(|message| message.reply);

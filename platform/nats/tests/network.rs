@@ -55,7 +55,13 @@ fn damaged_bytes_give_an_error_or_the_right_content() -> Test {
             Fault::Repeat(every),
         ] {
             let mut client = client(&server, fault)?;
-            match load(&mut client, "files", "a", Duration::from_secs(1)) {
+            // Damage can leave the client waiting. A download that no fault reaches must finish.
+            let patience = if every < 2 * content.len() {
+                Duration::from_secs(1)
+            } else {
+                PATIENCE
+            };
+            match load(&mut client, "files", "a", patience) {
                 Err(_) => failed += 1,
                 Ok(loaded) => {
                     assert!(loaded == content, "a wrong object after {fault:?}");

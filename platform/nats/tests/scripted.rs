@@ -1,5 +1,9 @@
 //! Answers of JetStream that a real server gives only in bad moments, or never.
+//!
+//! The client repeats a request if a slow machine delays the answer. The repetition has the same
+//! reply subject, so the scripts count those subjects.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -9,6 +13,7 @@ use ccm_nats::{Client, Error};
 
 use crate::support::script::{self, Peer, Request};
 use crate::support::{PATIENCE, Test, load, soon};
+use crate::waiting::{FOREVER, with_growing_limit};
 
 const CREATED: &str = r#"{"name":"C","num_pending":3,"delivered":{"stream_seq":0}}"#;
 const STREAM: &str = r#"{"config":{},"state":{"messages":9,"bytes":9,"last_seq":9}}"#;
@@ -21,9 +26,9 @@ fn deliver(peer: &mut Peer, request: &Request, sequences: [u32; 2]) -> std::io::
 }
 
 /// Reads as many messages from a new consumer as are expected.
-fn read(client: &mut Client, expected: &[&str]) -> Test {
+fn read(client: &mut Client, heartbeat: Duration, expected: &[&str]) -> Test {
     let consumer = Consumer::new("S", "a", Start::First)?;
-    let mut consumer = consumer.with_heartbeat(Duration::from_millis(100));
+    let mut consumer = consumer.with_heartbeat(heartbeat);
     for expected in expected {
         let message = consumer.next(client, soon())?.ok_or("no message")?;
         assert_eq!(String::from_utf8_lossy(&message.payload), *expected);
@@ -33,14 +38,14 @@ fn read(client: &mut Client, expected: &[&str]) -> Test {
 
 #[test]
 fn a_consumer_continues_after_a_missing_message() -> Test {
-    let created = Arc::new(Mutex::new(Vec::new()));
+    let created = Arc::new(Mutex::new(BTreeMap::new()));
     let bodies = Arc::clone(&created);
     let mut client = script::client(move |peer, request| {
         let mut bodies = bodies.lock().unwrap();
         if request.subject.contains(".STREAM.INFO.") {
             peer.send(&request.reply, "", STREAM)
         } else if request.subject.contains(".CONSUMER.CREATE.") {
-            bodies.push(request.body.clone());
+            bodies.insert(request.reply.clone(), request.body.clone());
             peer.send(&request.reply, "", CREATED)
         } else if request.subject.contains(".MSG.NEXT.") && bodies.len() == 1 {
             // The second message is lost on the way.
@@ -53,8 +58,12 @@ fn a_consumer_continues_after_a_missing_message() -> Test {
             Ok(())
         }
     })?;
-    read(&mut client, &["message 1", "message 2", "message 3"])?;
-    let created = created.lock().unwrap();
+    read(
+        &mut client,
+        FOREVER,
+        &["message 1", "message 2", "message 3"],
+    )?;
+    let created: Vec<String> = created.lock().unwrap().values().cloned().collect();
     assert_eq!(created.len(), 2);
     assert!(
         created[1].contains(r#""opt_start_seq":2"#),
@@ -64,50 +73,54 @@ fn a_consumer_continues_after_a_missing_message() -> Test {
     Ok(())
 }
 
-#[test]
-fn a_consumer_without_heartbeats_is_replaced() -> Test {
-    let count = Arc::new(AtomicU32::new(0));
-    let consumers = Arc::clone(&count);
-    let mut client = script::client(move |peer, request| {
+/// Reads one message, and returns the number of consumers that this took. `pull` answers a request
+/// for messages, and gets the number of consumers so far.
+fn consumers(
+    heartbeat: Duration,
+    pull: impl Fn(&mut Peer, &Request, usize) -> std::io::Result<()> + Clone + Send + 'static,
+) -> usize {
+    let created = Arc::new(Mutex::new(BTreeSet::new()));
+    let replies = Arc::clone(&created);
+    let client = script::client(move |peer, request| {
         if request.subject.contains(".CONSUMER.CREATE.") {
-            consumers.fetch_add(1, Ordering::Relaxed);
+            replies.lock().unwrap().insert(request.reply.clone());
             peer.send(&request.reply, "", CREATED)
         } else if request.subject.contains(".MSG.NEXT.") {
-            match consumers.load(Ordering::Relaxed) {
-                // The first consumer says nothing at all.
-                1 => Ok(()),
-                _ => deliver(peer, request, [1, 1]),
-            }
+            let count = replies.lock().unwrap().len();
+            pull(peer, request, count)
         } else {
             Ok(())
         }
-    })?;
-    read(&mut client, &["message 1"])?;
-    assert_eq!(count.load(Ordering::Relaxed), 2);
-    Ok(())
+    });
+    read(&mut client.unwrap(), heartbeat, &["message 1"]).unwrap();
+    created.lock().unwrap().len()
 }
 
 #[test]
-fn a_consumer_with_heartbeats_is_kept_while_it_has_no_messages() -> Test {
-    let count = Arc::new(AtomicU32::new(0));
-    let consumers = Arc::clone(&count);
-    let mut client = script::client(move |peer, request| {
-        if request.subject.contains(".CONSUMER.CREATE.") {
-            consumers.fetch_add(1, Ordering::Relaxed);
-            peer.send(&request.reply, "", CREATED)
-        } else if request.subject.contains(".MSG.NEXT.") {
-            for _ in 0..10 {
-                std::thread::sleep(Duration::from_millis(50));
+fn a_consumer_without_heartbeats_is_replaced() {
+    with_growing_limit(Duration::from_millis(100), |heartbeat| {
+        let count = consumers(heartbeat, |peer, request, count| match count {
+            // The first consumer says nothing at all.
+            1 => Ok(()),
+            _ => deliver(peer, request, [1, 1]),
+        });
+        (count == 2).then_some(())
+    });
+}
+
+#[test]
+fn a_consumer_with_heartbeats_is_kept_while_it_has_no_messages() {
+    with_growing_limit(Duration::from_millis(100), |heartbeat| {
+        let count = consumers(heartbeat, move |peer, request, count| {
+            // A replacement ends the attempt.
+            for _ in (0..10).filter(|_| count == 1) {
+                std::thread::sleep(heartbeat / 2);
                 peer.status(&request.reply, "100 Idle Heartbeat")?;
             }
             deliver(peer, request, [1, 1])
-        } else {
-            Ok(())
-        }
-    })?;
-    read(&mut client, &["message 1"])?;
-    assert_eq!(count.load(Ordering::Relaxed), 1);
-    Ok(())
+        });
+        (count == 1).then_some(())
+    });
 }
 
 /// A server that has one object with this description, and delivers chunks with this body for ever.
@@ -150,13 +163,13 @@ fn empty_chunks_cannot_keep_the_reader_busy() -> Test {
     Ok(())
 }
 
-/// Stores an object on a server whose description of it is acknowledged only on a connection with
-/// this number, if ever. Returns the result and the subjects that were purged.
-fn stored(acknowledged: u32) -> Result<(bool, Vec<String>), Box<dyn std::error::Error>> {
+/// Stores an object on a server that acknowledges its description only from this attempt on.
+/// Returns the result and the subjects that were purged, or `None` if no description has arrived.
+fn stored(acknowledged: u32, patience: Duration) -> Option<(bool, Vec<String>)> {
     let purged = Arc::new(Mutex::new(Vec::new()));
-    let (bodies, count) = (Arc::clone(&purged), AtomicU32::new(0));
-    let count = Arc::new(count);
-    let mut client = script::client(move |peer, request| {
+    let descriptions = Arc::new(AtomicU32::new(0));
+    let (bodies, count) = (Arc::clone(&purged), Arc::clone(&descriptions));
+    let client = script::client(move |peer, request| {
         if request.subject.contains(".DIRECT.GET.") {
             return peer.status(&request.reply, "404 Message Not Found");
         }
@@ -165,24 +178,25 @@ fn stored(acknowledged: u32) -> Result<(bool, Vec<String>), Box<dyn std::error::
             return peer.send(&request.reply, "", r#"{"purged":1}"#);
         }
         let is_description = request.subject.contains(".M.");
-        if is_description && count.fetch_add(1, Ordering::Relaxed) + 1 != acknowledged {
+        if is_description && count.fetch_add(1, Ordering::Relaxed) + 1 < acknowledged {
             // The server has stored it, and ends before it can say so.
             return Err(std::io::ErrorKind::ConnectionReset.into());
         }
         peer.send(&request.reply, "", r#"{"stream":"OBJ_b","seq":1}"#)
-    })?;
-    let patience = Duration::from_secs(if acknowledged == 0 { 1 } else { 20 });
-    let result = client.put_object("b", "a", &mut &b"content"[..], patience);
+    });
+    let result = client
+        .unwrap()
+        .put_object("b", "a", &mut &b"content"[..], patience);
     let purged = purged.lock().unwrap().clone();
-    Ok((result.is_ok(), purged))
+    (descriptions.load(Ordering::Relaxed) > 0).then_some((result.is_ok(), purged))
 }
 
 #[test]
-fn an_object_keeps_its_chunks_if_its_description_may_have_been_stored() -> Test {
-    assert_eq!(stored(1)?, (true, Vec::new()));
-    assert_eq!(stored(2)?, (true, Vec::new()));
-    assert_eq!(stored(0)?, (false, Vec::new()));
-    Ok(())
+fn an_object_keeps_its_chunks_if_its_description_may_have_been_stored() {
+    assert_eq!(stored(1, PATIENCE), Some((true, Vec::new())));
+    assert_eq!(stored(2, PATIENCE), Some((true, Vec::new())));
+    let never = with_growing_limit(Duration::from_secs(1), |limit| stored(u32::MAX, limit));
+    assert_eq!(never, (false, Vec::new()));
 }
 
 #[test]
@@ -221,7 +235,7 @@ fn a_consumer_that_was_given_to_a_dead_server_is_created_again() -> Test {
             Ok(())
         }
     })?;
-    read(&mut client, &["message 1"])?;
+    read(&mut client, FOREVER, &["message 1"])?;
     let names = names.lock().unwrap();
     assert_ne!(names[0], names[1]);
     Ok(())
@@ -230,10 +244,12 @@ fn a_consumer_that_was_given_to_a_dead_server_is_created_again() -> Test {
 #[test]
 fn an_update_that_overlaps_its_own_stream_is_sent_again() -> Test {
     const OVERLAP: &str = r#"{"error":{"code":400,"err_code":10065}}"#;
-    let answers = Arc::new(Mutex::new(vec!["{}", OVERLAP]));
+    let replies = Arc::new(Mutex::new(BTreeSet::new()));
     let mut client = script::client(move |peer, request| {
-        let answer = answers.lock().unwrap().pop();
-        peer.send(&request.reply, "", answer.unwrap_or(OVERLAP))
+        let mut replies = replies.lock().unwrap();
+        replies.insert(request.reply.clone());
+        let answer = if replies.len() == 2 { "{}" } else { OVERLAP };
+        peer.send(&request.reply, "", answer)
     })?;
     assert_eq!(client.api_json("STREAM.UPDATE.S", b"{}", soon())?, b"{}");
     let lasting = client.api_json("STREAM.UPDATE.S", b"{}", soon());
@@ -261,6 +277,8 @@ fn an_announced_server_takes_over_with_the_credentials_of_the_configured_one() -
     let mut client = Client::new(ccm_nats::Options::new(&url)?);
     assert!(client.flush(soon()).is_err());
     client.flush(soon())?;
-    assert!(logins.recv()?.contains(r#""pass":"secret""#));
+    // An attempt that has timed out sends nothing.
+    let login = logins.iter().find(|line| !line.is_empty());
+    assert!(login.ok_or("no login")?.contains(r#""pass":"secret""#));
     Ok(())
 }

@@ -9,13 +9,12 @@ use std::{env, fs, io, process, thread};
 
 use ccm_nats::{Client, Deadline, Headers, Options};
 
+pub(crate) use crate::waiting::PATIENCE;
+
 pub(crate) type Test = Result<(), Box<dyn Error>>;
 
 /// No headers.
 pub(crate) const NONE: Headers = Headers::new();
-
-/// A time that every step of a test stays below, on a busy machine too.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 
 /// A server on a free port of the loopback interface.
 pub(crate) struct Server {

@@ -4,6 +4,8 @@
 
 #[path = "../../support/server.rs"]
 mod server;
+#[path = "../../../../../tests/support/waiting.rs"]
+mod waiting;
 
 use std::io::Read;
 
