@@ -4,13 +4,16 @@
 use std::fs::File;
 use std::io::Write;
 use std::net::TcpListener;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
+use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
 
 use super::call::{ended, user, user_folder};
 use super::mesh::blocks;
 use super::nats::server::{PATIENCE, Server, soon};
 use super::support::Folder;
+use super::support::processes;
+use super::waiting::{in_time, poll, wait_for};
 use super::web::server::{bytes, serve};
 
 /// An agent that writes its log to a file. It is killed with this value.
@@ -51,25 +54,21 @@ impl<'a> Agent<'a> {
     }
 
     fn signal(&self, name: &str) {
-        let id = self.process.id().to_string();
-        let status = Command::new("kill").args([name, &id]).status();
-        assert!(status.unwrap().success());
+        processes::signal(&self.process, name);
     }
 
-    /// Asks the agent to end. It has 5 seconds, and as much again on a busy machine.
+    /// Asks the agent to end, and waits until it has.
     #[track_caller]
-    fn ends_after(mut self, signal: &str) {
-        let began = Instant::now();
+    fn ends_after(self, signal: &str) {
         self.signal(signal);
-        while self.process.try_wait().unwrap().is_none() {
-            let log = self.folder.path("log");
-            assert!(
-                began.elapsed() < Duration::from_secs(10),
-                "{signal}: it still runs\n{}",
-                std::fs::read_to_string(log).unwrap_or_default()
-            );
-            std::thread::sleep(Duration::from_millis(10));
-        }
+        self.ends();
+    }
+
+    #[track_caller]
+    fn ends(self) {
+        let has_ended = || processes::has_ended(self.process.id());
+        let log = || std::fs::read_to_string(self.folder.path("log")).unwrap_or_default();
+        wait(has_ended, "it still runs", log);
     }
 }
 
@@ -90,22 +89,15 @@ fn configure(folder: &Folder, manifests: &str, more: &str) {
 fn manifest(folder: &Folder, name: &str, line: &str) {
     let line = line.replace('@', &folder.path(""));
     let text = format!(
-        "ccm: {{resources: [exec: {{name: {name}, provider: shell, timeout: 5m, command: \"{line}\"}}]}}\n"
+        "ccm: {{resources: [exec: {{name: {name}, provider: shell, timeout: 1h, command: \"{line}\"}}]}}\n"
     );
     folder.file(name, text);
 }
 
 #[track_caller]
 fn wait(condition: impl Fn() -> bool, what: &str, log: impl Fn() -> String) {
-    let began = Instant::now();
-    while !condition() {
-        assert!(
-            began.elapsed() < Duration::from_secs(60),
-            "{what}: {}",
-            log()
-        );
-        std::thread::sleep(Duration::from_millis(20));
-    }
+    let found = poll(|| condition().then_some(()));
+    assert!(found.is_some(), "{what}: {}", log());
 }
 
 fn exists(folder: &Folder, name: &str) -> bool {
@@ -190,8 +182,8 @@ fn a_new_configuration_waits_for_the_run_and_a_hundred_of_them_leave_nothing_beh
 fn the_agent_ends_soon_while_a_command_ignores_signals() {
     for signal in ["-TERM", "-INT"] {
         let folder = user_folder();
-        let line = "trap '' TERM INT HUP; echo >@began; while :; do sleep 0.2; done";
-        manifest(&folder, "deaf", line);
+        let line = format!("trap '' TERM INT HUP; echo >@began; {}", folder.endless());
+        manifest(&folder, "deaf", &line);
         let agent = Agent::start(&folder, "@deaf", "");
         wait(|| exists(&folder, "began"), "began", || agent.log());
         agent.ends_after(signal);
@@ -206,9 +198,20 @@ fn the_agent_ends_soon_while_it_waits_for_a_server() {
         let port = silent.local_addr().unwrap().port();
         let folder = user_folder();
         context(&folder, port, "me", "secret");
-        let sources = format!("'http://127.0.0.1:{port}/m.yaml', 'obj://MAN/m.yaml'");
+        // This one sends too slowly to finish, and too often to be given up.
+        let (asked, request) = channel();
+        let (web, _) = serve(None, move |_: &str, out: &mut dyn Write| {
+            out.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 1000000\r\n\r\n")?;
+            // The test may have ended.
+            let _ = asked.send(());
+            loop {
+                out.write_all(b"#")?;
+                std::thread::sleep(Duration::from_millis(100));
+            }
+        });
+        let sources = format!("'http://127.0.0.1:{web}/m.yaml', 'obj://MAN/m.yaml'");
         let agent = Agent::start(&folder, &sources, "");
-        let _connection = silent.accept().unwrap();
+        let _connection = in_time(move || (request.recv().unwrap(), silent.accept().unwrap()));
         agent.ends_after(signal);
     }
 }
@@ -217,7 +220,11 @@ fn the_agent_ends_soon_while_it_waits_for_a_server() {
 fn the_agent_ends_soon_while_another_run_or_agent_keeps_it_waiting() {
     for signal in ["-TERM", "-INT"] {
         let folder = user_folder();
-        manifest(&folder, "long", "echo >@began; sleep 100");
+        manifest(
+            &folder,
+            "long",
+            &format!("echo >@began; {}", folder.endless()),
+        );
         manifest(&folder, "next", "echo >@next.done");
         let mut other = user(&folder, &["apply", "long"]);
         let mut other = other.stdout(Stdio::null()).spawn().unwrap();
@@ -229,6 +236,8 @@ fn the_agent_ends_soon_while_another_run_or_agent_keeps_it_waiting() {
         second.ends_after(signal);
         agent.ends_after(signal);
         assert!(!exists(&folder, "next.done"));
+        let log = std::fs::read_to_string(folder.path("log")).unwrap();
+        assert!(!log.contains("held by another ccm"), "{log}");
         other.kill().unwrap();
         other.wait().unwrap();
     }
@@ -299,12 +308,24 @@ fn the_permissions_of_the_page_about_a_fleet_are_enough_for_the_agent() {
 
 #[test]
 fn a_short_command_finishes_when_the_agent_ends() {
-    let folder = user_folder();
-    manifest(&folder, "short", "echo >@began; sleep 1; echo >@ended");
-    let agent = Agent::start(&folder, "@short", "");
-    wait(|| exists(&folder, "began"), "began", || agent.log());
-    agent.ends_after("-TERM");
-    assert!(exists(&folder, "ended"));
+    // The agent gives a command two seconds. A machine that takes longer gets another attempt.
+    let has_finished = wait_for("an attempt in time", || {
+        let folder = user_folder();
+        let line = format!(
+            "echo >@began; {}; sleep 1; echo >@ended",
+            folder.until("go")
+        );
+        manifest(&folder, "short", &line);
+        let agent = Agent::start(&folder, "@short", "");
+        wait(|| exists(&folder, "began"), "began", || agent.log());
+        let asked = Instant::now();
+        agent.signal("-TERM");
+        folder.file("go", "");
+        agent.ends();
+        let has_finished = exists(&folder, "ended");
+        (has_finished || asked.elapsed() < Duration::from_secs(2)).then_some(has_finished)
+    });
+    assert!(has_finished);
 }
 
 /// The address of a server that always sends the present content of a file.

@@ -1,10 +1,10 @@
 //! Signed bundles: creating, verifying, applying and refusing them.
 
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
 
 use super::call::{Ended, ended, is_root, user, user_folder};
 use super::support::Folder;
+use super::waiting::{poll, wait_until};
 use super::web::server::{self, serve};
 
 fn ccm(folder: &Folder, arguments: &[&str]) -> Ended {
@@ -158,10 +158,10 @@ fn applying_the_same_bundle_again_does_not_write_its_version() {
 #[test]
 fn the_next_run_removes_what_a_killed_run_unpacked() {
     let folder = site();
-    let started = folder.path("started");
+    let (started, endless) = (folder.path("started"), folder.endless());
     folder.file(
         "site/manifest.yaml",
-        format!("ccm: {{resources: [exec: {{name: x, provider: shell, command: \"touch {started}; sleep 2\"}}]}}\n"),
+        format!("ccm: {{resources: [exec: {{name: x, provider: shell, command: \"touch {started}; {endless}\"}}]}}\n"),
     );
     folder.file("m.yaml", "ccm: {resources: [exec: {name: /bin/true}]}\n");
     well(&folder, "bundle create site -o site.ccm --key s");
@@ -169,10 +169,10 @@ fn the_next_run_removes_what_a_killed_run_unpacked() {
         .stdout(Stdio::null())
         .spawn()
         .unwrap();
-    while !std::path::Path::new(&started).exists() {
+    wait_until("the command", || {
         assert!(run.try_wait().unwrap().is_none());
-        std::thread::sleep(std::time::Duration::from_millis(10));
-    }
+        folder.has("started")
+    });
     run.kill().unwrap();
     run.wait().unwrap();
     let unpacked = || {
@@ -300,11 +300,8 @@ fn agent(folder: &Folder, bundle: &str, text: &str) {
     let mut agent = user(folder, &["agent", "--config", "agent.yaml", "--info"]);
     agent.stdout(log.try_clone().unwrap()).stderr(log);
     let mut agent = agent.spawn().unwrap();
-    let start = Instant::now();
     let read = || std::fs::read_to_string(folder.path("log")).unwrap();
-    while !read().contains(text) && start.elapsed() < Duration::from_secs(30) {
-        std::thread::sleep(Duration::from_millis(20));
-    }
+    poll(|| read().contains(text).then_some(()));
     agent.kill().unwrap();
     agent.wait().unwrap();
     assert!(read().contains(text), "{}", read());

@@ -34,6 +34,8 @@ pub(crate) fn command(folder: &Folder, arguments: &[&str]) -> Command {
         .env("PATH", "/usr/bin:/bin")
         .env("TMPDIR", folder.path(""))
         .env("XDG_RUNTIME_DIR", folder.path(""))
+        // A slow machine must not add lines to the output.
+        .env("CCM_NOTICE_AFTER", "1h")
         // Without it, NATS contexts are searched in the home of the account.
         .env("XDG_CONFIG_HOME", folder.path("config"));
     command

@@ -2,9 +2,11 @@
 
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
+use std::time::Duration;
 
 use super::call::{ccm, command, ended};
 use super::support::Folder;
+use super::waiting::{PATIENCE, with_growing_limit};
 
 #[test]
 fn a_file_is_created_once_and_flags_can_be_anywhere() {
@@ -269,14 +271,23 @@ fn a_mistake_is_reported_without_the_other_properties() {
 
 #[test]
 fn a_secret_is_in_neither_the_streamed_output_nor_the_error_of_a_command() {
-    let folder = Folder::new();
-    for end in ["exit 3", "kill -9 $$", "sleep 9"] {
-        let script = format!("echo $P; echo $P >&2; {end}");
-        let properties = "provider: shell, timeout: 1s, environment: [P=canary], logoutput: true";
-        let resource = format!("exec: {{name: x, {properties}, command: '{script}'}}");
-        folder.file("m.yaml", format!("ccm: {{resources: [{{{resource}}}]}}"));
-        let ended = ccm(&folder, &["apply", "m.yaml"]);
-        assert_eq!(ended.code, 4, "{end}: {}", ended.stdout);
+    let short = Duration::from_millis(500);
+    for (end, first) in [
+        ("exit 3", PATIENCE),
+        ("kill -9 $$", PATIENCE),
+        ("sleep 120", short),
+    ] {
+        let ended = with_growing_limit(first, |limit| {
+            let folder = Folder::new();
+            let script = format!("echo $P; echo $P >&2; echo >{}; {end}", folder.path("said"));
+            let properties = "provider: shell, environment: [P=canary], logoutput: true";
+            let resource =
+                format!("exec: {{name: x, {properties}, timeout: {limit:?}, command: '{script}'}}");
+            folder.file("m.yaml", format!("ccm: {{resources: [{{{resource}}}]}}"));
+            let ended = ccm(&folder, &["apply", "m.yaml"]);
+            assert_eq!(ended.code, 4, "{end}: {}", ended.stdout);
+            folder.has("said").then_some(ended)
+        });
         assert!(ended.stdout.contains("INFO  REDACTED"), "{}", ended.stdout);
         assert!(!ended.stdout.contains("canary"), "{}", ended.stdout);
     }

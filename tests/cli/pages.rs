@@ -10,7 +10,8 @@
 //! | `console` | commands after `$ `, each followed by its whole output |
 //! | `yaml not run: REASON`, … | an excerpt, or something that no test machine has |
 //!
-//! The commands run on a terminal of 80 columns, except those of the agent's page.
+//! The commands run on a terminal of 80 columns, except those of the agent's page. A command that
+//! depends on work in the background must wait for its result, as with `until`.
 //!
 //! Times and the numbers of new keys differ from run to run and are not compared. With
 //! `CCM_WRITE_PAGES=1` the outputs in the pages are replaced by those of this run; read the
@@ -21,8 +22,11 @@ use std::io::Read;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::time::Duration;
 
 use super::support::Folder;
+use super::terminal::without_status;
+use super::waiting::{PATIENCE, with_growing_limit};
 
 #[test]
 fn the_readme_shows_the_first_example() {
@@ -140,48 +144,60 @@ fn a_rescue_does_what_its_page_says() {
     follow("tests/cli/transcripts/rescue.md");
 }
 
-/// Runs a page and compares it. Its readers wait for a second here and there, which may not be
-/// enough for a machine that is busy with other tests: so a page has three attempts.
+/// Runs a page and compares it.
 fn follow(page: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(page);
     let text = fs::read_to_string(&path).unwrap();
-    let is_true = |seen: &String| timeless(seen) == timeless(&text);
-    let mut seen = text.clone();
-    for _ in 0..3 {
-        // The end of a terminal would end the agent that its page starts.
-        let mut machine = Machine::new(page != "docs/fleet/agent.md");
-        if page == "README.md" {
-            // The first example writes below /tmp, so this machine gets its own.
-            fs::create_dir(machine.0.path("home/.tmp")).unwrap();
-        }
-        if page.ends_with("/rescue.md") {
-            assert_eq!(machine.run(include_str!("transcripts/broken-disk.sh")), "");
-        }
-        if page.ends_with("/undo.md") {
-            // A trial needs an init system for its hook, but never calls it.
-            fs::copy("/bin/false", machine.0.path("bin/systemctl")).unwrap();
-            machine.leave_network();
-        }
-        if page == "docs/ssh.md" {
-            // Every target is this machine. tests/cases/ssh has real servers.
-            let ssh = machine.0.path("bin/ssh");
-            fs::write(
-                &ssh,
-                "#!/bin/sh\nfor last; do :; done\nexec sh -c \"$last\"\n",
-            )
-            .unwrap();
-            fs::set_permissions(ssh, fs::Permissions::from_mode(0o755)).unwrap();
-        }
-        seen = run(page, &text, &machine);
-        if is_true(&seen) {
-            return;
-        }
-    }
-    if std::env::var_os("CCM_WRITE_PAGES").is_some() {
-        fs::write(path, seen).unwrap();
+    let seen = if text.contains("--confirm-within 3s") {
+        run_with_short_trial(page, &text)
     } else {
+        run(page, &text, &machine_for(page))
+    };
+    if std::env::var_os("CCM_WRITE_PAGES").is_none() {
         compare(page, &text, &seen);
+    } else if timeless(&seen) != timeless(&text) {
+        fs::write(path, seen).unwrap();
     }
+}
+
+/// Runs a page that lets a trial of three seconds expire. That time also limits each resource of
+/// the trial, so a slow machine gets more.
+fn run_with_short_trial(page: &str, text: &str) -> String {
+    with_growing_limit(Duration::from_secs(3), |limit| {
+        let longer = format!("in {limit:?}");
+        let seen = run(page, &text.replace("in 3s", &longer), &machine_for(page));
+        let has_begun = seen.contains(&format!("is undone {longer}"));
+        (has_begun || limit.as_secs() > 30).then(|| seen.replace(&longer, "in 3s"))
+    })
+}
+
+/// A machine with all that a page assumes.
+fn machine_for(page: &str) -> Machine {
+    // The end of a terminal would end the agent that its page starts.
+    let mut machine = Machine::new(page != "docs/fleet/agent.md");
+    if page == "README.md" {
+        // The first example writes below /tmp, so this machine gets its own.
+        fs::create_dir(machine.0.path("home/.tmp")).unwrap();
+    }
+    if page.ends_with("/rescue.md") {
+        assert_eq!(machine.run(include_str!("transcripts/broken-disk.sh")), "");
+    }
+    if page.ends_with("/undo.md") {
+        // A trial needs an init system for its hook, but never calls it.
+        fs::copy("/bin/false", machine.0.path("bin/systemctl")).unwrap();
+        machine.leave_network();
+    }
+    if page == "docs/ssh.md" {
+        // Every target is this machine. tests/cases/ssh has real servers.
+        let ssh = machine.0.path("bin/ssh");
+        fs::write(
+            &ssh,
+            "#!/bin/sh\nfor last; do :; done\nexec sh -c \"$last\"\n",
+        )
+        .unwrap();
+        fs::set_permissions(ssh, fs::Permissions::from_mode(0o755)).unwrap();
+    }
+    machine
 }
 
 /// Runs all blocks of a page, in their order. Returns the page with the outputs of this run.
@@ -334,7 +350,8 @@ impl Machine {
             mounts.concat()
         );
         let network = self.2.as_ref().map_or(std::process::id(), Child::id);
-        let output = Command::new("nsenter")
+        let output = Command::new("timeout")
+            .args([&PATIENCE.as_secs().to_string(), "nsenter"])
             .args([&format!("--net=/proc/{network}/ns/net"), "unshare"])
             .args(["--mount", "--uts", "--propagation", "private", "sh", "-c"])
             .args([&script, command])
@@ -342,10 +359,12 @@ impl Machine {
             .env("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin")
             .env("HOME", "/root")
             .env("LANG", "C.UTF-8")
+            .env("CCM_NOTICE_AFTER", "1h")
             .output()
             .unwrap();
+        assert_ne!(output.status.code(), Some(124), "{command} hangs");
         // The pages assume a machine with cron, which the tests do not install.
-        let printed = String::from_utf8(output.stdout).unwrap();
+        let printed = without_status(&String::from_utf8(output.stdout).unwrap());
         let lines = printed.split_inclusive('\n');
         lines
             .filter(|line| !line.contains("no cron daemon is installed"))

@@ -1,11 +1,14 @@
 //! Files that another user has created where `ccm` reads, and sources that never end.
 
+use std::io::Write;
 use std::os::unix::fs::{chown, symlink};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use super::call::{Ended, ccm, command, ended};
 use super::support::Folder;
+use super::support::processes::{falls_asleep, finish, has_ended, signal};
+use super::waiting::{in_time, wait_for, wait_until};
 
 const STRANGER: u32 = 54321;
 
@@ -105,19 +108,30 @@ fn interrupted(arguments: &[&str]) -> i32 {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    std::thread::sleep(Duration::from_millis(300));
-    assert!(
-        child.try_wait().unwrap().is_none(),
-        "{arguments:?} did not wait for data"
-    );
-    let begun = Instant::now();
-    let id = child.id().to_string();
-    Command::new("kill").args(["-TERM", &id]).status().unwrap();
     // Standard input stays open until the call has ended.
-    let _input = child.stdin.take();
-    let code = ended(child.wait_with_output().unwrap()).code;
-    assert!(begun.elapsed() < Duration::from_secs(5), "{arguments:?}");
-    code
+    let (mut input, id) = (child.stdin.take().unwrap(), child.id());
+    let _input = if arguments.contains(&"-") {
+        // This comment is longer than a pipe, so the write ends only after ccm has begun to read.
+        in_time(|| input.write_all(&vec![b'#'; 2 << 20]).map(|()| input)).unwrap()
+    } else {
+        wait_until("the FIFO to be opened", || {
+            has_fifo_open(id) || has_ended(id)
+        });
+        input
+    };
+    assert!(falls_asleep(id), "{arguments:?} did not wait for data");
+    signal(&child, "-TERM");
+    ended(finish(child)).code
+}
+
+fn has_fifo_open(process: u32) -> bool {
+    let open = std::fs::read_dir(format!("/proc/{process}/fd"));
+    let mut open = open.into_iter().flatten().flatten();
+    open.any(|file| {
+        file.path()
+            .read_link()
+            .is_ok_and(|path| path.ends_with("fifo"))
+    })
 }
 
 #[test]
@@ -129,7 +143,12 @@ fn waiting_for_a_source_ends_with_the_run() {
         &["apply", "m.yaml", "--facts", "fifo"],
         &["apply", "outer.yaml"],
     ] {
-        assert_eq!(interrupted(source), 143, "{source:?}");
+        // After a minute ccm gives up by itself, so such an attempt shows nothing.
+        let code = wait_for("the signal to end the wait", || {
+            let (began, code) = (Instant::now(), interrupted(source));
+            (began.elapsed() < Duration::from_secs(60)).then_some(code)
+        });
+        assert_eq!(code, 143, "{source:?}");
     }
 }
 

@@ -5,13 +5,14 @@ use std::net::TcpListener;
 use std::process::Stdio;
 use std::sync::mpsc::channel;
 
-use super::call::{ccm, command, ended};
+use super::call::{ccm, command, ended, user, user_folder};
 use super::support::Folder;
 use super::terminal::{on_terminal, read_until};
+use super::waiting::in_time;
 
 /// A resource that ends when the file `go` appears in the folder.
 fn patient(folder: &Folder) {
-    let wait = format!("while [ ! -e {} ]; do sleep 0.05; done", folder.path("go"));
+    let wait = folder.until("go");
     folder.file(
         "m.yaml",
         format!("ccm: {{resources: [exec: {{name: slow, provider: shell, command: \"{wait}\"}}]}}"),
@@ -68,21 +69,21 @@ fn a_terminal_shows_how_much_of_a_download_has_arrived() {
 
 #[test]
 fn a_log_file_says_after_ten_seconds_which_resource_is_still_running() {
-    let folder = Folder::new();
+    // A user has a lock of their own, so no other test makes this run wait.
+    let folder = user_folder();
     patient(&folder);
-    let mut run = command(&folder, &["apply", "m.yaml", "--no-report"])
-        .stdin(Stdio::null())
+    let mut run = user(&folder, &["apply", "m.yaml", "--no-report"])
+        .env_remove("CCM_NOTICE_AFTER")
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
     let mut lines = BufReader::new(run.stdout.take().unwrap())
         .lines()
         .map(Result::unwrap);
-    let second = lines.nth(1).unwrap();
-    assert!(
-        second.starts_with(" INFO  exec#slow still running runtime=1"),
-        "{second}"
-    );
+    let (second, lines) = in_time(move || (lines.nth(1).unwrap(), lines));
+    let time = second.strip_prefix(" INFO  exec#slow still running runtime=");
+    // Ten seconds or more take more than two characters.
+    assert!(time.is_some_and(|time| time.len() > 2), "{second}");
     folder.file("go", "");
     let rest: Vec<String> = lines.collect();
     assert!(

@@ -1,11 +1,13 @@
 //! `ccm apply`: output, kinds of sources, and exit codes.
 
+use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Stdio;
-use std::time::Duration;
 
 use super::call::{ccm, ccm_fed, command, ended, owner};
 use super::support::Folder;
+use super::support::processes::{falls_asleep, finish, interrupt, signal};
+use super::waiting::{in_time, wait_until};
 
 /// A file and a command; `@` is the folder.
 fn site(folder: &Folder) -> String {
@@ -278,13 +280,12 @@ fn the_exit_code_depends_on_the_outcomes() {
 
 #[test]
 fn an_interrupt_ends_the_command_and_starts_no_later_resource() {
-    let folder = Folder::new();
-    let late = folder.path("late");
-    folder.file(
-        "m.yaml",
-        format!("ccm: {{resources: [{{exec: {{name: /bin/sleep 20}}}}, {{exec: {{name: \"/bin/touch {late}\"}}}}]}}"),
-    );
-    for (signal, code) in [("-INT", 130), ("-TERM", 143)] {
+    for (name, code) in [("-INT", 130), ("-TERM", 143)] {
+        let folder = Folder::new();
+        let first = format!("echo >{}; {}", folder.path("started"), folder.endless());
+        let first = format!("exec: {{name: first, provider: shell, command: '{first}'}}");
+        let late = format!("exec: {{name: /bin/touch {}}}", folder.path("late"));
+        folder.file("m.yaml", format!("ccm: {{resources: [{first}, {late}]}}"));
         let mut command = command(&folder, &["apply", "m.yaml"]);
         let child = command
             .stdin(Stdio::null())
@@ -292,14 +293,11 @@ fn an_interrupt_ends_the_command_and_starts_no_later_resource() {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap();
-        std::thread::sleep(Duration::from_millis(400));
-        std::process::Command::new("kill")
-            .args([signal, &child.id().to_string()])
-            .status()
-            .unwrap();
-        let ended = ended(child.wait_with_output().unwrap());
+        wait_until("the command", || folder.has("started"));
+        signal(&child, name);
+        let ended = ended(finish(child));
         assert_eq!(ended.code, code, "{}{}", ended.stdout, ended.stderr);
-        assert!(!std::path::Path::new(&late).exists());
+        assert!(!folder.has("late"));
     }
 }
 
@@ -312,7 +310,10 @@ fn a_package_manager_is_ended_only_by_the_second_interrupt() {
         // Lists can be fetched again, so only an installation is protected.
         (
             "apt-get",
-            "case \"$*\" in *update*) exit;; esac; echo >started; sleep 1; echo >done",
+            &format!(
+                "case \"$*\" in *update*) exit;; esac; echo >started; {}; echo >done",
+                folder.until("go")
+            ),
         ),
     ] {
         let program = folder.file(
@@ -330,20 +331,14 @@ fn a_package_manager_is_ended_only_by_the_second_interrupt() {
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
-        let started = folder.path("started");
-        while !std::path::Path::new(&started).exists() {
-            std::thread::sleep(Duration::from_millis(10));
+        wait_until("the package manager", || folder.has("started"));
+        std::fs::remove_file(folder.path("started")).unwrap();
+        (0..interrupts).for_each(|_| interrupt(&child));
+        if whole {
+            folder.file("go", "");
         }
-        std::fs::remove_file(started).unwrap();
-        for _ in 0..interrupts {
-            std::thread::sleep(Duration::from_millis(100));
-            std::process::Command::new("kill")
-                .args(["-INT", &child.id().to_string()])
-                .status()
-                .unwrap();
-        }
-        assert_eq!(ended(child.wait_with_output().unwrap()).code, 130);
-        assert_eq!(std::path::Path::new(&folder.path("done")).exists(), whole);
+        assert_eq!(ended(finish(child)).code, 130);
+        assert_eq!(folder.has("done"), whole);
     }
 }
 
@@ -357,13 +352,12 @@ fn a_signal_before_the_first_resource_gives_its_exit_code_too() {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    let stdin = child.stdin.take();
-    std::thread::sleep(Duration::from_millis(300));
-    std::process::Command::new("kill")
-        .args(["-TERM", &child.id().to_string()])
-        .status()
-        .unwrap();
-    let ended = ended(child.wait_with_output().unwrap());
+    // This comment is longer than a pipe, so the write ends only after ccm has begun to read.
+    let mut stdin = child.stdin.take().unwrap();
+    let stdin = in_time(|| stdin.write_all(&vec![b'#'; 2 << 20]).map(|()| stdin));
+    assert!(stdin.is_ok() && falls_asleep(child.id()));
+    signal(&child, "-TERM");
+    let ended = ended(finish(child));
     drop(stdin);
     assert_eq!(ended.code, 143, "{}", ended.stderr);
 }

@@ -14,8 +14,23 @@ pub(crate) fn on_terminal(command: &mut Command) -> (Child, File) {
 /// Runs a call on a terminal of this width, and returns its exit code and all that it wrote.
 pub(crate) fn screen(command: &mut Command, columns: u16) -> (i32, String) {
     let (mut run, mut terminal) = with_columns(command, columns);
-    let shown = read_until(&mut terminal, "\0").replace("\r\n", "\n");
+    let shown = without_status(&read_until(&mut terminal, "\0")).replace("\r\n", "\n");
     (run.wait().unwrap().code().unwrap(), shown)
+}
+
+/// Removes the status lines that a step shows if it takes a second. Later output overwrites them.
+pub(crate) fn without_status(text: &str) -> String {
+    const CLEAR: &str = "\r\x1b[K";
+    const NO_WRAP: &str = "\x1b[?7l";
+    let parts = text.split(CLEAR);
+    parts.filter(|part| !part.starts_with(NO_WRAP)).collect()
+}
+
+#[test]
+fn only_status_lines_are_removed() {
+    let status = "\r\x1b[K\x1b[?7lexec#a: 1s\x1b[?7h";
+    let shown = format!("one\r\n{status}{status}\r\x1b[Ktwo\r\n");
+    assert_eq!(without_status(&shown), "one\r\ntwo\r\n");
 }
 
 fn with_columns(command: &mut Command, columns: u16) -> (Child, File) {

@@ -1,10 +1,13 @@
 //! Every wait ends at its timeout or at a signal: for commands, readers and file systems.
 
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::io::Read;
+use std::process::{Command, Stdio};
+use std::time::Duration;
 
 use super::call::{ccm, command, ended};
 use super::support::Folder;
+use super::support::processes::{falls_asleep, finish, has_ended, signal};
+use super::waiting::{PATIENCE, wait_for, wait_until, with_growing_limit};
 
 /// A manifest of these resources, in the folder.
 fn manifest(folder: &Folder, resources: &[&str]) {
@@ -13,40 +16,37 @@ fn manifest(folder: &Folder, resources: &[&str]) {
 }
 
 fn shell(name: &str, line: &str) -> String {
-    format!("exec: {{name: {name}, provider: shell, timeout: 500ms, command: \"{line}\"}}")
+    limited(name, line, PATIENCE)
 }
 
-fn signal(run: &Child, signal: &str) {
-    let id = run.id().to_string();
-    assert!(
-        Command::new("kill")
-            .args([signal, &id])
-            .status()
-            .unwrap()
-            .success()
-    );
+fn limited(name: &str, line: &str, limit: Duration) -> String {
+    format!("exec: {{name: {name}, provider: shell, timeout: {limit:?}, command: \"{line}\"}}")
 }
 
 #[test]
 fn a_service_that_a_command_left_running_survives_the_timeout_of_a_later_one() {
-    let folder = Folder::new();
-    let service = "(setsid sh -c 'sleep 2; echo >@alive' &) >/dev/null 2>&1";
-    let other = "(setsid sh -c 'sleep 1; echo >@late' &); sleep 9";
-    manifest(
-        &folder,
-        &[&shell("service", service), &shell("slow", other)],
-    );
-    let run = ccm(&folder, &["apply", "m.yaml"]);
-    assert!(
-        run.stdout.contains("exec#service changed"),
-        "{}",
-        run.stdout
-    );
-    assert!(run.stdout.contains("exec#slow failed"), "{}", run.stdout);
-    std::thread::sleep(Duration::from_secs(2));
-    let left = folder.names();
-    assert!(left.contains(&"alive".to_owned()), "{left:?}");
-    assert!(!left.contains(&"late".to_owned()), "{left:?}");
+    with_growing_limit(Duration::from_millis(500), |limit| {
+        let folder = Folder::new();
+        let endless = folder.endless();
+        let daemon =
+            |name| format!("(setsid sh -c 'echo $$ >@{name}; {endless}' &) >/dev/null 2>&1");
+        let service = format!("{}; {}", daemon("service"), folder.until("service"));
+        let slow = format!("{}; {endless}", daemon("other"));
+        manifest(
+            &folder,
+            &[&shell("service", &service), &limited("slow", &slow, limit)],
+        );
+        let mut run = command(&folder, &["apply", "m.yaml"]);
+        let run = ended(finish(run.stdout(Stdio::piped()).spawn().unwrap()));
+        for line in ["exec#service changed", "exec#slow failed"] {
+            assert!(run.stdout.contains(line), "{}", run.stdout);
+        }
+        let other = folder.process("other")?;
+        wait_until("the end of the other daemon", || has_ended(other));
+        let service = wait_for("the service", || folder.process("service"));
+        assert!(!has_ended(service));
+        Some(())
+    });
 }
 
 #[test]
@@ -61,33 +61,34 @@ fn the_process_of_a_stopped_service_does_not_become_a_zombie() {
 
 #[test]
 fn a_reader_that_does_not_read_blocks_neither_the_run_nor_a_signal() {
-    let folder = Folder::new();
-    let endless = "exec: {name: /usr/bin/yes, logoutput: true, timeout: 300ms}";
-    manifest(&folder, &[endless, &shell("next", "echo >@next")]);
-    let (reader, writer) = std::io::pipe().unwrap();
-    let mut run = command(&folder, &["apply", "m.yaml"])
-        .stdin(Stdio::null())
-        .stdout(writer)
-        .spawn()
-        .unwrap();
-    let start = Instant::now();
-    while !folder.names().contains(&"next".to_owned()) {
-        assert!(
-            start.elapsed() < Duration::from_secs(60),
-            "the run is blocked"
-        );
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    assert!(
-        run.try_wait().unwrap().is_none(),
-        "ccm does not wait for the reader"
-    );
-    let begun = Instant::now();
-    signal(&run, "-TERM");
-    // The run itself had ended, with a failed resource.
-    assert_eq!(run.wait().unwrap().code(), Some(4));
-    assert!(begun.elapsed() < Duration::from_secs(1));
-    drop(reader);
+    with_growing_limit(Duration::from_millis(300), |limit| {
+        let folder = Folder::new();
+        let endless = format!("exec: {{name: /usr/bin/yes, logoutput: true, timeout: {limit:?}}}");
+        manifest(&folder, &[&endless, &shell("next", "echo $$ >@next")]);
+        let (mut reader, writer) = std::io::pipe().unwrap();
+        let run = command(&folder, &["apply", "m.yaml"])
+            .stdin(Stdio::null())
+            .stdout(writer)
+            .spawn()
+            .unwrap();
+        // Once ccm has reaped its last command, only the reader can keep it waiting.
+        let last = wait_for("the next resource", || folder.process("next"));
+        wait_until("its end", || {
+            std::fs::metadata(format!("/proc/{last}")).is_err()
+        });
+        let is_waiting = falls_asleep(run.id());
+        signal(&run, "-TERM");
+        // The run itself had ended, with a failed resource.
+        assert_eq!(finish(run).status.code(), Some(4));
+        if !is_waiting {
+            // That is right only if the limit has expired before the pipe was full.
+            let mut output = String::new();
+            reader.read_to_string(&mut output).unwrap();
+            let is_complete = output.contains("Total Errors");
+            assert!(is_complete, "ccm does not wait for the reader");
+        }
+        is_waiting.then_some(())
+    });
 }
 
 #[test]
@@ -130,7 +131,13 @@ fn the_resources_after_a_dead_mount_still_run() {
     let folder = Folder::new();
     let dead = "file: {name: @dead/file, ensure: present, owner: root, group: root, mode: '0644'}";
     let creates = "exec: {name: /bin/true, creates: @link/x}";
-    manifest(&folder, &[dead, creates, &shell("next", "echo >@next")]);
+    // If each of these waited for the mount again, the run would take far too long.
+    let more = (0..200).map(|number| dead.replace("dead/file", &format!("dead/{number}")));
+    let more = more.collect::<Vec<_>>().join(", ");
+    manifest(
+        &folder,
+        &[dead, creates, &more, &shell("next", "echo >@next")],
+    );
     // A FUSE file system without a server. It ends with the last process that has its device open.
     let script = format!(
         "set -e
@@ -139,14 +146,14 @@ fn the_resources_after_a_dead_mount_still_run() {
         exec {} apply m.yaml",
         env!("CARGO_BIN_EXE_ccm")
     );
-    let begun = Instant::now();
     let run = Command::new("unshare")
         .args(["-m", "sh", "-c", &script])
         .current_dir(folder.path(""))
-        .output();
-    let run = ended(run.unwrap());
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn();
+    let run = ended(finish(run.unwrap()));
     assert_eq!(run.code, 4, "{}{}", run.stdout, run.stderr);
-    assert!(begun.elapsed() < Duration::from_secs(12));
     assert!(
         folder.names().contains(&"next".to_owned()),
         "{}",

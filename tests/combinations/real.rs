@@ -5,7 +5,6 @@
 use std::fs;
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
-use std::time::Duration;
 
 use ccm_core::host::Files;
 use ccm_nats::jetstream::key_value_stream;
@@ -14,6 +13,7 @@ use ccm_platform::Linux;
 
 use super::machine::{Machine, Mode, Ran, SOURCES, install, put};
 use super::site::{Entry, Site};
+use super::support::waiting::{PATIENCE, wait_for};
 use super::support::{Folder, signals};
 
 pub(crate) struct Real {
@@ -74,6 +74,8 @@ pub(crate) fn command(program: &str, arguments: &[&str]) -> Command {
     let mut command = Command::new(program);
     command.args(arguments).current_dir("/site").env_clear();
     command.env("PATH", "/usr/local/bin:/usr/bin:/bin");
+    // A slow machine must not add lines to the output.
+    command.env("CCM_NOTICE_AFTER", "1h");
     command.env("HOME", "/root").stdin(Stdio::null());
     command
 }
@@ -146,7 +148,7 @@ impl Real {
         let mut client = Client::new(ccm_nats::Options::new(URL).unwrap());
         for bucket in ["SECRETS", "STATUS"] {
             let stream = key_value_stream(bucket);
-            within_a_minute(|| client.create_stream(&stream, soon()).ok());
+            wait_for("the server", || client.create_stream(&stream, soon()).ok());
         }
         self.nats = Some(client);
     }
@@ -157,16 +159,7 @@ impl Real {
 }
 
 pub(crate) fn soon() -> Deadline {
-    Deadline::after(Duration::from_secs(30))
-}
-
-/// Calls a function until it has an answer.
-pub(crate) fn within_a_minute<T>(mut ask: impl FnMut() -> Option<T>) -> T {
-    let answers = (0..6000).map(|_| {
-        std::thread::sleep(Duration::from_millis(10));
-        ask()
-    });
-    answers.flatten().next().expect("no answer")
+    Deadline::after(PATIENCE)
 }
 
 impl Machine for Real {

@@ -14,8 +14,9 @@ use serde_json::{Value, json};
 use super::Verdict;
 use super::generate::{self, Dice};
 use super::machine::{Machine, state};
-use super::real::{MANIFEST, Real, add_secrets, ccm, command, printed, soon, within_a_minute};
+use super::real::{MANIFEST, Real, add_secrets, ccm, command, printed, soon};
 use super::site::{Resource, Site};
+use super::support::waiting::wait_for;
 
 /// The secret. A part of it must not be shown either.
 const SECRET: &str = "tok-4711/hush-0815";
@@ -195,7 +196,7 @@ fn watch_agent() -> Result<(), String> {
     let log = fs::File::create("/tmp/agent.log").unwrap();
     let mut agent = agent.stderr(log).spawn().unwrap();
     let has_run = |text: &String| text.contains("agent_apply_duration_seconds_count");
-    let metrics = within_a_minute(|| metrics().filter(has_run));
+    let metrics = wait_for("a run of the agent", || metrics().filter(has_run));
     let id = nix::unistd::Pid::from_raw(agent.id().cast_signed());
     nix::sys::signal::kill(id, nix::sys::signal::SIGTERM).unwrap();
     agent.wait().unwrap();
