@@ -155,7 +155,7 @@ fn runner(cases: &[PathBuf], wants_all: bool, system: Option<&Path>) -> Result<C
     for case in cases {
         text += &with_sourced(case)?;
     }
-    for release in [tools::FIRST, tools::SECOND, tools::THIRD, tools::RELEASED] {
+    for release in tools::RELEASES {
         release.remove_stale(&shell::tools())?;
         if wants_all && text.contains(release.program) {
             needs::get(release.program);

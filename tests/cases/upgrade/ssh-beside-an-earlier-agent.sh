@@ -11,7 +11,7 @@ echo 'manifests: [/opt/agent.yaml]' | install -D -m 644 /dev/stdin /etc/choria/c
 manifest <<<'- file: [/etc/gate.conf: {ensure: present, content: new}]'
 # The login for the confirmation waits for a sign.
 printf '#!/bin/sh\ncase "$*" in *"-S none"*) : >open; until [ -e go ]; do sleep 0.1; done; esac\nexec ssh "$@"\n' >via; chmod +x via
-ccm apply --host gate --ssh ./via --confirm-within 1m m.yaml >out.txt 2>&1 & sender=$!
+ccm apply --host gate --ssh ./via --confirm-within 1h m.yaml >out.txt 2>&1 & sender=$!
 within 60 test -e open || fail "no trial: $(tail -1 out.txt)"
 on gate /opt/box/ccm agent >agent.txt 2>&1 &
 within 15 grep -q 'confirm' agent.txt || fail "the agent does not see the trial: $(tail -1 agent.txt)"

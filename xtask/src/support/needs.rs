@@ -59,6 +59,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::FIRST.program, History(&tools::FIRST)),
     (tools::SECOND.program, History(&tools::SECOND)),
     (tools::THIRD.program, History(&tools::THIRD)),
+    (tools::FOURTH.program, History(&tools::FOURTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("age", Package("age")),
     ("busybox", Package("busybox-static")),

@@ -83,9 +83,18 @@ pub struct Release {
     commit: &'static str,
 }
 
+/// All releases, the oldest first.
+pub const RELEASES: [Release; 5] = [FIRST, SECOND, THIRD, FOURTH, RELEASED];
+
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "126b55b9406914cd91638d21e3bc04666be6021f",
+};
+
+/// The fourth release.
+pub const FOURTH: Release = Release {
+    program: "ccm-0.4.0",
     commit: "08106dfd60c03d88673a81206a4c2ad69fda4caa",
 };
 

@@ -1,0 +1,4 @@
+# As saved-ipsets.sh, with the fourth release.
+# Tier: system
+released=ccm-0.4.0
+. "$DATA/saved-ipsets.sh"
