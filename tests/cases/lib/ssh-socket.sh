@@ -45,6 +45,7 @@ tunnels() {
 are_running() {
     has_no_jobs() { [ -z "$(systemctl list-jobs --no-legend)" ]; }
     within 60 has_no_jobs || fail "systemd is still busy"
-    local stopped=$(paste <(printf '%s\n' "$@") <(systemctl is-active "$@") | grep -v $'\tactive$')
+    local stopped
+    stopped=$(paste <(printf '%s\n' "$@") <(systemctl is-active "$@") | grep -v $'\tactive$')
     [ -z "$stopped" ] || fail "not running: $stopped"
 }

@@ -15,5 +15,5 @@ manifest <<END
 - file: [/srv/app/own: {ensure: present, replace: false, content: initial, $IF}]
 - apply: ["http://127.0.0.1:8080/served.yaml": {$IF}]
 END
-applies; has_text <(ls /srv/app | xargs) 'a earlier inner later own served'
+applies; has_text <(cd /srv/app && echo *) 'a earlier inner later own served'
 for name in earlier later inner own served; do has_text /srv/app/$name precious; done

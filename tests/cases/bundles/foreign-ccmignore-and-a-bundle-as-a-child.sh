@@ -7,6 +7,6 @@ echo hello >open/site/motd; manifest open/site/gate.yaml <<<'- file: [/srv/motd:
 ends 0 ccm bundle create open/site/gate.yaml -o gate.ccm --key /root/site.key
 manifest <<<$'- apply: [gate.ccm: {}]\n- file: [/srv/after: {ensure: present, source: open/site/motd}]'
 applies; has_text /srv/motd hello; has_text /srv/after hello
-target gate 2201; cd open/site; echo 'ccm: [' >nas.yaml
+target gate 2201; cd open/site || exit; echo 'ccm: [' >nas.yaml
 echo 'machines: {gate: {manifest: gate.yaml}, nas: {manifest: nas.yaml}}' >mesh.yaml
 ends 0 ccm mesh push --only gate; has_text <(on gate cat /srv/motd) hello
