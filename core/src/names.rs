@@ -102,6 +102,8 @@ pub enum Notice<'a> {
     Placeholder(&'static str),
     /// A list with these items is printed in brackets.
     List(&'a [Value]),
+    /// A map is printed as `map[a:b]`.
+    Map,
     /// A text is used as a condition.
     Condition(&'a [u8]),
     /// A text is compared with a value of another type.

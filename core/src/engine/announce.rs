@@ -246,7 +246,7 @@ fn read_manifest(
         chain: parent.chain.clone(),
         ..run.clone()
     };
-    let read = nested::read_ahead(apply, &env, &run, stage);
+    let read = nested::read_ahead(apply, is_skipped, &env, &run, stage);
     match read.and_then(|(plan, run)| limit::admit(&plan, &run, stage).map(|()| (plan, run))) {
         Ok((plan, run)) => Content::Read(listed(&plan, &run, place.clone(), is_skipped, stage)),
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),

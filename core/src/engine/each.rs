@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use super::limit::MOST;
 use crate::error::{Error, Result};
-use crate::manifest::{Item, suspect_reads};
-use crate::render::{Entry, Env, Known, Slip};
+use crate::manifest::{Item, is_all_data};
+use crate::render::{Entry, Env, Known};
 use crate::resource::property::common::Condition;
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
@@ -59,23 +59,15 @@ impl<'a> Reader<'a> {
         let reading = self.reading;
         let kind =
             Type::named(&item.kind).map_err(|error| error.at(reading.source.at(item.span)))?;
-        let suspects = suspect_reads::of_item(item, &reading.env);
         let Some((block, entries)) = entries(item, kind, reading, all.len())? else {
-            all.push(read_one(item, kind, &suspects, reading)?);
+            all.push(read_one(item, kind, reading)?);
             return Ok(());
         };
         let count = all.len() + entries.len();
         if count > MANY && !core::mem::replace(&mut self.has_counted, true) {
             count_later(later, reading, count)?;
         }
-        Ok(read_each(
-            (item, kind),
-            &block,
-            entries,
-            &suspects,
-            reading,
-            all,
-        )?)
+        Ok(read_each((item, kind), &block, entries, reading, all)?)
     }
 }
 
@@ -135,17 +127,15 @@ fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Resul
     Ok(())
 }
 
-/// Reads one resource. `suspects` are its slips about shared data.
-fn read_one(
-    item: &Item,
-    kind: &'static Type,
-    suspects: &[Slip],
-    reading: &Reading<'_>,
-) -> Result<Planned> {
-    let slips = &reading.env.world().slips;
-    let earlier = slips.len();
-    suspects.iter().for_each(|slip| slips.add(slip.copy()));
-    let mut resource = read_properties(item, kind, reading)?;
+fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
+    let earlier = reading.env.world().slips.len();
+    let read = || read_properties(item, kind, reading);
+    // A role that gets all data reports the suspect values that it reads itself.
+    let mut resource = if kind.name == "apply" && is_all_data(item.body.get("data")) {
+        reading.env.world().slips.without_suspects(read)?
+    } else {
+        read()?
+    };
     super::slips::excuse_if_skipped(&mut resource, earlier, &reading.env);
     Ok(resource)
 }
@@ -160,7 +150,6 @@ fn read_each(
     (item, kind): (&Item, &'static Type),
     block: &Block<'_>,
     entries: Entries,
-    suspects: &[Slip],
     reading: &Reading<'_>,
     all: &mut Vec<Planned>,
 ) -> Result<()> {
@@ -184,7 +173,7 @@ fn read_each(
         let mut of_entry = reading.of_entry(&entry);
         // `ccm check` checks the templates for every entry. A run warns only for the first.
         of_entry.is_repeated = all.len() > first && !reading.env.is_for_target();
-        let resource = read_one(item, kind, suspects, &of_entry);
+        let resource = read_one(item, kind, &of_entry);
         warnings.add(of_entry.take_warnings());
         let failed = |error| with_filter(error, block).doing(context_of(&entry));
         all.push(resource.map_err(failed)?);

@@ -71,7 +71,7 @@ fn count(apply: &Planned, env: &Env<'_>, run: &Run, stage: &Stage<'_>, total: &m
         && !is_remote(name)
         && !announce::is_pipe(name, env, host)
         && is_managed(&apply.common, env).unwrap_or(false)
-        && let Ok((plan, run)) = nested::read_ahead(apply, env, run, stage)
+        && let Ok((plan, run)) = nested::read_ahead(apply, false, env, run, stage)
     {
         *total += plan.resources.len();
         for (_, apply) in plan.applies() {

@@ -88,7 +88,7 @@ impl Runtime<'_> {
             .notice(notice, self.template.source.at(span))
     }
 
-    /// Reports that null or a list becomes text.
+    /// Reports that null, a list or a map becomes text.
     pub(super) fn notice_printed(&self, value: &Val, span: Span) -> Result<()> {
         match value {
             Val::Inside(Value::Null) => self.notice(Notice::Placeholder("<nil>"), span),
@@ -101,6 +101,9 @@ impl Runtime<'_> {
             Val::Plain(Value::List(items))
             | Val::Inside(Value::List(items))
             | Val::Texts(items) => self.notice(Notice::List(items), span),
+            Val::Plain(Value::Map(_)) | Val::Inside(Value::Map(_)) => {
+                self.notice(Notice::Map, span)
+            }
             _ => Ok(()),
         }
     }

@@ -118,15 +118,15 @@ impl<'t> Runtime<'t> {
             let Some(variable) = variable else { continue };
             match self.variables.get(&variable.name) {
                 Some(Slot::Item(items, at)) => match items.get(*at) {
-                    Some(item @ (Value::Null | Value::List(_))) => {
+                    Some(item @ (Value::Null | Value::List(_) | Value::Map(_))) => {
                         self.print(&Val::Inside(item.clone()), variable.span)?;
                     }
                     Some(item) => self.out.data(item)?,
                     None => {}
                 },
                 Some(Slot::Value(
-                    value @ (Val::Inside(Value::Null | Value::List(_))
-                    | Val::Plain(Value::List(_))
+                    value @ (Val::Inside(Value::Null | Value::List(_) | Value::Map(_))
+                    | Val::Plain(Value::List(_) | Value::Map(_))
                     | Val::Texts(_)),
                 )) => self.print(&value.clone(), variable.span)?,
                 Some(Slot::Value(Val::Missing)) => self.print_missing_variable(&variable.name)?,

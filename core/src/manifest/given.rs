@@ -5,8 +5,10 @@ use alloc::string::{String, ToString};
 
 use crate::error::Error;
 use crate::hiera::Resolved;
+use crate::render::whole_expression;
 use crate::span::Source;
 use crate::value::{Map, Value, merge};
+use crate::yaml::Node;
 
 /// How a list in the `data` of an `apply` is merged with the child's list of the same key.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,6 +39,11 @@ impl GivenLists {
             Self::Replace => own.data = merge::only_maps(own.data.clone(), given.clone()),
         }
     }
+}
+
+/// Whether the `data` of an `apply`, as it is written, passes on all data of the caller.
+pub(crate) fn is_all_data(written: Option<&Node>) -> bool {
+    written.and_then(|node| whole_expression(node.text()?)) == Some("Data")
 }
 
 /// Returns the key path of the first list in `given` that is also a non-empty list in `own`.

@@ -20,7 +20,6 @@ mod reads;
 mod secrets;
 pub(crate) mod shared;
 pub(crate) mod slips;
-pub(crate) mod suspect_reads;
 mod suspects;
 mod unknown_keys;
 mod unsent;
@@ -32,7 +31,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 pub use document::{Document, Item, Items, Message, Resources, Unknown};
-pub(crate) use given::GivenLists;
+pub(crate) use given::{GivenLists, is_all_data};
 #[doc(hidden)]
 pub use handover::Handover;
 #[doc(hidden)]
@@ -130,7 +129,11 @@ impl Manifest {
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
-        let slips = slips::begin(&document, inputs, call)?;
+        let slips = slips::begin(
+            &document,
+            inputs,
+            call.map(|call| call.caller.slips.clone()),
+        )?;
         let (files, paths) = SharedFiles::beside(&document.yaml, inputs, target.as_deref())?;
         let mut resolved = own_data(&document.yaml, inputs, &slips)?;
         let inherited = call.and_then(|call| call.caller.shared.clone());
@@ -167,6 +170,15 @@ impl Manifest {
             resolved.remove_unset();
         }
         warnings.extend(resolved.warnings);
+        if let Some(shared) = &shared {
+            let is_open = target
+                .as_ref()
+                .is_some_and(|target| target.has_unknown_data.get());
+            let given = inputs
+                .given
+                .filter(|_| !is_all_data(call.and_then(|call| call.written)));
+            resolved.data = suspects::watch(resolved.data, shared, given, is_open, &slips);
+        }
         let world = World::new(
             inputs.facts.clone(),
             Value::Map(resolved.data),
@@ -180,7 +192,6 @@ impl Manifest {
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
-        suspect_reads::of_template(&document, &env);
         let mut items = match document.resources {
             Resources::Inline(items) => items,
             Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)
@@ -291,7 +302,9 @@ pub(crate) fn message(
     let Some(message) = message else {
         return Ok(None);
     };
-    let text = env.allowing_lists().strict_text(&message.text);
+    // A message is no resource, so it may show a suspect value of shared data.
+    let evaluate = || env.allowing_lists().strict_text(&message.text);
+    let text = env.world().slips.without_suspects(evaluate);
     text.map(Some).map_err(|error| {
         error
             .at(message.site.clone())

@@ -38,29 +38,6 @@ impl Reads {
         search.reads
     }
 
-    /// Searches one item of a manifest, and the templates that it names.
-    pub(super) fn of_item(item: &Item, folder: &Folder, files: &dyn Files) -> Self {
-        let mut search = Search::new(folder, files);
-        search.item(item);
-        while let Some((path, code)) = search.waiting.pop() {
-            search.file(&path, code);
-        }
-        search.reads
-    }
-
-    /// Searches the properties of an item that say how often it runs.
-    pub(super) fn of_conditions(item: &Item, files: &dyn Files) -> Self {
-        let folder = Folder::default();
-        let mut search = Search::new(&folder, files);
-        let maps = [&item.body].into_iter().chain(&item.defaults);
-        for entry in maps.filter_map(Node::entries).flatten() {
-            if matches!(&*entry.key, "control" | "each") {
-                search.entry(entry, Code::Property);
-            }
-        }
-        search.reads
-    }
-
     /// Searches the expressions in a file of data.
     pub(super) fn of_data(root: &Node, files: &dyn Files) -> Self {
         let folder = Folder::default();

@@ -7,11 +7,11 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Call, Document, Inputs, paths};
+use super::{Document, Inputs, paths};
 use crate::error::{Error, Result};
 use crate::hiera;
 use crate::host::{Files, Host};
-use crate::render::{Ciphertext, Env, Severity, Slip, Slips, World, whole_expression};
+use crate::render::{Ciphertext, Env, Severity, Slip, Slips, World};
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Value};
 
@@ -22,13 +22,10 @@ use crate::value::{Map, Value};
 pub(super) fn begin(
     document: &Document,
     inputs: &Inputs<'_>,
-    call: Option<&Call<'_>>,
+    caller: Option<Rc<Slips>>,
 ) -> Result<Rc<Slips>> {
-    let caller = call.map(|call| call.caller.slips.clone());
     let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
     slips.is_strict = document.is_strict();
-    let written = call.and_then(|call| whole_expression(call.written?.text()?));
-    slips.given = inputs.given.filter(|_| written != Some("Data")).cloned();
     if let Some(caller) = &slips.caller {
         slips.checked = caller.checked.clone();
         slips.is_strict |= caller.is_strict;

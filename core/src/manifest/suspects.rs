@@ -2,7 +2,7 @@
 //!
 //! A value is a suspect if it is built from a key that changes later, if a role replaces its
 //! caller's own value, or if it belongs to a file that only a shared file lists. Nothing is reported
-//! here: `suspect_reads` does that for the resources that read a suspect.
+//! here: `render::watch` does that when a resource reads a suspect.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -15,11 +15,47 @@ use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::render::{Env, Severity, Shared, Suspect};
+use crate::render::{Env, Severity, Shared, Slips, Suspect, Watch};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, NameMap, Text, Value, merge};
 use crate::yaml::{self, Entry, Node};
+
+/// Returns a manifest's final data, which reports to `slips` whenever a suspect is read. `given` is
+/// the `data` of the manifest's `apply`, and `is_open` says that a check lacks some data.
+pub(super) fn watch(
+    data: Map,
+    shared: &Shared,
+    given: Option<&Map>,
+    is_open: bool,
+    slips: &Slips,
+) -> Map {
+    let is_in_effect = |suspect: &&Rc<Suspect>| {
+        let value = find(&data, &suspect.path);
+        let is_given = given.is_some_and(|given| find(given, &suspect.path).is_some());
+        value != suspect.meant.as_ref()
+            && match &suspect.used {
+                // Passing a value on is no remedy for a mistake.
+                Some(used) => {
+                    value == Some(used) && (!is_given || suspect.severity > Severity::Plain)
+                }
+                None => !is_given,
+            }
+    };
+    let suspects: Vec<_> = shared
+        .suspects
+        .iter()
+        .filter(is_in_effect)
+        .cloned()
+        .collect_small();
+    if suspects.is_empty() {
+        return data;
+    }
+    slips
+        .watch
+        .get_or_init(|| Watch::new(suspects, is_open))
+        .data(&data)
+}
 
 /// The search in the shared files of one manifest.
 pub(super) struct Search<'a> {
@@ -49,8 +85,8 @@ impl<'a> Search<'a> {
         warnings: &mut Vec<Error>,
     ) -> Vec<Rc<Suspect>> {
         let mut found = Vec::new();
-        self.add_lost(&mut found);
-        self.add_built(&mut found);
+        let lost = self.add_lost(&mut found);
+        self.add_built(&lost, &mut found);
         self.add_unlisted(secrets, &mut found, warnings);
         let mut all = NameMap::default();
         let inherited = self.inherited.suspects.iter().cloned();
@@ -63,13 +99,15 @@ impl<'a> Search<'a> {
             .collect_small()
     }
 
-    /// Adds the values that would differ if their file could see the final data.
-    fn add_built(&self, suspects: &mut Vec<Suspect>) {
+    /// Adds the values that would differ if their file could see the final data, and the
+    /// callers' own values that are `lost`.
+    fn add_built(&self, lost: &Map, suspects: &mut Vec<Suspect>) {
         if self.steps.iter().all(|step| step.reads.0.is_empty()) {
             return;
         }
         let (none, external) = (Map::new(), self.external());
-        let own = merge::only_maps(self.own.clone(), self.inputs.given.unwrap_or(&none).clone());
+        let own = merge::only_maps(self.own.clone(), lost.clone());
+        let own = merge::only_maps(own, self.inputs.given.unwrap_or(&none).clone());
         let meant = self.rebuild(&own, &external, true);
         if (self.steps.iter().zip(&meant.steps)).all(|(step, again)| step.data == again.data) {
             return;
@@ -84,10 +122,16 @@ impl<'a> Search<'a> {
                 (reads.into_iter()).find(|path| differ_at(&step.seen, &again.seen, path))
             };
             let of_levels = step.file.root().get("hierarchy").and_then(changed);
+            let mut done = NameMap::default();
             for entry in entries(step.file) {
+                // Many overrides can have one key.
+                if done.get(&entry.key).is_some() {
+                    continue;
+                }
                 let Some(cause) = changed(&entry.value).or_else(|| of_levels.clone()) else {
                     continue;
                 };
+                done.insert(entry.key.clone(), ());
                 let first = cause.first().and_then(|key| causes.get(key));
                 let cause = first.cloned().unwrap_or(cause);
                 for path in differences(&step.data, &again.data, &entry.key) {
@@ -97,14 +141,21 @@ impl<'a> Search<'a> {
                     }
                     causes.insert(entry.key.clone(), cause.clone());
                     let is_certain = used != find(&certain.data, &path);
-                    let reason = built_from(&cause, is_certain, find(secrets, &cause).is_some());
-                    let severity = if is_certain {
-                        Severity::Mistake
-                    } else {
-                        Severity::Plain
+                    let has_cause = |data| find(data, &cause).is_some();
+                    let (severity, reason) = match (is_certain, has_cause(secrets), has_cause(lost))
+                    {
+                        (true, true, _) => (Severity::Mistake, BY_SECRET),
+                        (true, false, _) => (Severity::Mistake, BY_MANIFEST),
+                        (false, _, true) => (Severity::Plain, BY_ROLE),
+                        (false, _, false) => (Severity::Plain, BY_LATER_SOURCE),
                     };
+                    let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
                     let meant = find(&meant.data, &path).cloned();
-                    let error = Error::invalid(format!("{} {reason}", path.join(".")));
+                    let error = Error::invalid(format!(
+                        "{} is built from {}, {reason}",
+                        path.join("."),
+                        cause.as_deref().unwrap_or("a key")
+                    ));
                     suspects.push(self.suspect(
                         path,
                         meant,
@@ -131,8 +182,10 @@ impl<'a> Search<'a> {
             let mut again = step.clone();
             if !step.reads.0.is_empty() {
                 let seen = merge::only_maps(data.clone(), picked(self.own, &step.earlier_keys));
-                let seen = merge::only_maps(seen, without(later, &step.data));
-                again.seen = merge::deep_maps(seen, without(external, &step.data));
+                let seen = merge::only_maps(seen, without(later, &step.data, |_| true));
+                // A list is joined with the file's own list afterwards.
+                let is_list = |value: &Value| value.as_list().is_some();
+                again.seen = merge::deep_maps(seen, without(external, &step.data, is_list));
             }
             let differs = |path: &Vec<String>| differ_at(&step.seen, &again.seen, path);
             if step.reads.0.iter().any(differs) {
@@ -159,14 +212,17 @@ impl<'a> Search<'a> {
         Some(resolved.ok()?.data)
     }
 
-    /// Adds the own values of the callers that this manifest or its files replace.
-    fn add_lost(&self, suspects: &mut Vec<Suspect>) {
+    /// Adds the own values of the callers that this manifest or its files replace, and returns them.
+    fn add_lost(&self, suspects: &mut Vec<Suspect>) -> Map {
+        let mut lost = Map::new();
         let (theirs, external) = (&self.inherited.own, self.external());
         let none = Reads::default();
         let files = self.steps.iter().rev();
         let files = files.map(|step| (step.file, &step.data, &*step.reads));
         for (file, data, reads) in [(self.manifest, self.own, &none)].into_iter().chain(files) {
-            for entry in entries(file) {
+            let mut done = NameMap::default();
+            for entry in entries(file).filter(|entry| done.insert(entry.key.clone(), ()).is_none())
+            {
                 for path in differences(theirs, data, &entry.key) {
                     let (meant, value) = (find(theirs, &path), find(data, &path));
                     // A file that reads the value extends it.
@@ -184,11 +240,13 @@ impl<'a> Search<'a> {
                             path.join(".")
                         ));
                         let error = error.at(entry.site(file));
+                        insert(&mut lost, &path, meant.cloned().unwrap_or_default());
                         suspects.push(self.suspect(path, meant.cloned(), Severity::Plain, error));
                     }
                 }
             }
         }
+        lost
     }
 
     /// Adds the values of the files that a shared file lists below `ccm`, and that nothing loads.
@@ -278,23 +336,6 @@ impl<'a> Search<'a> {
     }
 }
 
-/// The warning for a value that is built from `cause`, without the name of the value.
-fn built_from(cause: &[String], is_certain: bool, is_secret: bool) -> String {
-    let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
-    let advice = if is_secret && is_certain {
-        "a secret sets, but a shared file sees no secret: build the value in the resource or its \
-         template"
-    } else if is_certain {
-        "the manifest sets, but no earlier shared file has: give that key a default in an earlier \
-         file"
-    } else {
-        "gets another value later: build the value in a later file or in the resource, or from a \
-         key that does not change"
-    };
-    let cause = cause.as_deref().unwrap_or("a key");
-    format!("is built from {cause}, which {advice}")
-}
-
 /// Whether the external data replaces the value at `path`. Its lists are only joined.
 fn external_replaces(external: &Map, path: &[String]) -> bool {
     find(external, path).is_some_and(|value| !matches!(value, Value::List(_)))
@@ -306,9 +347,18 @@ fn entries(file: &yaml::Document) -> impl Iterator<Item = &Entry> {
 }
 
 /// The value at a path that is not empty.
-pub(super) fn find<'a>(data: &'a Map, path: &[String]) -> Option<&'a Value> {
+fn find<'a>(data: &'a Map, path: &[String]) -> Option<&'a Value> {
     let (first, rest) = path.split_first()?;
     (rest.iter()).try_fold(data.get(first)?, |map, key| map.as_map()?.get(key))
+}
+
+/// Sets the value at a path, with the maps above it.
+fn insert(data: &mut Map, path: &[String], value: Value) {
+    let wrap =
+        |value, key: &String| Map::from_entries([(key.as_str().into(), value)].into()).into();
+    if let Value::Map(only) = path.iter().rev().fold(value, wrap) {
+        *data = merge::only_maps(core::mem::take(data), only);
+    }
 }
 
 /// Whether code that reads `path` gets different values from two maps. The path may lead into a list.
@@ -346,14 +396,25 @@ fn differences(left: &Map, right: &Map, key: &str) -> Vec<Vec<String>> {
     found
 }
 
-/// `map` without the paths that `other` sets. The nesting limit of data bounds the recursion.
-fn without(map: &Map, other: &Map) -> Map {
+/// `map` without the values that pass `test`, at the paths that `other` sets. The nesting limit of
+/// data bounds the recursion.
+fn without(map: &Map, other: &Map, test: fn(&Value) -> bool) -> Map {
     let entry = |(key, value): (&Text, &Value)| match (value, other.get(key)) {
-        (_, None) => Some((key.clone(), value.clone())),
         (Value::Map(inner), Some(Value::Map(other))) => {
-            Some((key.clone(), without(inner, other).into()))
+            Some((key.clone(), without(inner, other, test).into()))
         }
-        (_, Some(_)) => None,
+        (_, Some(_)) if test(value) => None,
+        _ => Some((key.clone(), value.clone())),
     };
     Map::from_entries(map.iter().filter_map(entry).collect_small())
 }
+
+/// Why a built value is a suspect, and what to do. Each follows the name of the key that changes.
+const BY_SECRET: &str = "which a secret sets, but a shared file sees no secret: build the value \
+    in the resource or its template";
+const BY_MANIFEST: &str = "which the manifest sets, but no earlier shared file has: give that key \
+    a default in an earlier file";
+const BY_ROLE: &str = "whose value from the caller is replaced, since this role lists \
+    `shared_data`: remove that key from the role and its files";
+const BY_LATER_SOURCE: &str = "which gets another value later: build the value in a later file \
+    or in the resource, or from a key that does not change";

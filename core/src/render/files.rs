@@ -137,7 +137,13 @@ impl<'a> FileTemplates<'a> {
         let both = variables.flat_map(|(name, value)| {
             [name.to_string(), name.to_ascii_lowercase()].map(|name| (name.into(), value.clone()))
         });
-        Value::Map(both.collect::<Map>())
+        // Building the map measures the data, which uses none of its values.
+        Value::Map(
+            self.env
+                .world
+                .slips
+                .without_suspects(|| both.collect::<Map>()),
+        )
     }
 
     /// Implements `render(name)` and `render(name, data)`, which render another template from the

@@ -1,4 +1,4 @@
-//! The rule for a list that is printed into text, in all three languages.
+//! The rule for a list or a map that is printed into text, in all three languages.
 //!
 //! Few programs read `[a b]`, but it can be meant in a comment. A list of numbers is left alone, and
 //! so is a list that the author has converted with a function.
@@ -28,14 +28,10 @@ impl Env<'_> {
         placed: &dyn Fn(Error) -> Error,
     ) {
         let (severity, slips) = (severity_of(items), &self.world.slips);
-        if self.allows_lists || severity == Severity::Silent || !slips.may_examine() {
+        if self.allows_lists || severity == Severity::Silent || !slips.may_examine_list() {
             return;
         }
-        // Other code may quote a secret.
-        let is_of_path = |letter: char| letter.is_alphanumeric() || "._$".contains(letter);
-        let code = Some(site.span.of(site.source.text()).trim())
-            .filter(|code| code.len() > 1 && code.chars().all(is_of_path))
-            .unwrap_or("the value");
+        let code = shown(&site);
         let (result, remedy) = if severity == Severity::Mistake {
             ("[a <nil>]", "remove its null, and ")
         } else {
@@ -50,19 +46,43 @@ impl Env<'_> {
         slips.add(slip);
     }
 
-    /// As [`Env::printed_list`], for an expression of `text`.
+    /// As [`Env::printed_list`], for a map.
+    pub(super) fn printed_map(&self, site: Site, placed: &dyn Fn(Error) -> Error) {
+        if !self.allows_lists && self.world.slips.may_examine_list() {
+            let error = Error::invalid(format!(
+                "{} is a map, and is printed like map[a:b]: name one of its keys, or convert it \
+                 with toJSON; to keep that form, use string, or toString in a Go template",
+                shown(&site)
+            ));
+            self.slip(Severity::Plain, placed(error.at(site)));
+        }
+    }
+
+    /// Notes a list or a map that an expression of `text` prints.
     #[inline(never)]
-    pub(super) fn list_in_text(
+    pub(super) fn collection_in_text(
         &self,
-        items: &[Value],
+        value: &Value,
         text: &str,
         expression: &scan::Found,
         pass: &Pass<'_>,
     ) {
         let code = text.get(expression.inner.clone()).unwrap_or("");
         let site = Source::anonymous(code).at(Span::new(0, code.len()));
-        self.printed_list(items, site, &|error| pass.sited(error, expression));
+        let placed = |error| pass.sited(error, expression);
+        match value.as_list() {
+            Some(items) => self.printed_list(items, site, &placed),
+            None => self.printed_map(site, &placed),
+        }
     }
+}
+
+/// The code at `site` if it is only a path. Other code may quote a secret.
+fn shown(site: &Site) -> &str {
+    let is_of_path = |letter: char| letter.is_alphanumeric() || "._$".contains(letter);
+    Some(site.span.of(site.source.text()).trim())
+        .filter(|code| code.len() > 1 && code.chars().all(is_of_path))
+        .unwrap_or("the value")
 }
 
 /// The nesting limit of values bounds the recursion.

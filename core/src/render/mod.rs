@@ -38,14 +38,15 @@ pub use nearest::Known;
 pub(crate) use reboot::running_kernel;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use scan::{is_plain, mistake_in};
-pub(crate) use slips::{Severity, Slip, Slips};
+pub(crate) use slips::{Reach, Severity, Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
 pub use tree::literals;
 pub(crate) use unevaluated::{unclosed, undelimited, value_mistake};
+pub(crate) use watch::{Suspect, Watch};
 pub(crate) use whole::whole_expression;
+pub(crate) use world::Shared;
 pub use world::{Missing, World};
-pub(crate) use world::{Shared, Suspect};
 
 use self::compile::cached;
 use self::template_name::Caller;
@@ -82,6 +83,7 @@ mod target;
 mod template_name;
 mod tree;
 mod unevaluated;
+mod watch;
 mod whole;
 mod world;
 
@@ -381,8 +383,8 @@ impl<'a> Env<'a> {
                 }
                 other => append_bounded(&mut filled.text, other, &may_grow)?,
             }
-            if let Value::List(items) = &value {
-                self.list_in_text(items, text, expression, pass);
+            if matches!(value, Value::List(_) | Value::Map(_)) {
+                self.collection_in_text(&value, text, expression, pass);
             }
         }
         filled.text.push_str(text.get(plain..).unwrap_or(""));

@@ -11,14 +11,14 @@ use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 use core::panic::RefUnwindSafe;
 
-use super::Env;
 use super::ciphertext::Ciphertext;
 use super::unevaluated::{text_mistake, unclosed};
+use super::{Env, Watch};
 use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
-use crate::value::{Map, NameMap, Text, Value};
+use crate::value::{NameMap, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,12 +76,24 @@ impl Slip {
     }
 }
 
+/// How far a check of `strict` has got with a child manifest, the best first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Reach {
+    #[default]
+    Checked,
+    /// `control` has skipped the child at that time.
+    Skipped,
+    Unread,
+}
+
 /// The slips of one invocation of a manifest, with what is needed to judge them.
 #[derive(Debug, Default)]
 pub(crate) struct Slips {
     list: RefCell<Vec<Slip>>,
     /// The notices that were examined since the slips were last taken.
     examined: Cell<usize>,
+    /// The same for printed lists, which must not use up the time for other notices.
+    lists: Cell<usize>,
     /// Whether code has read a missing value without a default or a test.
     pub(crate) lacks_default: Cell<bool>,
     /// The manifest and its directory.
@@ -94,10 +106,14 @@ pub(crate) struct Slips {
     /// A strict top manifest, until the check before its run takes it.
     pub(crate) parsed: RefCell<Option<crate::yaml::Document>>,
     pub(crate) ciphertext: Rc<Ciphertext>,
-    /// For the whole run: whether a check of `strict` has reached the child of each `apply`.
-    pub(crate) checked: Rc<RefCell<NameMap<bool>>>,
-    /// The `data` of the manifest's `apply`, unless that only passes on all data of the caller.
-    pub(crate) given: Option<Map>,
+    /// For the whole run: how far the checks of `strict` have reached the child of each `apply`.
+    pub(crate) checked: Rc<RefCell<NameMap<Reach>>>,
+    /// Whether the manifest only inherits `strict`, and the check before the run cannot read it.
+    pub(crate) is_lenient: Cell<bool>,
+    /// The suspect values of `shared_data`, if the manifest's data has any.
+    pub(crate) watch: OnceCell<Watch>,
+    /// Whether the reads of these values are ignored for now.
+    ignores_suspects: Cell<bool>,
 }
 
 // `World` must stay `UnwindSafe`. No invariant spans several cells.
@@ -131,29 +147,54 @@ impl Slips {
 
     pub(crate) fn take(&self) -> Vec<Slip> {
         self.examined.set(0);
-        self.list.take()
+        self.lists.set(0);
+        self.split_off(0)
     }
 
     /// Forgets the slips of evaluations whose results were not used.
     pub(crate) fn clear(&self) {
         self.examined.set(0);
+        self.lists.set(0);
         self.truncate(0);
     }
 
+    /// The number of slips, with those of the suspects that were read so far.
     pub(crate) fn len(&self) -> usize {
+        self.add_suspects();
         self.list.borrow().len()
+    }
+
+    fn add_suspects(&self) {
+        if let Some(watch) = self.watch.get() {
+            watch.take(&|slip| {
+                if !self.ignores_suspects.get() {
+                    self.add(slip);
+                }
+            });
+        }
+    }
+
+    /// Evaluates something that may read the suspect values of `shared_data` without a slip.
+    pub(crate) fn without_suspects<T>(&self, evaluate: impl FnOnce() -> T) -> T {
+        self.add_suspects();
+        self.ignores_suspects.set(true);
+        let result = evaluate();
+        self.add_suspects();
+        self.ignores_suspects.set(false);
+        result
     }
 
     /// Forgets all slips but the first `count`.
     pub(crate) fn truncate(&self, count: usize) {
-        self.list.borrow_mut().truncate(count);
+        if self.len() > count {
+            self.list.borrow_mut().truncate(count);
+        }
     }
 
     /// Takes all slips but the first `count`.
     pub(crate) fn split_off(&self, count: usize) -> Vec<Slip> {
-        let mut list = self.list.borrow_mut();
-        let count = count.min(list.len());
-        list.split_off(count)
+        let count = count.min(self.len());
+        self.list.borrow_mut().split_off(count)
     }
 
     /// Changes all slips but the first `count`.
@@ -180,6 +221,11 @@ impl Slips {
     /// Counts a notice, and says whether there is still time to examine it.
     pub(super) fn may_examine(&self) -> bool {
         self.examined.replace(self.examined.get().saturating_add(1)) < EXAMINED
+    }
+
+    /// As [`Slips::may_examine`], for a printed list or map.
+    pub(super) fn may_examine_list(&self) -> bool {
+        self.lists.replace(self.lists.get().saturating_add(1)) < EXAMINED
     }
 
     /// In `ccm check`: whether a value was missing that the target may have.
@@ -226,6 +272,7 @@ impl Env<'_> {
             Notice::Indexed(text) => return self.world.slips.ciphertext.refuse_in(text),
             Notice::Placeholder(placeholder) => self.placeholder(placeholder, site),
             Notice::List(items) => self.printed_list(items, site, &|error| error),
+            Notice::Map => self.printed_map(site, &|error| error),
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
             Notice::Needed => return Err(self.needed(site)),

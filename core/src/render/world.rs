@@ -6,8 +6,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::compile::Compiled;
-use super::{Severity, Slips, Target};
-use crate::error::Error;
+use super::{Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
 use crate::value::{Map, Shape, Value};
@@ -57,18 +56,6 @@ pub(crate) struct Shared {
     pub(crate) files: Vec<String>,
     /// Sorted by path.
     pub(crate) suspects: Vec<Rc<Suspect>>,
-}
-
-/// A value of `shared_data` that its author has probably not meant.
-#[derive(Debug)]
-pub(crate) struct Suspect {
-    pub(crate) path: Vec<String>,
-    /// The value that the shared data has, with the external data merged over it.
-    pub(crate) used: Option<Value>,
-    pub(crate) meant: Option<Value>,
-    /// The level and the text of the slip, if a resource reads the value.
-    pub(crate) severity: Severity,
-    pub(crate) error: Error,
 }
 
 /// The result of `lookup` without a default if the path does not exist.

@@ -37,6 +37,19 @@ END
 refuses 4 'provider: shell'
 [ -d /srv/data ] || fail "the command has run"
 
+# So does a doubt that only the check finds, also in a role.
+echo 'port={{ Data.port }}' >port.templ
+manifest port.yaml <<<'- file: [/srv/port: {ensure: present, source: port.templ}]'
+for resource in 'file: [/srv/port: {ensure: present, source: port.templ,' 'apply: [port.yaml: {'; do
+    rm /srv/ready
+    site <<END
+- file: [/srv/ready: {ensure: present}]
+- $resource control: {if: "fileExists('/srv/ready')"}}]
+END
+    refuses 4 port.templ
+    [ ! -e /srv/port ] || fail "the template is copied"
+done
+
 manifest wiki.yaml <<<'- file: [/srv/sites/wiki: {ensure: present, content: x, parents: true}]'
 site 'data: {wiki: false}' <<'END'
 - apply: [wiki.yaml: {control: {if: Data.wiki}}]

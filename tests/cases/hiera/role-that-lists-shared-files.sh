@@ -23,3 +23,8 @@ site '../data/all.yaml, os.yaml'; is plain "ssh_port replaces the caller's own v
 site os.yaml 'ssh_port: 22' 'data: {ssh_port: "{{ Data.ssh_port }}"}'; is silent ''; wrote '2222 ops'
 site os.yaml 'ssh_port: 22' 'data: {ssh_port: 22}'; is silent ''; wrote '22 ops'
 site os.yaml 'admins: [root]'; is silent ''; wrote '2222 root'
+
+# The resource reads only a value that is built from the machine's port.
+echo 'data: {admins: ["root:{{ Data.ssh_port }}"]}' >ssh/os.yaml
+site '../data/all.yaml, os.yaml'; sed -i 's/{{ Data.ssh_port }} //' ssh/manifest.yaml
+is plain 'admins is built from ssh_port, whose value from the caller is replaced'

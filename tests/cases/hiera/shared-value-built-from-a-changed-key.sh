@@ -6,6 +6,7 @@ cat >web.yaml <<'END'
 data:
   db: {host: "db.{{ Data.domain }}", port: 5432}
   login: "app:{{ Data.password }}"
+  accounts: [{name: app, key: "{{ Data.password }}"}]
   zone: "{{ Data.site ?? 'main' }}"
   memory: small
 hierarchy: {order: ["stage:{{ Data.stage }}"]}
@@ -35,6 +36,16 @@ site login; with_secrets; is mistake 'login is built from password, which a secr
 exits 1 grep k3Jx9qLm ./*.txt || fail "the secret is shown"
 site login; is plain 'login is built from password' --hiera private.yaml
 site password; with_secrets; is silent ''
+# Only what is evaluated and written counts.
+site 'password ?? Data.login'; with_secrets; is silent ''
+site 'accounts[0].name'; with_secrets; is silent ''
+site 'accounts[0].key'; with_secrets; is mistake 'accounts is built from password'
+site login '' '' 'template: false'; with_secrets; is silent ''
+site login '' '' 'replace: false'; with_secrets; touch /srv/out
+sed -i 's/^ccm:$/&\n  strict: true/' m.yaml; stable
+site stage; with_secrets; sed -i 's/^ccm:$/&\n  pre_message: "{{ Data.login }}"/' m.yaml; is silent ''
+site stage; with_secrets; sed -i 's/Data.stage/lookup("data." + "login")/' m.yaml; is mistake 'login is built from password'
+site db 'domain: staging.org'; sed -i 's/Data.db/toJSON(&)/' m.yaml; is plain 'db.host is built from domain'
 site zone '' 'site: branch'; is mistake 'zone is built from site'
 site zone '' 'site: main'; is silent ''
 site zone '' 'site: branch, zone: mine'; is silent ''
@@ -50,3 +61,8 @@ role '' login; is mistake 'login is built from password'
 role 'data: "{{ Data }}"'; is mistake 'login is built from password'
 role 'control: {if: "false"}'; is silent ''
 role 'data: {login: guest}'; is silent ''
+echo '[[ db := Data.db ]][[ db.port ]][[ if Data.stage == "live" ]][[ Data.login ]][[ end ]]' >login.jet
+role ''; is silent ''
+mkdir go; echo '{{ .data.login }}' >go/login
+manifest role.yaml <<<'- scaffold: [/srv/go: {ensure: present, source: go, engine: go}]'
+role ''; is mistake 'login is built from password'

@@ -17,3 +17,11 @@ manifest <<END
 END
 applies; has_text <(cd /srv/app && echo *) 'a earlier inner later own served'
 for name in earlier later inner own served; do has_text /srv/app/$name precious; done
+
+# The role needs its parameter only for the first run.
+printf '%s\n' data: '  # @require' '  token:' >>later.yaml
+manifest <<'END'
+- file: [/srv/app: {ensure: directory, source: files, recurse: true, purge: true}]
+- apply: [later.yaml: {control: {unless: "fileExists('/srv/app/later')"}}]
+END
+applies; has_text /srv/app/later precious

@@ -14,3 +14,13 @@ manifest /etc/site/role/manifest.yaml <<'END'
 - file: [/srv/built: {ensure: present, source: built}]
 END
 applies; [ -e /srv/built ] || fail "the role has not run"
+
+# After a command, each resource is checked at its turn.
+echo old >/etc/site/role/built
+manifest /etc/site/role/manifest.yaml <<END
+- exec: [truncate -s 0 /etc/site/role/built: {}]
+- file: [/srv/rebuilt: {ensure: present, source: built, checksum: $(sha256sum </dev/null | cut -c1-64)}]
+- exec: [tidy: {command: 'rm -rf /srv/cache && ls /srv/data'}]
+END
+refuses 4 'provider: shell'
+[ -e /srv/rebuilt ] && [ -d /srv/data ] || fail "not only the command with the slip has failed"

@@ -30,6 +30,16 @@ go '{{ .data.ports }} {{ join "," .data.admins }} {{ toJson .data.holes }} {{ to
 resource 'file: [/srv/json: {ensure: present, into: json, values: {a: "{{ Data.admins }}"}}]'; is silent ''
 prints a; sed -i 's/^ccm:$/&\n  pre_message: "{{ Data.admins }}"\n  post_message: "{{ Data.holes }}"/' m.yaml; is silent ''
 
+# So does a map.
+data+=', owner: {name: ann}'
+prints 'a {{ Data.owner }}'; is plain 'Data.owner is a map'; wrote 'a map[name:ann]'
+jet '[[ x := Data.owner ]][[ x ]]'; is plain 'is a map'
+go '{{ .data.owner }}'; is plain '.data.owner is a map'
+prints '{{ toJSON(Data.owner) }} {{ string(Data.owner) }}'; is silent ''
+
+# Many printed lists do not hide a mistake.
+jet '[[ range ints(0, 10001) ]][[ Data.admins ]][[ end ]][[ Data.token ]]'; ends 1 ccm check m.yaml
+
 # A name has a warning of its own.
 resource 'file: ["/srv/a{{ Data.admins }}": {ensure: present}]'; is mistake 'where text is needed'
 

@@ -92,6 +92,7 @@ impl Check {
         has_sample_facts: bool,
         (host, load): (&dyn Host, &Load<'_>),
     ) {
+        self.is_strict = false;
         let target = Target::new(has_sample_facts);
         target.has_unknown_data.set(self.has_unknown_data);
         let session = Session::default();
@@ -183,7 +184,7 @@ struct Walk<'a> {
     conflicts: Conflicts,
     /// Whether the `control` of every enclosing `apply` is known to let it run.
     is_certain: bool,
-    /// Whether `control` skips the current resource for now, so that it is only read for its names.
+    /// Whether the current resource is left to its turn, and only read for its names.
     is_muted: bool,
     /// Whether an earlier resource is a command that may run.
     follows_command: bool,
@@ -238,7 +239,6 @@ impl<'a> Walk<'a> {
 
     /// Checks a manifest and its children.
     fn all(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
-        self.check.is_strict = false;
         self.manifest(loaded, run, parent);
         if self.only_counts() && self.size <= limit::MOST {
             (self.earlier, self.conflicts, self.size) = Default::default();
@@ -494,8 +494,7 @@ impl<'a> Walk<'a> {
         let is_managed = self.with_slips(is_managed, &common.site, env);
         match self.step(resource, is_managed) {
             Some(false) => self.earlier.has_skipped_child |= resource.kind.name == "apply",
-            None if self.target.is_local && control::is_skipped_now(common, env) => {
-                // The run may change the condition, and then checks the resource at its turn.
+            is_managed if self.leaves_to_its_turn(resource, is_managed.is_none(), env) => {
                 let findings = core::mem::take(&mut self.check.findings);
                 let indices = core::mem::take(&mut self.check.indices);
                 let was_muted = core::mem::replace(&mut self.is_muted, true);

@@ -5,16 +5,16 @@
 
 use alloc::format;
 use alloc::rc::Rc;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Check, Finding, Load, Parent, Walk};
 use crate::collect::CollectSmall;
-use crate::engine::{Loaded, Plan, Run, Session, Stage};
+use crate::engine::{Loaded, Plan, Run, Session, Stage, control};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::render::{Env, Slips, Target};
+use crate::render::{Env, Reach, Slips, Target};
 use crate::resource::{Common, Planned};
-use crate::value::Text;
 
 impl Check {
     /// The mistakes of a manifest with `strict`, on the machine that is about to run it.
@@ -36,34 +36,56 @@ impl Check {
     }
 
     /// As [`Check::before_run`], for the child of the resource `apply`, unless an earlier check has
-    /// reached that child. Fails with its first mistake. `runs` are those of the caller and the child.
+    /// done that. `runs` are those of the caller and the child. Returns whether the first check of
+    /// the run could not read the child.
+    ///
+    /// # Errors
+    /// The first mistake.
     pub(in crate::engine) fn require_clean_child(
         loaded: &Loaded,
         apply: &Common,
         runs: (&Run, &Run),
         parent: Parent<'_>,
         stage: &Stage<'_>,
-    ) -> Result<()> {
+    ) -> Result<bool> {
         let slips = &parent.1.caller.slips;
-        if slips.is_strict && slips.checked.borrow().get(&key(apply, runs.0)) == Some(&true) {
-            return Ok(());
+        let reach = slips.checked.borrow().get(&key(apply, runs.0)).copied();
+        let reach = reach.filter(|_| slips.is_strict).unwrap_or(Reach::Unread);
+        let is_unread = reach == Reach::Unread || slips.is_lenient.get();
+        if reach != Reach::Checked {
+            let mut check = Self {
+                is_strict: !is_unread,
+                ..Self::default()
+            };
+            let mut walk =
+                Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
+            // The next run may skip the child again.
+            walk.is_certain = reach != Reach::Skipped && !stage.session.is_in_dry_child();
+            walk.all(loaded, runs.1, Some(parent));
+            check.require_no_mistake()?;
         }
-        let mut check = Self::default();
-        let mut walk = Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
-        walk.is_certain = !stage.session.is_in_dry_child();
-        walk.all(loaded, runs.1, Some(parent));
-        check.require_no_mistake()
+        Ok(is_unread)
     }
 
-    /// Checks a resource whose `control` looks at the machine, since the check before the run may
-    /// have skipped the resource.
+    /// Checks a resource of a strict run at its turn, if an earlier check may have left it out.
+    /// `has_looked` says that its `control` has looked at the machine.
     pub(in crate::engine) fn require_clean_resource(
         resource: &Planned,
+        has_looked: bool,
         plan: &Plan,
         run: &Run,
         stage: &Stage<'_>,
     ) -> Result<()> {
-        let (mut check, slips) = (Self::default(), &plan.world.slips);
+        let slips = &plan.world.slips;
+        // For the other types, the run finds what the check would.
+        let is_due = has_looked || slips.is_lenient.get() && resource.kind.behaviour.is_command;
+        if !is_due || !slips.is_strict || resource.kind.name == "apply" || run.mode.health_only {
+            return Ok(());
+        }
+        let mut check = Self {
+            is_strict: !slips.is_lenient.get(),
+            ..Self::default()
+        };
         let mut walk = Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
         let world = plan.world.with_data(plan.world.data().clone());
         let world = world.for_target(Some(walk.target.clone()));
@@ -111,6 +133,18 @@ impl<'a> Walk<'a> {
         self.target.is_local && !self.check.is_strict
     }
 
+    /// Whether a resource is checked only at its turn, because the run may change its condition or
+    /// its files. `is_open` says that its `control` could not be evaluated here.
+    pub(super) fn leaves_to_its_turn(
+        &self,
+        resource: &Planned,
+        is_open: bool,
+        env: &Env<'_>,
+    ) -> bool {
+        self.is_lenient() && (is_open || self.follows_command)
+            || is_open && self.target.is_local && control::is_skipped_now(&resource.common, env)
+    }
+
     /// Leaves the locked files of the latest resource to its turn, if an earlier command may unlock
     /// them, or if the resource will write nothing.
     pub(super) fn excuse_locked_files(&self, env: &Env<'_>) {
@@ -121,17 +155,22 @@ impl<'a> Walk<'a> {
     }
 
     /// Records whether the child of an `apply` was checked. All entries of an `each` share a record.
-    pub(super) fn note_child(&self, apply: &Common, run: &Run, is_reached: bool) {
+    pub(super) fn note_child(&self, apply: &Common, run: &Run, is_read: bool) {
         if let Some(slips) = &self.run_slips {
-            let (key, mut checked) = (key(apply, run), slips.checked.borrow_mut());
-            let is_checked = is_reached && !self.is_muted && checked.get(&key) != Some(&false);
-            checked.insert(key, is_checked);
+            let reach = match (is_read, self.is_muted) {
+                (true, false) => Reach::Checked,
+                (true, true) => Reach::Skipped,
+                (false, _) => Reach::Unread,
+            };
+            let mut checked = slips.checked.borrow_mut();
+            let worst = checked.or_default(&key(apply, run));
+            *worst = reach.max(*worst);
         }
     }
 }
 
 /// Identifies a resource by its manifest and its position.
-fn key(resource: &Common, run: &Run) -> Text {
+fn key(resource: &Common, run: &Run) -> String {
     let manifest = run.chain.last().map_or("", |identity| identity);
-    format!("{} {manifest}", resource.site.span.start).into()
+    format!("{} {manifest}", resource.site.span.start)
 }

@@ -244,6 +244,8 @@ impl<'a> Renderer<'a> {
                     .map_err(|error| self.place(error, span))?;
                 if let Val::List(list) = other {
                     self.notice(Notice::List(list.items()), span)?;
+                } else if matches!(other, Val::Map(_)) {
+                    self.notice(Notice::Map, span)?;
                 }
                 self.write(&text)
             }

@@ -82,6 +82,13 @@ impl Files for Preview<'_> {
         }
     }
 
+    fn read_start(&self, path: &str, count: usize) -> Result<Vec<u8>> {
+        match self.content(path, true) {
+            Some(content) => Ok(content[..count.min(content.len())].to_vec()),
+            None => self.host.read_start(path, count),
+        }
+    }
+
     fn read_unfollowed(&self, path: &str, limit: u64) -> Result<Vec<u8>> {
         match self.content(path, false) {
             Some(content) => within(limit, content, path),

@@ -82,7 +82,7 @@ pub(super) fn compare(
         {
             warnings.push(format!(
                 "the copy opens {path} to other users, from {:04o} to {mode:04o}: if it must stay \
-                 private, make its source private, or set `mode`",
+                 private, close it again and make its source private, or set `mode`",
                 found.mode
             ));
         }
