@@ -65,14 +65,10 @@ impl Site {
         command
     }
 
+    /// Runs a call. ccm gives a server eight seconds, so a call that a stalled machine has made
+    /// time out is repeated.
     pub(super) fn ccm(&self, arguments: &[&str]) -> Ended {
-        ended(self.command(arguments).output().unwrap())
-    }
-
-    /// A call while the server is dead. It is repeated if the machine has stalled during its last
-    /// attempt to connect, because the error then names only the timeout.
-    pub(super) fn without_server(&self, arguments: &[&str]) -> Ended {
-        wait_for("a refused connection", || {
+        wait_for("a call without a timeout", || {
             let mut command = self.command(arguments);
             let command = command.stdout(Stdio::piped()).stderr(Stdio::piped());
             let ended = ended(finish(command.spawn().unwrap()));
@@ -185,10 +181,7 @@ fn a_dead_server_is_reported_in_time_with_its_address() {
     let mut site = Site::new();
     site.server.kill().unwrap();
     let address = format!("127.0.0.1:{}: Connection refused", site.server.port);
-    let ended = site.without_server(&["hiera", "parse", "kv://CFG/x"]);
-    assert_eq!(ended.code, 1, "{}", ended.stderr);
-    assert!(ended.stderr.contains(&address), "{}", ended.stderr);
-    assert!(!ended.stderr.contains("secret"), "{}", ended.stderr);
+    site.refused(&["hiera", "parse", "kv://CFG/x"], &address);
 }
 
 /// Imitates nats-server 2.9.10, which does not answer a read of a stream that is missing. The case

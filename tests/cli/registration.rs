@@ -125,7 +125,7 @@ fn a_dead_server_is_an_error_and_no_empty_list() {
     thread::scope(|scope| {
         for call in calls {
             scope.spawn(move || {
-                let ended = site.without_server(&call);
+                let ended = site.ccm(&call);
                 assert_eq!((ended.code, &*ended.stdout), (1, ""), "{call:?}");
                 let refused = ended.stderr.contains("Connection refused");
                 assert!(refused, "{call:?}: {}", ended.stderr);
@@ -313,7 +313,7 @@ fn a_registration_that_cannot_be_published_fails_its_resource() {
     let path = manifest(&site, "8080", "");
     site.server.kill().unwrap();
     let call = ["apply", &path, "--registration-destination", "jetstream"];
-    let ended = site.without_server(&call);
+    let ended = site.ccm(&call);
     assert_eq!(ended.code, 4, "{}{}", ended.stdout, ended.stderr);
     assert!(
         ended.stdout.contains("Connection refused"),

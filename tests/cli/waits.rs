@@ -61,7 +61,7 @@ fn the_process_of_a_stopped_service_does_not_become_a_zombie() {
 
 #[test]
 fn a_reader_that_does_not_read_blocks_neither_the_run_nor_a_signal() {
-    with_growing_limit(Duration::from_millis(300), |limit| {
+    with_growing_limit(Duration::from_millis(250), |limit| {
         let folder = Folder::new();
         let endless = format!("exec: {{name: /usr/bin/yes, logoutput: true, timeout: {limit:?}}}");
         manifest(&folder, &[&endless, &shell("next", "echo $$ >@next")]);
