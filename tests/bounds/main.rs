@@ -1,11 +1,13 @@
 //! Attacks on every language: texts that could take much time or memory. The files in `attacks`
 //! contain them.
 //!
-//! Usage: `bounds [--all] [--known] [PART OF A NAME…]`. Each attack runs alone, on a thread with a
-//! stack of 256 KiB. A limit must refuse it within 50 ms and 16 MiB above its own text. If it is
-//! evaluated, it may take [`LARGER`] times as much. The time is processor time, and the best of
-//! three attempts counts. It is measured for a build like the released binaries (`cargo test
-//! --profile bench --test bounds`). Other builds may take [`SLOWER`] times as long.
+//! Usage: `bounds [--all] [--known] [--count] [--time] [PART OF A NAME…]`. Each attack runs alone,
+//! on a thread with a stack of 256 KiB. A limit must refuse it within [`MOST_WORK`] and 16 MiB
+//! above its own text. If it is evaluated, it may take [`LARGER`] times as much. `--count` counts
+//! the instructions of every attack, and not only of the slow ones.
+//!
+//! `--time` demands 50 ms of processor time in place of the work, and the best of three attempts
+//! counts. `cargo xtask bench` runs that, with a build like the released binaries.
 //!
 //! Attacks that still exceed their limits are listed in `tests/known/bounds.txt` (`name  reason`).
 //! They only run with `--known`, and fail if they are within the limits. `--all` prints every
@@ -30,6 +32,10 @@ mod patterns;
 #[path = "../conformance/repeated.rs"]
 mod repeated;
 mod rules;
+#[path = "../support/waiting.rs"]
+#[allow(dead_code)]
+mod waiting;
+mod work;
 mod yaml;
 
 use std::collections::BTreeSet;
@@ -39,10 +45,10 @@ use std::time::Duration;
 use ccm_core::error::{Kind, expr::ExprFault};
 use ccm_core::span::Source;
 use ccm_core::{Error, Result};
-use nix::time::{ClockId, clock_gettime};
 use peak_alloc::PeakAlloc;
 
 use attack::{Expected, Language};
+use work::spent;
 
 #[global_allocator]
 static BYTES: PeakAlloc = PeakAlloc;
@@ -59,15 +65,13 @@ const LANGUAGES: &[&[Language]] = &[
     patterns::LANGUAGES,
 ];
 
-/// The limits for a refusal.
+/// The limits for a refusal. [`work`] defines the unit of work.
 const MOST_BYTES: usize = 16 << 20;
+const MOST_WORK: f64 = 8.0;
 const MOST_TIME: Duration = Duration::from_millis(50);
 
 /// How many times as much an evaluation may take, because the vectors require large results.
 const LARGER: u32 = 4;
-
-/// How many times as long a build takes that is not fully optimised.
-const SLOWER: u32 = if cfg!(debug_assertions) { 4 } else { 1 };
 
 const STACK: usize = 256 << 10;
 
@@ -75,12 +79,31 @@ struct Outcome {
     result: Result<()>,
     bytes: usize,
     time: Duration,
+    /// The units of work, if they were counted.
+    work: Option<f64>,
+}
+
+impl Outcome {
+    /// The factor for the limits.
+    fn allowance(&self) -> u32 {
+        if self.result.is_ok() { LARGER } else { 1 }
+    }
+
+    /// Whether the time suggests that the work may exceed its limit.
+    fn is_slow(&self) -> bool {
+        self.time > work::UNIT_TIME.mul_f64(MOST_WORK) * self.allowance()
+    }
 }
 
 fn main() -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
     let flag = |name: &str| words.iter().any(|word| word == name);
     let wanted: Vec<&String> = words.iter().filter(|word| !word.starts_with('-')).collect();
+    if flag(work::COUNTED) {
+        let mut languages = LANGUAGES.iter().copied().flatten();
+        work::serve(languages.find(|language| flag(language.name)).unwrap());
+        return ExitCode::SUCCESS;
+    }
     let (known, mut slowest) = (known(), Vec::new());
     let (mut passed, mut failed, mut gaps) = (0, 0, 0);
     attack::data();
@@ -95,8 +118,17 @@ fn main() -> ExitCode {
                 gaps += 1;
                 continue;
             }
-            let outcome = measure(language.run, &Source::new("attack", attack.text), &name);
-            let verdict = judge(attack.expected, &outcome);
+            let source = Source::new("attack", attack.text);
+            let mut outcome = measure(language, &source, &name);
+            if flag("--time") {
+                outcome = best_of_three(outcome, || measure(language, &source, &name));
+            } else if flag("--count") || outcome.is_slow() {
+                outcome.work = work::units(language, source.text());
+                if outcome.work.is_none() {
+                    println!("{name}: its work is not counted, because valgrind cannot run");
+                }
+            }
+            let verdict = judge(attack.expected, &outcome, flag("--time"));
             let line = described(&name, &outcome);
             match &verdict {
                 Ok(()) if is_known => {
@@ -147,53 +179,53 @@ fn described(name: &str, outcome: &Outcome) -> String {
         Ok(()) => "an answer".to_owned(),
         Err(error) => error.to_string().chars().take(160).collect(),
     };
+    let work = outcome.work.map(|work| format!("{work:.1} units"));
     format!(
-        "{:7.1} ms {:7} KiB  {name}: {answer}",
+        "{:7.1} ms {:7} KiB {:>11}  {name}: {answer}",
         outcome.time.as_secs_f64() * 1e3,
-        outcome.bytes >> 10
+        outcome.bytes >> 10,
+        work.unwrap_or_default()
     )
 }
 
-/// Runs an attack. If it takes a little too long, the best of three attempts counts.
-fn measure(run: fn(&Source) -> Result<()>, source: &Source, name: &str) -> Outcome {
-    let once = || {
-        let source = source.clone();
-        let thread = std::thread::Builder::new()
-            .stack_size(STACK)
-            .spawn(move || {
-                BYTES.reset_peak_usage();
-                let (before, began) = (BYTES.current_usage(), spent());
-                let result = run(&source);
-                Outcome {
-                    result,
-                    time: spent() - began,
-                    bytes: BYTES.peak_usage().saturating_sub(before),
-                }
-            });
-        thread
-            .expect("a thread")
-            .join()
-            .unwrap_or_else(|_| panic!("{name}: panicked"))
+/// Runs an attack.
+fn measure(language: &Language, source: &Source, name: &str) -> Outcome {
+    let (run, source) = (language.run, source.clone());
+    let attack = move || {
+        BYTES.reset_peak_usage();
+        let (before, began) = (BYTES.current_usage(), spent());
+        let result = run(&source);
+        Outcome {
+            result,
+            time: spent() - began,
+            bytes: BYTES.peak_usage().saturating_sub(before),
+            work: None,
+        }
     };
-    let first = once();
+    let (sender, outcome) = std::sync::mpsc::channel();
+    let thread = std::thread::Builder::new().stack_size(STACK);
+    let thread = thread.spawn(move || sender.send(attack()).unwrap());
+    let outcome = outcome.recv_timeout(waiting::PATIENCE);
+    let outcome = outcome.unwrap_or_else(|error| panic!("{name} hangs or has panicked: {error}"));
+    // The next attack must not count what this thread still has to free.
+    thread.expect("a thread").join().unwrap();
+    outcome
+}
+
+/// Repeats an attack that has taken a little too long.
+fn best_of_three(first: Outcome, again: impl Fn() -> Outcome) -> Outcome {
     // Far too long is not bad luck.
-    if first.time < MOST_TIME * SLOWER || first.time > MOST_TIME * SLOWER * 4 {
+    let most = MOST_TIME * first.allowance();
+    if first.time < most || first.time > most * 4 {
         return first;
     }
-    [first, once(), once()]
+    [first, again(), again()]
         .into_iter()
         .min_by_key(|outcome| outcome.time)
         .expect("a run")
 }
 
-/// The processor time of this thread. It does not include the time of other programs.
-fn spent() -> Duration {
-    clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID)
-        .expect("the clock of this thread")
-        .into()
-}
-
-fn judge(expected: Expected, outcome: &Outcome) -> Result<(), String> {
+fn judge(expected: Expected, outcome: &Outcome, is_timed: bool) -> Result<(), String> {
     match (expected, &outcome.result) {
         (Expected::Limit, Err(error)) if !is_limit(error) => {
             return Err("refused, but not by a limit".to_owned());
@@ -202,15 +234,19 @@ fn judge(expected: Expected, outcome: &Outcome) -> Result<(), String> {
         (Expected::Answer, Err(_)) => return Err("refused".to_owned()),
         _ => {}
     }
-    let larger = if outcome.result.is_ok() { LARGER } else { 1 };
+    let larger = outcome.allowance();
     if outcome.bytes > MOST_BYTES * larger as usize {
         return Err(format!(
             "takes more than {} MiB",
             (MOST_BYTES >> 20) * larger as usize
         ));
     }
-    let most = MOST_TIME * larger * SLOWER;
-    if outcome.time > most {
+    let most = MOST_WORK * f64::from(larger);
+    if outcome.work.is_some_and(|work| work > most) {
+        return Err(format!("takes more than {most} units of work"));
+    }
+    let most = MOST_TIME * larger;
+    if is_timed && outcome.time > most {
         return Err(format!("takes more than {} ms", most.as_millis()));
     }
     Ok(())

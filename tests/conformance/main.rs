@@ -35,6 +35,9 @@ mod repeated;
 mod template;
 mod typed;
 mod validator;
+#[path = "../support/waiting.rs"]
+#[allow(dead_code)]
+mod waiting;
 mod yaml;
 mod yaml_bombs;
 

@@ -1,17 +1,13 @@
 //! `yaml_bombs.jsonl`: documents whose aliases expand without bound must be refused, on a small
-//! stack.
-
-use std::time::{Duration, Instant};
+//! stack. `tests/bounds` limits the work and the memory that this takes.
 
 use ccm_core::error::Kind;
 use ccm_core::span::Source;
 use ccm_core::yaml::{self, Limits};
 use serde_json::Value as Json;
 
+use crate::waiting::in_time;
 use crate::{Case, Folder, each};
-
-/// A release build needs less than 50 ms. This limit only finds exponential time.
-const PATIENCE: Duration = Duration::from_millis(500);
 
 const STACK: usize = 256 << 10;
 
@@ -21,10 +17,7 @@ pub fn run(_: &Folder, cases: &[Case]) -> Vec<Result<(), String>> {
         let thread = std::thread::Builder::new()
             .stack_size(STACK)
             .spawn(move || check(&json));
-        thread
-            .expect("a thread")
-            .join()
-            .map_err(|_| "panicked".to_owned())?
+        in_time(|| thread.expect("a thread").join()).map_err(|_| "panicked".to_owned())?
     })
 }
 
@@ -33,15 +26,10 @@ fn check(json: &Json) -> Result<(), String> {
         Some(text) => text.to_owned(),
         None => recipe(json["recipe"].as_str().expect("yaml or recipe")),
     };
-    let began = Instant::now();
     let outcome = yaml::read(&Source::new("bomb.yaml", text), &Limits::default()).map(|document| {
         let _ = document.root().to_value();
         count(document.root())
     });
-    let took = began.elapsed();
-    if took > PATIENCE {
-        return Err(format!("took {took:?}"));
-    }
     match (json["expect"].as_str(), outcome) {
         (Some("any"), _) => Ok(()),
         (Some("decoded"), Ok(nodes)) if json["nodes"].as_u64() == Some(nodes) => Ok(()),

@@ -49,7 +49,7 @@ fn combinations(flags: &Flags) -> Outcome {
 
 fn parsers(flags: Flags) -> Outcome {
     let mut command = shell::cargo_for_tests("test");
-    command.args(["--test", "fuzz", "--"]);
+    command.args(["--test", "fuzz", "--", "--time"]);
     command.args(["--inputs", &flags.inputs.to_string()]);
     command.args(["--stack", &flags.stack.to_string()]);
     command.args(flags.seed.iter().flat_map(|seed| ["--seed", seed]));

@@ -154,7 +154,15 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         "ccm-core",
         "--bench",
         "languages",
-    ]))
+    ]))?;
+    attacks()
+}
+
+/// Checks the times of the attacks in `tests/bounds`.
+fn attacks() -> Outcome {
+    let mut test = shell::cargo();
+    test.args(["test", "--quiet", "--profile=bench", "--package=ccm-core"]);
+    shell::run(test.args(["--test=bounds", "--", "--time"]))
 }
 
 /// Benchmarks of `--count`: name, number of runs, and items that one run handles.

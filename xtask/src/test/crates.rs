@@ -25,6 +25,8 @@ pub fn run(system: bool) -> Outcome {
     if !left_out::can_run("the tests of cli and platform", &[isolation::NEED]) {
         cargo.args(["--exclude", "ccm", "--exclude", "ccm-platform"]);
     }
+    // Without valgrind, the attacks still run, and only their work is not judged.
+    left_out::can_run("the instruction counts of tests/bounds", &["valgrind"]);
     cargo.args(["--tests", "--no-fail-fast", "--", "--quiet"]);
     if std::env::var_os("RUST_TEST_THREADS").is_none() {
         // Many tests wait for a timer or a server.
