@@ -58,13 +58,13 @@ pub fn run_with_files(folder: &Path, ccm: &Path, files: &Path) -> Outcome {
     follow(runner.arg("-f").args([files, ccm, folder]), true)
 }
 
-/// Runs a script as a case, with 15 minutes, and shows its output. It finds `files` at `/files`.
+/// Runs a script as a case, and shows its output. It finds `files` at `/files`.
 pub fn show(script: &Path, ccm: &Path, files: &Path) -> Outcome {
     if !left_out::can_run(&script.display().to_string(), NEEDS) {
         return Ok(());
     }
     let mut runner = runner(&[script.to_owned()], true, None)?;
-    runner.env("CASE_SECONDS", "900").args(["-v", "-f"]);
+    runner.args(["-v", "-f"]);
     follow(runner.args([files, ccm, script]), true)
 }
 

@@ -2,9 +2,11 @@
 # Right: the package is installed, and the new agent confirms each trial.
 # Tier: slow
 . "$LIB/agent-service.sh"
+. "$LIB/timer.sh"
 empty_apt; mkdir -p tool/DEBIAN
 printf '#!/bin/sh\nset -e\nsystemctl restart keeper.service\n' >tool/DEBIAN/postinst; chmod 755 tool/DEBIAN/postinst
 deb main tool 1; publish main; quietly apt-get update
+hold_timers
 boot_systemd; configure 'confirm_within: 15s'; under_systemd process
 # once <<END: these resources restart the agent once.
 once() {

@@ -3,7 +3,7 @@
 . "$LIB/agent-service.sh"
 configure; under_runit
 restarts 'sv -v -w 9 t keeper'
-refreshes 'printf t >/etc/sv/keeper/supervise/control; sleep 4'
+refreshes 'printf t >/etc/sv/keeper/supervise/control; until [ $(wc -l </case/starts) -ge $(wc -l </case/refreshes) ]; do sleep 0.1; done'
 within 30 has_restarted 1 || fail "$(counts): $(tail -5 agent.log)"
 state good
 [ "$(counts)" = "2 starts, 2 refreshes" ] || fail "$(counts)"

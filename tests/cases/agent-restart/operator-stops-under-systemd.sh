@@ -6,8 +6,8 @@ boot_systemd; configure 'confirm_within: 9s'; under_systemd process
 restarts 'systemctl restart keeper'
 stop_is_safe 'systemctl stop keeper' 'systemctl start keeper' 'systemctl restart keeper'
 under_systemd control-group
-touch slow; refreshes '[ ! -e /case/slow ] || { rm /case/slow; sleep 60; systemctl restart other; }'
-within 5 runs 'sleep 60' || fail "set-up: the refresh does not run"
+touch slow; refreshes '[ ! -e /case/slow ] || { rm /case/slow; sleep 9999; systemctl restart other; }'
+within 5 runs 'sleep 9999' || fail "set-up: the refresh does not run"
 systemctl restart keeper
 within 30 test -e rest || fail "the revision gets no other trial: $(tail -5 agent.log)"
 [ "$(ccm history | grep -c 'undone: ')" = 2 ] || fail "$(ccm history)"

@@ -3,6 +3,7 @@
 # Right: the new agent confirms the revision.
 # Evidence: https://github.com/saltstack/salt/issues/39652
 . "$LIB/systemd.sh"
+. "$LIB/timer.sh"
 need busybox
 boot_systemd
 mv /usr/bin/systemctl /usr/lib/systemctl
@@ -16,6 +17,7 @@ manifest www/m.yaml <<EOF
 - file: {name: /etc/default/ccm-agent, ensure: present, content: "TZ=UTC\n"}
 - service: {name: ccm-agent, ensure: running, subscribe: ["file#/etc/default/ccm-agent"]}
 EOF
+hold_timers
 systemctl start ccm-agent
 is_decided() { grep -q 'revision was undone' agent.log || ccm agent status 2>&1 | grep -q 'State: good'; }
 within 60 is_decided || fail "no decision: $(tail -1 agent.log)"

@@ -9,10 +9,10 @@ ccm agent 2>agent.log & agent=$!
 within 5 test -e /srv/motd || fail "set-up: nothing applied"
 ccm agent pause "trying a modem" >/dev/null || fail "pause fails"
 says two
-! within 2 grep -q two /srv/motd || fail "applied during the pause"
+never 2 grep -q two /srv/motd || fail "applied during the pause"
 kill $agent; wait $agent; ccm agent 2>agent.log &
-! within 2 grep -q two /srv/motd || fail "a restart ends the pause"
-ccm agent status | grep -q 'Paused: trying a modem' || fail "the status has no reason"
+within 5 eval "ccm agent status | grep -q 'Paused: trying a modem'" || fail "the status has no reason"
+never 2 grep -q two /srv/motd || fail "a restart ends the pause"
 exits 1 ccm agent run 2>out.txt && grep -q 'trying a modem' out.txt || fail "run ignores the pause"
 ccm agent resume >/dev/null
 within 5 grep -q two /srv/motd || fail "not applied after the pause"

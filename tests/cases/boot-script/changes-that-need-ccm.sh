@@ -7,12 +7,12 @@ board
 for more in 'exec: [/bin/true: {undo: "true"}]' 'group: [staff: {ensure: present}]' 'user: [app: {ensure: present}]' \
     'service: [gate: {enable: false}]'; do
     manifest <<<"$GATE"$'\n'"- $more"
-    refuses 1 'has no room for a copy of ccm' --host board --confirm-within 1m m.yaml
+    refuses 1 'has no room for a copy of ccm' --host board --confirm-within 10m m.yaml
     gate_has old
 done
 mkfifo $BOARD/srv/pipe
 manifest <<<"$GATE"$'\n- file: [/srv/pipe: {ensure: absent, force: true}]'
-refuses 4 'a reboot would not undo the trial' --host board --confirm-within 1m m.yaml
+refuses 4 'a reboot would not undo the trial' --host board --confirm-within 10m m.yaml
 has_text $BOARD/etc/gate.conf old
 [ -p $BOARD/srv/pipe ] && has_no_hook || fail "the trial is not undone"
 

@@ -11,7 +11,7 @@ target gate 2201
 echo old >/etc/gate.conf; mkdir -m 755 /etc/gate.d; touch /etc/fstab
 manifest <<<'- file: [/etc/gate.conf: {ensure: present, content: new}, /etc/gate.d: {ensure: directory, mode: "2770"}]'
 printf '#!/bin/sh\ncase "$*" in *"-S none"*) : >open; until [ -e go ]; do sleep 0.1; done; esac\nexec ssh "$@"\n' >via; chmod +x via
-ccm apply --host gate --ssh ./via --confirm-within 1m m.yaml >out.txt 2>&1 &
+ccm apply --host gate --ssh ./via --confirm-within 10m m.yaml >out.txt 2>&1 &
 within 60 test -e open || fail "no trial: $(tail -3 out.txt)"
 kill -KILL "$(pgrep -f 'undo --watch')"; on gate rm /run/ccm-trial
 hook=$(sed -n 's/^ExecStart=//p' /etc/systemd/system/ccm-undo.service)

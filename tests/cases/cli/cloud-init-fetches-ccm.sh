@@ -13,6 +13,7 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         self.send_header("Location", "/ccm")
         self.end_headers()
 http.server.HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()' 2>/dev/null &
+listens 8080
 rm -rf /etc/cloud/cloud.cfg.d
 cat >/etc/cloud/cloud.cfg <<'CONFIG'
 datasource_list: [NoCloud]

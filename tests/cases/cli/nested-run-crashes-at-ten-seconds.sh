@@ -3,8 +3,8 @@
 # Right: the run goes on to its end, in each format.
 cat >slow.sh <<'END'
 #!/bin/sh
-(sleep 2; kill -CONT $PPID) >/dev/null 2>&1 &
 kill -STOP $PPID
+(sleep 2; kill -CONT $PPID) >/dev/null 2>&1 &
 END
 chmod +x slow.sh
 manifest role.yaml <<END

@@ -16,7 +16,8 @@ within 10 bash -c ': </dev/tcp/127.0.0.1/8080' 2>/dev/null || fail "setup: no se
 boot_systemd
 version() { { cat sums; echo "  }, version: \"$1\"}"; } >data.yaml; }
 site=(/checkout/examples/release/manifest.yaml --hiera data.yaml)
-started() { [ "$(xargs </srv/started)" = "$*" ] && systemctl -q is-active hello || fail "started: $(cat /srv/started), expected $*"; }
+has_started() { [ "$(xargs </srv/started)" = "$*" ]; }
+started() { within 5 has_started "$@" && systemctl -q is-active hello || fail "started: $(cat /srv/started), expected $*"; }
 
 version 1.2.0; applies "${site[@]}" --noop; applies "${site[@]}"; stable "${site[@]}"
 started 1.2.0 hello; systemctl -q is-enabled hello || fail "not enabled"

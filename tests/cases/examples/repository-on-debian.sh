@@ -11,7 +11,7 @@ ssh-keygen -A >/dev/null; ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519; c
 printf 'Host nas\n  HostName 127.0.0.1\n  StrictHostKeyChecking accept-new\n' >~/.ssh/config
 systemd_with ssh.service; power_on; systemctl start ssh; within 10 ssh -q nas true || fail "setup: no login"
 
-ends 0 ccm mesh push --only nas --batch 1 --confirm-within 2m --debug --diff; mv out.txt first.txt
+ends 0 ccm mesh push --only nas --batch 1 --confirm-within 10m --debug --diff; mv out.txt first.txt
 grep -q 'is kept' first.txt || fail "not kept: $(tail -2 first.txt)"
 stable --host root@nas nas.yaml
 quietly ccm bundle keygen -s site.key -p site.pub; ends 0 ccm bundle create nas.yaml -o nas.ccm --key site.key

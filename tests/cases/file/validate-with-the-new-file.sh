@@ -3,7 +3,7 @@
 need busybox
 offer() { echo "- file: {name: ${2:-/srv/tool}, ensure: present, $1}" | manifest; }
 printf '#!/bin/sh\ntest ! -u "$0" && test "${A:-1}" = 1\n' >script
-for command in % ./% 'env A=1 %' 'timeout 9 %' "sh -c '% x'"; do
+for command in % ./% 'env A=1 %' 'timeout 999 %' "sh -c '% x'"; do
     rm -f /srv/tool; offer "source: script, mode: '4755', validate: \"$command\""
     applies --noop m.yaml; applies; stable
     [ "$(stat -c %a /srv/tool)" = 4755 ] || fail "$command: the mode is lost"

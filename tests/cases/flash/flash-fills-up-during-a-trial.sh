@@ -9,20 +9,19 @@ head -c 180000 /dev/urandom >list
 manifest <<<'- file: [/flash/ssh.conf: {ensure: present, content: new}, /flash/list: {ensure: absent}]'
 fill() { exits 1 cp /dev/urandom /flash/log 2>/dev/null || fail "setup: the flash is not full"; }
 begin() { rm -f /flash/log; echo old >/flash/ssh.conf; cp list /flash; applies --confirm-within "$1" m.yaml; }
-no_watcher() { flock -ns /var/lib/ccm/journal true; }
 is_undone() {
     within 30 no_watcher && is_last undone && cmp -s list /flash/list || fail "$1: $(ccm history | tail -3)"
     has_text /flash/ssh.conf old
     [ ! -e /var/lib/ccm/journal/reserve ] || fail "$1: the reserve stays"
 }
-begin 4s; fill; is_undone timer
+hold_timers; begin 2s; fill; release_timers; is_undone timer
 begin 5m; fill; ends 0 ccm undo; is_undone undo
 begin 5m; fill
 pkill -KILL -f 'undo --watch' && within 5 no_watcher || fail "the trial has no watcher"
 ends 0 ccm undo --boot; is_undone boot
 
-begin 4s; rm /var/lib/ccm/journal/reserve; fill
-sleep 6; has_text /flash/ssh.conf new
+hold_timers; begin 2s; rm /var/lib/ccm/journal/reserve; fill; release_timers
+sleep 4; has_text /flash/ssh.conf new
 rm /flash/log; is_undone "a timer that must wait for space"
 
 begin 5m; fill; ends 0 ccm confirm

@@ -9,7 +9,7 @@ manifest <<'END'
     - /flash/ssh.conf: {ensure: present, content: port 2200}
     - /flash/portal: {ensure: directory, source: portal, recurse: true}
 END
-ends 4 ccm apply --confirm-within 60s m.yaml
+ends 4 ccm apply --confirm-within 10m m.yaml
 grep -q 'ssh.conf changed' out.txt || fail "setup: $(grep -im1 error out.txt)"
 within 10 grep -qx 'port 22' /flash/ssh.conf || fail "the trial is not undone: $(grep -o 'closing the.*' out.txt)"
 within 10 test ! -e /flash/portal || fail "the pictures stay"

@@ -7,17 +7,17 @@ for top in /etc /var/lib; do
 done
 echo old >/boot/config.txt
 manifest <<<'- file: [/boot/config.txt: {ensure: present, content: new}]'
-refuses 1 'a reboot would not undo' --confirm-within 60s m.yaml
+refuses 1 'a reboot would not undo' --confirm-within 10m m.yaml
 grep -q old /boot/config.txt || fail "the file has changed"
 
 # With the state on a disk, the boot hook would still be lost.
 umount /var/lib
-refuses 1 '/etc is in RAM' --confirm-within 60s m.yaml
+refuses 1 '/etc is in RAM' --confirm-within 10m m.yaml
 
 # A program in the lower layer survives a reboot, unless it was changed.
 umount /etc; mkdir /ram/{upper,work}
 mount -t overlay -o lowerdir=/usr/local,upperdir=/ram/upper,workdir=/ram/work overlay /usr/local
-applies --confirm-within 60s m.yaml
+applies --confirm-within 10m m.yaml
 ends 0 ccm undo
 touch /usr/local/bin/ccm
-refuses 1 'bin/ccm is in RAM' --confirm-within 60s m.yaml
+refuses 1 'bin/ccm is in RAM' --confirm-within 10m m.yaml

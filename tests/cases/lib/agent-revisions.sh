@@ -1,4 +1,5 @@
 # A web server with revisions for an agent.
+. "$LIB/timer.sh"
 mkdir -p www /etc/choria/ccm
 ip addr add 192.0.2.1/32 dev lo
 serve() { busybox httpd -f -p 192.0.2.1:8080 -h www & server=$!; }

@@ -48,11 +48,11 @@ restarts() {
 # stop_is_safe STOP START COMMAND: the operator stops the agent during a trial's refresh, which is still asleep.
 stop_is_safe() {
     local before; before=$(cat /srv/conf)
-    touch slow; refreshes "[ ! -e /case/slow ] || { rm /case/slow; sleep 60; $3; }"
-    within 5 runs 'sleep 60' || fail "set-up: the refresh does not run"
+    touch slow; refreshes "[ ! -e /case/slow ] || { rm /case/slow; sleep 9999; $3; }"
+    within 5 runs 'sleep 9999' || fail "set-up: the refresh does not run"
     $1 >/dev/null
     within 15 eval 'ccm history | tail -2 | grep -q "undone: "' || fail "not undone: $(ccm history; tail -5 agent.log)"
-    [ "$(cat /srv/conf)" = "$before" ] && [ ! -e rest ] && [ ! -s starts ] && ! runs 'sleep 60' || fail "the run has gone on: $(tail -5 agent.log)"
+    [ "$(cat /srv/conf)" = "$before" ] && [ ! -e rest ] && [ ! -s starts ] && ! runs 'sleep 9999' || fail "the run has gone on: $(tail -5 agent.log)"
     $2 >/dev/null
     within 30 test -e rest || fail "the revision gets no other trial: $(tail -5 agent.log)"
     state good

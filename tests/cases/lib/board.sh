@@ -20,7 +20,7 @@ board() {
     rm /opt/box/sh
     printf '%s\n' '#!/bin/sh' 'PATH=/usr/bin:/bin; exec nsenter -m -p -t "$(cat /opt/log/init)" /bin/sh "$@"' | install /dev/stdin /opt/box/sh
     # With this as --ssh, the login that would confirm a trial never comes.
-    printf '#!/bin/sh\ncase "$*" in *"-S none"*) : >open; exec sleep 100; esac\nexec ssh "$@"\n' | install /dev/stdin never
+    printf '#!/bin/sh\ncase "$*" in *"-S none"*) : >open; exec sleep 9999; esac\nexec ssh "$@"\n' | install /dev/stdin never
     power_on
 }
 # aboard SCRIPT: runs it on the machine, without ssh.
@@ -35,7 +35,7 @@ power_off() { kill -KILL "$(cat /opt/log/init)"; wait $power 2>/dev/null; }
 power_cut() { power_off; power_on "$@"; }
 # open_trial [FLAG...]: applies m.yaml in a trial that nobody confirms.
 open_trial() {
-    rm -f open; ccm apply --host board --ssh ./never --confirm-within 5m "$@" m.yaml >out.txt 2>&1 &
+    rm -f open; ccm apply --host board --ssh ./never --confirm-within 1h "$@" m.yaml >out.txt 2>&1 &
     within 90 eval '[ -e open ] || [ ! -e /proc/$! ]' && [ -e open ] || fail "no trial: $(grep -im1 error out.txt)"
     kill -KILL $!; wait $! 2>/dev/null
     ls $BOARD/var/lib/ccm/journal/*.trial >/dev/null || fail "the trial is not open: $(cat out.txt)"

@@ -43,7 +43,8 @@ class Store(fusepy.Operations):
         return os.pwrite(file, data, at)
 fusepy.FUSE(Store(), point, foreground=True, nothreads=True, use_ino=True, big_writes=kind == "slow", entry_timeout=0, attr_timeout=0)
 END
-    within 30 mountpoint -q "$2" || { echo "needs fuse"; exit 77; }
+    within 30 eval "mountpoint -q '$2' || [ ! -e /proc/$! ]"
+    mountpoint -q "$2" || { echo "needs fuse"; exit 77; }
 }
 
 # small_flash: /flash is a JFFS2 of 1 MB, which also holds ccm's state.

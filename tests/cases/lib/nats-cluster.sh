@@ -1,5 +1,7 @@
 # A cluster of three nats-servers n1 to n3 on the ports 4221 to 4223, and ways to break it.
 need nats-server nats jq curl
+# A request can get lost here, and is better repeated than waited for.
+NATS_TIMEOUT=5s
 contexts=~/.config/nats/context
 mkdir -p $contexts
 # context NAME SERVER...: a context with these servers, in this order.

@@ -51,7 +51,7 @@ prepare_systemd() {
     empty_systemd timers
     cp /checkout/examples/agent/ccm-agent.service /lib/systemd/system/
     mkdir /lib/systemd/system/multi-user.target.wants; ln -s ../ccm-agent.service /lib/systemd/system/multi-user.target.wants/
-    trap 'kill -9 $(cat ./*.pid); within 5 find "$group" -depth -type d -delete 2>/dev/null' EXIT
+    trap 'kill -9 $(cat ./*.pid); PATIENCE=25 within 5 find "$group" -depth -type d -delete 2>/dev/null' EXIT
     first='umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup
         exec /lib/systemd/systemd --unit=multi-user.target --log-target=null --default-standard-output=null'
 }

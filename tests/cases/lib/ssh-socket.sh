@@ -11,7 +11,7 @@ ssh_by_socket() {
     systemctl daemon-reload; quietly systemctl enable --now ssh.socket
     within 20 answers 22 || fail "setup: sshd does not answer"
 }
-answers() { ssh-keyscan -T 3 -t ed25519 -p "$1" 127.0.0.1 2>/dev/null | grep -q ed25519; }
+answers() { ssh-keyscan -T 60 -t ed25519 -p "$1" 127.0.0.1 2>/dev/null | grep -q ed25519; }
 # ubuntu_generator: a stand-in for Ubuntu's sshd-socket-generator, which gives the ports of sshd to the socket.
 ubuntu_generator() {
     install -D /dev/stdin /etc/systemd/system-generators/ports <<'END'

@@ -1,7 +1,8 @@
 # Trials that lock an operator out or change the network.
+. "$LIB/timer.sh"
 
 # operator: a second network namespace at the other end of the link `lan`. This machine is 192.0.2.2; the operator
-# is 203.0.113.5, behind the router 192.0.2.1. `reachable` is true while the operator can connect to port 22.
+# is 203.0.113.5, behind the router 192.0.2.1. `reachable [SECONDS]` is true while the operator can connect to port 22.
 operator() {
     need ip nsenter busybox
     ip netns add operator && ip link add lan type veth peer name lan netns operator || { echo "needs veth"; exit 77; }
@@ -10,15 +11,16 @@ operator() {
     mkdir www && echo here >www/index.html && busybox httpd -p 22 -h www
 }
 address() { ip link set lan up && ip address add 192.0.2.2/24 dev lan && ip route add default via 192.0.2.1; }
-reachable() { ip -n operator neighbour flush all; nsenter --net=/run/netns/operator timeout 2 busybox wget -qO /dev/null http://192.0.2.2:22/ 2>/dev/null; }
-cut_off() { ! reachable; }
+reachable() { ip -n operator neighbour flush all; nsenter --net=/run/netns/operator timeout "${1:-60}" busybox wget -qO /dev/null http://192.0.2.2:22/ 2>/dev/null; }
+cut_off() { ! reachable 2; }
 is_last() { ccm history --json | grep -o '"state": *"[a-z]*"' | tail -1 | grep -q "$1"; }
 
 # comes_back: m.yaml locks the operator out, nobody confirms, and the trial is undone in full.
 comes_back() {
     within 15 reachable || fail "setup: no connection"
-    ends 0 ccm apply --confirm-within 10s m.yaml
+    hold_timers; ends 0 ccm apply --confirm-within 7s m.yaml
     within 5 cut_off || fail "setup: the change locks nobody out"
+    release_timers
     within 60 is_last undone || fail "the trial is not undone"
     within 15 reachable || fail "still locked out, and the history says: $(ccm history | tail -3)"
     ccm history >history.txt && ! grep -q 'in part' history.txt || fail "the history says: $(cat history.txt)"

@@ -5,4 +5,4 @@ machines a; runs true; publish || fail "set-up: $(cat out.txt)"
 reports a good '"interval":1'
 nats pub '$KV.FLEET_STATUS.m{{Count}}' '{}' --count 1100 >/dev/null 2>&1
 sleep 4.2
-exits 1 status && shows '^a +silent +[0-9a-f]{8} +[0-9]+s' || fail "an old report is current"
+exits 1 status && shows '^a +silent +[0-9a-f]{8} +[0-9]+[sm]' || fail "an old report is current"

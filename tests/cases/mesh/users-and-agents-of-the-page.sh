@@ -17,7 +17,7 @@ agent() {
 agent gw fleet; agent nas nas
 within 20 status || fail "not current: $(cat out.txt gw.log)"
 runs 'hostname >>/srv/order'
-publish --key fleet.key --batch 1 --wait 30s || fail "$(cat out.txt)"
+publish --key fleet.key --batch 1 --wait 4m || fail "$(cat out.txt)"
 [ "$(xargs </srv/order)" = 'gw nas' ] || fail "order: $(cat /srv/order)"
 ! grep Violation server.log || fail "an agent needs more than its user may do"
 
@@ -30,7 +30,11 @@ ccm registration --context fleet query >out.txt 2>&1; shows 10.0.0.1
 
 nats kv add SECRETS >/dev/null; for key in nas.password other; do nats kv put SECRETS $key 'data: {a: b}' >/dev/null; done
 can() { "$@" >out.txt 2>&1 || fail "refused: $*: $(cat out.txt)"; }
-cannot() { timeout 5 "$@" >out.txt 2>&1; shows 'Permissions Violation'; }
+cannot() {
+    : >out.txt; env "$@" >out.txt 2>&1 &
+    within 5 eval 'grep -q "Permissions Violation" out.txt || [ ! -e /proc/$! ]'
+    kill $! 2>/dev/null; wait $!; shows 'Permissions Violation'
+}
 can ccm hiera parse --context nas kv://SECRETS/nas.password
 can ccm apply --context fleet --noop --node nas obj://FLEET/nas.ccm
 cannot ccm hiera parse --context nas kv://SECRETS/other

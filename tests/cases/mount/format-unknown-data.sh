@@ -20,6 +20,6 @@ blank; stand_in mkfs.ext4 'echo half | dd of=/srv/disk conv=notrunc; exit 1'; : 
 stays 'exited 1'
 [ ! -s /etc/fstab ] || fail "an entry without a file system"
 rm /usr/local/sbin/mkfs.ext4
-ends 1 ccm apply --confirm-within 1m m.yaml
+ends 1 ccm apply --confirm-within 10m m.yaml
 grep -q 'stays formatted' out.txt || fail "a trial says: $(tail -1 out.txt)"
 applies; stable

@@ -12,15 +12,15 @@ manifest <<'EOF'
 - file: [/srv/a: {ensure: present, content: a}]
 - exec: [load: {command: "true", refreshonly: true, subscribe: ["file#/srv/a"]}]
 EOF
-refuses 1 'exec#load: the network state cannot be saved: the firewall table inet own: nft is missing' --confirm-within 1m m.yaml
+refuses 1 'exec#load: the network state cannot be saved: the firewall table inet own: nft is missing' --confirm-within 10m m.yaml
 printf '#!/bin/sh\n[ "$1" != --check ] && exec %s/real-nft "$@"; echo syntax error >&2; exit 1\n' "$PWD" >/usr/sbin/nft && chmod +x /usr/sbin/nft
-refuses 1 'syntax error' --confirm-within 1m m.yaml
+refuses 1 'syntax error' --confirm-within 10m m.yaml
 [ ! -e /srv/a ] || fail "something was changed"
 
 printf '#!/bin/sh\ntouch %s/rebooted\n' "$PWD" >/usr/local/sbin/reboot && chmod +x /usr/local/sbin/reboot
-applies --confirm-within 1m --allow-irreversible --reboot-if-needed m.yaml
+applies --confirm-within 10m --allow-irreversible --reboot-if-needed m.yaml
 grep -q 'the network state cannot be saved' out.txt || fail "no warning: $(cat out.txt)"
 ends 4 ccm undo
 ./real-nft list table inet own >/dev/null && [ ! -e rebooted ] || fail "the table is gone, or the machine has rebooted"
-ends 0 ccm ensure --confirm-within 1m file /srv/b present --content b
+ends 0 ccm ensure --confirm-within 10m file /srv/b present --content b
 ends 0 ccm undo

@@ -19,7 +19,7 @@ rule add from 192.0.2.3 fwmark 3 lookup 1000 pref 100
 rule add not iif gone lookup 1000 pref 101
 EOF
 ip -6 rule add to 2001:db8:5::/48 lookup 1000 pref 100
-is_ready() { [ -z "$(ip address show tentative)" ]; }
+is_ready() { [ -z "$(ip -o address show tentative)" ]; }
 view() { within 10 is_ready; { ip -o address; ip route show table all; ip -4 rule; ip -6 rule; } | sort; }
 is_taken_back view 'ip address flush dev lan; ip -4 route flush table all; ip -6 route flush table main; ip rule flush; ip -6 rule flush'
 is_taken_back view 'ip route replace default via 192.0.2.254; ip route del 192.0.2.0/24; ip route add prohibit 203.0.113.0/24 table 5

@@ -28,7 +28,7 @@ echo '- service: [firewall: {}]' | manifest only.yaml
 refuses 4 'fw4 check exited 1' only.yaml
 block drop
 applies --noop m.yaml
-applies --confirm-within 1m m.yaml
+applies --confirm-within 10m m.yaml
 ends 0 ccm confirm
 nft list table inet fw4 | grep -q '192.168.1.50 drop' || fail "the repaired rule is not loaded"
 stable

@@ -13,7 +13,8 @@ END
 echo 'ccm apply /case/m.yaml >/case/out.txt 2>&1; echo $? >/case/code' >/etc/rc.local
 power_on
 [ "$(cat code)" = 0 ] || fail "the run of rc.local has failed: $(cat out.txt)"
-within 10 eval '! pgrep -f "^ccm-after-boot"' >/dev/null || fail "the loop counts as the boot"
+# ccm gives up waiting for the end of a boot after a minute.
+PATIENCE=40 within 10 eval '! pgrep -f "^ccm-after-boot"' >/dev/null || fail "the loop counts as the boot"
 [ "$(xargs <started)" = "mine slow clock" ] || fail "from rc.local: $(xargs <started)"
 
 rm started code; : >/etc/rc.local

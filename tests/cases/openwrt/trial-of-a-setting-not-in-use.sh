@@ -4,7 +4,7 @@
 . "$LIB/openwrt.sh"
 router; lan; power_on
 warnings() { local count=$1 text=$2; shift 2
-    ends 0 ccm ensure --confirm-within 1m "$@"
+    ends 0 ccm ensure --confirm-within 10m "$@"
     [ "$(grep -c "$text" out.txt)" = "$count" ] || fail "$*: $(cat out.txt)"
     ends 0 ccm undo
 }

@@ -12,5 +12,6 @@ manifest <<<'- service: [dnsmasq: {ensure: stopped, enable: false}]'
 applies --confirm-within 5m m.yaml
 pkill -KILL -f 'undo --watch' || fail "the trial has no watcher"
 power_on
-within 12 grep -qs 'Run 1 is undone: ' syslog || fail "nothing is logged: $(ccm history)"
+# ccm gives up waiting for the end of a boot after a minute.
+PATIENCE=40 within 12 grep -qs 'Run 1 is undone: ' syslog || fail "nothing is logged: $(ccm history)"
 test -e /run/dhcp || fail "the LAN has no DHCP server"

@@ -1,5 +1,6 @@
 # The root, the disk with ccm's state and a data disk become read-only during a trial.
 # Right: the timer, `ccm undo`, `ccm confirm` and the boot do their work, and all mounts are as they were.
+. "$LIB/timer.sh"
 need systemctl unshare
 mount -t tmpfs none /case && cd /case || exit
 mkdir -p /var/lib/ccm /srv/data lower upper work
@@ -19,7 +20,7 @@ holds() {
     disks rw; printf old | tee /srv/a >/srv/data/b
 }
 printf old | tee /srv/a >/srv/data/b
-applies --confirm-within 3s m.yaml; protect; holds timer old
+hold_timers; applies --confirm-within 2s m.yaml; protect; release_timers; holds timer old
 applies --confirm-within 5m m.yaml; protect; ends 0 ccm undo; holds undo old
 applies --confirm-within 5m m.yaml; protect; ends 0 ccm confirm; holds confirm new
 applies --undoable m.yaml; protect; ends 0 ccm undo; holds "undo of a kept run" old

@@ -29,7 +29,7 @@ stable
 is_protected "after a kill and one more run"
 
 # A daemon keeps a file open for writing.
-manifest daemon.yaml <<<'- exec: ["sleep 60 >/srv/ro/log 2>&1 & echo $! >/case/pid": {provider: shell}]'
+manifest daemon.yaml <<<'- exec: ["sleep 9999 >/srv/ro/log 2>&1 & echo $! >/case/pid": {provider: shell}]'
 refuses 4 'stays writable' --remount /srv/ro daemon.yaml
 kill "$(cat pid)"
 within 5 test ! -e "/proc/$(cat pid)/fd/1"

@@ -4,7 +4,8 @@ need nats-server
 mkdir -p ~/.config/nats/context
 echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
 nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-ccm registration init >/dev/null
+listens 4222
+ccm registration init --max-age 1h >/dev/null
 manifest <<'EOF'
 - file:
     name: /srv/backends
@@ -13,7 +14,7 @@ manifest <<'EOF'
     control: {if: "len(registrations('prod', 'http', 'web', '*')) > 0"}
 EOF
 web='--cluster prod --protocol http --service web --address 10.0.0.1 --port 80'
-ccm registration create $web >/dev/null
+ccm registration create $web --ttl 1h >/dev/null
 applies; grep -q 10.0.0.1 /srv/backends || fail "no backend: $(cat out.txt)"
 ccm registration rm $web --force >/dev/null
 applies; grep -q 10.0.0.1 /srv/backends || fail "the backends are gone"

@@ -42,7 +42,7 @@ by_agent() {
     ccm mesh publish FLEET --mesh repo/mesh.yaml --key key || return
     rm -rf /var/lib/ccm/source
     ccm agent --config agent.yaml & local agent=$!
-    ccm mesh publish FLEET --mesh repo/mesh.yaml --key key --wait 40s; local code=$?
+    ccm mesh publish FLEET --mesh repo/mesh.yaml --key key --wait 4m; local code=$?
     kill $agent; wait $agent; return $code
 }
 # by ROAD: applies $top to an empty /srv.

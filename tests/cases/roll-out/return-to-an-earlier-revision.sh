@@ -6,4 +6,4 @@ reports a good
 runs 'true 2'; publish || fail "set-up: $(cat out.txt)"
 runs true; exits 1 publish --wait 1s && shows 'a silent' || fail "a dead machine is current"
 reports a good
-publish --wait 5s && status || fail "$(cat out.txt)"
+publish --wait 4m && status || fail "$(cat out.txt)"

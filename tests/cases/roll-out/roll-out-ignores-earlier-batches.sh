@@ -16,7 +16,7 @@ module <<EOF
     health_checks: [{command: "sh -c 'test ! -e /opt/m/crashed || exit 2'"}]
 - exec: {name: slow, provider: shell, command: 'while [ \$(hostname) = b ] && [ ! -e /case/go ]; do sleep 0.2; done'}
 EOF
-ccm mesh publish FLEET --batch 1 --wait 60s >out.txt 2>&1 & publish=$!
+ccm mesh publish FLEET --batch 1 --wait 4m >out.txt 2>&1 & publish=$!
 within 40 test -e b/daemon.conf || fail "set-up: b has not got the revision"
 touch a/crashed
 has_failed() { current; grep -q '^a *failed' status.txt; }

@@ -17,6 +17,6 @@ module <<EOF
 EOF
 ends 1 ccm mesh publish FLEET --batch 1 --wait 15s
 grep -q '1 failed, 2 not published' out.txt || fail "$(cat out.txt)"
-cmp -s a/ccm www/ccm || fail "set-up: a has not got the new file"
+within 15 cmp -s a/ccm www/ccm || fail "set-up: a has not got the new file"
 for name in b c; do cmp -s $name/ccm /usr/local/bin/ccm || fail "$name has got the new file"; done
 exits 1 current && grep -q ' 2 current$' status.txt || fail "$(cat status.txt)"

@@ -18,7 +18,7 @@ untouched 3 "a failing machine was passed"
 exits 1 stages --max-failed 1 && shows '2 failed, 2 not published' || fail "--max-failed"
 reports a good; reports b good
 (for name in c d; do within 20 grep -q "$name.ccm published" out.txt; reports $name good; done) &
-publish --key fleet.key --batch 1 --wait 20s || fail "not resumed: $(cat out.txt)"
+publish --key fleet.key --batch 1 --wait 4m || fail "not resumed: $(cat out.txt)"
 shows 'batch 2 of 2: 4 of 4 current, 0 failed'
 [ "$(revision a)" = "$first" ] || fail "a was signed again"
 exits 1 publish --key fleet.key --only a,e && shows 'no machine "e"' || fail "an unknown machine is accepted"

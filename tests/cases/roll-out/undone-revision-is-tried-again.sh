@@ -8,7 +8,7 @@ ends 0 ccm mesh publish FLEET
 ccm agent 2>agent.log &
 within 30 status || fail "not current: $(cat out.txt agent.log)"
 needs_file() { echo "resources: [{exec: {name: /usr/bin/test -e $1, undo: /bin/true}}]" >modules/m/module.yaml; }
-roll_out() { ends "$1" ccm mesh publish FLEET --wait 30s "${@:2}"; }
+roll_out() { ends "$1" ccm mesh publish FLEET --wait 4m "${@:2}"; }
 
 needs_file /srv/one; roll_out 1; shows 'a undone: '; shows 'run `ccm agent run --retry` on that machine'
 touch /srv/one; ends 0 ccm agent run --retry

@@ -15,16 +15,17 @@ card /bin/runit-init /bin/sv
 mkdir -p disk/etc/runit/runsvdir/default && ln -s /run/runit/runsvdir/current disk/var/service
 printf '#!/bin/sh\ntouch %s/started\nexec sleep 9\n' "$PWD" | install -D /dev/stdin disk/etc/sv/web/run
 touch disk/etc/sv/web/down
+# runit_starts TRIES
 runit_starts() {
     rm -f started
     unshare --mount --pid --fork sh -c 'mount --bind disk/etc/sv /etc/sv; runsvdir disk/etc/runit/runsvdir/default &
-        for try in $(seq 15); do [ -e started ] || sleep 0.2; done'
+        for try in $(seq "$0"); do [ -e started ] || sleep 0.2; done' "$1"
     [ -e started ]
 }
 enable true
-runit_starts || fail "runit does not start the service"
+runit_starts $((PATIENCE * 5 + 15)) || fail "runit does not start the service"
 enable false
-! runit_starts || fail "runit still starts the service"
+! runit_starts 15 || fail "runit still starts the service"
 
 card /bin/busybox /etc/init.d/rcS
 echo 'echo web' | install -m 750 /dev/stdin disk/etc/init.d/S50web

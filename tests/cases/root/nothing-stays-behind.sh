@@ -8,7 +8,7 @@ manifest <<'EOF'
         provider: shell
         command: >-
           mount -t tmpfs none /mnt; hostname changed; echo 33 >/proc/sys/net/ipv4/ip_default_ttl;
-          setsid sleep 100 </dev/null >/dev/null 2>&1 &
+          setsid sleep 9999 </dev/null >/dev/null 2>&1 &
     - end: {provider: shell, command: "echo >/etc/begun; {{ Facts.last }}"}
 EOF
 machine() { uname -n; cat /proc/self/mounts /proc/sys/net/ipv4/ip_default_ttl; }
@@ -30,7 +30,8 @@ ends() {
     wait $!
     [ $? = $1 ] || fail "$*: another exit code: $(cat out.txt)"
     # Only after KILL nobody waits for the end.
-    within "$([ "$3" = KILL ] && echo 20 || echo 0)" same_processes || fail "$*: a process stays"
+    [ "$3" != KILL ] || within 20 same_processes
+    same_processes || fail "$*: a process stays"
     [ "$(find disk | sort)" = "$files" ] || fail "$*: left on the disk: $(find disk | grep -vxF "$files")"
     umount disk || fail "$*: the disk is still in use"
     [ "$(machine)" = "$before" ] || fail "$*: the running machine was changed"
@@ -38,7 +39,7 @@ ends() {
 ends 0 true
 ends 4 false
 for whom in "" -; do
-    ends 130 "sleep 100" INT $whom
-    ends 143 "sleep 100" TERM $whom
-    ends 137 "sleep 100" KILL $whom
+    ends 130 "sleep 9999" INT $whom
+    ends 143 "sleep 9999" TERM $whom
+    ends 137 "sleep 9999" KILL $whom
 done

@@ -18,6 +18,7 @@ manifest <<'EOF'
 - file: [{/etc/later: {ensure: present}}]
 EOF
 set -m
+run() { grep -lsa '^ccm-root.apply' /proc/[0-9]*/cmdline | cut -d/ -f3; }
 begin() {
     rm -f disk/etc/{begun,go,finished}
     ccm apply --root disk m.yaml >out.txt 2>&1 &
@@ -28,13 +29,15 @@ kill -INT -- -$! && sleep 1 && touch disk/etc/go
 wait $!
 [ $? = 130 ] && [ -e disk/etc/finished ] || fail "one signal has ended the package manager: $(cat out.txt)"
 begin
-kill -INT -- -$! && sleep 1 && kill -INT -- -$!
+# A signal that is still pending would merge with the next one.
+has_taken_int() { ! grep -q '^ShdPnd:.*[2367abef]$' /proc/{$!,"$(run)"}/status; }
+kill -INT -- -$! && within 5 has_taken_int && kill -INT -- -$!
 wait $!
 [ $? = 130 ] && [ ! -e disk/etc/finished ] || fail "two signals have not ended it: $(cat out.txt)"
 [ ! -e disk/etc/resolv.conf ] || fail "resolv.conf stays"
 # A run that gets no processor sees the signal and its copy as one.
 begin
-run=$(grep -lsa '^ccm-root.apply' /proc/[0-9]*/cmdline | cut -d/ -f3)
+run=$(run)
 kill -STOP $run && kill -INT -- -$! && sleep 1 && kill -CONT $run && touch disk/etc/go || fail "no run was found"
 wait $!
 [ $? = 130 ] || fail "the signal was lost: $(cat out.txt)"

@@ -10,9 +10,9 @@ refuses 1 'could not read passphrase' repo/gate.yaml
 
 shows() { tmux capture-pane -p -J >out.txt; [ "$(grep -c "$1" out.txt)" -ge "${2:-1}" ]; }
 waits_for() { within 30 shows "$@" || fail "no '$1' in: $(cat out.txt)"; }
-start() { tmux new-window "$*; echo ended with \$?; sleep 100"; }
+start() { tmux new-window "$*; echo ended with \$?; sleep 9999"; }
 answer() { waits_for "$2" "${3:-1}"; tmux send-keys "$1" Enter; }
-tmux new-session -d -x 200 'sleep 100'
+tmux new-session -d -x 200 'sleep 9999'
 start ccm apply repo/gate.yaml; answer wrong 'Enter passphrase'; waits_for 'ended with 1'; says common.age
 start ccm apply repo/gate.yaml; answer 'open sesame' 'Enter passphrase'; waits_for 'ended with 0'
 hides sesame; key_is hunter2-gate

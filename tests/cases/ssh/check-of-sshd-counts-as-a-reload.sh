@@ -8,6 +8,6 @@ mkdir site && manifest site/manifest.yaml <<'END'
 - file: [/etc/ssh/sshd_config.d/hard.conf: {ensure: present, content: "PermitRootLogin no\n"}]
 - exec: [/usr/sbin/sshd -f /etc/ssh/gate.conf -t: {refreshonly: true, subscribe: ["file#/etc/ssh/*"]}]
 END
-ends 1 ccm apply --host gate --confirm-within 30s site
+ends 1 ccm apply --host gate --confirm-within 10m site
 grep -q hard.conf out.txt || fail "the refusal does not name the file"
 [ ! -e /etc/ssh/sshd_config.d/hard.conf ] || fail "the file was written"

@@ -24,4 +24,4 @@ on gate test -e /srv/tree/b || fail "the purge has removed a file"
 
 printf '#!/bin/sh\n' >files/back; chmod +x files/back
 manifest <<<'- exec: [/bin/true: {undo: ./files/back}]'
-refuses 1 'is not kept' --host gate --confirm-within 1m m.yaml
+refuses 1 'is not kept' --host gate --confirm-within 10m m.yaml

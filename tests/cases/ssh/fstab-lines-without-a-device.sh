@@ -19,5 +19,5 @@ manifest <<'END'
       - LABEL=iscsi /media/iscsi ext4 _netdev 0 0
       - /dev/mapper/swap none swap sw 0 0
 END
-applies --host gate --confirm-within 30s m.yaml
+applies --host gate --confirm-within 10m m.yaml
 [ "$(wc -l </etc/fstab)" = 7 ] || fail "fstab has: $(cat /etc/fstab)"

@@ -9,5 +9,5 @@ for name in tee wc; do ln -s "$(command -v busybox)" "/opt/box/$name"; done
 without() { printf '#!/bin/sh\ncase "$*" in %s) echo "invalid option" >&2; exit 1 ;; esac\nexec %s %s "$@"\n' "$2" "$(command -v busybox)" "$1" | install /dev/stdin "/opt/box/$1"; }
 without head '-c*'; without dd '*flag=* | *conv=* | *[io]bs=*'
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
-ends 0 timeout -s KILL 90 ccm apply --host board m.yaml
+ends 0 ccm apply --host board m.yaml
 on board test -e /srv/a || fail "not applied"

@@ -16,7 +16,7 @@ exits 1 grep -qP '^good: |[\x00-\x09\x0b-\x1f]' out.txt || fail "it has steered 
 says 'terminal: good: forged'
 ccm apply --format json --host json --host good m.yaml >events.txt 2>out.txt || fail "apply exits $?"
 [ "$(jq -c 'select(.result == null)' events.txt)" = '{"host":"json","name":"x"}' ] || fail "the events: $(cat events.txt)"
-ends 0 timeout 60 ccm apply --host addresses m.yaml
+ends 0 prlimit --cpu=60 ccm apply --host addresses m.yaml
 
 # A terminal would break a longer line, and its rest would have no name.
 mkdir /dev/pts; mount -t devpts -o newinstance,ptmxmode=666 none /dev/pts; ln -s pts/ptmx /dev/ptmx

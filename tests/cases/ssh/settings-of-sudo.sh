@@ -13,10 +13,10 @@ applies --host ann@gate --sudo m.yaml
 
 installed
 manifest <<<'- file: [/home/ann/tried: {ensure: present, content: hello}]'
-refuses 1 'a trial cannot run under' --host ann@gate --sudo --confirm-within 1m m.yaml
-refuses 1 'use --sudo' --host ann@gate --confirm-within 1m m.yaml
+refuses 1 'a trial cannot run under' --host ann@gate --sudo --confirm-within 10m m.yaml
+refuses 1 'use --sudo' --host ann@gate --confirm-within 10m m.yaml
 defaults 'log_subcmds, !intercept_verify'
-ends 1 su ann -c 'sudo ccm apply --confirm-within 1m m.yaml'; says 'a trial cannot run under'
+ends 1 su ann -c 'sudo ccm apply --confirm-within 10m m.yaml'; says 'a trial cannot run under'
 [ ! -e ~ann/tried ] || fail "a refused trial has written"
 defaults noexec
 one_line 1 '`noexec` option' --host ann@gate --sudo m.yaml

@@ -4,7 +4,7 @@ need systemctl
 touch /lib/functions.sh
 warned() {
     manifest <<<"$2"
-    applies --confirm-within 1m m.yaml
+    applies --confirm-within 10m m.yaml
     [ "$(grep -c 'a boot needs it before ccm can run' out.txt)" = "$1" ] || fail "not $1 warnings for $2"
     ends 0 ccm undo
 }

@@ -12,7 +12,7 @@ manifest <<'END'
     - /usr/sbin/sshd -t: {refreshonly: true, subscribe: ["file#/etc/ssh/*"]}
     - systemctl reload ssh: {undo: "true", returns: [0, 1]}   # Debian 13 waits for the result
 END
-applies --confirm-within 1m m.yaml
+applies --confirm-within 10m m.yaml
 within 10 test ! -e /run/sshd || fail "setup: sshd goes on"
 ends 0 ccm undo
 exits 1 grep failed out.txt || fail "a warning"

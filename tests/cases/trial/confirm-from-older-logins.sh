@@ -19,7 +19,7 @@ for port in 22 23; do
 - exec: ["sh -c 'touch /case/half; until rm /case/go; do sleep 0.1; done'": {undo: "true"}]
 - file: [/srv/conf: {ensure: present, content: "$port"}]
 END
-    ccm apply --confirm-within 2m m.yaml >trial.txt 2>&1 &
+    ccm apply --confirm-within 10m m.yaml >trial.txt 2>&1 &
     within 20 rm half 2>/dev/null && login -fNM -S "half$port" && sleep 0.1 && touch go && wait $! || fail "setup: $(cat trial.txt)"
     grep -q 'confirm in a new login' trial.txt || fail "the trial does not say how to confirm it"
     is_refused "early$port" "$ccm confirm"
@@ -29,5 +29,5 @@ END
     ends 0 login "su - root -c '$ccm confirm'"
 done
 echo other >/srv/conf; touch go
-applies --confirm-within 2m m.yaml
+applies --confirm-within 10m m.yaml
 ends 0 login -S early23 "$ccm confirm --force"

@@ -1,5 +1,6 @@
 # The user tries the first recipe of the cookbook, the drop-in for sshd, as a trial.
 # Right: the trial runs, and is undone.
+. "$LIB/timer.sh"
 need sshd systemctl
 manifest <<'EOF'
 - file:
@@ -8,5 +9,5 @@ manifest <<'EOF'
 - exec:
     - sshd -t: {refreshonly: true, subscribe: ["file#/etc/ssh/sshd_config.d/10-site.conf"]}
 EOF
-applies --confirm-within 2s m.yaml
+hold_timers 1; applies --confirm-within 2s m.yaml
 within 20 test ! -e /etc/ssh/sshd_config.d/10-site.conf || fail "the trial is not undone"

@@ -4,11 +4,11 @@ need systemctl blkid
 echo 'LABEL=gone /old ext4 defaults 0 2' | tee old >/etc/fstab
 for resource in 'line: [/etc/fstab: {line: /dev/sdz9 /data ext4}]' 'exec: [sed -i s/gone/typo/ /etc/fstab: {}]'; do
     manifest <<<"- $resource"
-    refuses 4 nofail --confirm-within 1m --allow-irreversible m.yaml
+    refuses 4 nofail --confirm-within 10m --allow-irreversible m.yaml
     cmp old /etc/fstab || fail "the line stays: $resource"
 done
 warnings() {
-    printf -- '- %s\n' "${@:2}" | manifest; applies --confirm-within 1m m.yaml
+    printf -- '- %s\n' "${@:2}" | manifest; applies --confirm-within 10m m.yaml
     [ "$(grep -c 'fstab changes, but nothing' out.txt)" = "$1" ] || fail "not $1 for ${*:2}"
     ends 0 ccm undo
 }

@@ -9,7 +9,10 @@ manifest <<'EOF'
 - exec: [block: {command: "nft 'table inet a { chain b { type filter hook input priority 0; policy drop; }; }'", undo: "true"}]
 - package: [ccm-test-missing: {ensure: present}]
 EOF
-# Without the filter, strace stops at every system call, and the trial can end before apt starts.
-ends 4 strace --seccomp-bpf -fo calls -s 99 -e trace=execve ccm apply --confirm-within 5s --allow-irreversible m.yaml
-grep -q 'apt-get.*Timeout=5.*update' calls && grep -qi 'timed out' out.txt || fail "apt has not given up: $(cat out.txt)"
+gives_up() {
+    # Without the filter, strace stops at every system call, and the trial can end before apt starts.
+    ends 4 strace --seccomp-bpf -fo calls -s 99 -e trace=execve ccm apply --confirm-within "$1s" --allow-irreversible m.yaml
+    grep -q "apt-get.*Timeout=$(($1 < 30 ? $1 : 30)).*update" calls && grep -qi 'timed out' out.txt || fail "apt has not given up: $(cat out.txt)"
+}
+with_enough_time 5 gives_up
 reachable || fail "the rule stays"

@@ -13,13 +13,13 @@ recipe() { sed -n "/^# $1\$/,/^\`\`\`/p" /checkout/docs/undo.md | sed '$d'; }
 recipe firewall.yaml | sed 's/dport 22/dport 222/' >m.yaml
 comes_back
 recipe firewall.yaml >m.yaml
-applies --confirm-within 2m m.yaml
+applies --confirm-within 10m m.yaml
 reachable && ends 0 ccm confirm && nft list ruleset | grep -q 'policy drop' || fail "the firewall is not as the recipe says"
 
 recipe address.yaml | sed 's/192.0.2.3/192.0.3.3/; s/192.0.2.1/192.0.3.1/' >m.yaml
 comes_back
 recipe address.yaml >m.yaml
-applies --confirm-within 2m --reboot-if-needed m.yaml
+applies --confirm-within 10m --reboot-if-needed m.yaml
 ends 0 ccm confirm
 ip -4 address show eth0 | grep -q 192.0.2.3/ || fail "the address is not as the recipe says"
 stable

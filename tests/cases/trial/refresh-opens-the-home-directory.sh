@@ -2,6 +2,7 @@
 # Right: after the undo the operator can log in.
 # Tier: slow
 . "$LIB/login.sh"
+. "$LIB/timer.sh"
 server 192.0.2.2
 manifest <<'END'
 - file:
@@ -9,5 +10,5 @@ manifest <<'END'
 - exec:
     - chmod -R 777 /home/ops: {refreshonly: true, subscribe: ["file#/home/ops/app/index.html"]}
 END
-ends 4 ccm apply --host gate --sudo --confirm-within 10s m.yaml
+hold_timers 1; ends 4 ccm apply --host gate --sudo --confirm-within 10s m.yaml
 within 15 logs_in || fail "still locked out, and the history says: $(ccm history | grep -m1 'undone[: ].*confirmed')"

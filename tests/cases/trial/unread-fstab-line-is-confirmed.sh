@@ -6,6 +6,6 @@ manifest <<'END'
 - line:
     - /etc/fstab: {line: "LABEL=dtaa /data ext4 defaults 0 2"}
 END
-ends 4 ccm apply --host gate --sudo --confirm-within 20s m.yaml
+ends 4 ccm apply --host gate --sudo --confirm-within 10m m.yaml
 grep -q /etc/fstab out.txt || fail "the error does not name the file"
 ! grep -q dtaa /etc/fstab || fail "the line was written"

@@ -13,7 +13,7 @@ manifest site/manifest.yaml <<'EOF'
 - package: [{ccm-test-missing: {ensure: present}}]
 EOF
 tar czf site.tgz -C site .
-ccm apply --confirm-within 1m site.tgz >out.txt 2>&1
+ccm apply --confirm-within 10m site.tgz >out.txt 2>&1
 [ $? = 1 ] && grep -q old /srv/conf || fail "the trial was not refused"
 named=$(grep -o '^  [a-z]*#[a-z-]*' out.txt | xargs)
 [ "$named" = "exec#script package#ccm-test-missing" ] || fail "named: $named"
@@ -23,5 +23,5 @@ manifest <<'EOF'
 - file: [{/srv/conf: {ensure: present, content: "new\n"}}]
 - exec: [{touch /srv/late: {onlyif: grep -q new /srv/conf}}]
 EOF
-ccm apply --confirm-within 1m m.yaml >out.txt 2>&1
+ccm apply --confirm-within 10m m.yaml >out.txt 2>&1
 [ $? = 4 ] && grep -q old /srv/conf && [ ! -e /srv/late ] || fail "the late command was not refused: $(cat out.txt)"

@@ -9,11 +9,12 @@ manifest <<'END'
 END
 for state in /var/lib/ccm /etc/ccm-state; do
     echo old >/etc/gate.conf; rm -f /etc/made
-    applies --confirm-within 4s m.yaml
+    hold_timers; applies --confirm-within 2s m.yaml; release_timers
     within 20 is_last undone && [ ! -e /etc/made ] || fail "the trial is not undone"
     has_text /etc/gate.conf old
     applies --confirm-within 5m m.yaml
     ends 0 ccm confirm
+    within 5 no_watcher $state || fail "the watcher stays"
     touch mark
     stable --confirm-within 5m m.yaml
     [ -z "$(find $state -newer mark 2>&1)" ] || fail "a converged run writes to $state"

@@ -1,6 +1,7 @@
 # A signed revision brings a firewall that keeps old connections and drops new ones to the NATS server.
 # Right: the agent goes back, says so, keeps applying the older bundle, and takes the next revision.
 # Tier: slow
+. "$LIB/timer.sh"
 need nats nats-server nft curl
 nft list ruleset >/dev/null 2>&1 || { echo "needs a kernel with nftables"; exit 77; }
 mkdir -p ~/.config/nats/context /etc/choria/ccm/keys site
@@ -22,6 +23,7 @@ reaches() { within 25 is "$1" || fail "revisions in effect: $(xargs <log), expec
 has() { nats kv get FLEET_STATUS gw --raw >report 2>&1 || return 1; for text; do grep -q "$text" report || return 1; done; }
 reports() { within 25 has "$@" || fail "expected $*, found $(cat report)"; }
 printf 'manifests: [obj://FLEET/gw.ccm]\nconfirm_within: 12s\nreport: kv://FLEET_STATUS\nmonitor_port: 9100\n' >/etc/choria/ccm/agent.yaml
+hold_timers 2
 : >log; publish 1 23; good=$digest
 ccm agent 2>agent.log & agent=$!
 reaches "1"; reports '"state":"good"'
@@ -34,7 +36,7 @@ grep -q 'state="undone"} 1' metrics && grep -q 'undone_total{.*} 1' metrics || f
 
 # The older bundle still repairs the machine, also after a restart. Its version is not accepted again.
 kill $agent; wait $agent; echo '# by hand' >/srv/rules; ccm agent 2>agent.log &
-reaches "1 2 1 1"
+reaches "1 2 1 1"; ends 4 ccm agent run
 touch mark; sleep 0.1; ccm agent run >out.txt; grep -q 'State: undone' out.txt && is "1 2 1 1" || fail "applied again: $(cat out.txt)"
 written=$(find /var/lib/ccm -cnewer mark); [ -z "$written" ] || fail "written: $written"
 bundle 1 23; exits 1 ccm apply gw.ccm 2>out.txt && grep -q 'older than version 2' out.txt || fail "the undo has lowered the version"

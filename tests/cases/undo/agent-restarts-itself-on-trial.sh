@@ -1,6 +1,7 @@
 # Under runit, revisions restart the service of the agent. The second one also cuts it off.
 # Right: the new agent confirms the first revision, and does not apply the second again after its undo.
 # Tier: slow
+. "$LIB/timer.sh"
 need busybox runsv
 . "$LIB/services.sh"
 runit_service keeper 'echo >>/case/starts' 'exec /usr/local/bin/ccm agent 2>>/case/agent.log'
@@ -19,10 +20,14 @@ shows() { ccm agent status 2>&1 | tee status.txt | grep -q "$1"; }
 state() { within 40 shows "State: $1" || fail "the state is not $1: $(cat status.txt; tail -3 agent.log)"; }
 is() { [ "$(xargs <log)" = "$1" ] || fail "in effect: $(xargs <log), expected $1"; }
 has_started() { [ "$(grep -sc '' starts)" = $1 ]; }
+hold_timers
 publish 1 replace; runsv /etc/sv/keeper &
 within 20 has_started 2 || fail "no restart: $(tail -3 agent.log)"
 state good; is "1"
 grep -q 'WARN.*cannot be undone.*once-1' agent.log || fail "no warning of the command that cannot be undone"
-publish 2 del; ccm agent run >/dev/null 2>&1
-state undone; sleep 3; state undone; ends 4 ccm agent run; is "1 2 1"
+publish 2 del; ccm agent run >/dev/null 2>&1 &
+within 20 has_started 3 || fail "no restart in the trial: $(tail -3 agent.log)"
+release_timers
+within 40 has_started 4 || fail "no restart in the undo: $(tail -3 agent.log)"
+state undone; ends 4 ccm agent run; is "1 2 1"
 has_started 4 || fail "$(wc -l <starts) starts"

@@ -12,10 +12,10 @@ state() { find /etc -printf '%p %m\n' | sort; cat /etc/shadow; }
 state >before
 is_right() { rm -r /etc/app/key /etc/app /etc/ssh/backup_key && state | diff before - || fail "$1"; }
 manifest <<<'- exec: [sh /case/install: {}]'
-applies --confirm-within 1m --allow-irreversible m.yaml
+applies --confirm-within 10m --allow-irreversible m.yaml
 ends 4 ccm undo; grep -q 'as before: .*/etc/nologin' out.txt || fail "not named: $(cat out.txt)"
 is_right 'after its end'
-echo 'kill -KILL $PPID; sleep 60' >>install
-ends 137 ccm apply --confirm-within 1m --allow-irreversible m.yaml
+echo 'kill -KILL $PPID; sleep 9999' >>install
+ends 137 ccm apply --confirm-within 10m --allow-irreversible m.yaml
 within 30 test -e /var/lib/ccm/journal/2.undone && flock /var/lib/ccm/journal true
 is_right 'after a kill'

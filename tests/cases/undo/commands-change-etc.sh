@@ -22,14 +22,14 @@ is_back() {
 with() { manifest <<<"- file: {name: /srv/a, ensure: present, content: a}
 - exec: {name: edit, provider: shell, command: 'sh /case/edit; $1', $2}"; }
 
-with true 'undo: userdel ann'; applies --confirm-within 1m m.yaml
+with true 'undo: userdel ann'; applies --confirm-within 10m m.yaml
 ! grep -r untouched-secret /var/lib/ccm /run || fail "a file that has not changed is stored"
 ends 0 ccm undo; is_back success
-with true 'refreshonly: true, subscribe: ["file#/srv/a"]'; applies --confirm-within 1m m.yaml
+with true 'refreshonly: true, subscribe: ["file#/srv/a"]'; applies --confirm-within 10m m.yaml
 ends 0 ccm confirm; ends 0 ccm undo; is_back refresh
-with false 'undo: "true"'; refuses 4 'is undone' --confirm-within 1m m.yaml; is_back failure
-with 'sleep 60' 'undo: "true", timeout: 1s'; refuses 4 'is undone' --confirm-within 1m m.yaml; is_back timeout
-with 'stat -c %a /run/ccm-trial-etc >/case/mode; kill -KILL $PPID; sleep 60' 'undo: "true"'
-ends 137 ccm apply --confirm-within 1m m.yaml
+with false 'undo: "true"'; refuses 4 'is undone' --confirm-within 10m m.yaml; is_back failure
+with 'sleep 9999' 'undo: "true", timeout: 1s'; refuses 4 'is undone' --confirm-within 10m m.yaml; is_back timeout
+with 'stat -c %a /run/ccm-trial-etc >/case/mode; kill -KILL $PPID; sleep 9999' 'undo: "true"'
+ends 137 ccm apply --confirm-within 10m m.yaml
 within 30 test -e /var/lib/ccm/journal/5.undone && flock /var/lib/ccm/journal true; is_back kill
 [ "$(cat mode)" = 600 ] || fail "others can read the copy"

@@ -3,10 +3,11 @@
 # With --undoable alone the changes stay, and the history says that the run was cut short.
 echo old | tee /srv/a >/srv/loaded
 ends 0 ccm ensure --undoable file /srv/earlier present --content kept
+# The output is more than a pipe holds, so ccm has begun to wait for the command before it gets the signal.
 manifest <<'EOF'
 - file: [{/srv/a: {ensure: present, content: "new\n"}}]
 - exec: [{cp /srv/a /srv/loaded: {refreshonly: true, subscribe: ["file#/srv/a"]}}]
-- exec: [{crash: {provider: shell, command: "echo $$ >/case/command; sleep 1; kill -$(cat /case/signal) $PPID; sleep 100", undo: "true"}}]
+- exec: [{crash: {provider: shell, command: "echo $$ >/case/command; head -c 2000000 /dev/zero; kill -$(cat /case/signal) $PPID; sleep 9999", undo: "true"}}]
 EOF
 ulimit -c 0
 run=1

@@ -12,7 +12,7 @@ manifest <<'EOF'
 EOF
 tree() { find /srv/disk -path /srv/disk/var -prune -o -printf '%p %y %m %l\n' -type f -exec cksum {} + | sort; }
 tree >before
-exits 1 ccm apply --root /srv/disk --confirm-within 1m m.yaml || fail "a trial on a disk is accepted"
+exits 1 ccm apply --root /srv/disk --confirm-within 10m m.yaml || fail "a trial on a disk is accepted"
 applies --root /srv/disk --undoable m.yaml
 ccm history --root /srv/disk | grep -q ' kept  */case/m.yaml' || fail "history: $(ccm history --root /srv/disk)"
 exits 1 ccm undo || fail "the rescue system has the journal"

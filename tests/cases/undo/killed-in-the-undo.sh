@@ -5,7 +5,7 @@ echo old | tee /srv/a >/srv/b
 ccm ensure --undoable file /srv/earlier present --content kept >out.txt 2>&1 || fail "ensure exits $?: $(head -1 out.txt)"
 manifest <<'END'
 - file: [{/srv/a: {ensure: present, content: "new\n"}}]
-- exec: [{slow: {provider: shell, command: "touch /case/hold", undo: "! rm /case/hold || { touch /case/begun; sleep 3; }"}}]
+- exec: [{slow: {provider: shell, command: "touch /case/hold", undo: "! rm /case/hold || { touch /case/begun; sleep 9999; }"}}]
 - file: [{/srv/b: {ensure: present, content: "new\n"}}]
 END
 # Holds the watcher of a trial back, which would else race with `ccm undo`.

@@ -9,6 +9,6 @@ manifest <<'END'
 - file: [/srv/rules: {ensure: present, content: new}]
 - exec: [cp /srv/rules /srv/loaded: {refreshonly: true, subscribe: ["file#/srv/rules"]}]
 END
-applies --confirm-within 2m --allow-irreversible m.yaml
+applies --confirm-within 10m --allow-irreversible m.yaml
 ends 0 ccm undo
 grep -qx old /srv/loaded || fail "the old rules were not loaded"

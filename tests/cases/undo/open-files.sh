@@ -7,7 +7,7 @@ manifest <<'END'
 - file: [/etc/managed: {ensure: present, content: newer}]
 END
 exec 3>>/etc/early 4</etc/read 5>>/etc/hosts.deny
-applies --confirm-within 1m m.yaml
+applies --confirm-within 10m m.yaml
 exec 3>&- 6>>/etc/late 7>>/etc/managed
 ends 0 ccm undo
 [ "$(cat /etc/{early,late,read,managed,hosts.deny} | xargs)" = 'new new old old old' ] || fail "$(head /etc/{early,late,read,managed,hosts.deny})"

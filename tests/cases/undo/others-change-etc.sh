@@ -8,7 +8,7 @@ manifest <<'END'
     - useradd ann; mount --bind /srv/data /etc/point: {}
     - echo second >/etc/both: {onlyif: "! id ann || echo other | tee /etc/both /etc/between"}
 END
-applies --confirm-within 1m m.yaml
+applies --confirm-within 10m m.yaml
 useradd bob
 ends 0 ccm undo
 [ "$(cat /etc/both /etc/between /srv/data/a | xargs)" = 'other other mine' ] || fail "the files of others are lost"

@@ -1,5 +1,6 @@
 # A site is named by a relative path, and its commands run in its folder. The undo starts in another directory.
 # Right: the commands of the undo run where those of the run did, also for a nested manifest and in a trial.
+. "$LIB/timer.sh"
 mkdir -p site/app site/role here elsewhere/site/app elsewhere/here releases/{1,shared}
 ln -s releases/1 current
 manifest site/role/manifest.yaml <<'EOF'
@@ -34,6 +35,6 @@ manifest <<'EOF'
 - file: [{/srv/conf: {ensure: present, content: "new\n"}}]
 - exec: [{./reload.sh: {refreshonly: true, subscribe: ["file#/srv/conf"]}}]
 EOF
-applies --confirm-within 3s m.yaml
+hold_timers; applies --confirm-within 2s m.yaml; release_timers
 within 20 grep -qx old /srv/loaded || fail "not reloaded: $(ccm history)"
 [ "$(xargs </srv/loaded)" = "new old" ] || fail "loaded: $(cat /srv/loaded)"

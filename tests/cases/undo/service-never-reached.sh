@@ -12,7 +12,7 @@ echo old >/srv/conf && /etc/init.d/web start
 manifest child.yaml <<<'- file: [{/srv/conf: {ensure: present, content: "new\n"}}]'
 manifest <<'EOF'
 - apply: [{child.yaml: {}}]
-- exec: [{slow: {provider: shell, command: "/etc/init.d/web reload; touch /case/begun; sleep 60", undo: "true"}}]
+- exec: [{slow: {provider: shell, command: "/etc/init.d/web reload; touch /case/begun; sleep 9999", undo: "true"}}]
 - service:
     - web: {provider: sysv, on_change: reload, subscribe: ["apply#child.yaml"]}
     - idle: {provider: sysv, subscribe: ["apply#child.yaml"]}

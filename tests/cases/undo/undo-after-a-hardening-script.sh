@@ -8,7 +8,7 @@ install /dev/stdin harden <<'END'
 rm /etc/sudoers.d/ops; echo 'account required pam_deny.so' >>/etc/pam.d/sshd; echo 'ALL: ALL' >/etc/hosts.deny
 END
 manifest <<<'- exec: [/case/harden: {}]'
-applies --confirm-within 2m --allow-irreversible m.yaml
+applies --confirm-within 10m --allow-irreversible m.yaml
 has_text /etc/hosts.deny 'ALL: ALL'
 ends 4 ccm undo
 has_text /etc/sudoers.d/ops 'ops ALL=(ALL) NOPASSWD: ALL'; has_text /etc/pam.d/sshd '@include common-account'

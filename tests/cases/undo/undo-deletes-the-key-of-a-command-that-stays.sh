@@ -8,7 +8,7 @@ manifest <<'END'
         command: echo only-copy >/etc/app.key && touch /srv/app.db
         creates: /srv/app.db
 END
-applies --confirm-within 2m --allow-irreversible m.yaml
+applies --confirm-within 10m --allow-irreversible m.yaml
 ends 4 ccm undo
 applies
 [ -e /etc/app.key ] || fail "the key is gone, and the next run reports nothing"

@@ -1,5 +1,6 @@
 # A daemon keeps an open SQLite database below /etc, and writes to it while an unrelated command of a trial runs. Nobody confirms the trial.
 # Right: the database has all rows that the daemon has committed.
+. "$LIB/timer.sh"
 need python3 systemctl
 mkdir /etc/resolver
 cat >daemon.py <<'END'
@@ -16,7 +17,7 @@ END
 python3 daemon.py & daemon=$!
 within 20 test -e /run/rows || fail "setup: no daemon"
 manifest <<<'- exec: [sleep 1: {undo: "true"}]'
-applies --confirm-within 5s m.yaml
+hold_timers 1; applies --confirm-within 2s m.yaml
 undone() { ccm history | grep -q undone; }
 within 30 undone || fail "the trial was not undone"
 sleep 2; touch /run/stop; wait $daemon

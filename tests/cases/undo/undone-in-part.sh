@@ -15,7 +15,7 @@ ccm history | grep -A1 'undone in part' | grep -q 'the link br0 is missing' || f
 
 mkdir -p /etc/choria/ccm && echo 'reboot_if_needed: true' >/etc/choria/ccm/undo.yaml
 echo 'ip link del lan' >change.sh
-applies --confirm-within 1s m.yaml
+hold_timers 3; applies --confirm-within 1s m.yaml
 within 60 test -s reboots || fail "no reboot: $(ccm history)"
 ends 1 ccm undo
 ends 0 ccm undo --boot

@@ -7,7 +7,7 @@ follows() { echo "- exec: {name: $1, refreshonly: true, subscribe: ['$2']}"; }
 runs() { echo "- exec: {name: $1, undo: 'true'}"; }
 warnings() {
     printf '%s\n' "${@:2}" | manifest
-    applies --confirm-within 1m m.yaml
+    applies --confirm-within 10m m.yaml
     [ "$(grep -c 'nothing reloads' out.txt)" = "$1" ] || fail "not $1 for ${*:2}"
     mv out.txt run.txt; ends 0 ccm undo
 }
