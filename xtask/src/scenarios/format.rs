@@ -175,13 +175,18 @@ pub struct Step {
     /// With mounts: files inside, and where their content or the names in them are saved.
     pub copy_out: Map<String>,
     pub list_out: Map<String>,
-    /// When it gets a signal, and which.
+    /// When it gets a signal: once this file exists, once the HTTP server has a request, or after a
+    /// time.
+    pub kill_when: Option<String>,
+    pub kill_on_request: bool,
     pub kill_after_ms: Option<u64>,
     pub signal: Option<String>,
     pub signal_group: bool,
     /// How long to wait before what it left running is killed.
     pub settle_ms: u64,
-    pub limit_ms: Option<u64>,
+    /// All steps have the same limit.
+    #[serde(rename = "limit_ms")]
+    _limit_ms: IgnoredAny,
     pub save_stdout: Option<String>,
     pub expect: Expect,
 }
@@ -225,6 +230,7 @@ pub struct Expect {
     /// Texts that must not be in the output.
     pub no_leak: Many<String>,
     pub no_process_left: bool,
+    /// Only for scenarios from elsewhere: ours do not depend on the speed of the machine.
     pub max_wall_ms: Option<u64>,
     pub min_wall_ms: Option<u64>,
 }

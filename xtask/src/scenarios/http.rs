@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use super::format::{Map, Route};
 use super::prestate::{base64, body};
+use super::running::LIMIT;
 use super::text::Tokens;
 
 /// A running server; it stops when dropped.
@@ -97,7 +98,7 @@ fn answer(
     hits: &Mutex<Vec<String>>,
     log: &Mutex<Vec<Answered>>,
 ) -> std::io::Result<()> {
-    stream.set_read_timeout(Some(Duration::from_secs(20)))?;
+    stream.set_read_timeout(Some(LIMIT))?;
     let mut reader = BufReader::new(stream.try_clone()?);
     let mut line = String::new();
     reader.by_ref().take(65536).read_line(&mut line)?;

@@ -116,6 +116,14 @@ pub fn members(group: u32) -> Vec<u32> {
     pids().filter(is_member).filter(is_alive).collect()
 }
 
+/// Whether a process is gone, or has been sent KILL. On a busy machine it takes a while to end.
+pub fn is_killed(pid: u32) -> bool {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
+    let pending = status.lines().find_map(|line| line.strip_prefix("ShdPnd:"));
+    let pending = pending.and_then(|mask| u128::from_str_radix(mask.trim(), 16).ok());
+    pending.is_none_or(|mask| mask & (1 << (Signal::SIGKILL as u32 - 1)) != 0)
+}
+
 /// Processes whose environment or command line names a scenario's root.
 pub fn marked(base: &Path) -> Vec<u32> {
     // With the slash: the root of scenario 1 begins that of scenario 10.

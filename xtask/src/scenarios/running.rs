@@ -10,8 +10,10 @@ use std::time::{Duration, Instant};
 use super::format::Step;
 use super::process;
 
-/// How long a step may take if it does not say.
-const LIMIT: Duration = Duration::from_secs(30);
+/// How long a step or a wait may take. This only ends a scenario that hangs.
+pub const LIMIT: Duration = Duration::from_secs(300);
+/// The variable that keeps "still running" out of the output on a slow machine.
+pub const NO_NOTICES: (&str, &str) = ("CCM_NOTICE_AFTER", "1h");
 
 pub struct Running {
     child: Child,
@@ -62,29 +64,28 @@ impl Running {
         })
     }
 
-    /// Waits for the end, sends the signal that the step asks for, and kills what is left. Limits
-    /// are multiplied by `slow`.
-    pub fn wait(mut self, step: &Step, slow: f64) -> std::io::Result<Ended> {
-        let pid = self.child.id();
-        let millis = |millis: u64| Duration::from_millis(millis).mul_f64(slow);
-        let limit = step.limit_ms.map_or(LIMIT.mul_f64(slow), millis);
-        let mut status = None;
-        let mut limit_from = self.started;
-        if let Some(after) = step.kill_after_ms {
-            status = self.until(self.started + millis(after))?;
-            if status.is_none() {
-                let name = step.signal.as_deref().unwrap_or("TERM");
-                process::signal(pid, name, step.signal_group);
-            }
-            limit_from = Instant::now();
-        }
-        if status.is_none() {
-            status = self.until(limit_from + limit)?;
+    /// Waits for the end, and kills what is left. Sends the signal of the step once `is_due` holds,
+    /// or its time has come. Times are multiplied by `slow`.
+    pub fn wait(
+        mut self,
+        step: &Step,
+        slow: f64,
+        is_due: &dyn Fn() -> bool,
+    ) -> std::io::Result<Ended> {
+        let (pid, started) = (self.child.id(), self.started);
+        let has_passed = |time: Duration| started.elapsed() >= time.mul_f64(slow);
+        let after = step.kill_after_ms.map(Duration::from_millis);
+        let is_due = || is_due() || after.is_some_and(has_passed);
+        let mut status = self.until(&|| is_due() || has_passed(LIMIT))?;
+        if status.is_none() && is_due() {
+            let name = step.signal.as_deref().unwrap_or("TERM");
+            process::signal(pid, name, step.signal_group);
+            status = self.until(&|| has_passed(LIMIT))?;
         }
         let wall = self.started.elapsed();
         let left = process::members(pid)
             .into_iter()
-            .filter(|member| *member != pid);
+            .filter(|member| *member != pid && !process::is_killed(*member));
         let left: Vec<u32> = left.collect();
         std::thread::sleep(Duration::from_millis(step.settle_ms));
         process::signal(pid, "KILL", true);
@@ -105,12 +106,12 @@ impl Running {
         })
     }
 
-    /// Waits until a time. `None` if it still runs then.
-    fn until(&mut self, deadline: Instant) -> std::io::Result<Option<ExitStatus>> {
+    /// Waits for the end, or until a condition holds. `None` if it still runs then.
+    fn until(&mut self, condition: &dyn Fn() -> bool) -> std::io::Result<Option<ExitStatus>> {
         let mut pause = Duration::from_micros(300);
         loop {
             let status = self.child.try_wait()?;
-            if status.is_some() || Instant::now() >= deadline {
+            if status.is_some() || condition() {
                 return Ok(status);
             }
             std::thread::sleep(pause);

@@ -17,7 +17,7 @@ use super::http::Server;
 use super::look::{self, Snapshot, digest};
 use super::prestate::{base64, body, put};
 use super::process::{self, Tools};
-use super::running::{Ended, Running};
+use super::running::{Ended, NO_NOTICES, Running};
 use super::text::{self, Tokens, regex};
 use super::{Options, Verdict};
 use crate::Outcome;
@@ -135,14 +135,20 @@ impl<'a> Sandbox<'a> {
         let log = self.base.join("fake.log");
         fs::write(&log, "")?;
         fs::set_permissions(&log, fs::Permissions::from_mode(0o666))?;
-        let earlier = self.server.as_ref().map_or(0, |server| server.hits().len());
+        let requests = || self.server.as_ref().map_or(0, |server| server.hits().len());
+        let earlier = requests();
         let before = look::snapshot(&self.root);
         let input = match (&step.stdin, &step.stdin_b64) {
             (Some(input), _) => Some(body(&input.0, &self.tokens)),
             (None, input) => input.as_deref().map(base64),
         };
         let running = Running::start(self.command(step)?, input, &self.base)?;
-        let ended = running.wait(step, self.options.slow)?;
+        let mark = step.kill_when.as_ref().map(|name| self.root.join(name));
+        let is_due = || {
+            mark.as_deref().is_some_and(Path::exists)
+                || step.kill_on_request && requests() > earlier
+        };
+        let ended = running.wait(step, self.options.slow, &is_due)?;
         if let Some(name) = &step.save_stdout {
             fs::write(self.root.join(name), &ended.stdout)?;
         }
@@ -221,7 +227,7 @@ impl<'a> Sandbox<'a> {
     }
 
     fn environment(&self, command: &mut Command, step: &Step) {
-        command.env("PATH", &self.path);
+        command.envs([("PATH", &*self.path), NO_NOTICES]);
         for (name, directory) in [
             ("HOME", "home"),
             ("XDG_CONFIG_HOME", "xdg"),

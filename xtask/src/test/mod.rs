@@ -40,8 +40,7 @@ const USUAL: &[Part] = &[
     ("crates", &[], || crates::run(false)),
     ("doc-tests", &[isolation::NEED], crates::documentation),
     ("xtask", &[], crates::xtask),
-    // The limits of time are those of the released program on an idle machine.
-    ("scenarios", &[], || scenarios::run(read(&["--slow", "3", "--jobs", "6"])?)),
+    ("scenarios", &[], || scenarios::run(read(&["--jobs", "6"])?)),
     ("cases", cases::NEEDS, || cases::run(read(&[])?)),
     ("powercut", REPLAY, || powercut::run(read(&["--quick"])?)),
 ];
@@ -84,7 +83,7 @@ const REPLAY: &[&str] = &["root", "mounts", "overlay", "strace"];
 const ZIG: &str = "cargo-zigbuild";
 
 /// The part that runs beside the later parts, in the time that they spend waiting. `linear` suits
-/// best, since load does not change its counts. A third part at once would risk time limits.
+/// best, since load does not change its counts.
 fn background_part(flags: &Flags) -> &'static str {
     if flags.slow || flags.system {
         "linear"

@@ -21,7 +21,7 @@ use serde_json::Value as Json;
 use self::expect::{Expect, FileRule};
 use self::files::{File, Route};
 use super::format::{self, Many, Map, Short};
-use super::running::{Ended, Running};
+use super::running::{Ended, LIMIT, NO_NOTICES, Running};
 use super::text::Tokens;
 use super::{Options, Verdict, http, process};
 use crate::Outcome;
@@ -96,9 +96,9 @@ struct Step {
     stdin: String,
     env: Map<Option<String>>,
     cwd: Option<String>,
-    /// Seconds until the step has failed.
-    timeout: Option<f64>,
-    /// Seconds that a command may take.
+    /// The step is repeated until it succeeds.
+    retry: bool,
+    /// Seconds that a command may take. Only for scenarios from elsewhere.
     max_s: Option<f64>,
     expect: Option<Expect>,
     /// What the output of `natscli` contains.
@@ -108,7 +108,9 @@ struct Step {
     may_fail: bool,
     /// The exit codes after `signal`.
     exit: Many<Json>,
-    /// All signals have the same limit.
+    /// All steps have the same limit.
+    #[serde(rename = "timeout")]
+    _timeout: IgnoredAny,
     #[serde(rename = "within")]
     _within: IgnoredAny,
 }
@@ -232,7 +234,11 @@ impl<'a> Run<'a> {
 
     fn steps(&mut self) -> Outcome {
         for (index, step) in self.scenario.steps.iter().enumerate() {
-            self.step(step).with_context(|| format!("step {index}"))?;
+            let outcome = match step.retry || step.wait.is_some() {
+                true => self.repeat(step),
+                false => self.step(step),
+            };
+            outcome.with_context(|| format!("step {index}"))?;
         }
         Ok(())
     }
@@ -248,10 +254,7 @@ impl<'a> Run<'a> {
         if let Some(name) = &step.signal {
             return self.signal(name, step);
         }
-        if let Some(condition) = &step.wait {
-            return self.wait(condition, step.timeout.unwrap_or(15.0));
-        }
-        if let Some(condition) = &step.check {
+        if let Some(condition) = step.wait.as_ref().or(step.check.as_ref()) {
             return self.holds(condition);
         }
         if let Some(action) = &step.server {
@@ -326,13 +329,10 @@ impl<'a> Run<'a> {
     }
 
     fn ended(&self, command: Command, step: &Step) -> Result<Ended> {
-        let limits = format::Step {
-            limit_ms: step.timeout.map(|seconds| (seconds * 1000.0) as u64),
-            ..format::Step::default()
-        };
+        let plain = format::Step::default();
         let input = self.tokens.fill(&step.stdin).into_bytes();
         let ended = Running::start(command, Some(input), self.work)
-            .and_then(|running| running.wait(&limits, self.options.slow))?;
+            .and_then(|running| running.wait(&plain, self.options.slow, &|| false))?;
         if self.options.verbose {
             let (out, err) = (&ended.stdout, &ended.stderr);
             let (out, err) = (String::from_utf8_lossy(out), String::from_utf8_lossy(err));
@@ -358,6 +358,7 @@ impl<'a> Run<'a> {
         command.current_dir(self.work.join("d").join(cwd));
         let path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
         command.envs([("PATH", path), ("LANG", "C.UTF-8"), ("TZ", "UTC")]);
+        command.envs([NO_NOTICES]);
         for (name, folder) in [
             ("HOME", "home"),
             ("XDG_CONFIG_HOME", "cfg"),
@@ -382,6 +383,7 @@ impl<'a> Run<'a> {
             .context("the scenario has no NATS server")?;
         let mut command = self.prepared(&server.client, step);
         command.env("XDG_CONFIG_HOME", self.work.join("home"));
+        command.env("NATS_TIMEOUT", format!("{}s", LIMIT.as_secs()));
         command.args(server.login.iter());
         command.args(arguments.iter().map(|word| self.tokens.fill(word)));
         let ended = self.ended(command, step)?;
@@ -414,7 +416,7 @@ impl<'a> Run<'a> {
         let name = step.name.as_deref().unwrap_or(AGENT);
         let process = self.started.get_mut(name).context("nothing was started")?;
         process::signal(process.id(), signal, false);
-        let deadline = Instant::now() + Duration::from_secs(5).mul_f64(self.options.slow);
+        let deadline = Instant::now() + LIMIT.mul_f64(self.options.slow);
         let status = loop {
             match process.try_wait()? {
                 Some(status) => break status,
@@ -429,12 +431,15 @@ impl<'a> Run<'a> {
         expect::judge(&expect, code, &log, "", self.work, &self.tokens)
     }
 
-    fn wait(&mut self, condition: &Condition, seconds: f64) -> Outcome {
-        let deadline = Instant::now() + Duration::from_secs_f64(seconds * self.options.slow);
+    /// Repeats a step until it succeeds.
+    fn repeat(&mut self, step: &Step) -> Outcome {
+        let deadline = Instant::now() + LIMIT.mul_f64(self.options.slow);
+        // A step with `retry` starts a program each time.
+        let pause = Duration::from_millis(if step.retry { 250 } else { 50 });
         loop {
-            match self.holds(condition) {
+            match self.step(step) {
                 Err(reason) if Instant::now() > deadline => return Err(reason),
-                Err(_) => std::thread::sleep(Duration::from_millis(50)),
+                Err(_) => std::thread::sleep(pause),
                 Ok(()) => return Ok(()),
             }
         }

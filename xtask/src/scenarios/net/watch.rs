@@ -9,6 +9,7 @@ use anyhow::{Context, Result, bail};
 use serde::Deserialize;
 
 use super::super::http::Answered;
+use super::super::running::LIMIT;
 use super::super::text::{self, Tokens};
 use crate::Outcome;
 
@@ -51,7 +52,7 @@ impl Requests {
 pub fn metrics(port: &str) -> Result<String> {
     let fetch = || {
         let mut stream = TcpStream::connect(format!("127.0.0.1:{port}"))?;
-        stream.set_read_timeout(Some(Duration::from_secs(5)))?;
+        stream.set_read_timeout(Some(LIMIT))?;
         stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n")?;
         let mut answer = String::new();
         stream.read_to_string(&mut answer)?;

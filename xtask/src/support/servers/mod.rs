@@ -19,7 +19,7 @@ use super::machine::wait_until;
 use crate::Outcome;
 
 /// How long a server may take to start.
-const PATIENCE: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_secs(300);
 
 /// The process of a server. It is killed when this value is dropped.
 pub struct Daemon(Child);
