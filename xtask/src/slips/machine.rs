@@ -150,7 +150,7 @@ impl Overlay {
     /// Runs a script inside, with its own processes and host name. Returns its exit code and output.
     fn run(&self, script: &str) -> Result<(Option<i32>, String)> {
         let done = Command::new("timeout")
-            .args("-s KILL 60 unshare --uts --pid --kill-child --root".split(' '))
+            .args("-s KILL 600 unshare --uts --pid --kill-child --root".split(' '))
             .arg(&self.root)
             .args(["sh", "-ec", &format!("umask 022; {script}")])
             .env_clear()
