@@ -325,7 +325,7 @@ fn a_registration_that_cannot_be_published_fails_its_resource() {
         "x"
     );
     site.server.restart().unwrap();
-    assert_eq!(site.ccm(&call).code, 0);
+    site.well(&call);
     assert_eq!(site.entries()[0]["port"], 8080);
 }
 

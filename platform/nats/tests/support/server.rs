@@ -32,7 +32,7 @@ impl Server {
     /// A server with these lines in its configuration file.
     pub(crate) fn with(configuration: &str) -> io::Result<Self> {
         let folder = Folder::new()?;
-        let path = folder.write("server.conf", configuration)?;
+        let path = folder.write("server.conf", &patient(configuration))?;
         let mut arguments = vec!["-c".to_owned(), path];
         if !configuration.contains("operator:") {
             arguments.extend(["-js", "-sd", &folder.path("data")].map(str::to_owned));
@@ -105,6 +105,19 @@ impl Drop for Server {
     fn drop(&mut self) {
         let _ = self.kill();
     }
+}
+
+/// Raises a server's time limits, such as two seconds for a login, which a stalled client misses.
+fn patient(configuration: &str) -> String {
+    let seconds = PATIENCE.as_secs();
+    let mut text = format!("write_deadline: \"{seconds}s\"\n{configuration}\n");
+    if !text.contains("authorization") {
+        text += "authorization { }\n";
+    }
+    for block in ["authorization {", "authorization: {", "tls {"] {
+        text = text.replace(block, &format!("{block} timeout: {seconds}\n"));
+    }
+    text
 }
 
 fn spawn(port: &str, folder: &Folder, arguments: &[String]) -> io::Result<Child> {
