@@ -162,6 +162,7 @@ mod tests {
     use std::thread::JoinHandle;
 
     use super::*;
+    use crate::support::waiting::{PATIENCE, in_time};
 
     /// Sends a request to a server that redirects it with this status. Returns the second request.
     fn redirected(status: u16) -> String {
@@ -201,7 +202,7 @@ mod tests {
             login: None,
             body: "ping",
             follow: true,
-            timeout: crate::support::waiting::PATIENCE,
+            timeout: PATIENCE,
             proxy: None,
             insecure: false,
             authorities: None,
@@ -213,11 +214,15 @@ mod tests {
     fn a_request_goes_to_its_own_proxy() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let proxy = format!("http://{}", listener.local_addr().unwrap());
-        let mut request = post("http://127.0.0.1:1/");
+        let server = TcpListener::bind("127.0.0.1:0").unwrap();
+        let place = server.local_addr().unwrap().to_string();
+        let address = format!("http://{place}/");
+        let mut request = post(&address);
         request.proxy = Some(&proxy);
         std::thread::spawn(prepare(&request).unwrap());
-        let mut lines = BufReader::new(listener.accept().unwrap().0).lines();
-        assert!(lines.next().unwrap().unwrap().contains("127.0.0.1:1"));
+        let (client, _) = in_time(move || listener.accept().unwrap());
+        let mut lines = BufReader::new(client).lines();
+        assert!(lines.next().unwrap().unwrap().contains(&place));
     }
 
     #[test]
