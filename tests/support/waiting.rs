@@ -4,6 +4,8 @@
 //! only end a test that hangs, so all tests share the limit [`PATIENCE`]. To show that something
 //! does not wait, make the wait last [`FOREVER`]. Lower bounds on time hold on every machine.
 
+#![allow(clippy::panic)]
+
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::{Duration, Instant};
