@@ -106,9 +106,7 @@ impl<'a> Watch<'a> {
     pub(super) fn follow(mut self, buffer: &mut [u8]) -> Result<(End, Output)> {
         let end = self.wait(buffer)?;
         let linger = Instant::now() + LINGER;
-        while self.is_open() && Instant::now() < linger {
-            self.listen(Some(linger), u32::MAX, buffer)?;
-        }
+        self.read_rest(linger, buffer)?;
         let (stdout, out_dropped) = self.stdout.finish(Some(linger));
         let (stderr, err_dropped) = self.stderr.finish(Some(linger));
         Ok((
@@ -120,6 +118,17 @@ impl<'a> Watch<'a> {
                 truncated: out_dropped || err_dropped,
             },
         ))
+    }
+
+    /// Reads until the output is closed or `deadline` has passed. Reads at least once, since a busy
+    /// machine may not run ccm before the deadline.
+    fn read_rest(&mut self, deadline: Instant, buffer: &mut [u8]) -> Result<()> {
+        let mut is_last = false;
+        while self.is_open() && !is_last {
+            is_last = Instant::now() >= deadline;
+            self.listen(Some(deadline), u32::MAX, buffer)?;
+        }
+        Ok(())
     }
 
     fn wait(&mut self, buffer: &mut [u8]) -> Result<End> {
@@ -359,7 +368,7 @@ fn unblock(pipe: &impl AsFd) -> bool {
 mod tests {
     use super::*;
     use crate::process::{start::start, tests::shell};
-    use crate::support::waiting::{FOREVER, in_time};
+    use crate::support::waiting::{FOREVER, in_time, wait_until};
 
     #[test]
     fn the_time_of_grace_ends_with_the_last_process() {
@@ -370,5 +379,15 @@ mod tests {
             watch.is_gone_by(FOREVER, 0, None, &mut [0]).unwrap()
         });
         assert!(is_gone);
+    }
+
+    #[test]
+    fn output_is_read_although_the_time_for_it_has_passed() {
+        let (command, signals) = (shell("echo late"), Signals::default());
+        let started = start("/bin/sh", &command).unwrap();
+        let mut watch = Watch::new(started, &command, &signals, None);
+        wait_until("the end", || watch.status().unwrap().is_some());
+        watch.read_rest(Instant::now(), &mut [0; 16]).unwrap();
+        assert_eq!(watch.stdout.finish(None).0, b"late\n");
     }
 }
