@@ -14,7 +14,7 @@ use core::sync::atomic::Ordering::Relaxed;
 use super::{Severity, Slip};
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::value::{LazyMap, Map, NameMap, Value};
+use crate::value::{LazyMap, Map, NameMap, Shape, Value};
 
 /// A value of `shared_data` that its author has probably not meant.
 #[derive(Debug)]
@@ -199,5 +199,9 @@ impl LazyMap for Watched {
 
     fn outline(&self) -> &Map {
         self.map.outline()
+    }
+
+    fn shape(&self) -> Shape {
+        self.map.shape()
     }
 }

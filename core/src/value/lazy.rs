@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use core::fmt::Debug;
 use core::panic::RefUnwindSafe;
 
-use super::{Entries, Map, Value};
+use super::{Entries, Map, Shape, Value};
 
 /// The source of a [`Map::lazy`]. It computes each value at most once.
 #[doc(hidden)]
@@ -16,12 +16,17 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
     /// The value of a key, which must match its value in [`LazyMap::all`].
     fn get(&self, key: &str) -> Option<&Value>;
 
-    /// All entries, in a plain map.
+    /// All entries, in a map that stores them.
     fn all(&self) -> &Map;
 
     /// All keys, with null in place of the values that would have to be computed.
     fn outline(&self) -> &Map {
         self.all()
+    }
+
+    /// The shape of the map, which is that of [`LazyMap::all`].
+    fn shape(&self) -> Shape {
+        Shape::Plain
     }
 
     /// The name of a source of entries that could not be read.
@@ -42,7 +47,7 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
 }
 
 impl Map {
-    /// A plain map that asks its source when a value is needed.
+    /// A map that asks its source when a value is needed.
     #[must_use]
     #[doc(hidden)]
     pub fn lazy(source: Arc<dyn LazyMap>) -> Self {

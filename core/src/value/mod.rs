@@ -385,7 +385,7 @@ impl Map {
     pub fn shape(&self) -> Shape {
         match &*self.0 {
             Content::Stored(entries) => entries.shape,
-            Content::Lazy(_) => Shape::Plain,
+            Content::Lazy(source) => source.shape(),
         }
     }
 

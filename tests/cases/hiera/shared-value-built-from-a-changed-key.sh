@@ -52,6 +52,15 @@ site zone '' 'site: branch, zone: mine'; is silent ''
 site zone '' 'site: branch' 'control: {if: "false"}'; is silent ''
 site stage '' 'site: branch' "control: {if: \"Data.zone == 'branch'\"}"; is mistake 'zone is built from site'
 
+# A record of facts keeps its order and the second spelling of its fields.
+echo 'data: {memory: "{{ Data.stage == \"test\" ? Facts.memory.virtual : Facts.memory.swap }}"}' >record.yaml
+for stage in test live; do
+    site 'memory.Total ?? "none" }} {{ keys(Data.memory) | join(",") }} {{ toJSON(Data.memory)[:8]' "stage: $stage"
+    sed -i 's/web.yaml, app.yaml/record.yaml/' m.yaml; applies; mv /srv/out $stage.txt
+done
+grep -q '^[0-9]' live.txt || fail "the field is lost: $(cat live.txt)"
+has_text live.txt "$(cat test.txt)"
+
 # The value is read in a role's template, unless the role is skipped or gets another value.
 echo '[[ Data.login ]]' >login.jet
 manifest role.yaml <<<"- file: [/srv/role: {ensure: present, content: \"{{ jet('login.jet') }}\"}]"
