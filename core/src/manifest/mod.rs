@@ -302,7 +302,7 @@ pub(crate) fn message(
     let Some(message) = message else {
         return Ok(None);
     };
-    // A message is no resource, so it may show a suspect value of shared data.
+    // A message changes nothing, so reading a suspect value there is not a slip.
     let evaluate = || env.allowing_lists().strict_text(&message.text);
     let text = env.world().slips.without_suspects(evaluate);
     text.map(Some).map_err(|error| {

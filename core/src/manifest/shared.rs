@@ -71,7 +71,7 @@ impl SharedFiles {
     }
 
     /// Loads the files from the manifest's directory, and also returns their paths. A check for
-    /// another machine leaves out the files of that machine, and tells `target`.
+    /// another machine skips files with an absolute path, and records them in `target`.
     pub(super) fn beside(
         manifest: &yaml::Document,
         inputs: &Inputs<'_>,

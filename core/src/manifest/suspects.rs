@@ -35,7 +35,7 @@ pub(super) fn watch(
         let is_given = given.is_some_and(|given| find(given, &suspect.path).is_some());
         value != suspect.meant.as_ref()
             && match &suspect.used {
-                // Passing a value on is no remedy for a mistake.
+                // A mistake remains if the `apply` passes the same value to the role.
                 Some(used) => {
                     value == Some(used) && (!is_given || suspect.severity > Severity::Plain)
                 }

@@ -163,8 +163,8 @@ impl Env<'_> {
         Ok(())
     }
 
-    /// Whether the similar `key` of `map` suggests that `name` is misspelt. Nobody is expected to read
-    /// a built-in fact or a variable of the shell, so `gpu` beside `cpu` means nothing.
+    /// Whether the similar `key` of `map` suggests that `name` is misspelt. Most built-in facts and
+    /// environment variables are never read, so an unread `cpu` does not make `gpu` a slip.
     fn is_evidence(&self, map: &Map, key: &str, name: &str) -> bool {
         let is = |variable: &Value| variable.as_map().is_some_and(|own| own.is(map));
         if is(self.world.environ()) {

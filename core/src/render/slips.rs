@@ -45,7 +45,7 @@ pub(crate) struct Slip {
     pub(crate) near: Option<Text>,
     /// In `ccm check`: whether the target may have the missing value.
     pub(crate) is_open: bool,
-    /// Whether the slip is about a file that only stands in for its content.
+    /// Whether the slip is about a placeholder file, such as a pointer of Git LFS.
     pub(crate) is_stand_in: bool,
 }
 
@@ -76,13 +76,14 @@ impl Slip {
     }
 }
 
-/// How far a check of `strict` has got with a child manifest, the best first.
+/// How far a check of `strict` has examined a child manifest. Later variants mean less.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Reach {
     #[default]
     Checked,
-    /// `control` has skipped the child at that time.
+    /// The child was read, but is judged only at its turn.
     Skipped,
+    /// The child could not be read at that time.
     Unread,
 }
 
@@ -101,7 +102,7 @@ pub(crate) struct Slips {
     /// The names in the code of the manifest, its templates and its children.
     pub(crate) words: OnceCell<NameMap<()>>,
     pub(crate) caller: Option<Rc<Self>>,
-    /// Whether every slip is an error.
+    /// Whether mistakes and doubts are errors.
     pub(crate) is_strict: bool,
     /// A strict top manifest, until the check before its run takes it.
     pub(crate) parsed: RefCell<Option<crate::yaml::Document>>,

@@ -1,4 +1,4 @@
-//! Judges files that only stand in for their content, such as those that git-crypt has locked.
+//! Judges placeholder files (stand-ins): locked files of git-crypt, and pointers of Git LFS.
 //!
 //! Writing such a file is a mistake. `ccm check` only warns, since a build server lacks the key. A
 //! resource that will not write the file drops the slip with `Slips::excuse_stand_ins`.

@@ -59,7 +59,7 @@ impl Target {
         self.is_unknown.set(is_unknown);
     }
 
-    /// Notes a file of data that only the target has. Missing data is no mistake from now on.
+    /// Notes a file of data that only the target has. Missing data is then not a mistake.
     pub(crate) fn add_unread(&self, file: Error) {
         self.has_unknown_data.set(true);
         self.unread.borrow_mut().push(file);

@@ -140,7 +140,7 @@ fn compare(
             Bytes::Unmanaged
         });
     }
-    // The boot hook of an open trial is no drift.
+    // Ignore the lines that an open trial has added for its boot hook.
     if inittab::without_hook(path, host).is_some_and(|found| is_wanted(&found, wanted, host)) {
         return Ok(Bytes::Same);
     }

@@ -155,7 +155,7 @@ impl File {
         Ok(())
     }
 
-    /// Notes a slip if `source` only stands in for its content, unless it is known not to be
+    /// Notes a slip if `source` is a placeholder file, unless it is known not to be
     /// written to `target`. Returns whether writing it would be a mistake.
     fn note_stand_in(&self, source: &str, target: &str, files: &dyn Files, env: &Env<'_>) -> bool {
         let Some(found) = self.stand_in(source, files) else {
@@ -178,14 +178,14 @@ impl File {
         found.is_mistake
     }
 
-    /// The warning for a source that is about to be copied, if it only stands in for its content.
+    /// The warning for a source that is about to be copied, if it is a placeholder file.
     pub(super) fn stand_in_warning(&self, source: &str, files: &dyn Files) -> Option<String> {
         let found = self.stand_in(source, files)?;
         Some(found.message(&format!("the source {source}")))
     }
 
-    /// Recognises a local source that only stands in for its content, as an LFS pointer does. With
-    /// its own checksum, it is meant. Errors are reported when the source is copied.
+    /// Recognises a local source that is a placeholder file, such as an LFS pointer, unless
+    /// `checksum` matches that file. Errors are reported when the source is copied.
     fn stand_in(&self, source: &str, files: &dyn Files) -> Option<StandIn> {
         if is_remote(source) {
             return None;

@@ -445,8 +445,8 @@ impl Walk<'_> {
         if found.mode & STICKY != 0 && (self.is_from_archive || source.mode & STICKY == 0) {
             return Some(found.mode);
         }
-        // A directory of an archive may be private or open by accident. So it shuts nobody out, and
-        // lets users in only as far as the umask allows.
+        // The mode of a directory in an archive may be an accident. So keep the existing permissions
+        // within 0755, and add only those that the umask allows.
         self.is_from_archive
             .then(|| found.mode & 0o755 | source.mode & !self.host.umask())
     }

@@ -1,7 +1,7 @@
 //! Finds the running units that stop together with a unit.
 //!
-//! systemd passes a stop or a restart on to them, but not a start. So whoever stops a unit only for
-//! a moment must start them again.
+//! systemd passes a stop or a restart on to them, but not a start. So after a short stop of the
+//! unit, ccm must start them again.
 
 use alloc::format;
 use alloc::string::String;
