@@ -211,11 +211,8 @@ impl Slips {
     pub(crate) fn excuse_stand_ins(&self, count: usize, is_unwritten: &dyn Fn() -> bool) {
         let mut list = self.list.borrow_mut();
         if list.iter().skip(count).any(|slip| slip.is_stand_in) && is_unwritten() {
-            let mut index = 0;
-            list.retain(|slip| {
-                index += 1;
-                index <= count || !slip.is_stand_in
-            });
+            let later = list.split_off(count);
+            list.extend(later.into_iter().filter(|slip| !slip.is_stand_in));
         }
     }
 
