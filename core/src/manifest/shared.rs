@@ -178,7 +178,7 @@ impl SharedFiles {
                 seen: if reads.0.is_empty() {
                     Map::new()
                 } else {
-                    earlier
+                    earlier.clone()
                 },
                 reads: Rc::new(reads),
                 data: resolved.data.clone(),
@@ -193,7 +193,7 @@ impl SharedFiles {
             Value::Map(data.clone()).check_extent()?;
             let after = merge::only_maps(data.clone(), picked(&own.data, &keys));
             own.warnings
-                .extend(stale_read(file, world.data(), &after.into(), inputs.host));
+                .extend(stale_read(file, &earlier, &after, inputs.host));
         }
         let own = picked(&own.data, &keys);
         let data = merge::only_maps(data, own.clone());
@@ -236,18 +236,14 @@ pub(super) fn merge_over(own: Map, given: Option<&Map>, shared: &Shared) -> Map 
 /// Warns of the first value in a file's `data` that reads another key which the file changes.
 fn stale_read(
     file: &yaml::Document,
-    before: &Value,
-    after: &Value,
+    before: &Map,
+    after: &Map,
     files: &dyn Files,
 ) -> Option<Error> {
-    fn at<'a>(data: &'a Value, path: &[String]) -> Option<&'a Value> {
-        path.iter()
-            .try_fold(data, |map, key| map.as_map()?.get(key))
-    }
     for entry in file.root().get("data")?.entries()? {
         for path in &Reads::of_data(&entry.value, files).0 {
             if path.first().is_some_and(|key| **key != *entry.key)
-                && at(before, path) != at(after, path)
+                && suspects::find(before, path) != suspects::find(after, path)
             {
                 let text = format!(
                     "{} does not see the {} of its own file: move it to a later file",

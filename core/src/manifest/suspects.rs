@@ -347,7 +347,7 @@ fn entries(file: &yaml::Document) -> impl Iterator<Item = &Entry> {
 }
 
 /// The value at a path that is not empty.
-fn find<'a>(data: &'a Map, path: &[String]) -> Option<&'a Value> {
+pub(super) fn find<'a>(data: &'a Map, path: &[String]) -> Option<&'a Value> {
     let (first, rest) = path.split_first()?;
     (rest.iter()).try_fold(data.get(first)?, |map, key| map.as_map()?.get(key))
 }
