@@ -9,11 +9,23 @@ use crate::host::{Host, Stat};
 use crate::text::case::lower;
 use crate::text::path;
 
-/// Fails if `source` is inside `directory`, where `purge` would remove it.
-pub(crate) fn require_outside(source: &str, directory: &str, host: &dyn Host) -> Result<()> {
+/// Fails if `source` is inside `directory`, where `purge` would remove it. `is_spared` says whether
+/// `purge` leaves an entry alone, given its path relative to the directory.
+pub(crate) fn require_outside(
+    source: &str,
+    directory: &str,
+    is_spared: &dyn Fn(&str) -> bool,
+    host: &dyn Host,
+) -> Result<()> {
+    // `purge` always enters a directory that the source has too.
+    let stays = |entry: &str| {
+        is_spared(entry) && matches!(host.stat(&path::join(&[source, entry])), Ok(None))
+    };
+    let is_removed = real_path::below(source, directory, host)?
+        .is_some_and(|below| below.is_empty() || !with_parents(&below).any(stays));
     let is_alias =
         |above: &str| lower(above) == lower(directory) && host.is_same_inode(above, directory);
-    if real_path::is_within(source, directory, host)? || with_parents(source).any(is_alias) {
+    if is_removed || with_parents(source).any(is_alias) {
         let text = format!("`purge` would remove the source {source}: move it out of {directory}");
         return Err(Error::invalid(text).about("source"));
     }

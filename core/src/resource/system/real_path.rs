@@ -18,6 +18,14 @@ pub(crate) fn of(path: &str, host: &dyn Files) -> Result<String> {
     resolve(path, &|_, _| Ok(()), host)
 }
 
+/// Like [`of`], for a path that may be relative to the working directory.
+pub(crate) fn of_any(path: &str, host: &dyn Host) -> Result<String> {
+    if path::is_absolute(path) {
+        return of(path, host);
+    }
+    of(&[&host.working_directory()?, path].join("/"), host)
+}
+
 /// Resolves a path, and lists the symlinks on the way.
 pub(crate) fn with_links(path: &str, host: &dyn Host) -> Result<(String, Vec<String>)> {
     let links = RefCell::new(Vec::new());
@@ -38,8 +46,19 @@ pub(crate) fn trusted(path: &str, host: &dyn Host) -> Result<String> {
 
 /// Whether `path` resolves to `directory` or to something inside it.
 pub(crate) fn is_within(path: &str, directory: &str, host: &dyn Host) -> Result<bool> {
-    let with_slash = |path| of(path, host).map(|real| format!("{}/", real.trim_end_matches('/')));
-    Ok(with_slash(path)?.starts_with(&with_slash(directory)?))
+    Ok(below(path, directory, host)?.is_some())
+}
+
+/// The rest of the resolved `path` after `directory`, if the path is within that directory.
+pub(crate) fn below(path: &str, directory: &str, host: &dyn Host) -> Result<Option<String>> {
+    let with_slash = |path| match of_any(path, host) {
+        Ok(real) => Ok(Some(format!("{}/", real.trim_end_matches('/')))),
+        // A relative path also works below a directory that the user cannot enter.
+        Err(_) if !path::is_absolute(path) => Ok(None),
+        Err(error) => Err(error),
+    };
+    let both = with_slash(path)?.zip(with_slash(directory)?);
+    Ok(both.and_then(|(path, top)| Some(path.strip_prefix(&top)?.trim_end_matches('/').into())))
 }
 
 /// Resolves an absolute path one component at a time, calling `check` with each symlink and its

@@ -279,17 +279,19 @@ fn steps(
             return Err(Error::invalid(text).with_missing(source));
         }
     }
+    let (keep, others) = (Keep::new(&wanted.keep, top), managed.others_in(top, host)?);
     if wanted.purge {
-        purge::require_outside(source, top, host)?;
+        let is_spared = |entry: &str| keep.has(entry) || others.has(entry, host);
+        purge::require_outside(source, top, &is_spared, host)?;
     }
     if real_path::is_within(&path::parent(top), source, host)? {
         let text = format!("{source} cannot be copied into itself");
         return Err(Error::invalid(text).about("source"));
     }
     let mut walk = Walk {
-        keep: Keep::new(&wanted.keep, top),
+        keep,
         lowered_keep: Keep::lowered(&wanted.keep, top),
-        others: managed.others_in(top, host)?,
+        others,
         is_from_archive: managed.is_in_archive(source),
         wanted,
         owner,

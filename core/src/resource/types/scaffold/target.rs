@@ -91,8 +91,9 @@ pub(super) fn find(
         list.push(String::from(&**name));
     }
     if scaffold.purge {
-        purge::require_outside(scaffold.source.directory(), target, host)?;
         let others = managed.others_in(target, host)?;
+        let is_spared = |entry: &str| others.has(entry, host);
+        purge::require_outside(scaffold.source.directory(), target, &is_spared, host)?;
         foreign(target, "", scaffold, &mut found.foreign, &others, host)?;
     }
     Ok(found)
