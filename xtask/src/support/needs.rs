@@ -118,6 +118,8 @@ const NEEDS: &[(&str, Source)] = &[
     ("dpkg-scanpackages", ForCases("dpkg-dev")),
     ("getfattr", ForCases("attr")),
     ("git", ForCases("git")),
+    ("gpg", ForCases("gpg")),
+    ("gpg-agent", ForCases("gpg-agent")),
     ("ifup", ForCases("ifupdown")),
     ("ipset", ForCases("ipset")),
     ("iptables", ForCases("iptables")),

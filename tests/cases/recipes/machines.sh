@@ -1,0 +1,36 @@
+# The cookbook's recipes for a read-only root, and for taking over a machine, on a used machine.
+# Right: only the named files change, and the file systems are read-only again. Taking over changes nothing.
+# Tier: slow
+. "$LIB/recipes.sh"
+need sshd ssh scp
+used_machine
+
+recipe cookbook 'A read-only root'
+manifest site.yaml <<'END'
+- file: [/etc/motd: {ensure: present, content: "New\n"}]
+- file: [/boot/firmware/cmdline.txt: {ensure: present, into: words, values: {quiet: null}}]
+END
+mkdir -p /boot/firmware; echo 'root=/dev/mmcblk0p2 quiet ro' >/boot/firmware/cmdline.txt
+commands=("$(quoted 'ccm apply')")
+watch; mount --bind /boot/firmware /boot/firmware
+for folder in / /boot/firmware; do quietly mount -o remount,bind,ro $folder; done
+follow
+for folder in / /boot/firmware; do holds test ! -w $folder; done
+edited /etc/motd '-Old news' +New
+edited /boot/firmware/cmdline.txt '-root=/dev/mmcblk0p2 quiet ro' '+root=/dev/mmcblk0p2 ro'
+changed_only
+
+# `nas` is this machine, and has this ccm.
+recipe cookbook 'Start from an existing machine'
+install -m 640 -g team /dev/stdin /etc/exports <<<'/srv/drop 10.0.0.0/24(rw)'
+rm -rf ~/.ssh ~/.bashrc; mkdir -m 700 ~/.ssh; usermod -p '*' root; ssh-keygen -A >/dev/null
+cp /case/old-key.pub ~/.ssh/authorized_keys; echo "nas $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >~/.ssh/known_hosts
+printf '%s\n' 'Host nas' 'HostName 127.0.0.1' 'HostKeyAlias nas' 'IdentityFile /case/old-key' 'UpdateHostKeys no' >~/.ssh/config
+watch; mkdir /run/sshd; quietly /usr/sbin/sshd -o ListenAddress=127.0.0.1; listens 22
+quietly scp root@nas:/etc/exports .
+succeeds "$(quoted 'ccm status --host')"
+holds grep -q 0640 out.txt; holds grep -q team out.txt
+manifest nas.yaml <<<'- file: [/etc/exports: {ensure: present, source: exports, group: team, mode: "0640"}]'
+succeeds "$(quoted 'ccm apply')"
+holds grep -q '^Dry run: nothing would change, 1 unchanged' out.txt
+changed_only
