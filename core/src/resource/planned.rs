@@ -259,6 +259,9 @@ impl Planned {
             let written = [Some(body), defaults];
             let mut common = Common::read((name, site), written, kind, &block)?;
             let own = (kind.read)(&block, &mut common)?;
+            if kind.is_path {
+                super::system::paths::warn_of_wildcard(&common, reading);
+            }
             Ok(Self {
                 kind,
                 common: Arc::new(common),

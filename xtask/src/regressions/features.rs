@@ -280,6 +280,10 @@ pub const FALSE_ALARMS: &[Feature] = &[
         Resource("apply: [roles/wiki: {control: {if: \"Facts.board == 'server'\"}}]"),
         Resource("exec: [mark refresh-by-wildcard wikis: {refreshonly: true, subscribe: ['file#/srv/fleet/wikis/*']}]"),
     ]),
+    feature("a stray file has a star in its name", &[
+        Before("mkdir -p /srv/fleet && touch '/srv/fleet/*.log'"),
+        Resource("file: ['/srv/fleet/*.log': {ensure: absent}]"),
+    ]),
     feature("an optional fact is near a built-in one", &[
         Writes("graphics", "{{ lookup('facts.gpu', 'none') }}"),
     ]),

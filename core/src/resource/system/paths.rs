@@ -9,6 +9,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
+use crate::resource::property::read::Reading;
 use crate::span::Site;
 use crate::text::{address, path};
 use crate::value::Text;
@@ -27,6 +28,16 @@ pub(crate) fn require_path(common: &Common) -> Result<()> {
         return Err(not_canonical("file path", name, common.place("name")));
     }
     Ok(())
+}
+
+/// Warns of a `*` in a path that must be absent: no file has that name, so the resource is stable.
+pub(crate) fn warn_of_wildcard(common: &Common, reading: &Reading<'_>) {
+    let has_star = common.name.contains('*') && is_anchored(&common.name);
+    if has_star && &*common.ensure == "absent" && common.control.is_none() {
+        let text = "the * in this path is not a wildcard, so no other file is affected: list the \
+            paths with `each`, or use `exec`. If the name really has a *, add a `control`";
+        reading.warn(common.name_fault(text).into_plain());
+    }
 }
 
 /// The error for a path that is not clean. If an expression may have left a part empty, the clean
