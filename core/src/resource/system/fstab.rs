@@ -75,6 +75,14 @@ pub(crate) fn with_fields(line: &[u8], values: [Option<&str>; 6]) -> Vec<u8> {
     [&new, rest, end].concat()
 }
 
+/// Whether an fstab line has text where the first of its two numbers belongs, as after a blank in
+/// the options. mount and swapon skip such a line.
+pub(crate) fn has_extra_field(line: &str) -> bool {
+    let fields = line.split_ascii_whitespace();
+    let dump = fields.take_while(|field| !field.starts_with('#')).nth(4);
+    dump.is_some_and(|dump| !dump.starts_with(|first: char| first.is_ascii_digit() || first == '-'))
+}
+
 /// Redacts the passwords of network file systems in mount options.
 pub(crate) fn redacted(text: &str) -> String {
     const SEPARATORS: [char; 4] = [',', ' ', '\t', '\n'];

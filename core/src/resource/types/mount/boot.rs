@@ -95,8 +95,15 @@ impl Mount {
     fn partial_boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
         let (path, file) = (&*cx.common.name, file(FSTAB, host)?);
         let table: Rc<Fstab> = file.document(cx.known, host)?;
-        let line = match &table.at(&names(cx, host)?)[..] {
+        let names = names(cx, host)?;
+        let line = match &table.at(&names)[..] {
             [] => None,
+            [_] if table.is_damaged(&names) => {
+                return Err(Error::invalid(format!(
+                    "the entry for {path} in {FSTAB} lacks a field, or has a blank inside one: \
+                     give `device`, `fstype` and `options` to replace it"
+                )));
+            }
             [line] => Some(line.clone()),
             _ => {
                 let text = format!("{FSTAB} has several entries for {path}: give `device`");

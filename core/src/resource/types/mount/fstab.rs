@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
-use crate::resource::system::fstab::with_fields;
+use crate::resource::system::fstab::{has_extra_field, with_fields};
 use crate::text::lines;
 use crate::text::mount_table::Entry;
 use crate::text::pieces::Pieces;
@@ -60,7 +60,9 @@ impl Fstab {
             (&[at], Some(wanted)) => {
                 // The line must not hide a file system that an earlier line has mounted.
                 let children = self.find(&self.below, &wanted.point);
-                self.entry(at).as_ref() == Some(wanted) && children.iter().all(|it| *it > at)
+                self.entry(at).as_ref() == Some(wanted)
+                    && !self.is_damaged(names)
+                    && children.iter().all(|it| *it > at)
             }
             (listed, _) => listed.is_empty() && wanted.is_none(),
         }
@@ -93,6 +95,15 @@ impl Fstab {
             self.lines.insert(at, line);
             self.add_to_index(at);
         }
+    }
+
+    /// Whether a line for the mount point has a field too few or too many, so that the fields
+    /// cannot be told apart.
+    pub(super) fn is_damaged(&self, names: &[String]) -> bool {
+        let numbers = self.lines_of(names);
+        numbers
+            .iter()
+            .any(|at| has_shifted_fields(&lines::text(self.lines.get(*at))))
     }
 
     /// Updates the entries for a mount point, changing only the fields in which `new` differs from
@@ -140,6 +151,16 @@ impl Fstab {
     }
 }
 
+/// Whether a line has options in place of its type, a number in place of its options, or an extra
+/// field.
+fn has_shifted_fields(line: &str) -> bool {
+    let is_option = |word: &str| word.contains('=') || OPTIONS.split(' ').any(|it| it == word);
+    let lacks_field = |entry: Entry| {
+        entry.fstype.split(',').any(is_option) || entry.options.parse::<i32>().is_ok()
+    };
+    Entry::parse(line).is_some_and(lacks_field) || has_extra_field(line)
+}
+
 /// The ancestor directories of a path, as defined by [`is_below`].
 fn parents(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').map(|(end, _)| &path[..end])
@@ -150,6 +171,9 @@ pub(super) fn is_below(path: &str, directory: &str) -> bool {
     path.strip_prefix(directory)
         .is_some_and(|rest| rest.starts_with('/'))
 }
+
+/// Common options, which reveal a missing type in a line without numbers.
+const OPTIONS: &str = "ro rw user noauto nofail noatime nodev nosuid noexec _netdev";
 
 #[cfg(test)]
 mod tests {

@@ -13,7 +13,7 @@ use super::header::Header;
 use super::space::Space;
 use super::{ALL, live};
 use crate::collect::CollectSmall;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::fstab::{self, BLOCK, FSTAB, block_device, block_option};
@@ -54,18 +54,31 @@ struct Table {
     by_device: NameMap<Vec<Entry>>,
     /// The device names that may be aliases, such as `UUID=…` or a symlink in `/dev`.
     aliases: Vec<String>,
+    /// The devices whose entry has a field too many.
+    damaged: NameMap<()>,
 }
 
 impl Table {
     fn parse(file: &[u8]) -> Result<Self> {
         let (mut by_device, mut aliases) = (NameMap::<Vec<Entry>>::default(), Vec::new());
-        for entry in lines::split(file).filter_map(swap_entry) {
+        let mut damaged = NameMap::default();
+        for line in lines::split(file) {
+            let Some(entry) = swap_entry(line) else {
+                continue;
+            };
+            if fstab::has_extra_field(&lines::text(line)) {
+                damaged.or_default(&entry.device);
+            }
             if disk::is_device_name(&entry.device) {
                 aliases.push(entry.device.clone());
             }
             by_device.or_default(&entry.device).push(entry);
         }
-        Ok(Self { by_device, aliases })
+        Ok(Self {
+            by_device,
+            aliases,
+            damaged,
+        })
     }
 }
 
@@ -99,6 +112,13 @@ pub(super) fn plan<'a>(
     }
     names.sort_unstable();
     names.dedup();
+    if wanted.is_listed && names.iter().any(|name| table.damaged.get(name).is_some()) {
+        return Err(Error::invalid(format!(
+            "the entry for {} in {FSTAB} has a blank inside a field: correct it, for example with \
+             `line`",
+            wanted.name
+        )));
+    }
     let old = names.iter().filter_map(|name| table.by_device.get(name));
     let old: Vec<&Entry> = old.flatten().collect_small();
     let mut boot = Boot {
