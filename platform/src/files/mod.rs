@@ -302,7 +302,7 @@ impl Files for Linux {
 
     fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool> {
         self.reach(path)?;
-        let target = Target::of(path)?;
+        let target = Target::or_root(path)?;
         self.save_attributes(path)?;
         self.learned.set_in_place(&target, attributes, self.sync)
     }

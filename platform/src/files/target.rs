@@ -40,6 +40,18 @@ impl<'a> Target<'a> {
         })
     }
 
+    /// As [`Target::of`], but also accepts `/`, whose owner and mode can be read and set.
+    pub(super) fn or_root(path: &'a str) -> Result<Self> {
+        if path != "/" {
+            return Self::of(path);
+        }
+        Ok(Self {
+            directory: open_directory(path)?,
+            name: ".",
+            path,
+        })
+    }
+
     /// The status of the file or symlink; `None` if nothing exists.
     pub(super) fn stat(&self) -> Result<Option<FileStat>> {
         match fstatat(&self.directory, self.name, AtFlags::AT_SYMLINK_NOFOLLOW) {

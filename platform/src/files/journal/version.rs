@@ -59,7 +59,7 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
     let mut entry = Map::new();
     entry.insert("path", path);
     entry.insert("mount", remove::mount_point_of(split(path).0));
-    let target = match Target::of(path) {
+    let target = match Target::or_root(path) {
         Err(error) if is_missing(&error) => None,
         _ if real(path)? != path => None,
         target => Some(target?),
