@@ -174,6 +174,12 @@ fn new(kind: &str, point: &str, options: Option<&str>) -> Result<bool> {
             "--root: {point} in the target system is a file or a symlink loop: replace it with an \
              empty directory"
         ))),
+        // The namespaces exist already, so the usual advice would not help.
+        Err(Errno::EPERM) if kind == "proc" => Err(Error::invalid(
+            "--root cannot mount /proc: the kernel refuses that while parts of the present /proc \
+             are covered, as in most containers. Use a privileged container, or copy ccm into the \
+             directory, and run it with chroot",
+        )),
         Err(errno) => Err(refused(errno).doing(format!("mounting {point}"))),
     }
 }

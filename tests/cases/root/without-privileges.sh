@@ -17,6 +17,8 @@ as_user ccm apply --root disk m.yaml >out.txt 2>&1
 [ "$(files)" = "$before" ] || fail "the refused run has written something"
 as_user unshare -r true || { echo "needs user namespaces"; exit 77; }
 # A user gets a new /proc only where one is fully visible, as it is outside of a container.
+as_user unshare -r ccm apply --root disk m.yaml >out.txt 2>&1
+[ $? = 1 ] && grep -q 'cannot mount /proc.*privileged container.*chroot' out.txt || fail "with a covered /proc: $(cat out.txt)"
 mkdir /run/whole && mount -t proc proc /run/whole
 as_user unshare -r ccm apply --root disk m.yaml >out.txt 2>&1 || fail "with unshare -r: $(cat out.txt)"
 [ "$(cat disk/etc/{motd,mark} | xargs)" = "hello 0" ] || fail "the disk was not configured"
