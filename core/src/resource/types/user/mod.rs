@@ -78,7 +78,8 @@ properties! {
     pub struct User {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
-        /// the number; by default the next free one. If it changes, files keep the old number
+        /// the number; by default the next free one above those of all users and groups. If it
+        /// changes, files keep the old number
         uid: Option<i32>,
         /// the primary group; by default a group of the same name
         group: Option<Text>,
