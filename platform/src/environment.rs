@@ -46,6 +46,22 @@ pub(crate) fn proxies() -> Vec<String> {
     all
 }
 
+/// The value of `SOURCE_DATE_EPOCH`; `None` if it is unset or empty.
+pub(crate) fn build_time() -> Result<Option<i64>> {
+    /// The end of the year 9999. A later time was probably given in milliseconds.
+    const LATEST: i64 = 253_402_300_799;
+    let value = std::env::var_os(SOURCE_DATE_EPOCH.name).unwrap_or_default();
+    let text = value.to_string_lossy();
+    match text.parse() {
+        Ok(seconds @ 0..=LATEST) => Ok(Some(seconds)),
+        _ if text.is_empty() => Ok(None),
+        _ => Err(Error::invalid(format!(
+            "SOURCE_DATE_EPOCH must be whole seconds since 1970, as `date +%s` prints them, found \
+             {text:?}"
+        ))),
+    }
+}
+
 /// The working directory of this process.
 ///
 /// # Errors
@@ -117,7 +133,7 @@ variables! {
     NOTIFY_SOCKET: "set by systemd, so that the agent reports its state and answers the watchdog",
     WATCHDOG_PID: "set by systemd, so that the agent reports its state and answers the watchdog",
     WATCHDOG_USEC: "set by systemd, so that the agent reports its state and answers the watchdog",
-    SOURCE_DATE_EPOCH: "the date of the manual pages that ccm prints, in seconds since 1970, instead of today",
+    SOURCE_DATE_EPOCH: "seconds since 1970: the date of a reproducible image with `--root`, and of the manual pages that ccm prints",
 }
 
 /// Returns an XDG base directory: the value of `variable`, or else `in_home` below the home

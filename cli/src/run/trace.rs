@@ -402,6 +402,7 @@ impl Processes for Traced<'_> {
     forward_to_host! {
         fn is_in_chroot(&self) -> bool;
         fn is_offline(&self) -> bool;
+        fn build_time(&self) -> Option<i64>;
         fn working_directory(&self) -> Result<String>;
         fn proxy_variables(&self) -> Vec<String>;
         fn runs(&self) -> u64;

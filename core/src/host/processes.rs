@@ -56,6 +56,13 @@ pub trait Processes {
         false
     }
 
+    /// The time of a reproducible build in seconds since 1970: `SOURCE_DATE_EPOCH`, if
+    /// [`Processes::is_offline`] is true.
+    #[doc(hidden)]
+    fn build_time(&self) -> Option<i64> {
+        None
+    }
+
     /// Sets the running kernel's host name with `sethostname`. Returns `false` if the call is
     /// refused.
     fn set_hostname(&mut self, _name: &str) -> bool {

@@ -66,6 +66,10 @@ impl Processes for Linux {
         root::is_entered()
     }
 
+    fn build_time(&self) -> Option<i64> {
+        root::build_time()
+    }
+
     fn is_in_chroot(&self) -> bool {
         let identity = |path| nix::sys::stat::stat(path).map(|stat| (stat.st_dev, stat.st_ino));
         self.is_offline()

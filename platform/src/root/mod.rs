@@ -22,7 +22,7 @@ use rustix::thread::{
 };
 
 use crate::os::errno::{fault, io_fault};
-use crate::{Linux, facts};
+use crate::{Linux, environment, facts};
 
 mod mounts;
 mod points;
@@ -42,6 +42,8 @@ struct Entered {
     partitions: Value,
     /// A directory in RAM that disappears when the run ends.
     scratch: Option<&'static str>,
+    /// The value of `SOURCE_DATE_EPOCH`.
+    build_time: Option<i64>,
 }
 
 static ENTERED: OnceLock<Entered> = OnceLock::new();
@@ -50,9 +52,10 @@ static ENTERED: OnceLock<Entered> = OnceLock::new();
 /// parent, and `None` in the child. Call this before other threads start.
 ///
 /// # Errors
-/// If the directory is not another system, or the kernel refuses the namespaces. Nothing has been
-/// written then.
+/// If the directory is not another system, `SOURCE_DATE_EPOCH` is not a time, or the kernel refuses
+/// the namespaces. Nothing has been written then.
 pub fn enter(directory: &str) -> Result<Option<u8>> {
+    let build_time = environment::build_time()?;
     if !start::is_the_run() {
         return start::run(directory).map(Some);
     }
@@ -74,6 +77,7 @@ pub fn enter(directory: &str) -> Result<Option<u8>> {
         outer,
         partitions,
         scratch,
+        build_time,
     });
     Ok(None)
 }
@@ -82,6 +86,11 @@ pub fn enter(directory: &str) -> Result<Option<u8>> {
 #[must_use]
 pub fn is_entered() -> bool {
     ENTERED.get().is_some()
+}
+
+/// The time of a reproducible build; `None` without [`enter`].
+pub(crate) fn build_time() -> Option<i64> {
+    ENTERED.get()?.build_time
 }
 
 /// The facts about the file systems of the running machine; `None` without [`enter`].

@@ -108,6 +108,10 @@ impl Linux {
     /// # Errors
     /// If the state directory cannot be written. The next run then downloads more.
     pub fn remember_servers(&mut self) -> Result<()> {
+        // The time and the versions of a server would make two builds of an image differ.
+        if crate::root::build_time().is_some() {
+            return Ok(());
+        }
         // Do not remount a read-only file system only to store this cache.
         if crate::trusted::state().is_some_and(|it| crate::writable::remount::is_needed_for(&it)) {
             return Ok(());

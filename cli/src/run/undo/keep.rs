@@ -106,6 +106,11 @@ impl Setup<'_> {
             return Ok(());
         };
         session.keep_journal(policy);
+        if self.host.build_time().is_some() {
+            let text = "the journal for undo stays in the image, with the time, your paths and \
+                        secrets: remove the folder `journal` from ccm's state before you share it";
+            problem::warn(console, &Error::invalid(text));
+        }
         let (mut trial, mut has_commands) = (None, false);
         if let Some(time) = rollback.confirm_within {
             Memo::set(Some(Memo::Begun));

@@ -14,7 +14,8 @@ pub(crate) const TAIL: usize = 4096;
 /// How the C libraries and apt report a read-only file system.
 const READ_ONLY: [&str; 2] = ["Read-only file system", "read only lock file"];
 
-/// The environment of all commands. It does not depend on the environment of ccm itself.
+/// The environment of all commands. Of the environment of ccm itself, it has only
+/// `SOURCE_DATE_EPOCH`, and only with `--root`.
 pub fn environment(host: &dyn Host) -> Vec<String> {
     environment_of(host.current().0, host)
 }
@@ -23,14 +24,19 @@ pub fn environment(host: &dyn Host) -> Vec<String> {
 pub(crate) fn environment_of(uid: u32, host: &dyn Host) -> Vec<String> {
     let user = host.user_name(uid).unwrap_or_else(|| uid.to_string());
     let home = host.home(uid).unwrap_or_else(|| "/".to_string());
-    Vec::from([
+    let mut variables = Vec::from([
         "PATH=/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin".to_string(),
         "LANG=C".to_string(),
         "LC_ALL=C".to_string(),
         format!("HOME={home}"),
         format!("USER={user}"),
         format!("LOGNAME={user}"),
-    ])
+    ]);
+    variables.extend(
+        host.build_time()
+            .map(|time| format!("SOURCE_DATE_EPOCH={time}")),
+    );
+    variables
 }
 
 /// The end of the output of a command, for [`Error::with_output`].

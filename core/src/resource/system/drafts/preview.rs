@@ -229,6 +229,7 @@ impl Processes for Preview<'_> {
         fn proxy_variables(&self) -> Vec<String>;
         fn is_in_chroot(&self) -> bool;
         fn is_offline(&self) -> bool;
+        fn build_time(&self) -> Option<i64>;
         fn is_writable_for_now(&self, point: &str) -> bool;
         fn hide_in_log(&self, secrets: &Secrets);
         fn stop_requested(&self) -> Option<Stop>;

@@ -222,7 +222,9 @@ fn place_hash(wanted: &Archive) -> String {
 
 /// The hash of the address without its password and signature.
 fn address_hash(wanted: &Archive) -> String {
-    let address = hide_user_info(wanted.url.as_str());
+    // A local source is compared by its content, and its path depends on where the site is.
+    let url = Some(wanted.url.as_str()).filter(|url| address::is_remote(url));
+    let address = hide_user_info(url.unwrap_or_default());
     let (place, query) = address.split_once('?').unwrap_or((&address, ""));
     let kept: Vec<&str> = query
         .split('&')

@@ -171,7 +171,7 @@ impl<'a> Debconf<'a> {
             let is_cleared = question.is_none_or(|it| it.value.is_empty());
             let was_used = record.has(name, answer, question).filter(|_| is_cleared);
             let is_same = was_used.unwrap_or_else(|| {
-                question.is_some_and(|it| has(it, answer) || record.assumes(it, answer))
+                question.is_some_and(|it| has(it, answer)) || record.assumes(name, answer, question)
             });
             // Do not show an answer that the package has cleared: it may contain a password.
             let shown = question.filter(|it| !it.is_secret() && !is_same && was_used.is_none());
@@ -189,8 +189,8 @@ impl<'a> Debconf<'a> {
     /// later changes are detected.
     pub(super) fn lacks_record(self, host: &dyn Host) -> Result<bool> {
         let (record, mut lacks) = (Record::read(self.name, host)?, false);
-        self.each(host, &mut |_, answer, question| {
-            lacks |= question.is_some_and(|it| record.assumes(it, answer));
+        self.each(host, &mut |name, answer, question| {
+            lacks |= record.assumes(name, answer, question);
         })?;
         Ok(lacks)
     }
@@ -240,6 +240,7 @@ impl<'a> Debconf<'a> {
         if differs || old.exists || self.lacks_record(host)? {
             self.record(Stage::Configured, host)?;
         }
+        let is_preseeded = self.scope.known.preseeded.borrow().contains(self.name);
         self.each(host, &mut |name, answer, question| {
             let Some(it) = question else { return };
             // Warn about an unrecorded cleared answer, which may have been discarded instead of
@@ -248,6 +249,7 @@ impl<'a> Debconf<'a> {
             let is_doubtful = it.value.is_empty()
                 && !answer.is_empty()
                 && !(differs && it.is_secret())
+                && !(is_preseeded && old.is_withheld(name))
                 && old.has(name, answer, question).is_none();
             if it.kind.is_empty() {
                 let text = format!("no package has the debconf question {name}: see debconf-show {package}");
@@ -360,14 +362,15 @@ impl<'a> Debconf<'a> {
     }
 
     fn record(self, stage: Stage, host: &mut dyn Host) -> Result<()> {
-        let (mut record, random) = (Record::read(self.name, host)?, host.random());
+        let mut record = Record::read(self.name, host)?;
+        let random = host.build_time().is_none().then(|| host.random());
         record.is_unfinished = stage == Stage::Unfinished;
         if !record.is_unfinished {
             self.each(host, &mut |name, answer, question| {
                 let may_clear =
                     |it: &Question| it.is_secret() || it.value.is_empty() && !answer.is_empty();
                 let is_needed = stage == Stage::Preseeded || question.is_none_or(may_clear);
-                record.set(name, is_needed.then_some(answer), &random);
+                record.set(name, is_needed.then_some(answer), random);
             })?;
         }
         record.write(self.name, host)

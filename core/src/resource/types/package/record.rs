@@ -2,6 +2,8 @@
 //! reconfiguration is unfinished, and which answers the package has cleared after use.
 //!
 //! The file may have the line `unfinished`, and has `QUESTION SALT DIGEST` for each such answer.
+//! A reproducible image has `QUESTION withheld` instead: a random salt would make two builds
+//! differ, and with a fixed one, a table of guesses would work for every image.
 
 use alloc::format;
 use alloc::string::String;
@@ -45,21 +47,36 @@ impl Record {
         answer: &str,
         question: Option<&Question>,
     ) -> Option<bool> {
+        if self.is_withheld(name) && answer.is_empty() {
+            return Some(false);
+        }
         let (salt, digest) = self.digests.get(name)?.split_once(' ')?;
         let counts = salt.starts_with(ANY_TYPE) || question.is_none_or(Question::is_secret);
         counts.then(|| salted(salt, answer) == digest)
     }
 
     /// Whether to assume that a cleared password is correct. That applies to packages that ccm has
-    /// never configured, since reconfiguring could reset their data.
-    pub(super) fn assumes(&self, question: &Question, answer: &str) -> bool {
-        !self.exists && question.is_secret() && question.value.is_empty() && !answer.is_empty()
+    /// never configured, since reconfiguring could reset their data, and to withheld answers.
+    pub(super) fn assumes(&self, name: &str, answer: &str, question: Option<&Question>) -> bool {
+        let is_unknown = !self.exists && question.is_some_and(Question::is_secret);
+        let is_cleared = question.is_none_or(|it| it.value.is_empty()) && !answer.is_empty();
+        is_cleared && (is_unknown || self.is_withheld(name))
     }
 
-    /// Records a salted digest of the answer, or removes it if `answer` is `None`.
-    pub(super) fn set(&mut self, name: &str, answer: Option<&str>, random: &[u8]) {
-        let salt = format!("{ANY_TYPE}{}", hex(random));
-        let digest = answer.map(|answer| format!("{salt} {}", salted(&salt, answer)));
+    /// Whether the answer to the question `name` was given, but not recorded.
+    pub(super) fn is_withheld(&self, name: &str) -> bool {
+        self.digests.get(name).is_some_and(|it| it == WITHHELD)
+    }
+
+    /// Records a salted digest of the answer, or removes it if `answer` is `None`. Without
+    /// `random`, the digest is withheld, unless the answer is empty.
+    pub(super) fn set(&mut self, name: &str, answer: Option<&str>, random: Option<[u8; 16]>) {
+        let random = random.or((answer == Some("")).then_some([0; 16]));
+        let salt = random.map(|random| format!("{ANY_TYPE}{}", hex(&random)));
+        let digest = answer.map(|answer| match salt {
+            Some(salt) => format!("{salt} {}", salted(&salt, answer)),
+            None => WITHHELD.into(),
+        });
         self.digests.insert(name.into(), digest.unwrap_or_default());
     }
 
@@ -80,6 +97,7 @@ fn salted(salt: &str, answer: &str) -> String {
     sha256([salt, answer].concat().as_bytes())
 }
 
+const WITHHELD: &str = "withheld";
 const UNFINISHED: &str = "unfinished\n";
 /// The salt prefix that marks a digest as valid for any question type. Digests from version 0.3.0
 /// lack it and apply only to passwords.

@@ -91,14 +91,16 @@ pub(super) fn unlocked(field: &str) -> &str {
     }
 }
 
-/// Today's date in days since 1970, for the last-change field of `/etc/shadow`.
+/// Today's date in days since 1970, or that of a reproducible build, for the last-change field of
+/// `/etc/shadow`.
 fn today(host: &dyn Host) -> String {
     // Leave the field empty if the clock is not set: a date near 1970 would force an immediate
-    // password change.
-    match host.now().seconds / 86_400 {
-        ..=10_000 => String::new(),
-        days => days.to_string(),
-    }
+    // password change. So would the day 0 of a build.
+    let days = match host.build_time() {
+        Some(seconds) => Some(seconds / 86_400).filter(|days| *days > 0),
+        None => Some(host.now().seconds / 86_400).filter(|days| *days > 10_000),
+    };
+    days.map(|days| days.to_string()).unwrap_or_default()
 }
 
 /// Whether `text` is a hash such as `$6$salt$…`, or a no-password marker such as `!` or `*`. DES
