@@ -74,11 +74,15 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     let known = &stage.session.known;
     known.begin_manifest(&plan.resources, &resolve);
     undo::record::announce_subscribers(plan, run, stage);
+    let private = stage.private();
     if run.within.is_none() && !run.mode.health_only {
-        let loaded = stage.session.pending.load(run, &*stage.host);
+        let loaded = stage
+            .session
+            .pending
+            .load(plan, run, &private, &*stage.host);
         pending::warn(loaded, stage.observer);
     }
-    stage.session.pending.enter(plan, run);
+    stage.session.pending.enter(plan, run, &private);
 }
 
 /// Records and reports the event of a resource.

@@ -12,6 +12,7 @@ use sha2::{Digest, Sha256};
 use super::undo::Stored;
 use super::{Fields, Planned, Purpose, Ready, Type};
 use crate::collect::CollectSmall;
+use crate::text::secret::Secrets;
 use crate::value::Value;
 use crate::value::json::{self, JsonStyle};
 
@@ -108,16 +109,16 @@ impl Planned {
 
     /// A digest of the command's properties and its `each` item. The item's key or index is left
     /// out, so reordering the list does not change the digest.
-    pub(crate) fn command_digest(&self) -> String {
+    pub(crate) fn command_digest(&self, hidden: &Secrets) -> String {
         let item = self.common.entry.iter().map(|it| it.item().clone());
         let values: Vec<_> = flatten(self.own.shown(Purpose::Render))
             .chain(item)
             .collect_small();
-        short_digest(&values)
+        digest_without(values, hidden)
     }
 
     /// A digest of the alias and the entry of `each`; empty if the resource has neither.
-    pub(crate) fn label_digest(&self) -> String {
+    pub(crate) fn label_digest(&self, hidden: &Secrets) -> String {
         // Identify a list entry by its item, since its index changes when other entries are added
         // or removed.
         let entry = self.common.entry.iter().map(|it| match it.key() {
@@ -130,17 +131,14 @@ impl Planned {
         if values.is_empty() {
             String::new()
         } else {
-            short_digest(&values)
+            digest_without(values, hidden)
         }
     }
 
     /// A digest of the `data` of an `apply`.
-    pub(crate) fn data_digest(&self) -> String {
-        short_digest(
-            get(&self.own.shown(Purpose::Render), "data")
-                .cloned()
-                .as_slice(),
-        )
+    pub(crate) fn data_digest(&self, hidden: &Secrets) -> String {
+        let data = get(&self.own.shown(Purpose::Render), "data").cloned();
+        digest_without(Vec::from_iter(data), hidden)
     }
 }
 
@@ -163,9 +161,17 @@ fn add_keys(values: &Value, keys: &mut Vec<Value>) {
     }
 }
 
+/// A [`short_digest`] that does not depend on the `hidden` secrets.
+fn digest_without(mut values: Vec<Value>, hidden: &Secrets) -> String {
+    for value in values.iter_mut().filter(|_| !hidden.is_empty()) {
+        *value = hidden.hide_member(value, &[]);
+    }
+    short_digest(&values)
+}
+
 /// A digest for a private state file. It has only 24 bits, so that many secrets have the same
 /// digest, and none can be recovered.
-fn short_digest(values: &[Value]) -> String {
+pub(crate) fn short_digest(values: &[Value]) -> String {
     format!("{:x}", hash(values) >> 40)
 }
 

@@ -64,6 +64,17 @@ impl Due {
         self.only.is_none() && self.origins.contains(origin) && !self.done.iter().any(is_affected)
     }
 
+    /// Adds the record of another resource that is stored under the same name.
+    pub(super) fn merge(&mut self, other: Self) {
+        self.origins.extend(other.origins);
+        self.done.retain(|entry| other.done.contains(entry));
+        match (&mut self.only, other.only) {
+            (Some(only), Some(more)) => only.extend(more),
+            (only, _) => *only = None,
+        }
+        self.owed.extend(other.owed);
+    }
+
     pub(super) fn to_value(&self) -> Value {
         let mut map = Map::new();
         let origins = Some(&self.origins).filter(|_| !self.is_old());

@@ -22,6 +22,7 @@
 
 mod due;
 mod numbered;
+mod redaction;
 mod route;
 mod save;
 mod store;
@@ -36,16 +37,17 @@ use alloc::vec::Vec;
 
 use self::due::{Changes, scoped};
 use self::numbered::Numbered;
+use self::redaction::{IMAGE, Redacted};
 use self::route::{Application, Index};
 use self::store::Store;
 use self::subscribers::{Followed, Subscriber};
 use super::{Event, Note, Observer, Plan, Run, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Result;
-use crate::host::Files;
+use crate::host::{Files, Host};
 use crate::resource::{Common, Identity, Planned, Ready, Reference, Type};
 use crate::roster::aliases_of;
-use crate::text::secret::hide_user_info;
+use crate::text::secret::{Secrets, hide_user_info};
 use crate::value::{NameMap, Text};
 
 /// The changes that some subscriber has not handled yet. Resources are identified by `type#name` or
@@ -53,8 +55,16 @@ use crate::value::{NameMap, Text};
 #[derive(Debug, Default)]
 pub(super) struct Pending {
     store: Store,
-    /// The manifest that was given to `ccm apply`.
+    /// The name of the record of the manifest that was given to `ccm apply`.
     manifest: Text,
+    /// Whether this is a run with `--root`.
+    is_image: bool,
+    /// Whether routes avoid digests of secrets, as in the records that `--root` creates.
+    redacts_routes: bool,
+    /// The stored name of each resource that has a secret in its name.
+    stored_names: NameMap<Text>,
+    /// The stored names whose changes were copied to the real names of resources.
+    matched: BTreeSet<Text>,
     /// The changes that earlier runs of the manifest have left pending, and this run has not
     /// handled.
     left: Changes,
@@ -174,10 +184,22 @@ impl Pending {
     ///
     /// # Errors
     /// When a file cannot be read or is damaged. The other files are still loaded.
-    pub(super) fn load(&mut self, run: &Run, files: &dyn Files) -> Result<()> {
-        let manifest = run.chain.first().map_or("", |name| &**name);
-        self.manifest = Text::from(&*hide_user_info(manifest));
-        let result = self.store.load(files);
+    pub(super) fn load(
+        &mut self,
+        plan: &Plan,
+        run: &Run,
+        private: &Secrets,
+        host: &dyn Host,
+    ) -> Result<()> {
+        let result = self.store.load(host);
+        self.is_image = host.is_offline();
+        let has_image = self.store.written().keys().any(|it| it.starts_with(IMAGE));
+        let path = run.chain.first().map_or("", |name| &**name);
+        self.manifest = Text::from(&*hide_user_info(path));
+        if self.is_image || has_image {
+            self.manifest = self.record_name(plan, private, host);
+        }
+        self.redacts_routes = has_image || self.manifest.starts_with(IMAGE);
         for (manifest, changes) in self.store.written().iter() {
             if *manifest == self.manifest {
                 self.left = changes.clone();
@@ -220,12 +242,15 @@ impl Pending {
     }
 
     /// Reads the subscriptions of a manifest that is about to run.
-    pub(super) fn enter(&mut self, plan: &Plan, run: &Run) {
+    pub(super) fn enter(&mut self, plan: &Plan, run: &Run, private: &Secrets) {
         if self.store.directory.is_none() {
             return;
         }
         let mut open = self.open.pop().unwrap_or_default();
-        (open.children, open.is_real) = (open.application.children(plan), run.mode.changes());
+        let hidden = self.redacts_routes.then(|| private.clone());
+        open.children = open.application.children(plan, &hidden.unwrap_or_default());
+        open.is_real = run.mode.changes();
+        self.redact_names(plan, private);
         if !self.left.is_empty() {
             let own = plan
                 .resources
@@ -250,13 +275,21 @@ impl Pending {
             .iter()
             .filter(|it| !it.common.subscribe.is_empty())
             .collect_small();
-        for (resource, suffix) in all.iter().zip(subscribers::suffixes(&all)) {
-            self.add_subscriber(resource, suffix, &open);
+        let suffixes = subscribers::suffixes(&all);
+        let redacted = Redacted::of(&all, &suffixes, private);
+        for ((resource, suffix), redacted) in all.iter().zip(suffixes).zip(redacted) {
+            self.add_subscriber(resource, suffix, redacted, &open);
         }
         self.open.push(open);
     }
 
-    fn add_subscriber(&mut self, resource: &Planned, suffix: String, open: &Open) {
+    fn add_subscriber(
+        &mut self,
+        resource: &Planned,
+        suffix: String,
+        redacted: Option<Redacted>,
+        open: &Open,
+    ) {
         let at = self.subscribers.len();
         self.by_address.insert(address(&resource.common), at);
         self.subscribers.push(Subscriber {
@@ -264,6 +297,7 @@ impl Pending {
             application: open.application.clone(),
             name: resource.id().into(),
             suffix,
+            redacted,
             old_name: self
                 .numbered
                 .as_mut()
@@ -367,7 +401,7 @@ impl Pending {
             return false;
         };
         let subscriber = &self.subscribers[at];
-        if self.owed.contains(&subscriber.entry("")) {
+        if subscriber.is_among(&self.owed, "") {
             return true;
         }
         subscriber.followed.iter().any(|(name, followed)| {
@@ -514,8 +548,7 @@ impl Pending {
             Identity::of(resource).subscriber
         ));
         subscriber.served_as = Some(effect.clone());
-        let own = subscriber.entry("");
-        let was_owed = self.owed.remove(&own);
+        let was_owed = subscriber.remove_from(&mut self.owed);
         for (name, Followed { scope, is_left }) in subscriber.followed.iter() {
             let scope = &*scope.route;
             let entry = subscriber.entry(scope);
@@ -542,7 +575,7 @@ impl Pending {
                 let entry = subscriber.foreign_entry(scope);
                 is_first = true;
                 due.only.iter_mut().for_each(|only| _ = only.remove(&entry));
-                due.owed.remove(&own);
+                subscriber.remove_from(&mut due.owed);
                 due.done.insert(entry.clone());
             }
         }

@@ -13,11 +13,14 @@
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::rc::Rc;
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::due::Changes;
+use super::due::{Changes, Due};
 use crate::collect::CollectSmall;
 use crate::engine::{Plan, wildcard};
+use crate::resource::Planned;
+use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::{NameMap, Text};
 
 /// The origin of a change that may have happened in any manifest of the run.
@@ -37,18 +40,36 @@ pub(super) struct Application {
 
 impl Application {
     /// Creates an [`Application`] for each `apply` resource in the plan, paired with the resource's
-    /// index.
-    pub(super) fn children(self: &Rc<Self>, plan: &Plan) -> Vec<(usize, Rc<Self>)> {
+    /// index. A digest depends on the `hidden` secrets only if nothing else tells two applications
+    /// apart.
+    pub(super) fn children(
+        self: &Rc<Self>,
+        plan: &Plan,
+        hidden: &Secrets,
+    ) -> Vec<(usize, Rc<Self>)> {
         let (mut children, mut counts) = (Vec::new(), NameMap::<usize>::default());
-        let mut labels = NameMap::<usize>::default();
+        let none = Secrets::default();
+        let digests = |apply: &Planned| -> [String; 3] {
+            let data = (!hidden.is_empty()).then(|| apply.data_digest(hidden));
+            [
+                apply.label_digest(hidden),
+                data.unwrap_or_default(),
+                apply.label_digest(&none),
+            ]
+        };
+        let mut uses = <[NameMap<usize>; 3]>::default();
         for (_, apply) in plan.applies() {
-            *labels.or_default(&(apply.id() + &apply.label_digest())) += 1;
+            for (uses, digest) in uses.iter_mut().zip(digests(apply)) {
+                *uses.or_default(&(apply.id() + &digest)) += 1;
+            }
         }
         for (index, apply) in plan.applies() {
-            let (name, mut digest) = (apply.id(), apply.label_digest());
-            if digest.is_empty() || labels.get(&[&*name, &digest].concat()) != Some(&1) {
-                digest = apply.data_digest();
-            }
+            let id = apply.id();
+            let unique = uses.iter().zip(digests(apply)).find(|(uses, digest)| {
+                !digest.is_empty() && uses.get(&[&*id, digest].concat()) == Some(&1)
+            });
+            let digest = unique.map_or_else(|| apply.data_digest(&none), |(_, digest)| digest);
+            let name = hide_credentials(&id).into_owned();
             let role = [&*self.route, &name].concat();
             let count = counts.or_default(&[&*name, &digest].concat());
             *count += 1;
@@ -89,22 +110,34 @@ impl Index {
     pub(super) fn of(changes: &Changes) -> Self {
         let mut index = Self::default();
         for (name, due) in changes.iter() {
-            index.add("", name);
-            if due.is_old() {
-                index.add(EVERYWHERE, name);
-            } else if name.contains("#/") {
-                // Match paths in every manifest: a path names the same file even if its resource
-                // has moved to another role.
-                index.add(ANYWHERE, name);
-            }
-            for origin in &due.origins {
-                index.add(origin, name);
-            }
-            for route in due.origins.iter().chain(due.only.iter().flatten()) {
-                index.stored.or_default(route).push(name.clone());
-            }
+            index.add_change(name, due);
         }
         index
+    }
+
+    /// Adds a change whose name became known after the manifests of `callers` had started.
+    pub(super) fn add_late(&mut self, name: &Text, due: &Due, callers: &[&str]) {
+        self.add_change(name, due);
+        for route in callers {
+            self.add(route, name);
+        }
+    }
+
+    fn add_change(&mut self, name: &Text, due: &Due) {
+        self.add("", name);
+        if due.is_old() {
+            self.add(EVERYWHERE, name);
+        } else if name.contains("#/") {
+            // Match paths in every manifest: a path names the same file even if its resource
+            // has moved to another role.
+            self.add(ANYWHERE, name);
+        }
+        for origin in &due.origins {
+            self.add(origin, name);
+        }
+        for route in due.origins.iter().chain(due.only.iter().flatten()) {
+            self.stored.or_default(route).push(name.clone());
+        }
     }
 
     fn add(&mut self, route: &str, name: &Text) {

@@ -30,7 +30,8 @@ impl Pending {
         files: &mut dyn Files,
     ) -> Result<()> {
         let written = self.store.written().get(&self.manifest);
-        let is_written = |(name, origin): &(Text, Text)| match written.and_then(|it| it.get(name)) {
+        let stored = |name: &Text| written?.get(self.stored_name(name));
+        let is_written = |(name, origin): &(Text, Text)| match stored(name) {
             Some(due) if due.only.is_none() => due.covers(origin),
             _ => !self.is_followed(name),
         };
@@ -53,6 +54,7 @@ impl Pending {
             changing.push((EVERYTHING.into(), ANYWHERE.into()));
         }
         for (name, origin) in changing {
+            let name = self.stored_name(&name).clone();
             let mut due = Due::reopened(changes.get(&name), &|scope| origin.starts_with(scope));
             due.origins.insert(origin);
             changes.insert(name, due);
@@ -89,7 +91,7 @@ impl Pending {
             return Ok(());
         }
         for (manifest, changes) in self.others.iter() {
-            self.store.write(manifest, changes, files)?;
+            self.store.write(manifest, &self.redacted(changes), files)?;
         }
         let mut rest = Changes::default();
         for (name, due) in self.all_changes().iter() {
@@ -110,7 +112,8 @@ impl Pending {
                 rest.insert(name.clone(), due);
             }
         }
-        self.store.write(&self.manifest, &rest, files)
+        self.store
+            .write(&self.manifest, &self.redacted(&rest), files)
     }
 
     /// Merges the pending changes from earlier runs with the changes of this run.
@@ -139,6 +142,8 @@ impl Pending {
         let (mut waiting, mut done) = (BTreeSet::new(), BTreeSet::new());
         // The manifests in which the waiting subscribers resolve `name`.
         let mut scopes = BTreeSet::<Text>::new();
+        // The subscribers with a secret that need no refresh, and the shared entries of the others.
+        let (mut redacted, mut unfinished) = (Vec::new(), BTreeSet::new());
         // Whether subscribers other than those in `waiting` may still need a refresh.
         let mut is_open = self.has_lost_subscriber || self.unread.len() > FEW;
         for at in self.by_name.get(name).into_iter().flatten() {
@@ -155,14 +160,26 @@ impl Pending {
                 // A subscriber that the run has not reached may mean another resource of this name.
                 let in_own_manifest = scoped(&subscriber.application.route, name);
                 if followed.is_some() || self.change(&in_own_manifest).is_some() {
+                    subscriber.remove_from(&mut due.owed);
                     due.owed.insert(subscriber.entry(""));
                 }
-                is_open |= !subscriber.is_met;
+                is_open |= !subscriber.is_met || subscriber.waiting_names(&due).next().is_none();
                 waiting.extend(subscriber.waiting_names(&due));
                 scopes.insert(scope.into());
+                unfinished.extend(subscriber.shared_entry(""));
+            } else if let Some(shared) = subscriber.shared_entry(scope) {
+                redacted.push((subscriber, scope, shared));
             } else {
                 done.insert(subscriber.entry(scope));
             }
+        }
+        // If all commands that differ only in a secret are done, one entry without a digest says so.
+        for (subscriber, scope, shared) in redacted {
+            let own = subscriber.entry(scope);
+            due.done.remove(&subscriber.plain_entry(scope));
+            due.done.remove(&own);
+            let are_all_done = self.wildcards == 0 && !subscriber.is_among(&unfinished, "");
+            done.insert(if are_all_done { shared } else { own });
         }
         for (child, is_skipped) in self
             .unread
