@@ -173,7 +173,7 @@ impl Pending {
                 done.insert(subscriber.entry(scope));
             }
         }
-        // If all commands that differ only in a secret are done, one entry without a digest says so.
+        // If all commands that differ only in a secret are done, their shared entry says so.
         for (subscriber, scope, shared) in redacted {
             let own = subscriber.entry(scope);
             due.done.remove(&subscriber.plain_entry(scope));
