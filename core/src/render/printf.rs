@@ -49,12 +49,13 @@ fn skip_options(directive: &str) -> &str {
 
 fn converted(verb: char, value: &Value) -> Result<Value> {
     Ok(match (verb, as_integer(value)) {
-        ('s' | 'q' | 'v', Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_)) => {
+        ('s' | 'q', Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_)) => {
             as_text(value)
         }
         ('e' | 'E' | 'f' | 'g' | 'G', Value::Int(int)) => Value::Float(int.as_f64()),
         ('e' | 'E' | 'f' | 'g' | 'G', fitting @ Value::Float(_))
         | ('d' | 'x' | 'X' | 'o' | 'b' | 'c', fitting @ Value::Int(_))
+        | ('v', fitting @ (Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_)))
         | ('t', fitting @ Value::Bool(_)) => fitting,
         _ => {
             return Err(Error::invalid(format!(
