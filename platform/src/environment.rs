@@ -103,7 +103,7 @@ variables! {
     HTTP_PROXY: "the proxy for `http`",
     ALL_PROXY: "the proxy for both, if theirs is not set",
     NO_PROXY: "hosts, domains and networks that are reached without a proxy",
-    PATH: "where programs are searched; if it is not set, in the usual directories",
+    PATH: "where programs are searched first. The usual directories follow, unless it is set and has none of them",
     HOME: "the home directory, for `~` and for the directories of a user who is not root",
     XDG_CONFIG_HOME: "the configuration directory of a user, instead of `~/.config`",
     XDG_DATA_HOME: "the data directory of a user, instead of `~/.local/share`; `--host` looks for builds in its `ccm/binaries`",

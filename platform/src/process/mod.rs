@@ -257,11 +257,8 @@ pub(crate) fn find(program: &str, search: Option<&str>) -> Option<String> {
         // Do not check a relative path: it is resolved in the command's working directory.
         return (!program.starts_with('/') || is_executable(program)).then(|| program.to_owned());
     }
-    let own = match search {
-        // Ignore `PATH` with `--root`: it describes the running machine.
-        None if !root::is_entered() => environment::PATH.value(),
-        _ => None,
-    };
+    // Ignore `PATH` with `--root`: it describes the running machine.
+    let own = (search.is_none() && !root::is_entered()).then(own_search_path);
     let folders = search
         .or(own.as_deref())
         .unwrap_or(DEFAULT_PATH)
@@ -270,6 +267,23 @@ pub(crate) fn find(program: &str, search: Option<&str>) -> Option<String> {
     folders
         .map(|folder| format!("{}/{program}", folder.trim_end_matches('/')))
         .find(|path| is_executable(path))
+}
+
+/// The caller's `PATH`, followed by the default directories, some of which the `PATH` of cron or of
+/// an ordinary user lacks. A `PATH` with none of them is meant to hide the machine's programs, such
+/// as its package manager, so it is not extended.
+pub(crate) fn own_search_path() -> String {
+    let is_default = |folder: &str| DEFAULT_PATH.split(':').any(|default| default == folder);
+    match environment::PATH.value() {
+        Some(own)
+            if own
+                .split(':')
+                .any(|folder| is_default(folder.trim_end_matches('/'))) =>
+        {
+            format!("{own}:{DEFAULT_PATH}")
+        }
+        own => own.unwrap_or_else(|| DEFAULT_PATH.into()),
+    }
 }
 
 /// The search path if no other is given.

@@ -124,7 +124,7 @@ impl Encryption {
                 error.locked()
             }
         };
-        let path = process::find(program, environment::PATH.value().as_deref());
+        let path = process::find(program, Some(&process::own_search_path()));
         let path = path.ok_or_else(|| failed(&format!("{program} is not installed")))?;
         words[0] = &path;
         let filter = Filter {

@@ -58,7 +58,7 @@ properties! {
     ///
     /// It does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a standard
     /// `PATH` and the locale `C`. Without a shell or `path`, the program itself is searched in
-    /// ccm's own `PATH`.
+    /// ccm's own `PATH`, and then in the [usual directories](environment.md).
     ///
     /// ## Where commands run
     ///
