@@ -76,6 +76,7 @@ pub(crate) struct RunState {
     pub(super) sections: uci::Declared,
     /// The users of the cron jobs.
     pub(super) job_users: cron::Users,
+    pub(super) system_jobs: cron::SystemJobs,
     /// The desired state of the resources so far, for conflict detection.
     pub(crate) conflicts: RefCell<RunConflicts>,
 }
@@ -164,6 +165,11 @@ impl Known {
         let mut jobs = self.jobs.borrow_mut();
         let is_repeated = jobs.get(name).is_some();
         jobs.insert(name.clone(), is_repeated);
+    }
+
+    /// Whether a resource manages a cron job of this name.
+    pub(super) fn has_job(&self, name: &str) -> bool {
+        self.jobs.borrow().get(name).is_some()
     }
 
     /// Whether several resources manage a cron job of this name.

@@ -29,12 +29,14 @@ use crate::resource::{
 use crate::value::Text;
 
 mod command;
+mod copies;
 mod daemon;
 mod place;
 mod schedule;
 mod table;
 mod users;
 
+pub(crate) use copies::SystemJobs;
 use daemon::{Daemon, Dialect};
 use place::{Place, users_in};
 use table::{Job, Table};
@@ -56,6 +58,9 @@ properties! {
     /// stay, and the job is then marked with `# ccm NAME`. If /etc/cron.d/NAME has only one
     /// line, ccm takes that line for the job. Before it replaces a command that it has no
     /// record of, it keeps the file in /var/lib/ccm/backups, and warns.
+    ///
+    /// With BusyBox, a line with the same schedule and command becomes the job. ccm edits no
+    /// other crontab: it warns if one has the same job.
     ///
     /// If the command has a secret, a file that all users could read gets the mode 0600.
     ///
@@ -187,6 +192,10 @@ impl Resource for Cron {
         let job = Job {
             name: &common.name,
             has_own_file,
+            key: line
+                .as_ref()
+                .and_then(|_| self.key(false))
+                .filter(|_| !has_own_file),
             line: line.transpose().ok()?,
         };
         let table = Table::of(&Rc::new(old.into()));
@@ -262,6 +271,12 @@ impl Resource for Cron {
         seen.warning.clone()
     }
 
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        let daemon = Daemon::of(cx.known, host).ok();
+        let daemon = daemon.filter(|daemon| daemon.reads_folder && self.ensure == Ensure::Present);
+        Vec::from_iter(daemon.and_then(|daemon| self.copy_warning(&daemon, cx, host)))
+    }
+
     fn deltas(
         &self,
         cx: &Context<'_, Self>,
@@ -325,6 +340,7 @@ impl Cron {
         }
         self.require_support(daemon, cx, host)?;
         place.job.line = Some(self.line(daemon.dialect, tables.is_none())?);
+        place.job.key = tables.and_then(|_| self.key(false));
         let typed = self.command.as_deref().unwrap_or_default();
         if host.private_values().hide(typed) != typed {
             place.make_private();

@@ -54,6 +54,7 @@ impl<'a> Place<'a> {
                 name,
                 has_own_file: owner.is_none(),
                 line: None,
+                key: None,
             },
             path,
             file,

@@ -43,6 +43,22 @@ pub(super) fn translate(schedule: &str, dialect: Dialect) -> Option<String> {
     })
 }
 
+/// One spelling for a schedule, without words, names and leading zeros; `None` if it is not valid.
+pub(super) fn normalized(schedule: &str) -> Option<String> {
+    let (plain, mut result) = (translate(schedule, Dialect::BusyBox)?, String::new());
+    for (field, text) in FIELDS.iter().zip(plain.split_ascii_whitespace()) {
+        for part in text.split_inclusive([',', '-', '/']) {
+            let word = part.trim_end_matches([',', '-', '/']);
+            result += &field
+                .value(word)
+                .map_or_else(|| word.into(), |value| value.to_string());
+            result += part.strip_prefix(word)?;
+        }
+        result.push(' ');
+    }
+    Some(result)
+}
+
 /// The message for a schedule that is not valid.
 pub(super) fn expected() -> String {
     format!(

@@ -2,13 +2,15 @@
 //!
 //! A managed job ends with the marker `# ccm NAME`, so job and marker are always moved or deleted
 //! together. Two forms written by version 0.1.0 are also recognised: a job on the line below its
-//! marker, and the only line of `/etc/cron.d/NAME`.
+//! marker, and the only line of `/etc/cron.d/NAME`. In a user's crontab, unmarked lines that equal a
+//! job are adopted.
 
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::copies::{key_of_line, split_comment};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::Deltas;
@@ -24,6 +26,8 @@ pub(super) struct Table {
     lines: Pieces,
     /// The ids of the lines that belong to each job, by job name.
     marked: NameMap<Vec<usize>>,
+    /// The ids of the other jobs' lines, by their key: see [`super::copies`].
+    others: NameMap<Vec<usize>>,
 }
 
 /// The desired state of a job in one crontab.
@@ -33,6 +37,8 @@ pub(super) struct Job<'a> {
     pub(super) has_own_file: bool,
     /// The job's line, without marker or line ending; `None` if the job must be absent.
     pub(super) line: Option<String>,
+    /// The key of the unmarked lines that are adopted.
+    pub(super) key: Option<String>,
 }
 
 impl Document for Table {
@@ -52,6 +58,7 @@ impl Document for Table {
 impl Table {
     pub(super) fn of(file: &Bytes) -> Self {
         let mut marked = NameMap::<Vec<usize>>::default();
+        let mut others = NameMap::<Vec<usize>>::default();
         let mut above: Option<String> = None;
         for (at, line) in lines::split(file).enumerate() {
             let line = lines::text(line);
@@ -67,16 +74,40 @@ impl Table {
                     Some(numbers) => numbers.push(at),
                     None => drop(marked.insert(name.into(), Vec::from([at]))),
                 }
+            } else if let Some(key) = key_of_line(&line) {
+                others.or_default(&key).push(at);
             }
         }
         Self {
             lines: Pieces::of_lines(file, 0),
             marked,
+            others,
         }
     }
 
-    /// The indices of the lines that belong to `job`.
+    /// The indices of the lines that belong to `job`, in ascending order.
     pub(super) fn lines_of(&self, job: &Job<'_>) -> Vec<usize> {
+        let mut all = [self.managed_lines(job), self.adopted_lines(job)].concat();
+        all.sort_unstable();
+        all
+    }
+
+    /// The indices of the unmarked lines with this key.
+    pub(super) fn unmarked_lines(&self, key: &str) -> Vec<usize> {
+        self.lines
+            .positions(self.others.get(key).map_or(&[], |ids| ids))
+    }
+
+    /// The keys of the unmarked jobs.
+    pub(super) fn unmarked_keys(&self) -> impl Iterator<Item = &str> {
+        self.others.iter().map(|(key, _)| &**key)
+    }
+
+    fn adopted_lines(&self, job: &Job<'_>) -> Vec<usize> {
+        (job.key.as_ref()).map_or_else(Vec::new, |key| self.unmarked_lines(key))
+    }
+
+    fn managed_lines(&self, job: &Job<'_>) -> Vec<usize> {
         match self.marked.get(job.name) {
             Some(ids) => self.lines.positions(ids),
             None if job.has_own_file => self.unmarked(job).into_iter().collect_small(),
@@ -139,6 +170,11 @@ impl Table {
             .then(|| command_of(&lines::text(self.lines.get(0))))
     }
 
+    /// Whether the file is a single job line, as ccm writes it.
+    pub(super) fn is_lone_job(&self) -> bool {
+        is_lone_job(&self.to_bytes())
+    }
+
     /// Whether any line is a job.
     pub(super) fn has_jobs(&self) -> bool {
         (0..self.lines.len()).any(|at| is_job(&lines::text(self.lines.get(at))))
@@ -176,9 +212,23 @@ impl Table {
             above.is_some_and(|at| is_mark(&lines::text(self.lines.get(at))))
         };
         let concerns_others = job.has_own_file || numbers.iter().any(is_below_other);
+        let first = self.managed_lines(job).first().or(numbers.first()).copied();
+        let comment_of = |at: &usize| split_comment(&lines::text(self.lines.get(*at))).1;
+        let comments: Vec<String> = self
+            .adopted_lines(job)
+            .iter()
+            .map(comment_of)
+            .collect_small();
         self.lines.remove(&numbers);
         self.lines.end_line_before(self.lines.len(), b"\n");
-        let at = numbers.first().copied().unwrap_or(self.lines.len());
+        let mut at = first.map_or(self.lines.len(), |first| {
+            first - numbers.partition_point(|number| *number < first)
+        });
+        // The marker takes the place of an adopted line's comment, which moves above the job.
+        for comment in comments.iter().filter(|comment| !comment.is_empty()) {
+            self.lines.insert(at, format!("{comment}\n").as_bytes());
+            at += 1;
+        }
         let new = wanted.map(|line| self.lines.insert(at, line.as_bytes()));
         *self.marked.or_default(job.name) = Vec::from_iter(new);
         if concerns_others {
