@@ -9,7 +9,7 @@ use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::text::address::{NO_DIRECTORY, is_remote};
 use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, Value, lookup, merge, show};
+use ccm_core::value::{Map, Value, lookup, merge, refused_lookup, show};
 use ccm_core::{Error, Result, yaml};
 use ccm_platform::remote::received;
 use ccm_platform::{Linux, environment, source};
@@ -192,6 +192,12 @@ impl Parse {
             Some(path) => query(&resolved.data, path)?.unwrap_or_default(),
             None => Value::Map(resolved.data),
         };
+        match refused_lookup::check(&data) {
+            // A script that asks for this one value is going to use it.
+            Err(error) if data.as_text().is_some() => return Err(error),
+            Err(error) => problem::warn(console, &error),
+            Ok(()) => {}
+        }
         if self.env {
             lines(&data, self.env_prefix.as_deref().unwrap_or("HIERA"))
         } else if self.yaml {

@@ -11,7 +11,7 @@ use crate::error::{Error, Kind, Result};
 use crate::names::Fuel;
 use crate::render::{Env, is_function};
 use crate::span::{Site, Source, Span};
-use crate::value::{Map, Text, Value, json, show};
+use crate::value::{Map, Text, Value, json, refused_lookup, show};
 use crate::yaml::{self, Node};
 
 /// A YAML node or a JSON value. Only a YAML node has a position.
@@ -168,7 +168,9 @@ impl<'a> Part<'a> {
         };
         match &value {
             Value::Text(text) if text.contains("{{") || text.contains("${") => env
+                .passing_on(true)
                 .typed_from(text, fuel)
+                .or_else(|fault| refused_lookup::marker_for(&fault).ok_or(fault))
                 .map_err(|fault| self.blame(fault, trail)),
             // Convert whole floats such as `1.0` to integers if they fit in an `i64` (test vectors
             // hiera/numbers).

@@ -12,7 +12,7 @@ use super::{DATA, Resolved, checks};
 use crate::collect::CollectSmall;
 use crate::names::Fuel;
 use crate::span::Site;
-use crate::value::{Map, Text, Value};
+use crate::value::{Map, Text, Value, refused_lookup};
 use crate::yaml::{Annotation, Document};
 
 /// The rules of one key.
@@ -135,6 +135,8 @@ impl Rule {
         }
         let checked = match value {
             None | Some(Value::Null | Value::List(_) | Value::Map(_)) => None,
+            // Such a value fails where it is read.
+            Some(text) if refused_lookup::check(text).is_err() => None,
             Some(scalar) => Some(scalar).filter(|_| !self.validation.is_empty()),
         };
         if let Some(scalar) = checked {

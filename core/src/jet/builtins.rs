@@ -14,7 +14,7 @@ use crate::names::Signature;
 use crate::span::Span;
 use crate::text::{case, escape};
 use crate::value::json::{self, JsonStyle};
-use crate::value::{Map, NameMap, Text, Value};
+use crate::value::{Map, NameMap, Text, Value, refused_lookup};
 
 /// A function.
 #[derive(Clone, Debug)]
@@ -364,7 +364,8 @@ impl<'t> Runtime<'t> {
         Ok(Val::bool(true))
     }
 
-    /// Whether an expression has a value other than null. An exceeded limit is still an error.
+    /// Whether an expression has a value other than null. An exceeded limit and a refused lookup
+    /// are still errors.
     fn is_set(&mut self, expr: &'t Expr) -> Result<bool> {
         let value = match &expr.kind {
             ExprKind::Identifier(name) if !self.knows(name) => {
@@ -380,6 +381,7 @@ impl<'t> Runtime<'t> {
             Ok(Val::Missing | Val::Inside(Value::Null)) => Ok(false),
             Ok(_) => Ok(true),
             Err(error) if matches!(error.kind(), Kind::Limit(_)) => Err(error),
+            Err(error) if refused_lookup::marker_for(&error).is_some() => Err(error),
             Err(_) => self.scope.fuel.step(FAULT).map(|()| false),
         }
     }

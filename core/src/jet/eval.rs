@@ -14,13 +14,13 @@ use crate::error::{JetFault, Result};
 use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::nearest;
-use crate::value::{Int, Value};
+use crate::value::{Int, Value, refused_lookup};
 
 impl<'t> Runtime<'t> {
     /// Evaluates an expression.
     pub(super) fn eval(&mut self, expr: &'t Expr) -> Result<Val> {
         self.scope.fuel.step(1)?;
-        Ok(match &expr.kind {
+        let value = match &expr.kind {
             ExprKind::Nil => Val::Missing,
             ExprKind::Bool(value) => Val::bool(*value),
             ExprKind::Number(number) => Val::float(*number),
@@ -80,7 +80,17 @@ impl<'t> Runtime<'t> {
                 self.notice_character(chosen)?;
                 self.eval(chosen)?
             }
-        })
+        };
+        self.usable(value, expr.span)
+    }
+
+    /// Rejects a value of the data that stands for a refused lookup.
+    fn usable(&self, value: Val, span: Span) -> Result<Val> {
+        if let Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) = &value {
+            refused_lookup::check_read(text.as_bytes())
+                .map_err(|error| error.at(self.template.source.at(span)))?;
+        }
+        Ok(value)
     }
 
     fn type_fault(&self, span: Span, operator: &str, value: &Val) -> crate::Error {

@@ -13,7 +13,7 @@ use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature};
 use crate::span::{Site, Source};
 use crate::text::path;
-use crate::value::{Map, Value};
+use crate::value::{Map, Value, refused_lookup};
 
 /// A template language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,6 +80,7 @@ impl<'a> FileTemplates<'a> {
         let source = Source::new(name, text);
         let text = self.render_with(&source, None, &Fuel::new())?;
         self.env.world.slips.ciphertext.refuse_in(&text)?;
+        refused_lookup::check_text(&text)?;
         Ok(text)
     }
 
@@ -174,6 +175,7 @@ impl<'a> FileTemplates<'a> {
             )));
         }
         fuel.text(content.len() + name.len())?;
+        refused_lookup::check_text(content)?;
         self.written
             .borrow_mut()
             .push((path::clean(name), content.into()));

@@ -13,8 +13,9 @@ use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Site, Source, Span};
 use crate::text::address::{PARTLY_SENT, SENT};
+use crate::text::secret::ENV_PLUGINS;
 use crate::text::shell;
-use crate::value::{Value, lookup, show};
+use crate::value::{Value, lookup, refused_lookup, show};
 
 /// A function with any number of arguments. As in the reference, their number is checked when it is
 /// called.
@@ -111,6 +112,7 @@ impl Env<'_> {
 
     /// Implements `lookup(path)` and `lookup(path, default)`. A null default counts as no default.
     fn lookup(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        refuse_plugin(arguments)?;
         between("lookup", "1 or 2 arguments", arguments, &[1, 2])?;
         let path = text("lookup", arguments, 0)?;
         let roots = self.world.roots();
@@ -139,6 +141,7 @@ impl Env<'_> {
         }
         if let Some(value) = found {
             self.world.slips.ciphertext.refuse_in_value(&value)?;
+            refused_lookup::check_read(value.as_text().unwrap_or_default().as_bytes())?;
             let made = value
                 .most_bytes()
                 .min(nodes.saturating_mul(size_of::<Value>() as u64));
@@ -303,11 +306,12 @@ impl Env<'_> {
         let parse = || jet::Template::parse(source, delimiters).map(Box::new);
         let template = parse()?;
         let offered = self.in_code(source.text()).for_jet();
-        template.render(&Scope {
+        let text = template.render(&Scope {
             variables: self.variables(),
             functions: &offered,
             fuel,
-        })
+        })?;
+        refused_lookup::check_text(&text).map(|()| text)
     }
 
     /// `kvGet(bucket, key)`: reads a string from a key-value bucket on the network.
@@ -329,6 +333,17 @@ impl Env<'_> {
         });
         value.map(Value::from)
     }
+}
+
+/// Refuses a call of Ansible's plugin `env`. Only a map can be meant as a default of the environment.
+fn refuse_plugin(arguments: &[Value]) -> Result<()> {
+    let [Value::Text(path), name, ..] = arguments else {
+        return Ok(());
+    };
+    if ENV_PLUGINS.contains(&&**path) && name.as_map().is_none() {
+        return Err(refused_lookup::error(name.as_text().unwrap_or_default()));
+    }
+    Ok(())
 }
 
 /// `shellQuote(text)`: quotes the text as one POSIX shell word. Plain words are quoted too, since

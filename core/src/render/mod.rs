@@ -58,8 +58,8 @@ use crate::host::{Accounts, Clock, Files, Host, Network};
 use crate::names::{Fuel, Scope};
 use crate::span::{Source, Span};
 use crate::text::path;
-use crate::value::Value;
 use crate::value::show::{append_bounded, reserve};
+use crate::value::{Value, refused_lookup};
 
 mod absent;
 mod ciphertext;
@@ -96,6 +96,8 @@ pub struct Env<'a> {
     caller: Caller<'a>,
     /// Whether a list can be printed into text without a warning.
     allows_lists: bool,
+    /// Whether a resulting list or map is only passed on, so that its values are not read yet.
+    passes_on: bool,
     files: Option<&'a dyn Files>,
     network: Option<&'a dyn Network>,
     clock: Option<&'a dyn Clock>,
@@ -112,6 +114,7 @@ impl<'a> Env<'a> {
             entry: None,
             caller: Caller::default(),
             allows_lists: false,
+            passes_on: false,
             files: Some(host),
             network: Some(host),
             clock: Some(host),
@@ -165,6 +168,7 @@ impl<'a> Env<'a> {
             entry: None,
             caller: Caller::default(),
             allows_lists: false,
+            passes_on: false,
             files: None,
             network: None,
             clock: None,
@@ -181,12 +185,18 @@ impl<'a> Env<'a> {
             entry: None,
             caller: Caller::default(),
             allows_lists: false,
+            passes_on: false,
             files: None,
             network: None,
             clock: Some(clock),
             accounts: None,
             machine: None,
         }
+    }
+
+    /// This environment, for results that other code will read: data, or the entries of `each`.
+    pub(crate) fn passing_on(self, passes_on: bool) -> Self {
+        Self { passes_on, ..self }
     }
 
     /// The files of the machine, if expressions may read them.
@@ -403,8 +413,8 @@ impl<'a> Env<'a> {
         self.conclude(result, text, expression, pass, earlier)
     }
 
-    /// Refuses ciphertext, and adds the position of an expression to its error and to all but the
-    /// `earlier` slips. Kept apart, so that nested templates need little stack.
+    /// Refuses ciphertext and refused lookups, and adds the position of an expression to its error
+    /// and to all but the `earlier` slips. Kept apart, so that nested templates need little stack.
     #[inline(never)]
     fn conclude(
         &self,
@@ -419,6 +429,10 @@ impl<'a> Env<'a> {
         if let Ok(value) = &result {
             slips.ciphertext.refuse_in_value(value)?;
         }
+        let result = result.and_then(|value| match value {
+            Value::List(_) | Value::Map(_) if self.passes_on => Ok(value),
+            _ => refused_lookup::check(&value).map(|()| value),
+        });
         if pass.origin.is_some() {
             slips.amend(earlier, &|slip| {
                 slip.error = pass.sited(slip.error.copy(), expression)

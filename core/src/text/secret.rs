@@ -19,6 +19,14 @@ pub const REDACTED: &str = "REDACTED";
 /// The minimum length of a secret. Redacting every `no` or `1` would only make messages unreadable.
 pub(crate) const SHORTEST: usize = 4;
 
+/// The first arguments of `lookup` after which Ansible's users write the name of a variable.
+pub(crate) const ENV_PLUGINS: [&str; 4] = [
+    "env",
+    "environ",
+    "ansible.builtin.env",
+    "ansible.legacy.env",
+];
+
 /// Texts that must not be shown, sorted. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Secrets(Option<Arc<[Arc<str>]>>);
@@ -32,7 +40,13 @@ impl Secrets {
             let mut parts = text.split(['"', '\'', '`']);
             let (reads_file, mut is_in_path) =
                 (FILE_CALLS.iter().any(|call| text.contains(call)), false);
+            let mut is_after_env = false;
             while let (Some(before), Some(literal)) = (parts.next(), parts.next()) {
+                // The error for `lookup('env', 'NAME')` must name the variable.
+                let is_env = before.ends_with("lookup(") && ENV_PLUGINS.contains(&literal);
+                if core::mem::replace(&mut is_after_env, is_env) && before.trim() == "," {
+                    continue;
+                }
                 // The ending in `file('conf/' + name + '.txt')` belongs to the path too.
                 is_in_path &= !before.contains([')', '}', ',']) && before.trim_end().ends_with('+');
                 // A path may also reach the call through a pipe or a condition.

@@ -27,6 +27,8 @@ pub mod merge;
 mod name_map;
 mod private;
 mod record;
+#[doc(hidden)]
+pub mod refused_lookup;
 pub(crate) mod serializer;
 pub mod show;
 

@@ -118,6 +118,10 @@ pub const FEATURES: &[Feature] = &[
     feature("facts and variables are optional", &[
         Writes("optional", "{{ Facts.role ?? 'none' }} {{ lookup('facts.rack.row', 0) }} {{ lookup('environ.OPERATOR', 'nobody') }}"),
     ]),
+    feature("a shared value that nothing reads has Ansible's lookup", &[
+        All("become_password: \"{{ lookup('env', 'BECOME') }}\""),
+        Writes("umask", "{{ lookup('env', {}).UMASK ?? 'none' }}"),
+    ]),
     feature("a role takes one value or a list", &[
         All("port: 443"),
         Writes("ports", "{{ Data.ports ?? [Data.port] }}"),

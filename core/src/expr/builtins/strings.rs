@@ -81,6 +81,8 @@ pub const TABLE: &[Builtin] = &[
         call.scope
             .fuel
             .text((text.len() / 3 + 1).saturating_mul(4))?;
+        // The encoding would hide a marker that `toJSON` has printed.
+        crate::value::refused_lookup::check_text(text)?;
         Ok(Base64::encode_string(text.as_bytes()).into())
     }),
     text_function("fromBase64", &[Overload(&[TEXT], TEXT)], from_base64),

@@ -18,7 +18,7 @@ use crate::error::{Error, Result};
 use crate::names::{Level, Notice, Scope, Signature};
 use crate::span::Source;
 use crate::text::pattern::Pattern;
-use crate::value::{Text, Value};
+use crate::value::{Text, Value, refused_lookup};
 
 use super::access;
 use super::ast::{Ast, Children, HEIGHT, Id, Node};
@@ -162,7 +162,9 @@ impl<'a> Evaluator<'a> {
             Node::Text(text) => Ok(Val::Plain(Value::Text(text.clone()))),
             Node::Bytes(bytes) => Ok(Val::Bytes(bytes.clone())),
             Node::Constant(list) => Ok(Val::Plain(Value::List(list.clone()))),
-            Node::Name(_) | Node::Field { .. } => self.path(id),
+            Node::Name(_) | Node::Field { .. } => {
+                self.path(id).and_then(|val| self.usable(id, val))
+            }
             Node::Unary(operator, operand) => self.unary(id, *operator, *operand),
             Node::Binary(..) => self.operators(id),
             Node::Compare(pairs) => self.comparison(*pairs),
@@ -174,7 +176,9 @@ impl<'a> Evaluator<'a> {
                 base,
                 key,
                 optional,
-            } => self.index(id, *base, *key, *optional),
+            } => self
+                .index(id, *base, *key, *optional)
+                .and_then(|val| self.usable(id, val)),
             Node::Slice { base, from, to } => self.slice(id, *base, *from, *to),
             Node::Call(children) => self.call(id, *children),
             Node::Builtin(builtin, arguments) => self
@@ -186,7 +190,9 @@ impl<'a> Evaluator<'a> {
                 .looped(id, *kind, *arguments)
                 .and_then(|val| self.bounded(id, val)),
             Node::CountUpTo { arguments, enough } => self.count_up_to(id, *arguments, *enough),
-            Node::Pointer(pointer) => self.pointer(id, *pointer),
+            Node::Pointer(pointer) => self
+                .pointer(id, *pointer)
+                .and_then(|val| self.usable(id, val)),
             Node::Let { value, body } => self.declare(id, *value, *body),
             Node::Sequence(all) => self.sequence(*all),
             Node::If {
@@ -203,9 +209,17 @@ impl<'a> Evaluator<'a> {
     /// values cheap to build, so fuel alone does not prevent them.
     fn bounded(&self, id: Id, val: Val) -> Result<Val> {
         match val.check_extent(self.scope.fuel) {
-            Ok(()) => Ok(val),
+            Ok(()) => self.usable(id, val),
             Err(error) => Err(self.site(id, error)),
         }
+    }
+
+    /// Rejects a value of the data that stands for a refused lookup.
+    fn usable(&self, id: Id, val: Val) -> Result<Val> {
+        if let Some(text) = val.as_text() {
+            refused_lookup::check_read(text.as_bytes()).map_err(|error| self.site(id, error))?;
+        }
+        Ok(val)
     }
 
     // Names and members

@@ -12,7 +12,7 @@ use crate::gotmpl::val::{Bytes, Val};
 use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::{brief, nearest};
-use crate::value::Shape;
+use crate::value::{Shape, refused_lookup};
 
 impl<'a> Renderer<'a> {
     pub(super) fn pipeline(&mut self, pipeline: &'a Pipeline) -> Result<Val<'a>> {
@@ -155,8 +155,17 @@ impl<'a> Renderer<'a> {
         let last = fields.len().saturating_sub(1);
         for (at, field) in fields.iter().enumerate() {
             value = self.field(&value, field, applied && at == last)?;
+            self.check_usable(&value, field.span)?;
         }
         Ok(value)
+    }
+
+    /// Rejects a value of the data that stands for a refused lookup.
+    fn check_usable(&self, value: &Val<'a>, span: Span) -> Result<()> {
+        let Val::Text(text) = value else {
+            return Ok(());
+        };
+        refused_lookup::check_read(text.as_slice()).map_err(|error| self.place(error, span))
     }
 
     pub(super) fn field(
@@ -253,6 +262,9 @@ impl<'a> Renderer<'a> {
             }
         }
         values.extend(last);
+        for value in &values {
+            self.check_usable(value, span)?;
+        }
         // As in `index`, `hasKey` and `get`.
         if let [Val::Map(map), Val::Text(key), ..] = &values[..]
             && let Ok(key) = str::from_utf8(key.as_slice())

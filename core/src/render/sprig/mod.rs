@@ -219,6 +219,11 @@ pub(super) fn call(
     let weight = arguments.all.iter().map(|value| value.extent().weight);
     let result = fuel
         .scan(usize::try_from(weight.sum::<u64>()).unwrap_or(usize::MAX))
+        .and_then(|()| {
+            // An encoding or a digest would hide a marker that `toJson` has printed.
+            let mut texts = arguments.all.iter().filter_map(Value::as_text);
+            texts.try_for_each(crate::value::refused_lookup::check_text)
+        })
         .and_then(|()| (function.call)(&arguments));
     Some(result)
 }

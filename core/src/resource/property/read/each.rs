@@ -151,7 +151,11 @@ impl Block<'_> {
         if let Some(value) = self.evaluate("each", node)? {
             return Ok(value);
         }
-        let values = self.reading.env.expand_items(&[node.to_value()]);
+        let values = self
+            .reading
+            .env
+            .passing_on(true)
+            .expand_items(&[node.to_value()]);
         let values = values.map_err(|error| self.failed("each", node, error))?;
         Ok(values.into_iter().next().unwrap_or_default())
     }

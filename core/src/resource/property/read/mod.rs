@@ -455,7 +455,7 @@ impl<'a> Block<'a> {
                 merged.insert(key, value);
             }
         }
-        let resolved = self.reading.env.expand_members(&merged);
+        let resolved = self.reading.env.passing_on(true).expand_members(&merged);
         resolved
             .map(Some)
             .map_err(|error| error.at(self.reading.site(node.span)))

@@ -107,7 +107,8 @@ impl Block<'_> {
     }
 
     pub(super) fn evaluate(&self, key: &str, node: &Node) -> Result<Option<Value>> {
-        let result = whole(node).map_or(Ok(None), |text| self.reading.env.whole(text));
+        let env = self.reading.env.passing_on(matches!(key, "data" | "each"));
+        let result = whole(node).map_or(Ok(None), |text| env.whole(text));
         result.map_err(|error| self.failed(key, node, error))
     }
 
