@@ -83,6 +83,12 @@ pub trait Functions {
         Ok(())
     }
 
+    /// The variable whose paths are nil once a key or an item is missing, instead of an error.
+    #[doc(hidden)]
+    fn optional_variable(&self) -> Option<&'static str> {
+        None
+    }
+
     /// Called when a template uses a string as a condition.
     ///
     /// # Errors

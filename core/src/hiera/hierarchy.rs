@@ -100,15 +100,50 @@ impl Level<'_> {
         }
     }
 
-    /// If this level refers to a fact that does not exist on this machine, returns the fact's path
-    /// and a warning message.
-    pub(super) fn unknown_path(&self, world: &World) -> Option<(&str, String)> {
-        let is_end = |letter: char| !(letter.is_alphanumeric() || "._-".contains(letter));
-        let start = ["facts.", "Facts."]
+    /// The path of the first fact that this level reads, with dots in place of literal brackets.
+    fn fact(&self) -> Option<String> {
+        let is_of_name = |letter: char| letter.is_alphanumeric() || "_-".contains(letter);
+        let start = ["facts.", "Facts.", "Facts["]
             .iter()
             .find_map(|root| self.text.find(root))?;
-        let path = self.text.get(start..)?.split(is_end).next()?;
-        match world.known_path(path) {
+        let (mut path, mut rest) = (String::new(), self.text.get(start..)?);
+        loop {
+            let end = rest.find(|letter| !is_of_name(letter) && letter != '.');
+            let (plain, after) = rest.split_at(end.unwrap_or(rest.len()));
+            path.push_str(plain);
+            let Some((key, after)) = after.strip_prefix('[').and_then(|key| key.split_once(']'))
+            else {
+                return Some(path);
+            };
+            let name = key.trim_matches(['\'', '"']);
+            let is_literal = name != key || key.parse::<usize>().is_ok();
+            if !is_literal || !name.chars().all(is_of_name) {
+                return Some(path);
+            }
+            path.extend([".", name]);
+            rest = after;
+        }
+    }
+
+    /// The warning for a level that allows for a missing fact, if the fact is nested and looks
+    /// misspelt. A name in brackets is never taken for a slip.
+    pub(super) fn misspelt_fact(&self, world: &World) -> Option<Error> {
+        let path = self.fact().filter(|path| self.text.contains(path))?;
+        let near = world.similar_nested_fact(&path)?;
+        let text = format!("level {}: fact {path} does not exist", self.text);
+        let advice = format!("did you mean {near}? If not, write its name in brackets, with ??");
+        let warning = Error::advising(text, &advice);
+        Some(match &self.site {
+            Some(site) => warning.at(site.clone()),
+            None => warning,
+        })
+    }
+
+    /// If this level refers to a fact that does not exist on this machine, returns the fact's path
+    /// and a warning message.
+    pub(super) fn unknown_path(&self, world: &World) -> Option<(String, String)> {
+        let path = self.fact()?;
+        match world.known_path(&path) {
             Known::Fine => None,
             Known::Missing(nearest) => {
                 let near =

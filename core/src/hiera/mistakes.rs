@@ -3,10 +3,11 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{Part, Resolved};
+use super::{Level, Part, Resolved};
 use crate::error::Error;
 use crate::render::{
-    TextKind, argument_warning, expressions, mistake_in, script_argument, value_mistake,
+    Env, Severity, TextKind, argument_warning, expressions, mistake_in, script_argument,
+    value_mistake,
 };
 use crate::span::{Source, Span};
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
@@ -40,6 +41,37 @@ impl Resolved {
                 self.warn(mistake, member.site());
             }
             self.warn_of_values(member, has_data);
+        }
+    }
+
+    /// Warns once if a level was skipped by its default, and its fact looks misspelt. `earlier` is
+    /// the number of slips before the level.
+    pub(super) fn warn_of_optional_fact(
+        &mut self,
+        level: &Level<'_>,
+        env: &Env<'_>,
+        earlier: usize,
+    ) {
+        let slips = &env.world().slips;
+        if let Some(warning) = level.misspelt_fact(env.world()) {
+            if slips.len() == earlier {
+                env.slip(Severity::Plain, warning);
+            }
+            slips.amend(earlier, &|slip| {
+                slip.severity = slip.severity.max(Severity::Plain)
+            });
+        }
+        // Without a manifest, as in `ccm hiera parse`, nobody else reports the slips.
+        if slips.manifest.is_none() {
+            for slip in slips.split_off(earlier) {
+                if slip.severity != Severity::Silent {
+                    let warning = match slip.error.place() {
+                        Some(_) => slip.error,
+                        None => level.blame(slip.error),
+                    };
+                    self.warnings.push(warning.into_plain());
+                }
+            }
         }
     }
 }

@@ -259,10 +259,12 @@ impl Document {
                 let warning = resolved.warnings.pop();
                 resolved
                     .warnings
-                    .extend(warning.map(|it| it.with_missing(fact)));
+                    .extend(warning.map(|it| it.with_missing(&fact)));
                 // Discard the other warnings about the missing fact, which was just reported.
                 env.world().take_nils();
                 env.world().slips.truncate(slips);
+            } else if !counts && !lacks_default.get() {
+                resolved.warn_of_optional_fact(level, env, slips);
             }
             if !counts || data_key == Some(name.as_str()) {
                 continue;

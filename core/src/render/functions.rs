@@ -77,6 +77,10 @@ impl Functions for Env<'_> {
     fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
         self.examine(notice, site)
     }
+
+    fn optional_variable(&self) -> Option<&'static str> {
+        self.is_level.then_some("Facts")
+    }
 }
 
 impl Env<'_> {

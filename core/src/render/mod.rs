@@ -98,6 +98,8 @@ pub struct Env<'a> {
     allows_lists: bool,
     /// Whether a resulting list or map is only passed on, so that its values are not read yet.
     passes_on: bool,
+    /// Whether the text is a level of a hierarchy.
+    is_level: bool,
     files: Option<&'a dyn Files>,
     network: Option<&'a dyn Network>,
     clock: Option<&'a dyn Clock>,
@@ -115,6 +117,7 @@ impl<'a> Env<'a> {
             caller: Caller::default(),
             allows_lists: false,
             passes_on: false,
+            is_level: false,
             files: Some(host),
             network: Some(host),
             clock: Some(host),
@@ -169,6 +172,7 @@ impl<'a> Env<'a> {
             caller: Caller::default(),
             allows_lists: false,
             passes_on: false,
+            is_level: false,
             files: None,
             network: None,
             clock: None,
@@ -186,6 +190,7 @@ impl<'a> Env<'a> {
             caller: Caller::default(),
             allows_lists: false,
             passes_on: false,
+            is_level: false,
             files: None,
             network: None,
             clock: Some(clock),
@@ -272,7 +277,7 @@ impl<'a> Env<'a> {
 
     /// Evaluates a level of a hierarchy. Returns its text, and whether the level is used: at least
     /// one expression must result in something other than null or empty text. Without expressions,
-    /// the text must not be empty.
+    /// the text must not be empty. A path from `Facts` is null once a key or an item is missing.
     ///
     /// # Errors
     /// As [`Env::typed`].
@@ -283,8 +288,9 @@ impl<'a> Env<'a> {
 
     /// Like [`Env::matched`], but also reports whether a list or map was printed.
     pub(crate) fn level(&self, text: &str, fuel: &Fuel) -> Result<Filled> {
-        self.allowing_lists()
-            .filled(text, &Pass::of_other(fuel, Printed::AsNil))
+        let mut env = self.allowing_lists();
+        env.is_level = true;
+        env.filled(text, &Pass::of_other(fuel, Printed::AsNil))
     }
 
     /// Evaluates an expression without braces that must result in a boolean: `if` and `unless` of a

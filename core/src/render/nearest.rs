@@ -18,24 +18,46 @@ pub enum Known {
     Missing(Option<String>),
 }
 
+/// What a path is read for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Use {
+    Value,
+    /// A level of a hierarchy, where right manifests name facts that the machine lacks.
+    Level,
+}
+
 impl World {
     /// Checks whether `path`, such as `Data.port`, exists in this world's variables.
     #[must_use]
     pub fn known_path(&self, path: &str) -> Known {
-        known_in(self.variables(), path)
+        let is_fact = path.starts_with("facts.") || path.starts_with("Facts.");
+        let purpose = if is_fact { Use::Level } else { Use::Value };
+        known_in(self.variables(), path, purpose)
+    }
+
+    /// If a nested fact such as `Facts.site.nmae` is missing, returns a similar path inside of the
+    /// same top-level fact. This gathers no other family of facts.
+    pub(crate) fn similar_nested_fact(&self, path: &str) -> Option<String> {
+        let (root, rest) = path.split_once('.')?;
+        let (name, _) = rest.split_once('.')?;
+        let fact = self.facts().as_map()?.get(name)?;
+        match known_in(&[(name, fact.clone())], rest, Use::Level) {
+            Known::Missing(near) => Some(format!("{root}.{}", near?)),
+            Known::Fine => None,
+        }
     }
 }
 
 impl Env<'_> {
     /// Like [`World::known_path`], but also checks paths that start with `Item`.
     pub(crate) fn known_path(&self, path: &str) -> Known {
-        known_in(self.variables(), path)
+        known_in(self.variables(), path, Use::Value)
     }
 
     /// Returns the most similar existing path if `path` does not exist. In `ccm check`, also
     /// records whether the missing path may exist on the target.
     pub(super) fn nearest_to(&self, path: &str) -> Option<String> {
-        match known_in(self.variables(), path) {
+        match known_in(self.variables(), path, Use::Value) {
             Known::Missing(nearest) => {
                 if let Some(target) = &self.world.target {
                     target.add_missing(path, nearest.is_some());
@@ -47,7 +69,7 @@ impl Env<'_> {
     }
 }
 
-fn known_in(variables: &[(&str, Value)], path: &str) -> Known {
+fn known_in(variables: &[(&str, Value)], path: &str, purpose: Use) -> Known {
     let plain = |letter: char| letter.is_alphanumeric() || "._-".contains(letter);
     let Some((root, rest)) = path.split_once('.').filter(|_| path.chars().all(plain)) else {
         return Known::Fine;
@@ -56,30 +78,45 @@ fn known_in(variables: &[(&str, Value)], path: &str) -> Known {
     let Some((_, top)) = roots.find(|(name, _)| name.eq_ignore_ascii_case(root)) else {
         return Known::Fine;
     };
+    let misplaced = || {
+        let found = elsewhere(top, rest)?;
+        (purpose == Use::Value || is_related(top, rest, &found)).then(|| format!("{root}.{found}"))
+    };
     let mut value = top;
     let mut parent = String::from(root);
     for name in rest.split('.') {
-        let map = match value {
-            Value::Map(map) => map,
-            Value::Null => {
-                let found = elsewhere(top, rest).map(|found| format!("{root}.{found}"));
-                return Known::Missing(found);
-            }
+        let member = match (value, name.parse::<usize>()) {
+            (Value::Map(map), _) => map.field(name),
+            (Value::List(items), Ok(index)) if purpose == Use::Level => items.get(index),
+            (Value::Null, _) => None,
             // Leave member access on other types to the evaluator, which reports its own error.
             _ => return Known::Fine,
         };
-        if let Some(member) = map.field(name) {
+        if let Some(member) = member {
             value = member;
             parent = format!("{parent}.{name}");
             continue;
         }
-        let near = nearest(name, map.iter().map(|(key, _)| &**key));
+        let map = value.as_map();
+        let near = map.and_then(|map| nearest(name, map.iter().map(|(key, _)| &**key)));
         return Known::Missing(match near {
             Some(near) => Some(format!("{parent}.{near}")),
-            None => elsewhere(top, rest).map(|found| format!("{root}.{found}")),
+            None if value.as_list().is_some() => None,
+            None => misplaced(),
         });
     }
     Known::Fine
+}
+
+/// Whether more than the end of a name links the missing fact `path` to the fact `found`. So
+/// `site.name` does not stand for `hostname`, but `os.family` stands for `platformFamily`.
+fn is_related(facts: &Value, path: &str, found: &str) -> bool {
+    let Some((first, rest)) = path.split_once('.') else {
+        return true;
+    };
+    found.contains(first)
+        || found.strip_prefix("host.info.") == Some(rest)
+        || elsewhere(facts, first).is_some_and(|other| other.contains('.'))
 }
 
 /// Searches all levels for the first key that ends with the last component of `path`. For example,
@@ -111,7 +148,9 @@ mod tests {
     use crate::value::json;
 
     fn suggestion(path: &str) -> Option<String> {
-        let facts = json::parse(r#"{"host": {"info": {"platformFamily": "debian"}}, "site": ""}"#);
+        let facts =
+            r#"{"host": {"info": {"os": "linux", "platformFamily": "debian"}}, "site": ""}"#;
+        let facts = json::parse(facts);
         let data = json::parse(r#"{"web": null, "port": 80}"#);
         match World::new(facts.unwrap(), data.unwrap(), Value::Null).known_path(path) {
             Known::Fine => None,
@@ -128,6 +167,7 @@ mod tests {
         );
         assert_eq!(suggestion("facts.host.inof.x").unwrap(), "facts.host.info");
         assert_eq!(suggestion("Data.web.port").unwrap(), "Data.port");
+        assert_eq!(suggestion("facts.font.family").unwrap(), "");
         assert_eq!(suggestion("facts.rack").unwrap(), "");
     }
 

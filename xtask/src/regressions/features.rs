@@ -308,6 +308,11 @@ pub const FALSE_ALARMS: &[Feature] = &[
         Shared("data/disks.yaml"),
         Writes("disk", "{{ Data.disk }}"),
     ]),
+    feature("an optional level has a nested fact", &[
+        File("data/shelves.yaml", "data: {shelf: low}\nhierarchy: {order: [\"row:{{ Facts.rack.row ?? '' }}\"]}\noverrides: {'row:7': {shelf: high}}"),
+        Shared("data/shelves.yaml"),
+        Writes("shelf", "{{ Data.shelf }}"),
+    ]),
     feature("jet writes an index of bash", &[
         File("script.jet", "[[ \"[[\" ]] -b ${disks[n]} ]] || exit"),
         Writes("script", "{{ jet('script.jet') }}"),

@@ -4,10 +4,13 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::Evaluator;
-use crate::error::Result;
+use crate::error::expr::ExprFault;
+use crate::error::{Error, Kind, Result};
 use crate::expr::ast::{Ast, Binary, Id, Node};
+use crate::expr::ops;
 use crate::expr::val::Val;
 use crate::names::{Notice, Usage};
+use crate::span::Span;
 use crate::value::Value;
 
 /// How the expression around a node treats an absent value.
@@ -32,7 +35,9 @@ impl Evaluator<'_> {
         if !is_empty || !matches!(map.field(name), None | Some(Value::Null)) {
             return Ok(value);
         }
-        let guard = self.guards.get_or_init(|| guards(self.ast))[id.index()];
+        let guard = self
+            .guards
+            .get_or_init(|| guards(self.ast, self.optional_roots()))[id.index()];
         let usage = match (self.ast.node(id), guard) {
             (Node::Index { key, .. }, Guard::None)
                 if matches!(self.ast.node(*key), Node::Text(_)) =>
@@ -48,6 +53,49 @@ impl Evaluator<'_> {
             Val::NIL
         } else {
             value
+        })
+    }
+
+    /// Handles the `error` of the node `id`, which has read a member or an item of `base`. In an
+    /// optional path, a member of nil and an item beyond the end of a list are nil.
+    #[cold]
+    pub(super) fn unfetched(&self, id: Id, base: &Val, error: Error) -> Result<Val> {
+        let is_missing = ops::is_nil(base)
+            || matches!(base, Val::Plain(Value::List(_)))
+                && matches!(error.kind(), Kind::Expr(ExprFault::IndexRange(..)));
+        let Some(root) = self.optional_roots()[id.index()].filter(|_| is_missing) else {
+            return Err(self.site(id, error));
+        };
+        let start = self.ast.span(root);
+        if let Some(Value::Map(map)) = self.scope.variable(self.text(start)) {
+            // The variable knows whether a source that could not be read may have this path.
+            // The span of an index is its opening bracket.
+            let mut end = self.ast.span(id).end as usize;
+            if let Node::Index { .. } = self.ast.node(id) {
+                let rest = self.source.text().get(end..).unwrap_or("");
+                end += rest.find(']').map_or(0, |at| at + 1);
+            }
+            let path = Span::new(start.start as usize, end);
+            self.notice(id, Notice::Absent(map, self.text(path), Usage::Deliberate))?;
+        }
+        Ok(Val::NIL)
+    }
+
+    /// Finds the paths that start at [`crate::names::Functions::optional_variable`].
+    fn optional_roots(&self) -> &[Option<Id>] {
+        self.optional_roots.get_or_init(|| {
+            let variable = self.scope.functions.optional_variable();
+            let mut roots = vec![None; self.ast.len()];
+            for id in self.ast.ids() {
+                roots[id.index()] = match *self.ast.node(id) {
+                    Node::Name(span) if variable == Some(self.text(span)) => Some(id),
+                    Node::Field { base, .. } | Node::Index { base, .. } | Node::Chain(base) => {
+                        roots[base.index()]
+                    }
+                    _ => None,
+                };
+            }
+            roots
         })
     }
 
@@ -70,8 +118,8 @@ impl Evaluator<'_> {
     }
 }
 
-/// The guard of each node.
-fn guards(ast: &Ast) -> Vec<Guard> {
+/// The guard of each node. The guard of an optional path covers all its steps.
+fn guards(ast: &Ast, optional_roots: &[Option<Id>]) -> Vec<Guard> {
     let mut guards = vec![Guard::None; ast.len()];
     let is_nothing = |id: Id| match ast.node(id) {
         Node::Text(text) => text.is_empty(),
@@ -110,6 +158,11 @@ fn guards(ast: &Ast) -> Vec<Guard> {
                 ..
             }
             | Node::Let { value: base, .. } => set(base, Guard::Test),
+            Node::Field { base, .. } | Node::Index { base, .. }
+                if optional_roots[id.index()].is_some() =>
+            {
+                set(base, own);
+            }
             Node::Builtin(builtin, arguments) if builtin.name == "type" => {
                 for argument in ast.list(arguments) {
                     set(*argument, Guard::Test);

@@ -77,6 +77,8 @@ pub(super) struct Evaluator<'a> {
     ended: bool,
     /// Computed when the first member is absent.
     guards: OnceCell<Vec<absent::Guard>>,
+    /// For each node of an optional path: the node of its variable. Computed at first use.
+    optional_roots: OnceCell<Vec<Option<Id>>>,
 }
 
 /// An intermediate value while evaluating `a.b.c`. It is borrowed where possible, to avoid copies.
@@ -114,6 +116,7 @@ impl<'a> Evaluator<'a> {
             pattern: None,
             ended: false,
             guards: OnceCell::new(),
+            optional_roots: OnceCell::new(),
         }
     }
 
@@ -305,7 +308,8 @@ impl<'a> Evaluator<'a> {
                 Some(value) => Ok(Val::Plain(value.clone())),
                 None => self.fault(id, ExprFault::Fetch(name.into(), base.kind())),
             },
-            _ => access::fetch(base, &Val::text(name)).map_err(|error| self.site(id, error)),
+            _ => access::fetch(base, &Val::text(name))
+                .or_else(|error| self.unfetched(id, base, error)),
         }
     }
 
@@ -333,7 +337,7 @@ impl<'a> Evaluator<'a> {
         }
         match (&base, key.as_text()) {
             (Val::Env | Val::Plain(Value::Map(_)), Some(name)) => self.keyed(id, &base, name),
-            _ => access::fetch(&base, &key).map_err(|error| self.site(id, error)),
+            _ => access::fetch(&base, &key).or_else(|error| self.unfetched(id, &base, error)),
         }
     }
 
