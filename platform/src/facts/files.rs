@@ -4,7 +4,8 @@
 //! Later files are merged deeply over earlier ones. Files that another user may have put there are
 //! refused: symlinks, special files, and files that others own or can write. A file that is refused
 //! or not valid gives a warning, and the others are still used. The facts then name that file, so
-//! that no default takes the place of a fact that the file may hold.
+//! that no default takes the place of a fact that the file may hold. The same goes for the files
+//! in a directory that is refused.
 
 use std::os::fd::OwnedFd;
 
@@ -24,6 +25,9 @@ use crate::{environment, root, trusted};
 
 /// Maximum size of a file of facts in bytes.
 const LARGEST: u64 = 16 << 20;
+
+/// The files of facts beside `facts.d`.
+const NAMES: [&str; 2] = ["facts.json", "facts.yaml"];
 
 /// The configuration directories: that of the system, then that of the user, if there is one.
 #[must_use]
@@ -71,9 +75,11 @@ pub fn read_into(facts: &mut Lazy, directories: &[String]) -> Merged {
         match open_directory(path) {
             Ok(directory) => merged.add_directory(facts, &directory, path),
             Err(error) if is_missing(&error) => {}
-            Err(error) => merged
-                .warnings
-                .push(error.doing(format!("reading facts in {path}"))),
+            Err(error) => {
+                facts.unread = facts.unread.take().or_else(|| first_file(path));
+                let error = error.doing(format!("reading facts in {path}"));
+                merged.warnings.push(error);
+            }
         }
     }
     merged
@@ -85,7 +91,7 @@ impl Merged {
     }
 
     fn add_directory(&mut self, facts: &mut Lazy, directory: &OwnedFd, path: &str) {
-        for name in ["facts.json", "facts.yaml"] {
+        for name in NAMES {
             self.add(facts, directory, name, format!("{path}/{name}"));
         }
         self.ignored
@@ -134,6 +140,17 @@ impl Merged {
             }
         }
     }
+}
+
+/// The first file of facts in a directory that was refused. No such file is opened.
+fn first_file(directory: &str) -> Option<String> {
+    let listed = std::fs::read_dir(format!("{directory}/facts.d"));
+    let names = listed.into_iter().flatten().flatten();
+    let names = names.map(|entry| format!("facts.d/{}", entry.file_name().to_string_lossy()));
+    let names = NAMES.map(String::from).into_iter().chain(names);
+    let paths = names.map(|name| format!("{directory}/{name}"));
+    let is_file = |path: &str| std::fs::symlink_metadata(path).is_ok_and(|file| !file.is_dir());
+    paths.filter(|path| has_facts(path) && is_file(path)).min()
 }
 
 /// Whether a file in `facts.d` is read.

@@ -36,10 +36,13 @@ impl ForeignLink {
 
     pub(super) fn refusal(&self, path: &str) -> ccm_core::Error {
         let Self { name, owner } = self;
-        let text = format!(
-            "{name} in the path is a symlink that user {owner} could replace, so it is not \
-             followed"
-        );
+        // A link of a trusted user is only refused because of the mode of its directory.
+        let reason = if is_trusted(*owner) {
+            "in a directory that all users can write".to_owned()
+        } else {
+            format!("that user {owner} could replace")
+        };
+        let text = format!("{name} in the path is a symlink {reason}, so it is not followed");
         refusal("open", path, Cause::Symlink, text)
     }
 }
