@@ -8,6 +8,7 @@ use ccm_core::{Error, Result, yaml};
 use crate::console::logger::Console;
 use crate::exit;
 use crate::run::inputs;
+use crate::run::options::Families;
 
 /// Prints the facts of this machine, or the fact at a path.
 #[derive(FromArgs, ArgsInfo)]
@@ -16,6 +17,9 @@ pub(crate) struct Facts {
     /// print YAML instead of JSON
     #[argh(switch)]
     yaml: bool,
+    /// do not gather these families of facts, such as cpu,memory
+    #[argh(option, arg_name = "LIST")]
+    skip_facts: Option<Families>,
     /// look at the system that is mounted at DIR, not the running one
     #[argh(option, arg_name = "DIR")]
     pub(super) root: Option<String>,
@@ -26,7 +30,8 @@ pub(crate) struct Facts {
 
 impl Facts {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
-        let facts = Value::Map(inputs::gathered(console));
+        let skipped = self.skip_facts.unwrap_or_default().0;
+        let facts = Value::Map(inputs::gathered_without(&skipped, console).into_map());
         let shown = match self.query.as_deref().unwrap_or_default() {
             "" => facts,
             path => match lookup::within(&facts, path)? {

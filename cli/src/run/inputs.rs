@@ -9,7 +9,7 @@ use ccm_core::span::Source;
 use ccm_core::value::{LazyMap, Map, Text, Value, json};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
-use ccm_platform::facts::Lazy;
+use ccm_platform::facts::{Family, Lazy};
 use ccm_platform::root::outside;
 use ccm_platform::source::encrypted::load_overlay;
 use ccm_platform::source::{self, dotenv};
@@ -23,11 +23,12 @@ use crate::console::problem;
 /// The facts of a run, with `--facts` and then each `--fact` merged over them. Each group of facts
 /// is gathered at its first use.
 pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Result<Value> {
+    let skipped = &options.skip_facts;
     let mut facts = match &options.gathered {
         Some(known) => known.clone().into(),
         // Gather all facts now, so that the log can show how long that takes.
-        None if console.shows(Level::Info) => gathered(console).into(),
-        None => with_files(Lazy::of_system(), Instant::now(), console),
+        None if console.shows(Level::Info) => gathered_without(skipped, console),
+        None => with_files(Lazy::without(skipped), Instant::now(), console),
     };
     if let Some(file) = &options.facts {
         let given = read(console, file, || outside(|| map(file, host, console)))?;
@@ -50,9 +51,13 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
 
 /// The facts of the machine, with the administrator's files merged over them.
 pub(crate) fn gathered(console: &Console) -> Map {
+    gathered_without(&[], console).into_map()
+}
+
+/// As [`gathered`], without some families.
+pub(crate) fn gathered_without(skipped: &[Family], console: &Console) -> Lazy {
     let began = Instant::now();
-    let system = facts::gather(&facts::Options::default());
-    with_files(system.into(), began, console).into_map()
+    with_files(Lazy::gathered_without(skipped), began, console)
 }
 
 /// Merges the administrator's fact files over the gathered facts, and warns if facts are

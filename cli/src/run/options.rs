@@ -1,6 +1,7 @@
 //! The flags shared by all commands that apply resources.
 
 use ccm_core::value::Map;
+use ccm_platform::facts::Family;
 
 use super::register::Destination;
 use super::undo::RollbackOptions;
@@ -24,6 +25,8 @@ pub(crate) struct Options {
     pub(crate) flat_facts: bool,
     /// A file of facts.
     pub(crate) facts: Option<String>,
+    /// The families of facts that are not gathered.
+    pub(crate) skip_facts: Vec<Family>,
     /// The external data. Later sources win.
     pub(crate) hiera: Vec<Data>,
     pub(crate) lock_timeout: Option<String>,
@@ -53,6 +56,22 @@ impl Options {
     /// Whether the run may change the machine.
     pub(crate) fn changes(&self) -> bool {
         !self.noop && !self.monitor_only
+    }
+}
+
+/// The value of `--skip-facts`.
+#[derive(Clone, Default)]
+pub(crate) struct Families(pub(crate) Vec<Family>);
+
+impl argh::FromArgValue for Families {
+    fn from_arg_value(text: &str) -> Result<Self, String> {
+        let mut families = Vec::new();
+        for name in text.split(',') {
+            families.push(Family::from_key(name.trim()).ok_or(
+                "it must list families of facts with commas: cpu, host, memory, network or partition",
+            )?);
+        }
+        Ok(Self(families))
     }
 }
 
@@ -89,6 +108,9 @@ macro_rules! run_command {
             /// a YAML or JSON file of facts to merge over those gathered
             #[argh(option, arg_name = "FILE")]
             facts: Option<String>,
+            /// do not gather these families of facts, such as cpu,memory
+            #[argh(option, arg_name = "LIST")]
+            skip_facts: Option<$crate::run::options::Families>,
             /// do not read .env from the current directory
             #[argh(switch)]
             no_read_env: bool,
@@ -151,6 +173,7 @@ macro_rules! run_command {
                     fact: self.fact.clone(),
                     flat_facts: self.flat_facts,
                     facts: self.facts.clone(),
+                    skip_facts: self.skip_facts.clone().unwrap_or_default().0,
                     hiera: Vec::new(),
                     lock_timeout: self.lock_timeout.clone(),
                     diff: self.diff,

@@ -24,6 +24,7 @@ impl Env<'_> {
     ) -> Result<()> {
         let parent = parent_path(&site, name);
         let placed = |error: Error| error.at(site.clone());
+        self.require_gathered(map, name, false, &placed)?;
         self.absent(map, parent, name, usage, &|_| false, &placed)
     }
 
@@ -172,6 +173,47 @@ impl Env<'_> {
             return has_same_letters(name, key) && !name.eq_ignore_ascii_case(key);
         }
         has_same_letters(name, key) || !(is(self.world.facts()) && BUILT_IN.contains(&key))
+    }
+
+    /// As [`Env::require_gathered`], for each step of a path of `lookup`.
+    pub(super) fn require_gathered_path(&self, path: &str, has_default: bool) -> Result<()> {
+        let placed = |error: Error| error.at(Source::anonymous(path).at(Span::new(0, path.len())));
+        let mut names = path.split(['.', '|']);
+        let mut value = (names.next() == Some("facts")).then(|| self.world.facts());
+        while let (Some(Value::Map(map)), Some(name)) = (value, names.next()) {
+            // In a level, a default would choose the data of other machines.
+            self.require_gathered(map, name, has_default && !self.is_level, &placed)?;
+            value = map.field(name);
+        }
+        Ok(())
+    }
+
+    /// Refuses to go on without a fact that `--skip-facts` has left out. If a default of `lookup`
+    /// may take its place, this only warns.
+    fn require_gathered(
+        &self,
+        map: &Map,
+        name: &str,
+        has_default: bool,
+        placed: &dyn Fn(Error) -> Error,
+    ) -> Result<()> {
+        let Some(family) = map
+            .skipped_family(name)
+            .filter(|_| map.field(name).is_none())
+        else {
+            return Ok(());
+        };
+        let error = placed(Error::advising(
+            format!("a fact of {family} is read, but --skip-facts leaves that family out"),
+            "do not skip it, or give the fact with --fact",
+        ));
+        if has_default {
+            self.slip(Severity::Plain, error.doing("the default is used"));
+            return Ok(());
+        }
+        // jet's `isset` and `try` catch errors.
+        self.slip(Severity::Error, error.copy());
+        Err(error)
     }
 
     /// Refuses to go on without a fact that a broken file of facts may hold.

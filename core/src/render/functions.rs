@@ -133,6 +133,7 @@ impl Env<'_> {
         let nodes = nodes as u64;
         fuel.step(nodes.saturating_mul(2))?;
         let has_default = arguments.len() == 2;
+        self.require_gathered_path(path, has_default)?;
         if found.is_none() {
             self.absent_path(
                 path,

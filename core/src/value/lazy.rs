@@ -34,6 +34,11 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
         None
     }
 
+    /// The family of facts that may have the missing `key`, if that family was not gathered.
+    fn skipped_family(&self, _key: &str) -> Option<&'static str> {
+        None
+    }
+
     /// Of a run's external data, the part that its `secrets` give.
     fn secrets(&self) -> Option<&Map> {
         None
@@ -67,6 +72,14 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => None,
             Content::Lazy(source) => source.secrets(),
+        }
+    }
+
+    /// See [`LazyMap::skipped_family`].
+    pub(crate) fn skipped_family(&self, key: &str) -> Option<&'static str> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.skipped_family(key),
         }
     }
 

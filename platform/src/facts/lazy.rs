@@ -28,20 +28,30 @@ pub struct Lazy {
     pub(super) unread: Option<String>,
     /// See [`LazyMap::encrypted_files`].
     encrypted: Vec<(String, Map)>,
+    /// The families that are not gathered.
+    skipped: Vec<Family>,
 }
 
 impl Lazy {
     /// Creates a lazy equivalent of [`gather`]. Nothing is read yet.
     #[must_use]
     pub fn of_system() -> Self {
+        Self::without(&[])
+    }
+
+    /// As [`Lazy::of_system`], but the `skipped` families are missing. They do not get the empty
+    /// values of [`Options::without`], which a manifest would take for true.
+    #[must_use]
+    pub fn without(skipped: &[Family]) -> Self {
         // Gather all facts now: with `--root`, the process switches between two root directories.
         if root::is_entered() {
-            return gather(&Options::default()).into();
+            return Self::gathered_without(skipped);
         }
         complete();
         let system = Arc::new(System {
             roots: Roots::from_environment(),
             families: Default::default(),
+            skipped: skipped.to_vec(),
         });
         INCOMPLETE.set(Arc::downgrade(&system));
         Self {
@@ -49,6 +59,23 @@ impl Lazy {
             system: Some(system),
             unread: None,
             encrypted: Vec::new(),
+            skipped: skipped.to_vec(),
+        }
+    }
+
+    /// As [`Lazy::without`], but gathers the other families now.
+    #[must_use]
+    pub fn gathered_without(skipped: &[Family]) -> Self {
+        let mut known = gather(&Options {
+            without: skipped,
+            ..Options::default()
+        });
+        for family in skipped {
+            known.remove(family.key());
+        }
+        Self {
+            skipped: skipped.to_vec(),
+            ..known.into()
         }
     }
 
@@ -82,9 +109,16 @@ impl Lazy {
 
     /// The facts as a map.
     #[must_use]
-    pub fn into_map(self) -> Map {
-        if self.system.is_none() && self.unread.is_none() && self.encrypted.is_empty() {
+    pub fn into_map(mut self) -> Map {
+        let is_complete = self.system.is_none() && self.unread.is_none() && self.skipped.is_empty();
+        if is_complete && self.encrypted.is_empty() {
             return self.known;
+        }
+        for &family in &self.skipped {
+            if let Some(supplied) = self.known.get(family.key()) {
+                let marked = Partial::mark(supplied, family);
+                self.known.insert(family.key(), marked);
+            }
         }
         Map::lazy(Arc::new(Layers {
             facts: self,
@@ -102,6 +136,7 @@ impl From<Map> for Lazy {
             encrypted: known.encrypted_files().to_vec(),
             known,
             system: None,
+            skipped: Vec::new(),
         }
     }
 }
@@ -122,6 +157,7 @@ thread_local! {
 struct System {
     roots: Roots,
     families: [OnceLock<Value>; Family::ALL.len()],
+    skipped: Vec<Family>,
 }
 
 impl System {
@@ -133,13 +169,55 @@ impl System {
     }
 
     fn get(&self, key: &str) -> Option<&Value> {
-        let family = Family::ALL.into_iter().find(|it| it.key() == key)?;
+        let family = Family::from_key(key).filter(|family| !self.skipped.contains(family))?;
         Some(self.family(family))
     }
 
     fn all(&self) -> Map {
-        let entry = |family: Family| (family.key().into(), self.family(family).clone());
-        Map::from_entries(Family::ALL.map(entry).into())
+        self.map_of(&|family| self.family(family).clone())
+    }
+
+    /// A map with a value for each family that is not skipped.
+    fn map_of(&self, value: &dyn Fn(Family) -> Value) -> Map {
+        let mut map = Map::new();
+        for family in Family::ALL {
+            if !self.skipped.contains(&family) {
+                map.insert(family.key(), value(family));
+            }
+        }
+        map
+    }
+}
+
+/// A map of facts that the user has supplied inside of a skipped family.
+#[derive(Debug)]
+struct Partial(Map, Family);
+
+impl Partial {
+    /// Marks a map and the maps in it. The nesting limit of documents bounds the recursion.
+    fn mark(value: &Value, family: Family) -> Value {
+        let Value::Map(map) = value else {
+            return value.clone();
+        };
+        let mut marked = Map::new();
+        for (key, member) in map.iter() {
+            marked.insert(key.clone(), Self::mark(member, family));
+        }
+        Map::lazy(Arc::new(Self(marked, family))).into()
+    }
+}
+
+impl LazyMap for Partial {
+    fn get(&self, key: &str) -> Option<&Value> {
+        self.0.get(key)
+    }
+
+    fn all(&self) -> &Map {
+        &self.0
+    }
+
+    fn skipped_family(&self, _key: &str) -> Option<&'static str> {
+        Some(self.1.key())
     }
 }
 
@@ -171,18 +249,17 @@ impl LazyMap for Layers {
     }
 
     fn outline(&self) -> &Map {
-        let names = |_: &System| {
-            Map::from_entries(
-                Family::ALL
-                    .map(|family| (family.key().into(), Value::Null))
-                    .into(),
-            )
-        };
+        let names = |system: &System| system.map_of(&|_| Value::Null);
         self.outline.get_or_init(|| self.over(names))
     }
 
     fn unread_source(&self) -> Option<&str> {
         self.facts.unread.as_deref()
+    }
+
+    fn skipped_family(&self, key: &str) -> Option<&'static str> {
+        let family = Family::from_key(key).filter(|family| self.facts.skipped.contains(family));
+        family.map(Family::key)
     }
 
     fn encrypted_files(&self) -> &[(String, Map)] {

@@ -63,6 +63,13 @@ impl Family {
         Self::Partition,
     ];
 
+    /// The family with this top-level key.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn from_key(key: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|family| family.key() == key)
+    }
+
     fn key(self) -> &'static str {
         match self {
             Self::Cpu => "cpu",
