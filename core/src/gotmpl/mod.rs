@@ -28,6 +28,7 @@
 
 use alloc::boxed::Box;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
@@ -77,11 +78,11 @@ impl Default for Options<'_> {
 }
 
 /// A parsed template.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Template {
     source: Source,
     name: Box<str>,
-    set: ast::Set,
+    set: Arc<ast::Set>,
 }
 
 impl Template {
@@ -94,7 +95,7 @@ impl Template {
         Ok(Self {
             source: source.clone(),
             name: options.name.into(),
-            set,
+            set: Arc::new(set),
         })
     }
 

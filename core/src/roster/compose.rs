@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 
 use super::aliases::Aliases;
+use super::home::Homes;
 use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::{Machine, Record};
@@ -31,6 +32,7 @@ pub struct Mesh {
     aliases: Aliases,
     view: View,
     logins: Logins,
+    homes: Homes,
     /// For each module, the rendered content of each fact, or `None` if it depends on the machine.
     common: NameMap<Vec<Option<Text>>>,
 }
@@ -90,6 +92,7 @@ impl Mesh {
         let view = record.view_with(logins);
         let mut mesh = Self {
             aliases: Aliases::of(&record, &named),
+            homes: Homes::of(&record, logins, &named),
             record,
             modules: named,
             view,
@@ -158,18 +161,20 @@ impl Mesh {
         if let Some(file) = network.file(node) {
             resources.push(Resource::Wireguard(file.into()));
         }
+        let account = self.logins.of(node).account;
         let rewritten = self.aliases.rewritten(machine);
         for (name, _) in &machine.modules {
             let Some(module) = self.modules.get(name) else {
                 continue;
             };
             for (at, fact) in module.facts.iter().enumerate() {
+                let id = fact_id(module, fact);
+                let Some((fact, directory)) = self.homes.place(&id, fact, &account) else {
+                    continue;
+                };
+                resources.extend(directory.map(Resource::Carried));
                 let content = self.content(module, at, fact, machine)?;
-                resources.push(Resource::Fact {
-                    id: fact_id(module, fact),
-                    fact,
-                    content,
-                });
+                resources.push(Resource::Fact { id, fact, content });
             }
             let own = rewritten
                 .and_then(|modules| modules.get(name))
@@ -345,7 +350,7 @@ impl Mesh {
     }
 }
 
-fn fact_id(module: &Module, fact: &Fact) -> String {
+pub(super) fn fact_id(module: &Module, fact: &Fact) -> String {
     format!("{}/{}", module.name, fact.name)
 }
 

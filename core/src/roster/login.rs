@@ -1,6 +1,6 @@
-//! A machine's SSH settings: `host_key` and `account` in the mesh record.
+//! A machine's SSH settings: `host_key`, `account` and `account_key` in the mesh record.
 //!
-//! Templates put both into ssh's configuration files, so neither may contain anything that ssh
+//! Templates put them into ssh's configuration files, so none may contain anything that ssh
 //! would read as another word or option.
 
 use alloc::format;
@@ -8,7 +8,7 @@ use alloc::format;
 use super::strict::Strict;
 use crate::text::ssh_key;
 use crate::value::{NameMap, Text};
-use crate::yaml::Node;
+use crate::yaml::{Entry, Node};
 
 /// The host keys and accounts of a mesh, indexed by machine name or route (an additional name for a
 /// machine).
@@ -21,6 +21,8 @@ pub(super) struct Login {
     /// The public key as `TYPE BASE64`, without a comment.
     pub(super) host_key: Text,
     pub(super) account: Text,
+    /// The public key with which the account logs in to other machines, in the form of `host_key`.
+    pub(super) account_key: Text,
     /// The resource that applies the machine's `manifest`. It is here because the fields of
     /// [`super::record::Machine`] are fixed.
     pub(super) manifest: Option<Node>,
@@ -29,9 +31,11 @@ pub(super) struct Login {
 impl Logins {
     /// A login for one machine, to test templates with.
     pub(super) fn sample(name: &str) -> Self {
+        let key: Text = format!("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{}", "A".repeat(43)).into();
         let login = Login {
-            host_key: format!("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{}", "A".repeat(43)).into(),
+            host_key: key.clone(),
             account: "root".into(),
+            account_key: key,
             manifest: None,
         };
         let mut logins = Self::default();
@@ -53,9 +57,14 @@ impl Logins {
 }
 
 impl Login {
-    /// Validates and stores the `host_key` in `node`, which must be one line in the format of
-    /// `ssh_host_ed25519_key.pub`.
-    pub(super) fn read_host_key(&mut self, strict: &mut Strict<'_>, machine: &str, node: &Node) {
+    /// Validates and stores `host_key` or `account_key`, which must be one line in the format of a
+    /// `.pub` file.
+    pub(super) fn read_key(&mut self, strict: &mut Strict<'_>, machine: &str, entry: &Entry) {
+        let (field, node) = (&entry.key, &entry.value);
+        let (stored, file) = match &**field {
+            "host_key" => (&mut self.host_key, "/etc/ssh/ssh_host_ed25519_key.pub"),
+            _ => (&mut self.account_key, "~/.ssh/id_ed25519.pub"),
+        };
         if node.is_null() {
             return;
         }
@@ -68,10 +77,10 @@ impl Login {
             .any(|start| kind.starts_with(start));
         if is_kind && has_only(kind, "-@.") && ssh_key::is_intact(kind, key) && !line.contains('\n')
         {
-            self.host_key = format!("{kind} {key}").into();
+            *stored = format!("{kind} {key}").into();
         } else {
-            let rule = "must be one public key, as in /etc/ssh/ssh_host_ed25519_key.pub";
-            strict.fault(node.span, format!("host_key of {machine} {rule}"));
+            let text = format!("{field} of {machine} must be one public key, as in {file}");
+            strict.fault(node.span, text);
         }
     }
 

@@ -14,6 +14,7 @@
 
 mod aliases;
 pub mod compose;
+mod home;
 mod login;
 pub mod module;
 mod origin;

@@ -35,11 +35,11 @@ pub struct Module {
 }
 
 /// A generated file that lists the mesh's machines in the format that some program expects.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Fact {
     /// The fact's name within its module.
     pub name: Text,
-    /// The path of the file.
+    /// The path of the file. `~/` at its start is the home of the machine's account.
     pub path: Text,
     /// The template for the file's content.
     pub template: Template,
@@ -186,10 +186,12 @@ fn old_form(name: &str, text: &str) -> String {
 
 fn read_path(reader: &mut Strict<'_>, node: &Node) -> Option<Text> {
     let text = plain(reader, node, "path")?;
-    if !path::is_absolute(&text) || path::clean(&text) != *text {
+    let below_home = text.strip_prefix('~').filter(|rest| *rest != "/");
+    let rooted = below_home.unwrap_or(&text);
+    if !path::is_absolute(rooted) || path::clean(rooted) != *rooted {
         reader.fault(
             node.span,
-            format!("path must be absolute and without `.`, `..` or `//`, found {text}"),
+            format!("path must be absolute or start with `~/`, and have no `.`, `..` or `//`, found {text}"),
         );
         return None;
     }
@@ -313,7 +315,7 @@ mod tests {
         assert_eq!(
             faults,
             [
-                "module m: fact zones: unknown field Adress of mesh.Entry, did you mean Address? It has Name, FQDN, Address, HostKey, Account (module.yaml:4:37)"
+                "module m: fact zones: unknown field Adress of mesh.Entry, did you mean Address? It has Name, FQDN, Address, HostKey, Account, AccountKey (module.yaml:4:37)"
             ]
         );
     }

@@ -3,4 +3,4 @@ facts:
   node-names:
     path: /etc/hosts
     shared: true
-    template: "{{ range .Names }}{{ .Address }} {{ .FQDN }} {{ .Name }}\n{{ end }}"
+    template: "{{ range .Names }}{{ .Address }} {{ .FQDN }}{{ if ne .Name .FQDN }} {{ .Name }}{{ end }}\n{{ end }}"

@@ -6,7 +6,7 @@ use crate::value::Text;
 use crate::yaml::{Document, Node, Style};
 
 /// The YAML scalar that a template was written as.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Origin {
     site: Site,
     style: Option<Style>,

@@ -70,7 +70,7 @@ pub struct Wireguard {
 /// An additional name for a machine.
 #[derive(Debug)]
 pub struct Route {
-    /// The name without the suffix.
+    /// The name without the suffix, or a full name if it has dots.
     pub name: Text,
     /// The machine that the name refers to.
     pub machine: Text,
@@ -222,7 +222,31 @@ impl<'d> Reader<'d> {
                 .fault(span, format!("the name of a {what} {rule}, found {name:?}"));
             return;
         }
-        if let Some(first) = self.names.insert(name.to_ascii_lowercase().into(), span) {
+        self.reserve(&name.to_ascii_lowercase(), name, span);
+    }
+
+    /// As [`Reader::own`], for a route with dots, which is a full name.
+    fn own_full(&mut self, name: &str, span: Span, suffix: &str) {
+        // Resolvers take a name that ends with a number, such as `10.1`, for an address.
+        let last = name.rsplit('.').next().unwrap_or(name);
+        let is_name = last.starts_with(|first: char| first.is_ascii_alphabetic());
+        if !is_name || !name.split('.').all(is_label) || name.len() > 253 {
+            let rule = "must be a DNS label, or a full name such as git.example.org";
+            self.strict
+                .fault(span, format!("the name of a route {rule}, found {name:?}"));
+            return;
+        }
+        // `nas.SUFFIX` is the full name of `nas`.
+        let lower = name.to_ascii_lowercase();
+        let key = match lower.split_once('.') {
+            Some((first, domain)) if domain.eq_ignore_ascii_case(suffix) => first,
+            _ => &lower,
+        };
+        self.reserve(key, name, span);
+    }
+
+    fn reserve(&mut self, key: &str, name: &str, span: Span) {
+        if let Some(first) = self.names.insert(key.into(), span) {
             let line = self.strict.site(first).position().line;
             self.strict.fault(
                 span,
@@ -247,10 +271,11 @@ impl<'d> Reader<'d> {
             "wireguard",
             "host_key",
             "account",
+            "account_key",
         ];
         for entry in self.strict.known(node, &what, &keys) {
             match &*entry.key {
-                "host_key" => login.read_host_key(&mut self.strict, name, &entry.value),
+                "host_key" | "account_key" => login.read_key(&mut self.strict, name, entry),
                 "account" => login.read_account(&mut self.strict, name, &entry.value),
                 "manifest" => {
                     login.manifest = own_manifest::read(&mut self.strict, name, &entry.value)
@@ -421,7 +446,11 @@ impl<'d> Reader<'d> {
 
     fn routes(&mut self, node: &'d Node, record: &mut Record) {
         for entry in self.strict.entries(node, "routes") {
-            self.own(&entry.key, entry.span, "route");
+            if entry.key.contains('.') {
+                self.own_full(&entry.key, entry.span, &record.suffix);
+            } else {
+                self.own(&entry.key, entry.span, "route");
+            }
             let Some(machine) = self.strict.line(&entry.value, "the machine of a route") else {
                 continue;
             };
@@ -485,7 +514,7 @@ mod tests {
         let names = view.as_map().unwrap().get("Names").unwrap().to_string();
         assert_eq!(
             names,
-            "[map[Account: Address:10.0.0.2 FQDN:b.internal HostKey: Name:b] map[Account: Address:10.0.0.2 FQDN:web.internal HostKey: Name:web]]"
+            "[map[Account: AccountKey: Address:10.0.0.2 FQDN:b.internal HostKey: Name:b] map[Account: AccountKey: Address:10.0.0.2 FQDN:web.internal HostKey: Name:web]]"
         );
     }
 

@@ -21,11 +21,18 @@ pub static ENTRY: StructType = StructType {
     name: "mesh.Entry",
     fields: &["Name", "FQDN", "Address"],
 };
-/// All fields of an entry that a template can access. `{{ . }}` omits the last two, so adding them
+/// All fields of an entry that a template can access. `{{ . }}` omits the last three, so adding them
 /// to a record does not change the output of templates that do not use them.
 static NAMED: StructType = StructType {
     name: ENTRY.name,
-    fields: &["Name", "FQDN", "Address", "HostKey", "Account"],
+    fields: &[
+        "Name",
+        "FQDN",
+        "Address",
+        "HostKey",
+        "Account",
+        "AccountKey",
+    ],
 };
 
 /// The types of the view. Every template is checked against them when its module is read.
@@ -40,7 +47,7 @@ pub static SHAPE: Type = Type::Record(&Record {
 });
 static ENTRY_SHAPE: Type = Type::Record(&Record {
     struct_type: &NAMED,
-    types: &[Type::Text, Type::Text, Type::Text, Type::Text, Type::Text],
+    types: &[const { Type::Text }; 6],
 });
 
 /// The part of the view that is the same for every machine.
@@ -53,7 +60,7 @@ pub struct View {
 
 impl View {
     /// Creates a view from `(name, address)` pairs. `machines` lists the machines, sorted by name,
-    /// and `names` also includes their additional names.
+    /// and `names` also includes their additional names. A name with dots gets no suffix.
     #[must_use]
     pub fn new(suffix: &str, machines: &[(String, Text)], names: &[(String, Text)]) -> Self {
         Self::with_logins(suffix, machines, names, &Logins::default())
@@ -103,10 +110,16 @@ impl View {
 }
 
 fn entry(name: &str, suffix: &str, address: &str, login: Login) -> Value {
+    let full_name = if name.contains('.') {
+        name.into()
+    } else {
+        format!("{name}.{suffix}")
+    };
     let members = vec![
         ("Account".into(), Value::Text(login.account)),
+        ("AccountKey".into(), Value::Text(login.account_key)),
         ("Address".into(), Value::from(address)),
-        ("FQDN".into(), format!("{name}.{suffix}").into()),
+        ("FQDN".into(), full_name.into()),
         ("HostKey".into(), Value::Text(login.host_key)),
         ("Name".into(), Value::from(name)),
     ];

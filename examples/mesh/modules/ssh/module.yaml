@@ -1,4 +1,5 @@
 # `ssh nas` from any machine of the mesh: as the account of that machine, and only if it proves the host key of the record.
+# A machine with an `account_key` may log in to each machine that has an `account` and runs this module, from its own address only.
 # /etc/ssh/ssh_config must include /etc/ssh/ssh_config.d/*.conf, as it does on Debian, Fedora and Alpine.
 facts:
   known-hosts:
@@ -21,3 +22,11 @@ facts:
         UserKnownHostsFile /dev/null
       {{- end }}
       {{ end -}}
+  # A block, so the account's other keys stay. Do not give that account `only_keys` in a manifest.
+  authorized-keys:
+    path: ~/.ssh/authorized_keys
+    shared: true
+    mode: "0600"
+    template: |
+      {{- range .Machines }}{{ if .AccountKey }}from="{{ .Address }}" {{ .AccountKey }} {{ .FQDN }}
+      {{ end }}{{ end -}}
