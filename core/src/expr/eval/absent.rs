@@ -68,7 +68,6 @@ impl Evaluator<'_> {
         };
         let start = self.ast.span(root);
         if let Some(Value::Map(map)) = self.scope.variable(self.text(start)) {
-            // The variable knows whether a source that could not be read may have this path.
             // The span of an index is its opening bracket.
             let mut end = self.ast.span(id).end as usize;
             if let Node::Index { .. } = self.ast.node(id) {
@@ -76,6 +75,7 @@ impl Evaluator<'_> {
                 end += rest.find(']').map_or(0, |at| at + 1);
             }
             let path = Span::new(start.start as usize, end);
+            // The variable knows whether a source that could not be read may have this path.
             self.notice(id, Notice::Absent(map, self.text(path), Usage::Deliberate))?;
         }
         Ok(Val::NIL)
