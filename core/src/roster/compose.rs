@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 
 use super::aliases::Aliases;
-use super::home::Homes;
+use super::home::{Homes, directory_of};
 use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::{Machine, Record};
@@ -453,6 +453,9 @@ impl Serialize for File<'_> {
                 map.serialize_entry("name", &*fact.path)?;
                 map.serialize_entry("alias", id)?;
                 map.serialize_entry("ensure", "present")?;
+                if let Some(directory) = directory_of(&fact.path) {
+                    map.serialize_entry("require", &[format!("file#{directory}")][..])?;
+                }
                 if fact.shared {
                     map.serialize_entry("into", "block")?;
                 }

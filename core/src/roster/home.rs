@@ -8,7 +8,6 @@ use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::Record;
 use crate::span::Source;
-use crate::text::path;
 use crate::value::{NameMap, Text, json};
 use crate::yaml::{self, Limits, Node};
 
@@ -43,11 +42,9 @@ impl Homes {
             let mut own = fact.clone();
             own.path = format!("~{account}/{below}").into();
             own.owner.get_or_insert_with(|| account.clone());
-            // The home itself keeps its owner and mode.
-            let directory = below
-                .contains('/')
-                .then(|| private_directory(&path::parent(&own.path), account));
-            self.0.insert(key.into(), (own, directory.flatten()));
+            let directory =
+                directory_of(&own.path).and_then(|path| private_directory(path, account));
+            self.0.insert(key.into(), (own, directory));
         }
     }
 
@@ -67,11 +64,17 @@ impl Homes {
     }
 }
 
-/// The resource for a directory that only `account` can use.
+/// The directory of a file in a home, unless that is the home itself, which keeps its owner and
+/// mode.
+pub(super) fn directory_of(path: &str) -> Option<&str> {
+    let (directory, _) = path.rsplit_once('/')?;
+    (directory.starts_with('~') && directory.contains('/')).then_some(directory)
+}
+
+/// The resource for a directory that only `account` can use. It fails for a symlink, whose target
+/// may serve other accounts.
 fn private_directory(path: &str, account: &str) -> Option<Node> {
-    let mut text = format!(
-        "file: {{ensure: directory, owner: '{account}', mode: '0700', follow: true, name: "
-    );
+    let mut text = format!("file: {{ensure: directory, owner: '{account}', mode: '0700', name: ");
     json::quote(&mut text, path, false);
     text.push('}');
     let resource = yaml::read(&Source::anonymous(text), &Limits::default()).ok()?;

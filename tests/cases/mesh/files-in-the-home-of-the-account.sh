@@ -24,6 +24,11 @@ mkdir -m 755 /srv/other; ln -s /srv/other ~ops/.ssh; chown -h ops ~ops/.ssh
 module "$home/.ssh/keys"; ends 4 ccm mesh apply --node nas
 has_text <(find /srv/other -printf '%u %m') 'root 755'
 
+# Root shares the directory of another account, which must not lose it.
+rm -rf ~ops/.ssh ~root/.ssh; install -d -o ops ~ops/.ssh; install -o ops key.pub ~ops/.ssh/keys; ln -s ~ops/.ssh ~root/.ssh
+sed -i 's/account: ops/account: root/' mesh.yaml; ends 4 ccm mesh apply --node nas
+has_text <(stat -c %U ~ops/.ssh{,/keys} | uniq) ops; cmp key.pub ~ops/.ssh/keys || fail "the other account's file has changed"
+
 for path in "$home" "$home/" "$home/../x" "${home}root/x"; do
     module "$path"; ends 1 ccm mesh check; grep -q 'path must be absolute' out.txt || fail "$path: $(cat out.txt)"
 done
