@@ -237,6 +237,24 @@ impl Files for Traced<'_> {
         })
     }
 
+    fn is_never_unpacked(
+        &self,
+        archive: &str,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<bool> {
+        let look = |host: &Linux| host.is_never_unpacked(archive, how, options);
+        let seen = |is_new: &bool| {
+            if *is_new {
+                "not unpacked"
+            } else {
+                "left alone"
+            }
+            .into()
+        };
+        self.saw("archive read", archive, look, seen)
+    }
+
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {
         let traced = traced(change, self.host.companion(), self.console);
         self.host.process(name, text, &traced)

@@ -190,6 +190,21 @@ pub trait Files {
         self.unpack(archive, how).map(|()| None)
     }
 
+    /// Whether [`Files::unpack_with`] would only add files, since none of the archive's files
+    /// exists. Reading ends at the first one that exists. False if nothing can be read.
+    ///
+    /// # Errors
+    /// When only missing files were found, but the archive cannot be unpacked.
+    #[doc(hidden)]
+    fn is_never_unpacked(
+        &self,
+        _archive: &str,
+        _how: &Unpack<'_>,
+        _options: &UnpackOptions<'_>,
+    ) -> Result<bool> {
+        Ok(false)
+    }
+
     /// Writes `text` to a private temporary file called `name` with mode 0644, calls `change` with
     /// its path, and returns the file's new content.
     ///

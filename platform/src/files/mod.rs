@@ -278,6 +278,19 @@ impl Files for Linux {
         unpack::into_directory(self, file, how, options)
     }
 
+    fn is_never_unpacked(
+        &self,
+        archive: &str,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<bool> {
+        ccm_core::need!("archive");
+        self.reach(archive)?;
+        open::open_regular(archive).map_or(Ok(false), |(file, _)| {
+            unpack::is_never_unpacked(self, file, how, options)
+        })
+    }
+
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {
         let folder = PrivateFolder::new()?;
         let path = folder.path().join(name).to_string_lossy().into_owned();

@@ -24,7 +24,7 @@ use super::temporary::Temporary;
 use super::{kind, remove, replace, unfinished};
 use crate::Linux;
 use crate::os::errno::{fault, refusal};
-use crate::unpack::member::{Link, Tree, member_name};
+use crate::unpack::member::{Link, Tree, relative_name, require_unprivileged};
 
 /// A tree of files being built in a temporary directory.
 pub(crate) struct Staging<'a> {
@@ -244,13 +244,7 @@ impl Staging<'_> {
 
 impl Tree for Staging<'_> {
     fn member_name(&self, name: &[u8]) -> Result<String> {
-        if name.starts_with(b"/") {
-            return Err(Error::invalid(format!(
-                "member {} has an absolute path",
-                name.escape_ascii()
-            )));
-        }
-        member_name(name)
+        relative_name(name)
     }
 
     fn directories(&self) -> u32 {
@@ -276,11 +270,7 @@ impl Tree for Staging<'_> {
         mode: u32,
         fill: &mut dyn FnMut(&mut File) -> Result<()>,
     ) -> Result<()> {
-        if mode & 0o6000 != 0 {
-            return Err(Error::invalid(format!(
-                "member {name} is setuid or setgid (mode {mode:04o}), which is not allowed"
-            )));
-        }
+        require_unprivileged(name, mode)?;
         let (directory, last) = self.place(name)?;
         let flags =
             OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_EXCL | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;

@@ -33,7 +33,7 @@ pub(crate) fn into_directory(
     Ok(main)
 }
 
-fn read(
+pub(super) fn read(
     machine: &Linux,
     mut archive: File,
     single_name: Option<&str>,
@@ -61,7 +61,11 @@ fn read(
             let mut content = Stoppable::new(&mut content, machine);
             tree.add_file(name, mode_of(&head), &mut |file| {
                 copy_all(&mut content, file, &limits)
-            })
+            })?;
+            if tree.is_dry() {
+                copy_all(&mut content, &mut std::io::sink(), &limits)?;
+            }
+            Ok(())
         }
         _ => tarball::read(machine, NAME, &mut content, &limits, tree),
     }

@@ -63,6 +63,10 @@ pub(crate) trait Tree {
     ) -> Result<()>;
     /// Adds a link.
     fn add_link(&mut self, name: &str, link: Link<'_>) -> Result<()>;
+    /// Whether the tree never calls `fill`, so that the reader must verify the content itself.
+    fn is_dry(&self) -> bool {
+        false
+    }
 }
 
 /// A link, with its target as written in the archive.
@@ -206,6 +210,27 @@ pub(crate) fn member_name(bytes: &[u8]) -> Result<String> {
         ));
     }
     Ok(parts.join("/"))
+}
+
+/// As [`member_name`], but refuses an absolute path.
+pub(crate) fn relative_name(name: &[u8]) -> Result<String> {
+    if name.starts_with(b"/") {
+        return Err(Error::invalid(format!(
+            "member {} has an absolute path",
+            name.escape_ascii()
+        )));
+    }
+    member_name(name)
+}
+
+/// Refuses a file that is setuid or setgid.
+pub(crate) fn require_unprivileged(name: &str, mode: u32) -> Result<()> {
+    if mode & 0o6000 != 0 {
+        return Err(Error::invalid(format!(
+            "member {name} is setuid or setgid (mode {mode:04o}), which is not allowed"
+        )));
+    }
+    Ok(())
 }
 
 /// Returns the message of the innermost error, since nested readers wrap each other's errors.

@@ -26,6 +26,7 @@ mod folder;
 mod gzip;
 pub(crate) mod member;
 mod placed;
+mod probe;
 mod sparse;
 mod tarball;
 mod zip;
@@ -35,6 +36,7 @@ mod zstd;
 pub(crate) use archive::into_directory;
 pub(crate) use compression::Compression;
 pub use member::Limits;
+pub(crate) use probe::is_never_unpacked;
 pub(crate) use tarball::BLOCK;
 
 pub use folder::remove_abandoned;

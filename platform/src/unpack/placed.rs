@@ -84,6 +84,10 @@ impl Tree for Placed<'_> {
         self.tree.directories()
     }
 
+    fn is_dry(&self) -> bool {
+        self.tree.is_dry()
+    }
+
     fn add_directory(&mut self, name: &str, mode: u32) -> Result<()> {
         self.tree.add_directory(name, mode)
     }

@@ -14,7 +14,9 @@ use rawzip::{
 
 use super::checksum::Checksum;
 use super::compression::Compression;
-use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, keep_time, reason};
+use super::member::{
+    Budget, Limits, Link, Stoppable, Tree, copy, keep_time, reason, skip, unreadable,
+};
 use crate::{Linux, read_up_to};
 
 /// Adds each member of a zip file to a tree. `name` is used in errors.
@@ -118,11 +120,17 @@ impl Member {
         match self.mode & KIND {
             0o040_000 => tree.add_directory(&name, mode),
             _ if self.is_directory => tree.add_directory(&name, 0o755),
-            0o100_000 | 0 => tree.add_file(&name, mode, &mut |file| {
-                copy(content, self.size, file, &name)?;
-                keep_time(file, self.modified);
+            0o100_000 | 0 => {
+                tree.add_file(&name, mode, &mut |file| {
+                    copy(content, self.size, file, &name)?;
+                    keep_time(file, self.modified);
+                    Ok(())
+                })?;
+                if tree.is_dry() {
+                    skip(content, self.size).map_err(unreadable)?;
+                }
                 Ok(())
-            }),
+            }
             0o120_000 => tree.add_link(&name, Link::Symbolic(&self.target(content)?)),
             _ => Err(Error::invalid(format!(
                 "member {name} is a device, FIFO or socket, which is not allowed"

@@ -154,6 +154,9 @@ impl Files for Preview<'_> {
         fn state_directory(&self) -> Option<String>;
         fn volatile_directory(&self) -> Option<String>;
         fn survey(&self, path: &str, owners: &Owners<'_>) -> Result<Survey>;
+        fn is_never_unpacked(
+            &self, archive: &str, how: &Unpack<'_>, options: &UnpackOptions<'_>
+        ) -> Result<bool>;
         fn usage(&self, path: &str) -> Result<u8>;
         fn free(&self, path: &str) -> Result<u64>;
         fn modeless(&self, path: &str) -> Option<Modeless>;

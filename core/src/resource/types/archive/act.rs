@@ -79,11 +79,14 @@ impl Archive {
             uid,
             gid,
         };
-        let options = UnpackOptions {
+        host.unpack_with(archive, &how, &self.unpack_options(path))
+    }
+
+    pub(super) fn unpack_options<'a>(&self, path: &'a str) -> UnpackOptions<'a> {
+        UnpackOptions {
             strip: self.strip.map_or(0, i32::unsigned_abs),
             outside_links: self.outside_links,
             single_name: read::single_name(path),
-        };
-        host.unpack_with(archive, &how, &options)
+        }
     }
 }

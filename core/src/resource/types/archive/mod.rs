@@ -25,11 +25,13 @@ use crate::text::{address, path};
 use crate::value::{Map, Text};
 
 mod act;
+mod brought;
 mod delta;
 mod read;
 mod record;
 
 pub use crate::resource::system::download::Digest;
+use brought::Need;
 pub use read::Location;
 
 properties! {
@@ -58,6 +60,8 @@ properties! {
     /// when another archive has replaced its program. Without a `checksum`, ccm compares the
     /// address, or the content of a local file. No old file is removed, and existing
     /// directories keep their owner and mode.
+    ///
+    /// Without `creates`, an archive that is already there is unpacked if none of its files exists.
     ///
     /// ## Limits
     ///
@@ -197,10 +201,18 @@ impl Resource for Archive {
             .extract_parent
             .as_deref()
             .map(|path| host.stat_target(path));
+        let has_no_directory = matches!(parent.transpose()?, Some(None));
+        let is_right = digest.as_deref() == self.checksum.as_ref().map(Digest::as_str);
+        let need = if self.ensure == Ensure::Present && is_file && is_right && !has_no_directory {
+            brought::need(self, path, cx.known, host)?
+        } else {
+            Need::Nothing
+        };
         Ok(State {
+            need,
             is_outdated: self.ensure == Ensure::Present
                 && record::is_outdated(self, path, cx.known, host)?,
-            has_no_directory: matches!(parent.transpose()?, Some(None)),
+            has_no_directory,
             found,
             digest,
             is_created: creates.transpose()?.map(|created| created.is_some()),
@@ -221,6 +233,9 @@ impl Resource for Archive {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        if let Need::Warning(text) = &seen.need {
+            return [text.clone()].into();
+        }
         let only_archive = self
             .decide(cx, seen)
             .is_some_and(|steps| steps == [Step::SetAttributes]);
@@ -373,6 +388,8 @@ pub struct State {
     has_no_directory: bool,
     /// Whether the files are known to come from another archive.
     is_outdated: bool,
+    /// What is left to do for an archive that ccm has not fetched.
+    need: Need,
     /// The ids of the wanted owner and group; `None` if the machine does not know them.
     ids: (Option<u32>, Option<u32>),
 }
@@ -417,7 +434,10 @@ impl Archive {
         let is_missing = archive.is_none() && !self.cleanup;
         let is_unpacked = seen.is_created.unwrap_or(!seen.has_no_directory);
         let mut steps = Vec::new();
-        if is_wrong || is_missing || !is_unpacked || seen.is_outdated {
+        let is_outdated = seen.is_outdated || seen.need == Need::Replace;
+        if seen.need == Need::Unpack {
+            steps.push(Step::Extract);
+        } else if is_wrong || is_missing || !is_unpacked || is_outdated {
             let has_to_download = !is_verified || self.extract_parent.is_none();
             steps.extend(has_to_download.then_some(Step::Download));
             steps.extend(self.extract_parent.as_ref().map(|_| Step::Extract));

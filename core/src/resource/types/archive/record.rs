@@ -1,7 +1,7 @@
 //! Persistent records of the archives that ccm has downloaded and unpacked.
 //!
 //! The records reveal what the unpacked files cannot: that `url` has changed, or that another
-//! release was unpacked over this one. An archive without a record is treated as up to date.
+//! release was unpacked over this one. `brought` judges an archive without a record.
 //!
 //! URLs are compared without their signature parameters. An archive is superseded when another
 //! archive overwrites its main file: the file in `creates`, or else its largest executable.
@@ -130,6 +130,15 @@ pub(super) fn is_outdated(
         (Some(_), None) => elsewhere.is_none(),
     };
     Ok(!is_unpacked || is_other(elsewhere)?)
+}
+
+/// Whether there is a record of the archive `name`.
+pub(super) fn exists(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+    let Some(file) = file(host) else {
+        return Ok(false);
+    };
+    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?;
+    Ok(records.is_some_and(|records| records.by_name.get(name).is_some()))
 }
 
 /// Writes an in-progress marker, so that the work is retried if ccm is killed before [`finish`].
