@@ -7,29 +7,46 @@ use super::real_path;
 use crate::error::{Error, Result};
 use crate::host::{Host, Stat};
 use crate::text::case::lower;
+use crate::text::folder::is_in;
 use crate::text::path;
 
-/// Fails if `source` is inside `directory`, where `purge` would remove it. `is_spared` says whether
-/// `purge` leaves an entry alone, given its path relative to the directory.
-pub(crate) fn require_outside(
-    source: &str,
-    directory: &str,
-    is_spared: &dyn Fn(&str) -> bool,
-    host: &dyn Host,
-) -> Result<()> {
-    // `purge` always enters a directory that the source has too.
-    let stays = |entry: &str| {
-        is_spared(entry) && matches!(host.stat(&path::join(&[source, entry])), Ok(None))
-    };
-    let is_removed = real_path::below(source, directory, host)?
-        .is_some_and(|below| below.is_empty() || !with_parents(&below).any(stays));
+/// Fails if an absolute `source` is inside `directory`, where `purge` would remove it.
+pub(crate) fn require_outside(source: &str, directory: &str, host: &dyn Host) -> Result<()> {
+    if !path::is_absolute(source) {
+        return Ok(());
+    }
     let is_alias =
         |above: &str| lower(above) == lower(directory) && host.is_same_inode(above, directory);
-    if is_removed || with_parents(source).any(is_alias) {
-        let text = format!("`purge` would remove the source {source}: move it out of {directory}");
-        return Err(Error::invalid(text).about("source"));
+    if real_path::is_within(source, directory, host)? || with_parents(source).any(is_alias) {
+        return Err(removes_source(source, directory));
     }
     Ok(())
+}
+
+/// Fails if one of the `removed` names in `directory` is a relative `source`, or is above or below
+/// it. Such a source may be inside the directory as long as `keep` spares it.
+pub(crate) fn require_spared(
+    source: &str,
+    directory: &str,
+    removed: &mut dyn Iterator<Item = &str>,
+    host: &dyn Host,
+) -> Result<()> {
+    let mut removed = removed.peekable();
+    if path::is_absolute(source) || removed.peek().is_none() {
+        return Ok(());
+    }
+    let real = real_path::of(&real_path::absolute(source, host), host)?;
+    let top = real_path::of(directory, host)?;
+    let mut paths = removed.map(|name| path::join(&[&top, name]));
+    if paths.any(|path| is_in(&path, &real) || is_in(&real, &path)) {
+        return Err(removes_source(source, directory));
+    }
+    Ok(())
+}
+
+fn removes_source(source: &str, directory: &str) -> Error {
+    let text = format!("`purge` would remove the source {source}: move it out of {directory}");
+    Error::invalid(text).about("source")
 }
 
 /// Whether the names in a directory ignore case, as on FAT: a name is then also found under a

@@ -18,12 +18,13 @@ pub(crate) fn of(path: &str, host: &dyn Files) -> Result<String> {
     resolve(path, &|_, _| Ok(()), host)
 }
 
-/// Like [`of`], for a path that may be relative to the working directory.
-pub(crate) fn of_any(path: &str, host: &dyn Host) -> Result<String> {
+/// Makes a path absolute. A source is relative if the path of its manifest is.
+pub(crate) fn absolute(path: &str, host: &dyn Host) -> String {
     if path::is_absolute(path) {
-        return of(path, host);
+        return path.into();
     }
-    of(&[&host.working_directory()?, path].join("/"), host)
+    // Ignore the error: a directory whose name is not UTF-8 is not managed.
+    path::join(&["/", &host.working_directory().unwrap_or_default(), path])
 }
 
 /// Resolves a path, and lists the symlinks on the way.
@@ -46,19 +47,10 @@ pub(crate) fn trusted(path: &str, host: &dyn Host) -> Result<String> {
 
 /// Whether `path` resolves to `directory` or to something inside it.
 pub(crate) fn is_within(path: &str, directory: &str, host: &dyn Host) -> Result<bool> {
-    Ok(below(path, directory, host)?.is_some())
-}
-
-/// The rest of the resolved `path` after `directory`, if the path is within that directory.
-pub(crate) fn below(path: &str, directory: &str, host: &dyn Host) -> Result<Option<String>> {
-    let with_slash = |path| match of_any(path, host) {
-        Ok(real) => Ok(Some(format!("{}/", real.trim_end_matches('/')))),
-        // A relative path also works below a directory that the user cannot enter.
-        Err(_) if !path::is_absolute(path) => Ok(None),
-        Err(error) => Err(error),
+    let with_slash = |path| {
+        of(&absolute(path, host), host).map(|real| format!("{}/", real.trim_end_matches('/')))
     };
-    let both = with_slash(path)?.zip(with_slash(directory)?);
-    Ok(both.and_then(|(path, top)| Some(path.strip_prefix(&top)?.trim_end_matches('/').into())))
+    Ok(with_slash(path)?.starts_with(&with_slash(directory)?))
 }
 
 /// Resolves an absolute path one component at a time, calling `check` with each symlink and its

@@ -56,8 +56,7 @@ pub(super) fn plan(
         let mut command = command(wanted, name, line, shell, host)?;
         let given_directory = command.directory.clone().unwrap_or_default();
         if let Some(directory) = command.directory.as_mut().filter(|_| is_real) {
-            // An undo may start in any directory, and symlinks may lead elsewhere by then.
-            *directory = real_path::of_any(directory, host)?;
+            *directory = real(directory, host)?;
         }
         let mut stored = Stored {
             ignores_directory: false,
@@ -102,6 +101,15 @@ pub(super) fn plan(
     undo.step = Some(step);
     undo.doubt = is_lost.then_some("the command needs a file from the tarball, which is not kept");
     Ok(undo)
+}
+
+/// Resolves a directory to its real path. An undo may start in any directory, and symlinks may lead
+/// elsewhere by then.
+fn real(directory: &str, host: &dyn Host) -> Result<String> {
+    if path::is_absolute(directory) {
+        return real_path::of(directory, host);
+    }
+    real_path::of(&[&host.working_directory()?, directory].join("/"), host)
 }
 
 fn names_file_in(folder: &str, line: &str, host: &dyn Host) -> bool {

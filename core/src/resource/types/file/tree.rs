@@ -279,19 +279,17 @@ fn steps(
             return Err(Error::invalid(text).with_missing(source));
         }
     }
-    let (keep, others) = (Keep::new(&wanted.keep, top), managed.others_in(top, host)?);
     if wanted.purge {
-        let is_spared = |entry: &str| keep.has(entry) || others.has(entry, host);
-        purge::require_outside(source, top, &is_spared, host)?;
+        purge::require_outside(source, top, host)?;
     }
     if real_path::is_within(&path::parent(top), source, host)? {
         let text = format!("{source} cannot be copied into itself");
         return Err(Error::invalid(text).about("source"));
     }
     let mut walk = Walk {
-        keep,
+        keep: Keep::new(&wanted.keep, top),
         lowered_keep: Keep::lowered(&wanted.keep, top),
-        others,
+        others: managed.others_in(top, host)?,
         is_from_archive: managed.is_in_archive(source),
         wanted,
         owner,
@@ -299,6 +297,12 @@ fn steps(
         steps: Vec::new(),
     };
     walk.directory(Some(source), top, "", DEPTH)?;
+    let mut removed = walk
+        .steps
+        .iter()
+        .filter(|(_, step, _)| matches!(step, Step::Remove | Step::RemoveTree))
+        .filter_map(|(path, ..)| path.strip_prefix(top));
+    purge::require_spared(source, top, &mut removed, host)?;
     Ok(walk.steps)
 }
 

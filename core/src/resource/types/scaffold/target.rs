@@ -91,10 +91,12 @@ pub(super) fn find(
         list.push(String::from(&**name));
     }
     if scaffold.purge {
+        let source = scaffold.source.directory();
+        purge::require_outside(source, target, host)?;
         let others = managed.others_in(target, host)?;
-        let is_spared = |entry: &str| others.has(entry, host);
-        purge::require_outside(scaffold.source.directory(), target, &is_spared, host)?;
         foreign(target, "", scaffold, &mut found.foreign, &others, host)?;
+        let mut removed = found.foreign.iter().map(|name| &**name);
+        purge::require_spared(source, target, &mut removed, host)?;
     }
     Ok(found)
 }
