@@ -107,6 +107,16 @@ pub trait Files {
     /// When the directory cannot be read.
     fn list(&self, path: &str) -> Result<Vec<String>>;
 
+    /// The paths in `directory` that a `.ccmignore` lists, relative to that directory and without
+    /// what is below them. `site` is the top of the files that a bundle would have.
+    ///
+    /// # Errors
+    /// When a directory or a `.ccmignore` cannot be read.
+    #[doc(hidden)]
+    fn list_ignored(&self, _site: &str, _directory: &str) -> Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
     /// The target of a symlink, as written in it.
     ///
     /// # Errors

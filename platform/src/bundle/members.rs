@@ -109,6 +109,25 @@ pub(crate) fn named_members(
     filter.walk(&from, &path, take)
 }
 
+/// See [`Files::list_ignored`].
+pub(crate) fn list_ignored(machine: &Linux, site: &str, directory: &str) -> Result<Vec<String>> {
+    let (none, mut found) = (LeftOut::default(), Vec::new());
+    let mut filter = Filter::new(machine, &none);
+    filter.start_in(site)?;
+    let (mut from, below) = (site.to_owned(), directory.strip_prefix(site));
+    for name in below
+        .unwrap_or_default()
+        .split('/')
+        .filter(|name| !name.is_empty())
+    {
+        from.extend(["/", name]);
+        filter.top.extend([name, "/"]);
+        filter.read_patterns(&from, "")?;
+    }
+    filter.find_listed(directory, "", &mut found)?;
+    Ok(found)
+}
+
 struct Filter<'a> {
     machine: &'a Linux,
     /// The ignore patterns of the current file's ancestor folders, each with the length of the
@@ -183,6 +202,24 @@ impl<'a> Filter<'a> {
     fn leaves_out(&self, path: &str, meta: &Metadata) -> bool {
         ignore::leaves_out(&self.ignored, &[&self.top, path].concat(), meta.is_dir())
             || self.left_out.0.get(&LeftOut::key(meta)).is_some()
+    }
+
+    /// Adds the paths below a folder that a pattern leaves out to `found`.
+    fn find_listed(&mut self, folder: &str, path: &str, found: &mut Vec<String>) -> Result<()> {
+        for name in self.machine.list(folder)? {
+            let (from, path) = (format!("{folder}/{name}"), format!("{path}{name}"));
+            let is_folder = fs::symlink_metadata(&from).is_ok_and(|meta| meta.is_dir());
+            let whole = [&*self.top, &path].concat();
+            if ignore::is_listed(&self.ignored, &whole, is_folder) == Some(true) {
+                found.push(path);
+            } else if is_folder {
+                let (path, around) = (path + "/", self.ignored.len());
+                self.read_patterns(&from, &path)?;
+                self.find_listed(&from, &path, found)?;
+                self.ignored.truncate(around);
+            }
+        }
+        Ok(())
     }
 
     /// Calls `take` for the contents of a folder, recursively. `path` is the folder's path in the

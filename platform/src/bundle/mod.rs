@@ -30,7 +30,7 @@ use crate::unpack::Unpacked;
 use crate::{Linux, read_up_to, trusted};
 
 pub use self::create::{NewBundle, create, generate};
-pub(crate) use self::members::{members, named_members};
+pub(crate) use self::members::{list_ignored, members, named_members};
 pub use self::minisign::{KeyId, PublicKey, SecretKey};
 pub use self::single::{for_machine, of_manifest, unverified_manifest};
 #[doc(hidden)]

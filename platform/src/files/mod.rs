@@ -221,6 +221,11 @@ impl Files for Linux {
         Ok(names)
     }
 
+    fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>> {
+        ccm_core::need!("bundle");
+        crate::bundle::list_ignored(self, site, directory)
+    }
+
     fn read_link(&self, path: &str) -> Result<String> {
         self.reach(path)?;
         let target =

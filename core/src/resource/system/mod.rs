@@ -12,6 +12,7 @@ pub(crate) mod download;
 pub(crate) mod drafts;
 pub(crate) mod entries;
 pub(crate) mod fstab;
+pub(crate) mod ignored;
 pub(crate) mod inittab;
 pub(crate) mod layout;
 pub(crate) mod managed;

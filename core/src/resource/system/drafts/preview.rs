@@ -150,6 +150,7 @@ impl Files for Preview<'_> {
     forward_to_host! {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn disk_errors(&self) -> usize;
+        fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
         fn read_link(&self, path: &str) -> Result<String>;
         fn state_directory(&self) -> Option<String>;
         fn volatile_directory(&self) -> Option<String>;

@@ -73,7 +73,7 @@ pub(super) fn observe(
         state.modeless = host.modeless(path);
     }
     if wanted.is_tree() {
-        (state.tree, state.tree_warnings) = tree::compare(wanted, path, managed, host)?;
+        (state.tree, state.tree_warnings) = tree::compare(wanted, common, known, host)?;
     } else if wanted.owns_tree() {
         state.owners = owners::survey(wanted, path, &state, managed, host)?;
         state.tree.written = state.owners.differing.count;

@@ -17,7 +17,8 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
-use crate::resource::system::{purge, real_path};
+use crate::resource::system::{ignored, purge, real_path};
+use crate::resource::{Common, Known};
 use crate::text::case::lower;
 use crate::text::path;
 use crate::value::NameMap;
@@ -66,12 +67,19 @@ enum Step {
 /// Counts the differences between the source and the directory, and lists the warnings about them.
 pub(super) fn compare(
     wanted: &File,
-    top: &str,
-    managed: &Managed,
+    common: &Common,
+    known: &Known,
     host: &dyn Host,
 ) -> Result<(Changes, Vec<String>)> {
-    let (removed, written) = changes(wanted, top, managed, host)?;
+    let top = &*common.name;
+    let (removed, written) = changes(wanted, top, &known.run.managed, host)?;
+    let mut copied = written
+        .iter()
+        .filter(|(_, step, _)| matches!(step, Step::Copy(_) | Step::Link(_)))
+        .filter_map(|(path, ..)| Some(path.strip_prefix(top)?.trim_start_matches('/')));
+    let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
     let mut warnings = Vec::new();
+    warnings.extend(ignored::warning(common, source, &mut copied, known, host));
     for (path, step, attributes) in &written {
         if let Step::Copy(source) = step {
             warnings.extend(wanted.stand_in_warning(source, host));

@@ -22,6 +22,7 @@ use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::sweep::Sweep;
+use crate::resource::system::ignored;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
     member,
@@ -200,6 +201,15 @@ impl Resource for Scaffold {
                 (count > 0 || seen.0.has_empty_target).then_some(Action::Remove(count))
             }
         }
+    }
+
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        let (source, mut copied) = (
+            self.source.directory(),
+            seen.0.wrong.iter().map(|name| &**name),
+        );
+        let warning = ignored::warning(cx.common, source, &mut copied, cx.known, host);
+        warning.into_iter().collect_small()
     }
 
     fn carry_out(

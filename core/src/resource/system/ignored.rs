@@ -1,0 +1,62 @@
+//! The warning for a copy of paths that `.ccmignore` lists.
+//!
+//! Bundles and `--host` leave these paths out. A folder or tarball still installs them, since
+//! `purge` would otherwise remove files that sites rely on.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::managed::with_parents;
+use super::real_path;
+use crate::host::Host;
+use crate::resource::{Common, Known};
+use crate::text::address::has_scheme;
+use crate::text::{folder, path};
+use crate::value::NameMap;
+
+/// One warning for all ignored paths among `copied`, which are relative to the directory `source`.
+pub(crate) fn warning(
+    common: &Common,
+    source: &str,
+    copied: &mut dyn Iterator<Item = &str>,
+    known: &Known,
+    host: &dyn Host,
+) -> Option<String> {
+    let mut copied = copied.peekable();
+    copied.peek()?;
+    let source = &real_path::absolute(source, host);
+    let mut listed = NameMap::default();
+    // Ignore errors: the run itself does not need a `.ccmignore`.
+    for name in host
+        .list_ignored(&site(common, source, known, host)?, source)
+        .ok()?
+    {
+        listed.insert(name.into(), ());
+    }
+    let mut ignored =
+        copied.filter(|name| with_parents(name).any(|above| listed.get(above).is_some()));
+    let first = ignored.next()?;
+    let more = match ignored.count() {
+        0 => String::new(),
+        count => format!(" and {count} more"),
+    };
+    Some(format!(
+        "the copy includes {first}{more}, which .ccmignore lists: only bundles and --host leave \
+         such paths out, so move private files out of the source"
+    ))
+}
+
+/// The directory that holds both the running manifest and its source. `None` if the source is a
+/// path of the machine, which never travels with the manifest.
+fn site(common: &Common, source: &str, known: &Known, host: &dyn Host) -> Option<String> {
+    let manifests = known.run.manifests.borrow();
+    let directory = &real_path::absolute(manifests.running.last()?.world.directory(), host);
+    let written = common.node("source")?.text()?;
+    let is_relative = if written.starts_with(['{', '$']) {
+        folder::is_in(source, directory)
+    } else {
+        !written.starts_with(['/', '~']) && !has_scheme(written)
+    };
+    let above = path::highest(directory, &path::relative(directory, source));
+    is_relative.then(|| path::clean(above.as_deref().unwrap_or(directory)))
+}
