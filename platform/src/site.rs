@@ -6,6 +6,7 @@ use std::io::{Cursor, Read, Write};
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::remote::{Message, Origin, PIECE};
+use ccm_core::resource::submodule;
 use ccm_core::text::address::PARTLY_SENT;
 use ccm_core::text::path::{self, relative};
 use ccm_core::value::NameMap;
@@ -239,6 +240,35 @@ impl Site {
         found.entries.into_iter().for_each(|entry| self.push(entry));
         self.added.insert(whole.into(), true);
         self.check_count("the site")
+    }
+
+    /// Adds a list of the submodules that are not checked out, unless the site has the
+    /// `.gitmodules` that names them. The target needs one to refuse a `purge`. `folder` is the
+    /// absolute folder of the manifest.
+    #[doc(hidden)]
+    pub fn add_missing_submodules(&mut self, machine: &Linux, folder: &str) {
+        let up = "../".repeat(self.levels_above());
+        let top = path::join(&[folder, &up]);
+        let real = std::fs::canonicalize(folder).unwrap_or_default();
+        let mut text = String::new();
+        for entry in &self.entries {
+            let directory = path::join(&[folder, &entry.name]);
+            if matches!(entry.content, Content::Folder)
+                && let Some(listing) = submodule::listing_of_missing(&directory, machine)
+                && !self.has(&relative(&real.to_string_lossy(), &listing))
+            {
+                let name = relative(&top, &directory).replace('\\', r"\\");
+                text.extend(["path = \"", &name.replace('"', "\\\""), "\"\n"]);
+            }
+        }
+        if !text.is_empty() {
+            self.push(Entry {
+                name: up + submodule::SENT_LIST,
+                mode: 0o600,
+                size: text.len() as u64,
+                content: Content::Bytes(text.into()),
+            });
+        }
     }
 
     fn add_member(

@@ -61,6 +61,7 @@ impl Collection {
         }
         let add = &mut |path: &str| site.add_named(host, (folder, origin), path, left_out);
         let mut unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;
+        site.add_missing_submodules(host, folder);
         for key in site.signing_keys() {
             unsent.warnings.push(Error::invalid(format!(
                 "{key} is a secret key that signs bundles, and travels with the site: list it in \

@@ -46,7 +46,7 @@ pub(crate) enum Extent {
     Subdirectory,
     /// A directory that an archive is unpacked into. Its files are not listed.
     Unpacked,
-    /// A directory with files that cannot be listed, because the resource has an error.
+    /// A directory with files that cannot be listed, as when the resource has an error.
     Unknown,
 }
 

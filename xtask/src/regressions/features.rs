@@ -253,6 +253,17 @@ pub const FEATURES: &[Feature] = &[
         File("assets/app.js.map", "{}"),
         Resource("file: [/srv/fleet/assets: {ensure: directory, source: assets, recurse: true}]"),
     ]),
+    feature("a purged source has an optional submodule", &[
+        File(".gitmodules", "path = portal/theme"),
+        File("portal/index.html", "page"),
+        Checkout("mkdir portal/theme"),
+        Before("mkdir -p /srv/fleet/portal/theme; touch /srv/fleet/portal/stray"),
+        Resource("file: [/srv/fleet/portal: {ensure: directory, source: portal, recurse: true, purge: true}]"),
+    ]),
+    feature("an archive was unpacked by hand", &[
+        Before("mkdir /srv/fleet/tools; echo default >/srv/fleet/tools/conf; tar cf /srv/fleet/tools.tar --mtime @0 -C /srv/fleet/tools conf; echo edited >/srv/fleet/tools/conf"),
+        Resource("archive: [/srv/fleet/tools.tar: {ensure: present, url: 'http://127.0.0.1:9/tools.tar', extract_parent: /srv/fleet/tools}]"),
+    ]),
     feature("an absent file has a star in its name", &[
         Before("touch '/srv/fleet/*.log'"),
         Resource("file: ['/srv/fleet/*.log': {ensure: absent}]"),

@@ -27,6 +27,7 @@ pub(crate) mod purge;
 pub(crate) mod real_path;
 pub(crate) mod settings;
 pub(crate) mod sources;
+pub mod submodule;
 pub(crate) mod sweep;
 pub(crate) mod sysupgrade;
 pub(crate) mod text_file;

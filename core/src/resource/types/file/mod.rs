@@ -16,6 +16,7 @@
 //! - `shared` caches a file that several resources edit, with an `index` for each format.
 
 use alloc::borrow::Cow;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -29,8 +30,8 @@ use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
-use crate::resource::system::real_path;
 use crate::resource::system::sweep::Sweep;
+use crate::resource::system::{real_path, submodule};
 use crate::resource::undo::Undo;
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Extent, Known, Offer, Resource, Wants, Writes,
@@ -113,7 +114,7 @@ properties! {
     ///
     /// Nothing is removed after a resource has failed, or while a child manifest is unknown:
     /// see docs/reference/roles.md. Where an `archive` is unpacked, `purge` only works with
-    /// `keep`.
+    /// `keep`. It refuses to empty the copy of a git submodule that is not checked out.
     ///
     /// ## Limits
     ///
@@ -316,9 +317,14 @@ impl Resource for File {
         if self.owns_tree() {
             to.own(&format!("{top}/"), owner, group);
         }
+        let Some(Source(source)) = self.source.as_ref().filter(|_| self.is_tree()) else {
+            return Ok(());
+        };
+        let mut empty = BTreeSet::from([Text::from(".")]);
         tree::list(self, host, &mut |below, source| {
-            let is_directory = source.kind == FileKind::Directory;
-            let extent = if is_directory {
+            empty.remove(&*path::parent(below));
+            let extent = if source.kind == FileKind::Directory {
+                empty.insert(below.into());
                 Extent::Subdirectory
             } else {
                 Extent::File
@@ -326,7 +332,12 @@ impl Resource for File {
             let path = path::join(&[top, below]);
             to.own(&path, owner, group);
             to.add(path, extent);
-        })
+        })?;
+        for below in &empty {
+            let [source, target] = [&**source, top].map(|top| path::join(&[top, below]));
+            submodule::protect(&source, &target, host, to);
+        }
+        Ok(())
     }
 
     fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {

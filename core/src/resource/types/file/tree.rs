@@ -17,7 +17,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
-use crate::resource::system::{ignored, purge, real_path};
+use crate::resource::system::{ignored, purge, real_path, submodule};
 use crate::resource::{Common, Known};
 use crate::text::case::lower;
 use crate::text::path;
@@ -350,7 +350,7 @@ impl Walk<'_> {
         if !self.wanted.purge || !is_there {
             return Ok(());
         }
-        let mut lowered = NameMap::default();
+        let (mut lowered, before) = (NameMap::default(), self.steps.len());
         for name in self.host.list(&here)? {
             let entry = format!("{below}{name}");
             if names.binary_search(&name).is_ok()
@@ -377,7 +377,10 @@ impl Walk<'_> {
             }
             self.surplus(top, &entry, depth)?;
         }
-        Ok(())
+        match source.filter(|_| names.is_empty() && self.steps.len() > before) {
+            Some(source) => submodule::require_checked_out(source, &here, self.host),
+            None => Ok(()),
+        }
     }
 
     fn entry(&mut self, from: &str, top: &str, below: &str, depth: usize) -> Result<()> {

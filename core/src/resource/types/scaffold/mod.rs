@@ -22,7 +22,7 @@ use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::sweep::Sweep;
-use crate::resource::system::ignored;
+use crate::resource::system::{ignored, submodule};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
     member,
@@ -143,6 +143,14 @@ impl Resource for Scaffold {
         }
         for name in self.source.directories() {
             to.add(path::join(&[target, name]), Extent::Subdirectory);
+        }
+        if self.ensure == Ensure::Present && self.source.is_rendered() {
+            let below = self.source.directories().iter().map(|name| &**name);
+            for name in below.chain([""]) {
+                let [source, target] =
+                    [self.source.directory(), target].map(|top| path::join(&[top, name]));
+                submodule::protect(&source, &target, host, to);
+            }
         }
         for name in &names {
             to.file(path::join(&[target, name]));

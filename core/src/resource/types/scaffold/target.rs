@@ -11,7 +11,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::resource::system::managed::{Managed, Others};
-use crate::resource::system::purge;
+use crate::resource::system::{purge, submodule};
 use crate::text::path;
 use crate::value::Text;
 
@@ -170,6 +170,7 @@ fn foreign(
     if entries.is_empty() && !is_needed && !others.needs(name, host) {
         found.push(name.into());
     }
+    let before = found.len();
     for entry in entries {
         let inner = match name {
             "" => entry,
@@ -191,6 +192,10 @@ fn foreign(
         } else {
             found.push(inner);
         }
+    }
+    if is_needed && found.len() > before {
+        let source = path::join(&[scaffold.source.directory(), name]);
+        submodule::require_checked_out(&source, &directory, host)?;
     }
     Ok(())
 }
