@@ -11,4 +11,4 @@ manifest <<<'- file: [/srv/overlay: {ensure: directory, recurse: true, source: s
 manifest <<<'- file: [/case/site/srv/copy: {ensure: directory, recurse: true, source: srv}]'; refuses 4 'into itself'
 cd /srv/app || exit; touch stray
 manifest <<<'- file: [/srv/app: {ensure: directory, recurse: true, purge: true, source: www, keep: [www, m.yaml, out.txt]}]'
-applies; has_text <(ls | xargs) 'index m.yaml out.txt www'
+applies; has_text <(echo *) 'index m.yaml out.txt www'

@@ -18,6 +18,7 @@ use crate::text::path;
 pub const SENT_LIST: &str = ".ccm-submodules";
 
 /// The path of the file that lists `directory` as a submodule, if that directory is empty.
+#[must_use]
 pub fn listing_of_missing(directory: &str, host: &dyn Host) -> Option<String> {
     if !host.list(directory).ok()?.is_empty() {
         return None;
