@@ -27,7 +27,8 @@ pub const TYPES: &str = "archive cron exec file group hostname line link module 
 /// The other parts that a resource can use. `http` and `nats` are Cargo features.
 pub const OF_RESOURCES: &str = "ini json words jet gotmpl goss unpack http nats";
 /// The parts that only a command line or the top manifest can ask for.
-pub const OF_CALLS: &str = "secrets agent bundle check ensure hiera mesh session status manual";
+pub const OF_CALLS: &str =
+    "secrets agent bundle check ensure hiera mesh select session status manual";
 /// The resource types that every build includes. The engine itself runs `apply`, and rolling back a
 /// trial may need `service` to start the ssh server.
 pub const ALWAYS: &str = "apply service";

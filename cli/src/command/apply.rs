@@ -3,7 +3,7 @@
 use ccm_core::agent::fleet::State;
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::{Loaded, Plan, Rendered};
-use ccm_core::{Error, Result, yaml};
+use ccm_core::{Error, Result, need, yaml};
 
 use crate::console::logger::Console;
 use crate::console::problem;
@@ -27,6 +27,10 @@ macro_rules! apply_command {
                 /// ones win (CCM_HIERA_DATA)
                 #[argh(option, arg_name = "SOURCE")]
                 hiera: Vec<String>,
+                /// run only this role, or the resources TYPE#NAME; * matches any text; may be
+                /// repeated
+                #[argh(option, arg_name = "WHAT")]
+                select: Vec<String>,
                 /// run health checks only
                 #[argh(switch)]
                 monitor_only: bool,
@@ -60,6 +64,7 @@ macro_rules! apply_command {
                 $crate::command::apply::Request {
                     options: $crate::run::options::Options {
                         monitor_only: self.monitor_only,
+                        select: self.select.clone(),
                         registration: self.registration.clone(),
                         destination: self.registration_destination,
                         ..self.options()
@@ -152,6 +157,15 @@ impl Request {
             return Err(Error::invalid(
                 "--render and --format cannot be used together",
             ));
+        }
+        if !self.options.select.is_empty() {
+            need!("select");
+            // The status of a machine is about its whole manifest.
+            if self.render || self.report_to.is_some() {
+                return Err(Error::invalid(
+                    "--select cannot be used with --render or --report-to",
+                ));
+            }
         }
         let hiera = inputs::data_sources(self.hiera);
         let admitted: Result<Vec<_>> = hiera.iter().map(|it| guard.check_data(it)).collect_small();

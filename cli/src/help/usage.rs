@@ -25,8 +25,11 @@ pub(crate) fn usage(path: &[&'static Command]) -> String {
     } else {
         &[&HELP]
     };
-    let is_missing = |flag| parts::IS_REDUCED && crate::remote::flags::contains(flag);
-    let flags = syntax::flags(command).filter(|flag| !is_missing(*flag));
+    let is_missing = |flag: &Flag| {
+        parts::IS_REDUCED && crate::remote::flags::contains(flag)
+            || parts::lacks("select") && flag.long == "--select"
+    };
+    let flags = syntax::flags(command).filter(|flag| !is_missing(flag));
     let flags = flags.chain(asking.iter().copied());
     list(
         &mut text,

@@ -381,6 +381,7 @@ impl<'a> Setup<'a> {
         {
             problem::warn(self.console, &error);
         }
+        self.select(&plan, &run, loader, session)?;
         self.begin_undo((&plan, &run), loader, session, lock.as_ref())?;
         if self.options.changes() {
             loader
@@ -388,6 +389,26 @@ impl<'a> Setup<'a> {
                 .record(&loaded.identity, &mut self.host, self.console)?;
         }
         Ok((run, plan, lock))
+    }
+
+    /// Limits the run to what `--select` names.
+    fn select(
+        &mut self,
+        plan: &Plan,
+        run: &Run,
+        loader: &Loader,
+        session: &mut Session,
+    ) -> Result<()> {
+        if self.options.select.is_empty() {
+            return Ok(());
+        }
+        let (host, mut events) = (self.host.companion(), Vec::new());
+        let load = |directory: &str, name: &str| loader.load(&host, self.console, directory, name);
+        let mut stage = Stage {
+            load: &load,
+            ..Stage::new(&mut self.host, session, &mut events)
+        };
+        stage.select(&self.options.select, plan, run)
     }
 
     /// Runs all resources of a plan.

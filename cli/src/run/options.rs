@@ -17,6 +17,8 @@ pub(crate) struct Options {
     pub(crate) noop_guards: bool,
     /// Only run health checks.
     pub(crate) monitor_only: bool,
+    /// The references of `--select`. Without any, all resources run.
+    pub(crate) select: Vec<String>,
     /// Read `.env` of the working directory.
     pub(crate) read_env: bool,
     /// Facts for this run, as `KEY=VALUE`.
@@ -169,6 +171,7 @@ macro_rules! run_command {
                     noop: self.noop,
                     noop_guards: self.noop_guards,
                     monitor_only: false,
+                    select: Vec::new(),
                     read_env: !self.no_read_env,
                     fact: self.fact.clone(),
                     flat_facts: self.flat_facts,

@@ -106,6 +106,10 @@ impl Observer for Reporter<'_> {
         self.console.diagnose(Level::Debug, "begins", &[]);
     }
 
+    fn left_out(&mut self) {
+        self.table.leave_out();
+    }
+
     fn at_work(&mut self, resource: &Planned) {
         let activity = &self.console.activity;
         activity.end();

@@ -80,6 +80,11 @@ impl<'a> Table<'a> {
         self.foreseen_before.push(self.foreseen);
     }
 
+    /// Records that one of the waiting resources is not selected.
+    pub(super) fn leave_out(&mut self) {
+        self.waiting = self.waiting.saturating_sub(1);
+    }
+
     pub(super) fn is_uncertain(&self) -> bool {
         self.mode.noop && self.foreseen == 0 && self.uncertain.0 > 0
     }

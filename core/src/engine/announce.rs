@@ -118,7 +118,7 @@ pub(super) fn prepare(
 
 /// Returns the position of the current `apply` in the tree of manifests. It is empty until the
 /// outermost manifest starts.
-fn current_place(stage: &Stage<'_>) -> Text {
+pub(super) fn current_place(stage: &Stage<'_>) -> Text {
     let manifests = stage.session.known.run.manifests.borrow();
     let parent = manifests.running.last();
     parent.map_or_else(Text::default, |it| it.place_of(stage.session.index))
@@ -162,7 +162,7 @@ fn listed(
 
 /// What `control` says about a resource ahead of its step.
 #[derive(PartialEq, Eq)]
-enum Outlook {
+pub(super) enum Outlook {
     /// `control` is true, or cannot be evaluated yet.
     MayRun,
     /// `control` is false, but has inspected the machine, which may change.
@@ -170,7 +170,7 @@ enum Outlook {
     Never,
 }
 
-fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
+pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
     env.world().take_has_looked();
     match is_managed(&resource.common, env) {
         Ok(false) if env.world().take_has_looked() => Outlook::NotNow,

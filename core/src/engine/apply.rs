@@ -7,7 +7,7 @@ use core::time::Duration;
 use super::batch::Batch;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
-use super::{announce, control, ending, pending, references, step, undo};
+use super::{announce, control, ending, pending, references, select, step, undo};
 use crate::resource::Planned;
 
 /// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
@@ -17,15 +17,29 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let mut stop = StopCheck::DUE;
     begin(plan, run, stage);
     let (mut group, mut batch) = (Group::default(), Batch::new(plan, run));
+    // The resources before `end` are known to be selected.
+    let (count, mut left_out) = (plan.resources.len(), 0);
+    let mut end = if stage.session.selection.filters(run) {
+        0
+    } else {
+        count
+    };
     for (at, resource) in plan.resources.iter().enumerate() {
         // Do not stop inside a batch: its changes were already made, so all must be reported.
         if batch.is_finished() && stop.is_requested(stage) {
             break;
         }
+        if at >= end {
+            end = at + select::advance(at, plan, run, stage);
+            if end == at {
+                (left_out, stop) = (left_out + 1, StopCheck::DUE);
+                continue;
+            }
+        }
         stage.show_begin(resource);
         // Look ahead, since a package transaction or a batched write applies the next several
         // resources at once.
-        let rest = plan.resources.get(at..).unwrap_or_default();
+        let rest = plan.resources.get(at..end).unwrap_or_default();
         if group.is_finished() {
             group = together::prepare(rest, plan, run, stage);
         }
@@ -47,13 +61,20 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
             break;
         }
     }
-    let is_complete = tally.resources == plan.resources.len() as u64;
+    let selected = (count - left_out) as u64;
+    let is_complete = tally.resources == selected;
     while let Some((resource, event)) = batch.next_left(stage) {
         tally.count(&event);
         report_step(resource, &event, run, stage);
     }
-    if run.within.is_none() && run.mode.changes() {
-        ending::end(is_complete, &mut tally, stage);
+    if run.within.is_some() {
+        // Resources that did not run because an earlier one failed count as skipped.
+        tally.resources = selected;
+    } else {
+        select::warn_of_refreshes(run, stage);
+        if run.mode.changes() {
+            ending::end(is_complete, &mut tally, stage);
+        }
     }
     announce::end(stage);
     tally

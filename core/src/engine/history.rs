@@ -32,6 +32,8 @@ pub(super) struct History {
     /// The `type#name` and `type#alias` of the resources that have changed, failed or had an unmet
     /// requirement. Wildcard references only need to search these.
     pub(super) notable: NameMap<()>,
+    /// The `type#name` and `type#alias` of the resources that were not selected.
+    pub(super) unselected: NameMap<()>,
     /// For each subscription, the latest event of its subscriber.
     turns: BTreeMap<Key, EventId>,
     /// The last event of the earlier runs of the session.

@@ -21,6 +21,8 @@
 //!
 //! `undo` keeps the journal of a run, and rolls the run back.
 //!
+//! `select` limits a run to some of its resources.
+//!
 //! `check` validates a manifest for another machine, with the steps that need no access to it.
 //!
 //! Five modules look beyond a single resource: `pending` keeps refreshes that are due for the next
@@ -54,6 +56,7 @@ mod references;
 mod register;
 mod rendered;
 mod secrets;
+mod select;
 pub mod session;
 mod slips;
 mod step;
@@ -166,6 +169,10 @@ pub trait Observer {
     /// Reports which resource is running, until the next event. This can differ from the last
     /// resource passed to `begin`, since all entries of a batch run before the first one finishes.
     fn at_work(&mut self, _resource: &Planned) {}
+
+    /// Called instead of `begin` for a resource that is not selected. No event follows.
+    #[doc(hidden)]
+    fn left_out(&mut self) {}
 
     /// Called when a provider has been chosen for the most recently started resource.
     fn provider(&mut self, _resource: &Ready, _provider: &'static str) {}

@@ -55,7 +55,7 @@ pub const EXIT_CODES: &[(u8, &str)] = &[
     (2, "only with `--detailed-exitcodes`: something was changed"),
     (
         4,
-        "a resource failed, or was skipped because another one had failed",
+        "a resource failed, or was skipped because another one had failed or was not selected",
     ),
     (
         6,

@@ -123,6 +123,7 @@ fn group<'a>(rest: &'a [Planned], session: &Session, checks_health: bool) -> &'a
             // type.
             && &*resource.common.name != "*"
             && !require.iter().any(is_open)
+            && require.iter().all(|to| session.unselected(to).is_none())
             && session.named(require).iter().all(is_met)
     };
     let mut end = 0;

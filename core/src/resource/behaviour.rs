@@ -53,6 +53,9 @@ pub(crate) trait Behaviour: Resource {
 
     /// Called when a resource has run or was skipped.
     fn on_end(_resource: &Planned, _is_skipped: bool, _known: &Known) {}
+
+    /// Called in place of the step of a resource that is not selected.
+    fn on_left_out(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
 }
 
 /// Evaluates a resource ahead of time, if it is managed.
@@ -74,6 +77,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) on_name: fn(&Text, &Known),
     pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &Known),
     pub(crate) on_end: fn(&Planned, bool, &Known),
+    pub(crate) on_left_out: fn(&Planned, &Resolve<'_>, &Known),
 }
 
 impl BehaviourTable {
@@ -92,6 +96,7 @@ impl BehaviourTable {
             on_name: R::on_name,
             on_begin: R::on_begin,
             on_end: R::on_end,
+            on_left_out: R::on_left_out,
         }
     }
 
@@ -104,6 +109,7 @@ impl BehaviourTable {
             on_name: |_, _| {},
             on_begin: |_, _, _| {},
             on_end: |_, _, _| {},
+            on_left_out: |_, _, _| {},
             ..self
         }
     }

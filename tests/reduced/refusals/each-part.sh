@@ -43,6 +43,8 @@ for command in agent bundle check ensure hiera mesh session status; do
 done
 $program apply --help >help.txt && exits 1 grep -e '^  --host' help.txt || fail "help lists --host"
 lacks ensure ensure file /srv/changed --mode 0644
+lacks select apply --select 'file#/srv/changed' manifest.yaml
+exits 1 grep -e '^  --select' help.txt || fail "help lists --select"
 lacks status info file /srv/x
 lacks manual help manifest; lacks manual --completion-script-bash
 

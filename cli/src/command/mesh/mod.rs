@@ -302,6 +302,11 @@ impl Apply {
         };
         let composition = mesh.compose(&node, &mesh.network())?;
         if composition.resources.is_empty() {
+            if let Some(reference) = request.options.select.first() {
+                return Err(Error::invalid(format!(
+                    "--select {reference:?} matches nothing, since {node} has no resources"
+                )));
+            }
             let nothing =
                 format!("{node} runs no modules and has no private network: nothing to do");
             console.user(Level::Info, &nothing, &[]);

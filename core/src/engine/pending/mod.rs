@@ -220,12 +220,12 @@ impl Pending {
 
     /// Enters the child manifest of the `apply` resource at `index`, until [`Pending::leave_child`]
     /// is called.
-    pub(super) fn enter_child(&mut self, apply: &Ready, index: usize) {
+    pub(super) fn enter_child(&mut self, kind: &Type, apply: &Common, index: usize) {
         if let Some(application) = self.child(index) {
             self.unread.remove(&application.route);
             self.open.push(Open {
                 application,
-                names: names(apply.kind, &apply.common),
+                names: names(kind, apply),
                 ..Open::default()
             });
         }
@@ -396,8 +396,8 @@ impl Pending {
     }
 
     /// Whether an earlier run has left a refresh of `resource` pending.
-    pub(super) fn is_due(&self, resource: &Ready) -> bool {
-        let Some(&at) = self.by_address.get(&address(&resource.common)) else {
+    pub(super) fn is_due(&self, resource: &Arc<Common>) -> bool {
+        let Some(&at) = self.by_address.get(&address(resource)) else {
             return false;
         };
         let subscriber = &self.subscribers[at];
@@ -410,6 +410,16 @@ impl Pending {
             all.filter_map(|changes| changes.get(name))
                 .any(|due| subscriber.is_in(due, &followed.scope.route))
         })
+    }
+
+    /// Whether a subscriber that this run has left out needs a refresh.
+    pub(super) fn waits(&self, resource: &Arc<Common>) -> bool {
+        let at = self.by_address.get(&address(resource));
+        let mut followed = at
+            .into_iter()
+            .flat_map(|at| self.subscribers[*at].followed.iter());
+        followed.any(|(name, to)| self.change(&scoped(&to.scope.route, name)).is_some())
+            || self.is_due(resource)
     }
 
     /// Records the result of the resource at `index` in the current manifest.

@@ -47,7 +47,7 @@ impl Session {
         is_dry && self.unresolved.borrow().has_waiting_child && !self.knows(reference)
     }
 
-    fn is_wildcard(&self, reference: &Reference) -> bool {
+    pub(super) fn is_wildcard(&self, reference: &Reference) -> bool {
         // A resource can itself be named `*`, like the one that upgrades all packages. The
         // reference is still a wildcard then, and that resource is just one of its matches.
         wildcard::is_in(reference.as_str()) && (scope::is_all(reference) || !self.knows(reference))
@@ -244,7 +244,7 @@ impl Session {
             Refresh::Yes(causes)
         } else if has_failed {
             Refresh::Later
-        } else if self.pending.is_due(subscriber) {
+        } else if self.pending.is_due(&subscriber.common) {
             Refresh::Yes(causes)
         } else {
             Refresh::No

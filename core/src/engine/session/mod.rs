@@ -6,6 +6,7 @@
 
 mod follow;
 mod scope;
+mod unselected;
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -24,6 +25,7 @@ use super::parameters::Caller;
 use super::pending::Pending;
 use super::predicted::PredictedState;
 use super::references::Unresolved;
+use super::select::Selection;
 use super::summary::Summary;
 use super::undo::Policy;
 use super::undo::record::Recorder;
@@ -83,6 +85,7 @@ pub struct Session {
     pub(super) index: usize,
     pub(super) read_ahead: ReadAhead,
     pub(super) limit: Limit,
+    pub(super) selection: Selection,
     pub(super) unresolved: RefCell<Unresolved>,
     /// The state for writing the journal.
     pub(super) recorder: Recorder,
@@ -151,6 +154,7 @@ impl Session {
             last: self.last,
             history: self.history.clone(),
             pending: self.pending.unread_copy(),
+            selection: self.selection.unread_copy(),
             is_rehearsal: true,
             ..Self::default()
         };

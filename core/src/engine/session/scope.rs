@@ -23,9 +23,9 @@ use crate::value::{NameMap, Text};
 pub(super) struct Scope {
     /// The number of child manifests that started before this one.
     number: usize,
-    history: History,
+    pub(super) history: History,
     /// The resources in `history`.
-    names: Names,
+    pub(super) names: Names,
     /// The whole files that were up to date here because another manifest had just written them:
     /// their `type#name`, by name and by alias.
     repeated: NameMap<Text>,

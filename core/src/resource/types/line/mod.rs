@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Check, Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
@@ -23,7 +23,8 @@ use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Resource, Wants, Writes,
+    member,
 };
 use crate::text::path;
 use crate::text::ssh_config::{self, Reader};
@@ -136,6 +137,14 @@ pub enum State {
 
 impl Behaviour for Line {
     const IS_PART: bool = true;
+
+    fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
+        if let Some(ready) = resolve(resource)
+            && let Some(line) = ready.own::<Self>()
+        {
+            line.note_match(&ready.common, known);
+        }
+    }
 }
 
 impl Resource for Line {
@@ -206,16 +215,7 @@ impl Resource for Line {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let line = self
-            .line
-            .as_ref()
-            .filter(|_| self.ensure == Ensure::Present);
-        if line.is_some_and(|line| ssh_config::is_match(line.0.as_bytes())) {
-            cx.known
-                .with_match
-                .borrow_mut()
-                .insert(self.path(cx).into());
-        }
+        self.note_match(cx.common, cx.known);
         Ok(match self.lines(cx, host)? {
             None => State::Missing,
             Some(lines) if self.edit_in(cx)?.patches(&lines)?.is_empty() => State::Right,
@@ -422,6 +422,18 @@ impl Line {
             reader: Reader::of(path, self.validate.as_ref().map_or(&[], Validate::words)),
             follows_match: false,
         })
+    }
+
+    /// Notes an OpenSSH `Match` line, below which the later lines for the same file belong.
+    fn note_match(&self, common: &Common, known: &Known) {
+        let line = self
+            .line
+            .as_ref()
+            .filter(|_| self.ensure == Ensure::Present);
+        if line.is_some_and(|line| ssh_config::is_match(line.0.as_bytes())) {
+            let path = self.path.as_deref().unwrap_or(&common.name);
+            known.with_match.borrow_mut().insert(path.into());
+        }
     }
 
     /// Like [`Line::edit`], but takes into account `Match` lines managed by earlier resources in

@@ -1,0 +1,196 @@
+//! `--select`: runs only some resources of a manifest.
+//!
+//! The run still walks through all manifests, so that sweeps, references and pending refreshes see
+//! the same site as in a whole run. A resource that is *left out* gets a place in the history, but
+//! no event. `pattern` says what a reference selects, and `survey` finds the child manifests that
+//! have a selected resource.
+
+mod pattern;
+mod survey;
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use self::survey::{Child, Surveyed};
+use super::announce::{self, Outlook};
+use super::{Event, Note, Plan, Run, Stage, control, limit, nested, references, step};
+use crate::need;
+use crate::render::World;
+use crate::resource::{Planned, Reference};
+use crate::text::secret::hide_credentials;
+use crate::value::{NameMap, Text};
+
+/// The resources that a run is limited to. The default selects everything.
+#[derive(Debug, Default)]
+pub(super) struct Selection {
+    references: Vec<Text>,
+    /// The child manifests that were read ahead, by the index path of their `apply`.
+    children: NameMap<Surveyed>,
+    /// Whether the latest `apply` is selected, and with it everything below.
+    is_all_below: bool,
+    subscribers: Vec<Subscriber>,
+}
+
+/// A subscriber that was left out.
+#[derive(Debug)]
+struct Subscriber {
+    resource: Planned,
+    /// Whether an earlier resource of this run has triggered it.
+    is_triggered: bool,
+    is_dry: bool,
+}
+
+impl Selection {
+    /// Whether the run may leave out resources.
+    pub(super) fn is_partial(&self) -> bool {
+        need!("select", false);
+        !self.references.is_empty()
+    }
+
+    /// The same selection, for another session.
+    pub(super) fn unread_copy(&self) -> Self {
+        Self {
+            references: self.references.clone(),
+            ..Self::default()
+        }
+    }
+
+    /// Whether a manifest that begins now must ask [`advance`] which resources run.
+    pub(super) fn filters(&self, run: &Run) -> bool {
+        self.is_partial() && (run.within.is_none() || !self.is_all_below)
+    }
+
+    fn has(&self, resource: &Planned, world: &World) -> bool {
+        let mut references = self.references.iter();
+        references.any(|reference| pattern::matches(reference, resource, world))
+    }
+}
+
+/// Returns how many resources run from `index` on, before the next call. If that is none, the
+/// resource at `index` has been left out.
+pub(super) fn advance(index: usize, plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> usize {
+    let rest = plan.resources.get(index..).unwrap_or_default();
+    need!("select", rest.len());
+    let Some(first) = rest.first() else {
+        return 0;
+    };
+    let selection = &mut stage.session.selection;
+    if first.kind.name != "apply" {
+        let is_selected =
+            |next: &&Planned| next.kind.name != "apply" && selection.has(next, &plan.world);
+        let count = rest.iter().take_while(is_selected).count();
+        if count == 0 {
+            leave_out(first, index, plan, run, stage);
+        }
+        return count;
+    }
+    selection.is_all_below = selection.has(first, &plan.world);
+    if selection.is_all_below {
+        return 1;
+    }
+    stage.session.index = index;
+    match survey::take(first, plan, run, stage) {
+        Child::Skipped { has_looked } => {
+            announce::skip_current(has_looked, stage);
+            let event = record(first, index, run, stage);
+            references::warn_of_wildcards(first, &event, stage);
+        }
+        Child::Unselected(child) if limit::admit(&child.0, run, stage).is_ok() => {
+            let mut silent = Stage {
+                host: stage.host,
+                session: stage.session,
+                observer: &mut Vec::<Event>::new(),
+                ..*stage
+            };
+            nested::run_in_scope(first.kind, &first.common, &child.0, &child.1, &mut silent);
+            record(first, index, run, stage);
+            stage.session.mark_unselected(first.kind, &first.common);
+        }
+        // The step reports what is wrong with a manifest.
+        Child::Unselected(_) | Child::Entered => return 1,
+    }
+    0
+}
+
+/// Leaves out a resource that is not an `apply`.
+fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
+    let (common, host, known) = (&resource.common, &*stage.host, &stage.session.known);
+    let env = plan.env(host);
+    // What `control` skips meets a `require` and needs no refresh, selected or not.
+    let is_managed = announce::outlook(resource, &env) == Outlook::MayRun;
+    if is_managed {
+        let behaviour = &resource.kind.behaviour;
+        let resolve = |resource: &Planned| control::resolve_if_managed(resource, &env);
+        // Sweeps do not know the resource yet if its `control` has become true during this run.
+        if plan.world.take_has_looked()
+            && let Ok(ready) = resource.preview(&plan.world.for_paths(), host)
+        {
+            known.run.managed.begin_step(&ready, known, host);
+            (behaviour.on_read)(resource, &resolve, known);
+        }
+        (behaviour.on_left_out)(resource, &resolve, known);
+        if !common.subscribe.is_empty() {
+            let subscriber = Subscriber {
+                resource: resource.clone(),
+                is_triggered: stage.session.is_triggered(common),
+                is_dry: run.mode.noop,
+            };
+            stage.session.selection.subscribers.push(subscriber);
+        }
+    }
+    record(resource, index, run, stage);
+    if is_managed {
+        stage.session.mark_unselected(resource.kind, common);
+    }
+}
+
+/// Tells the run's state of a resource that is left out, as if `control` had skipped it.
+fn record(resource: &Planned, index: usize, run: &Run, stage: &mut Stage<'_>) -> Event {
+    let mut event = step::new_event(resource, run, stage);
+    event.outcome.skipped = true;
+    stage.session.begin_step(resource, index);
+    stage.session.end_step(resource, index, &event);
+    stage.session.known.end_resource(resource, true);
+    stage.session.record_uncounted(&event);
+    stage.observer.left_out();
+    event
+}
+
+/// Whether the `require` entry `written` names a resource that was left out. If so, adds that
+/// resource to the event's unmet requirements.
+pub(super) fn refuses(written: &Reference, event: &mut Event, stage: &mut Stage<'_>) -> bool {
+    let Some(missing) = stage.session.unselected(written) else {
+        return false;
+    };
+    let shown = missing.without(&stage.private());
+    let text = &format!(
+        "{} is required, but is not selected",
+        hide_credentials(shown.as_str())
+    );
+    let title = &event.title();
+    stage.observer.note(&Note::Warning { title, text });
+    event.unmet.push(missing);
+    true
+}
+
+/// Names the subscribers that were left out and need a refresh. Called at the end of the run, since
+/// a later resource of the same name can still trigger a subscriber.
+pub(super) fn warn_of_refreshes(run: &Run, stage: &mut Stage<'_>) {
+    if !stage.session.selection.is_partial() {
+        return;
+    }
+    for subscriber in core::mem::take(&mut stage.session.selection.subscribers) {
+        let Subscriber { resource, .. } = &subscriber;
+        let is_due = subscriber.is_triggered || stage.session.pending.waits(&resource.common);
+        // A child manifest with `noop` never refreshes anything.
+        if is_due && subscriber.is_dry == run.mode.noop {
+            let title = &resource.without(&stage.private()).title();
+            let text = &format!(
+                "{} is not selected, so its refresh waits ({})",
+                hide_credentials(title),
+                resource.common.site
+            );
+            stage.observer.note(&Note::Warning { title, text });
+        }
+    }
+}

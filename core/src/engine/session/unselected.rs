@@ -1,0 +1,75 @@
+//! Keeps the resources that `--select` leaves out in the history.
+//!
+//! Such a resource does not meet a `require`. It is not a failure either, which would postpone the
+//! refreshes that are due.
+
+use super::Session;
+use crate::engine::{Event, wildcard};
+use crate::resource::{Common, Identity, Reference, Type};
+use crate::roster::aliases_of;
+use crate::text::secret::hide_user_info;
+use crate::value::Text;
+
+impl Session {
+    /// Lets references find a resource, without counting it in the summary of the run.
+    pub(in crate::engine) fn record_uncounted(&mut self, event: &Event) {
+        self.remember(&event.record(), event.noop, &Identity::default);
+    }
+
+    /// Notes in all running manifests that a resource was left out.
+    pub(in crate::engine) fn mark_unselected(&mut self, kind: &Type, common: &Common) {
+        for name in aliases_of(common.alias.as_deref()).chain([&*common.name]) {
+            let name = Text::from([kind.name, "#", &hide_user_info(name)].concat());
+            for depth in 0..=self.depth() {
+                let history = self.history_at_mut(depth);
+                history.unselected.insert(name.clone(), ());
+            }
+        }
+    }
+
+    /// Whether a resource of the current manifest, or below it, was left out.
+    pub(in crate::engine) fn has_unselected(&self) -> bool {
+        self.selection.is_partial() && !self.history_at(self.depth()).unselected.is_empty()
+    }
+
+    /// The first resource that the `require` entry `written` names, and that was left out.
+    pub(in crate::engine) fn unselected(&self, written: &Reference) -> Option<Reference> {
+        if !self.selection.is_partial() {
+            return None;
+        }
+        let all = &self.history_of(written).unselected;
+        let pattern = hide_user_info(written.as_str());
+        let is_missing = |name: &&Text| !self.has_run_in_role(name);
+        let name = if self.is_wildcard(written) {
+            wildcard::matching(all, &pattern).find(is_missing)
+        } else {
+            all.get_full(&pattern)
+                .map(|found| found.0)
+                .filter(is_missing)
+        };
+        Reference::parse(name?.clone())
+    }
+
+    /// Whether the nearest role that has a resource of this name has run all of them. Several roles
+    /// may install one package, and each requires its own.
+    fn has_run_in_role(&self, name: &str) -> bool {
+        let mut scopes = self.scopes.iter().rev();
+        let nearest = scopes.find(|scope| self.held.has(name) || scope.names.has(name));
+        nearest.is_some_and(|scope| scope.history.unselected.get(name).is_none())
+    }
+
+    /// Whether a resource that `subscriber` subscribes to has changed in this run, or would have.
+    pub(in crate::engine) fn is_triggered(&self, subscriber: &Common) -> bool {
+        subscriber.subscribe.iter().any(|written| {
+            let history = self.history_of(written);
+            let named = self.named(core::slice::from_ref(written));
+            let mut pasts = named.iter().filter_map(|name| history.get(name));
+            pasts.any(|past| past.change_since(None).is_some())
+        })
+    }
+
+    /// The number of resources so far that may have changed the machine.
+    pub(in crate::engine) fn changes(&self) -> u64 {
+        self.own.changed.saturating_add(self.own.failed)
+    }
+}
