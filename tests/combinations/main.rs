@@ -18,6 +18,7 @@ mod output;
 mod real;
 mod roles;
 mod secrets;
+mod select;
 mod sharing;
 mod site;
 #[path = "../support/mod.rs"]
@@ -52,6 +53,8 @@ in_memory! {
     purge_spares_what_other_resources_write: laws::owns, 600;
     loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
     an_undo_restores_the_machine_in_memory: laws::undoes, 600;
+    a_selected_run_changes_only_what_is_selected: select::selects, 300;
+    a_whole_run_catches_up_with_selected_runs: select::catches_up, 300;
 }
 
 #[test]

@@ -18,6 +18,8 @@ pub(crate) struct InMemory {
     host: Memory,
     /// Those of the last run with a journal.
     changes: Changes,
+    /// The references of `--select` for the next run.
+    pub(crate) selection: Vec<String>,
 }
 
 impl Machine for InMemory {
@@ -55,6 +57,10 @@ impl Machine for InMemory {
         let mut ran = Ran::default();
         let mut stage = Stage::new(host, &mut session, &mut ran);
         stage.load = &load;
+        let selection = std::mem::take(&mut self.selection);
+        if !selection.is_empty() {
+            stage.select(&selection, &plan, &run).unwrap();
+        }
         engine::apply(&plan, &run, &mut stage);
         if mode == Mode::Undoable {
             self.changes = Changes::read(&host.end_journal());
