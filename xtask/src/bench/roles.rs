@@ -32,6 +32,7 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         let [few, many] = [first_run(ccm, folder, 100)?, first_run(ccm, folder, 1_000)?];
         println!("first run of 100 and 1,000 roles: {few:.0} and {many:.0} M instructions");
         println!("  {:.1} times (promised: 12)", many / few);
+        selected_run(ccm, folder)?;
     }
     let (manifest, data) = (site(folder, ROLE, 1_000)?, folder.join("data.yaml"));
     let keys: String = (0..2_000)
@@ -72,6 +73,24 @@ fn first_run(ccm: &Path, folder: &Path, roles: usize) -> Result<f64> {
             .args(["apply", "--no-sync"])
             .arg(site(folder, ROLE, roles)?),
     )
+}
+
+/// Compares a run of one of 100 converged roles with the whole run.
+fn selected_run(ccm: &Path, folder: &Path) -> Outcome {
+    first_run(ccm, folder, 100)?;
+    let count = |selection: &[&str]| {
+        let [counter, flags @ ..] = COUNTER;
+        let mut command = Command::new(counter);
+        command.args(flags).arg(ccm);
+        command
+            .args(["apply", "--detailed-exitcodes"])
+            .args(selection);
+        millions(command.arg(folder.join("manifest.yaml")))
+    };
+    let [whole, one] = [count(&[])?, count(&["--select", "99.yaml"])?];
+    println!("100 converged roles: {whole:.1} M instructions");
+    println!("  one of them selected: {one:.1} M (promised: no more)");
+    Ok(())
 }
 
 /// Writes a site into an empty folder, and returns its manifest.
