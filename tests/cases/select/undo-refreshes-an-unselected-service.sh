@@ -2,9 +2,9 @@
 # Right: the service is restarted with the old file, although the undone run had left it out.
 cat >/etc/init.d/demo <<'END'
 #!/bin/sh
-case $1 in restart) cat /srv/conf >>/srv/loaded ;; esac
+case $1 in status) exit 0 ;; restart) cat /srv/conf >>/srv/loaded ;; esac
 END
-chmod +x /etc/init.d/demo; echo old >/srv/conf
+cp /etc/init.d/demo /etc/init.d/rcS; chmod +x /etc/init.d/{demo,rcS}; echo old >/srv/conf
 manifest daemon.yaml <<<'- service: [demo: {ensure: running, provider: sysv, subscribe: ["file#/srv/conf"]}]'
 manifest <<'END'
 - file: [/srv/conf: {ensure: present, content: "new\n"}]

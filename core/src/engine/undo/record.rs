@@ -253,7 +253,14 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
             entry.insert("follows", texts(&follows(common, &earlier, stage.session)));
             entry.insert("place", place(index, stage.session));
             entry.insert("step", step.to_value());
-            journal.announce(entry.into());
+            // A queued entry is written with the next change, and an unselected role makes none.
+            if stage.session.selection.is_partial() && stage.session.recorder.changes > 0 {
+                // Ignore errors: without this entry, the undo still restores the files.
+                let _ = journal.add(&entry.into(), true);
+                journal.end_turn();
+            } else {
+                journal.announce(entry.into());
+            }
         }
         earlier.add(resource.kind.name, &common.name, common.alias.as_deref());
     }
