@@ -9,8 +9,8 @@ use super::machine::{Machine, Mode, Ran, State, same};
 use super::memory::{InMemory, objection};
 use super::site::{Resource, Site};
 
-/// A selected run changes nothing that only unselected resources manage. Selecting everything equals
-/// a whole run.
+/// A selected run changes nothing that only unselected resources manage. Selecting everything
+/// equals a whole run.
 pub(crate) fn selects(machine: &mut InMemory, site: &Site) -> Verdict {
     let dice = &mut Dice::new(site.seed);
     let (site, whole) = without_failures(machine, site, Mode::Plain);
@@ -41,8 +41,8 @@ fn spares(machine: &mut InMemory, site: &Site, dice: &mut Dice) -> Result<(), St
     Ok(())
 }
 
-/// Apart from sweeps, a selected run equals the run of a manifest with only those selected resources
-/// that require nothing else.
+/// Apart from sweeps, a selected run equals the run of a manifest with only those selected
+/// resources that require nothing else.
 fn equals_the_part(machine: &mut InMemory, site: &Site, dice: &mut Dice) -> Verdict {
     let site = site.rewritten(|_, resource| {
         if resource.kind == "apply" {

@@ -66,8 +66,8 @@ impl Selection {
     }
 }
 
-/// Returns how many resources run from `index` on, before the next call. If that is none, the
-/// resource at `index` has been left out.
+/// Counts the consecutive resources that run, starting at `index`. If the resource at `index` is
+/// not selected, leaves it out and returns 0.
 pub(super) fn advance(index: usize, plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> usize {
     let rest = plan.resources.get(index..).unwrap_or_default();
     need!("select", rest.len());
@@ -144,7 +144,7 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
     }
 }
 
-/// Tells the run's state of a resource that is left out, as if `control` had skipped it.
+/// Records a resource that is left out, as if `control` had skipped it.
 fn record(resource: &Planned, index: usize, run: &Run, stage: &mut Stage<'_>) -> Event {
     let mut event = step::new_event(resource, run, stage);
     event.outcome.skipped = true;
