@@ -3,7 +3,7 @@
 . "$LIB/dnf.sh"
 
 # with MANAGER...: runs the function `check` for each, with that real manager, nothing installed and one source, /srv/main.
-# Debian 12 has neither apk (3) nor the opkg of OpenWrt: without them on PATH, the others run and the case counts as skipped.
+# Debian 12 has neither apk (2 or 3) nor the opkg of OpenWrt: without them on PATH, the others run and the case counts as skipped.
 with() {
     for manager; do
         case $manager in apk | opkg) command -v $manager >/dev/null || { missing=$manager; continue; } ;; esac
@@ -19,6 +19,7 @@ start_apk() {
     mkdir -p /etc/apk/{keys,repositories.d} /var/cache/apk
     quietly openssl genrsa -out /case/key 2048; quietly openssl rsa -in /case/key -pubout -out /etc/apk/keys/key.pub
     quietly apk add --initdb
+    [[ $(apk --version) != 'apk-tools 2'* ]] || APK_FORMAT=2
     source_line main >/etc/apk/repositories
 }
 start_opkg() {
@@ -33,7 +34,7 @@ source_line() {
     case $manager in
         apt) echo "deb [trusted=yes] copy:/srv/$1 ./" ;;
         dnf) echo "[$1]\nname=$1\nbaseurl=file:///srv/$1\ngpgcheck=0" ;;
-        apk) echo "/srv/$1/packages.adb" ;;
+        apk) if [ "$APK_FORMAT" = 2 ]; then echo "/srv/$1"; else echo "/srv/$1/packages.adb"; fi ;;
         opkg) echo "src $1 file:///srv/$1" ;;
     esac
 }
@@ -64,13 +65,34 @@ pack_dnf() {
     rpm_of "$2" "$3" ${4:+"${4/Depends/Requires}: $5${6:+ = $exact}"}
     file=/srv/$1/$2-$full.noarch.rpm; mv /srv/main/noarch/* "$file"
 }
+# Alpine's packages have the format 2, and OpenWrt's the format 3. apk 2 only knows the first, and APK_FORMAT=2 chooses it for apk 3.
 pack_apk() {
     local field=${4/Conflicts/Depends} other=$5${6:+=$exact}
     [ "$4" != Conflicts ] || other=!$other
-    printf '#!/bin/sh\n%s\n' "$SCRIPT" >script; mkdir -p "$2/opt"; echo "$3" >"$2/opt/$2"
+    printf '#!/bin/sh\n%s\n' "$SCRIPT" >script; mkdir -p "$2/opt"; grep -qsx "$1 $3" "$2/opt/$2" || echo "$3" >"$2/opt/$2"
     file=/srv/$1/$2-$full.apk
+    [ "$APK_FORMAT" != 2 ] || { alpine_package "$2" ${4:+"$(sed 's/depends/depend/' <<<"${field,}") = $other"} >"$file"; return; }
     quietly apk mkpkg -I "name:$2" -I "version:$full" -I arch:noarch -I provider-priority:1 ${4:+-I "${field,}:$other"} \
         -s post-install:script -s post-upgrade:script -F "$2" -o "$file"
+}
+# alpine_package NAME [FIELD]: prints a package of the format 2. It is signed if $SIGNED is set.
+alpine_package() {
+    tar -C "$1" --format=pax --pax-option="APK-TOOLS.checksum.SHA1:=$(sha1sum <"$1/opt/$1" | cut -c-40)" -czf data.gz opt
+    printf '%s\n' "pkgname = $1" "pkgver = $full" "arch = $(apk --print-arch)" 'size = 1' 'provider_priority = 1' "${@:2}" \
+        "datahash = $(sha256sum <data.gz | cut -c-64)" >.PKGINFO
+    cp script .post-install; cp script .post-upgrade
+    apk_part .PKGINFO ${SCRIPT:+.post-install .post-upgrade} >control.gz
+    [ -z "$SIGNED" ] || apk_signature control.gz
+    cat control.gz data.gz
+}
+# apk_part FILE...: prints a tarball without the two empty blocks at its end.
+apk_part() { tar --format=ustar -b1 -c "$@" | head -c -1024 | gzip; }
+apk_signature() { openssl dgst -sha1 -sign /case/key -out .SIGN.RSA.key.pub "$1" && apk_part .SIGN.RSA.key.pub; }
+# alpine_index SOURCE: signs an index of the format 2. apk looks for it in the folder of its architecture.
+alpine_index() {
+    ln -sfn . "/srv/$1/$(apk --print-arch)"
+    quietly apk index --allow-untrusted --description "$1" -o index.gz "/srv/$1"/*.apk
+    { apk_signature index.gz; cat index.gz; } >"/srv/$1/APKINDEX.tar.gz"
 }
 pack_opkg() {
     printf '%s\n' "Package: $2" "Version: $full" 'Architecture: all' ${4:+"$4: $5${6:+ (= $exact)}"} >control
@@ -85,7 +107,10 @@ index() {
     case $manager in
         apt) publish "$1" ;;
         dnf) quietly createrepo_c "/srv/$1" ;;
-        apk) quietly apk mkndx --allow-untrusted --sign-key /case/key -o "/srv/$1/packages.adb" "/srv/$1"/*.apk ;;
+        apk)
+            [ "$APK_FORMAT" != 2 ] || { alpine_index "$1"; return; }
+            quietly apk mkndx --allow-untrusted --sign-key /case/key -o "/srv/$1/packages.adb" "/srv/$1"/*.apk
+            ;;
         opkg) cat "/srv/$1"/*.entry >"/srv/$1/Packages" ;;
     esac
 }

@@ -4,6 +4,7 @@
 need /usr/bin/ar
 printf '%s\n' 'Package: app' 'Version: 1.0-r0' 'Architecture: all' >control; echo 2.0 >debian-binary
 tar czf control.tar.gz ./control; tar czf data.tar.gz -T /dev/null; ar rc app.ipk debian-binary control.tar.gz data.tar.gz
+PATH=/usr/local/bin:/usr/bin:/bin
 install /bin/true /usr/bin/opkg; install -D /dev/null /var/lib/opkg/status
 manifest <<<'- package: [app: {ensure: present, source: app.ipk, provider: opkg}]'
 applies --noop m.yaml

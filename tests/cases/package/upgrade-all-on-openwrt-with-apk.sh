@@ -2,6 +2,8 @@
 # Right: it is refused, as with opkg. OpenWrt's advice has not changed. Alpine is upgraded.
 # Evidence: https://github.com/openwrt/openwrt/issues/23068 and 22429.
 rm -f /etc/os-release /usr/bin/{apt-get,dnf}; printf '%s\n' 'ID="openwrt"' 'ID_LIKE="lede openwrt"' 'VERSION_ID="25.12.0"' >/etc/os-release
+# An opkg elsewhere on PATH would be chosen first.
+PATH=/usr/local/bin:/usr/bin:/bin
 mkdir -p /etc/apk /lib/apk/db; echo netifd >/etc/apk/world; printf 'P:netifd\nV:1-r1\nA:x86_64\n\n' >/lib/apk/db/installed
 install /dev/stdin /usr/bin/apk <<'END'
 #!/bin/sh
