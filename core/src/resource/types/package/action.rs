@@ -151,7 +151,7 @@ pub(super) fn needed(wanted: &Package, seen: &State) -> Option<Verb> {
     let is_unlisted = seen.is_dependency && seen.manager.marks == Some(Marks::World);
     let hold = wanted.hold.filter(|hold| *hold != seen.is_held);
     compare(&wanted.ensure, version, seen.found.as_ref(), seen.manager)
-        .or(is_unlisted.then_some(Verb::Install))
+        .or((is_unlisted || seen.is_other_build).then_some(Verb::Install))
         .or(hold.map(|hold| if hold { Verb::Hold } else { Verb::Release }))
         .or((!seen.mismatches.is_empty()).then_some(Verb::Reconfigure))
         .or(steps)

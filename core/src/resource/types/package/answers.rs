@@ -205,6 +205,13 @@ pub(super) fn words_after<'a>(text: &'a str, before: &str) -> Vec<&'a str> {
     text.lines().filter_map(word).collect_small()
 }
 
+/// As [`words_after`], for names of packages, which may end a sentence.
+pub(super) fn names_after(text: &str, before: &str) -> Vec<String> {
+    let words = words_after(text, before).into_iter();
+    let names = words.map(|word| word.trim_end_matches('.').into());
+    names.collect_small()
+}
+
 /// Parses `zsh* zsh-common (5.9-4)`; stars and versions depend on the configuration of apt.
 pub(super) fn apt_removed(text: &str) -> Vec<&str> {
     let lines = sections(text, "The following packages will be REMOVED");

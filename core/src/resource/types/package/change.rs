@@ -9,7 +9,7 @@ use super::answers::Found;
 use super::hold::Record;
 use super::manager::Purge;
 use super::marks::Marks;
-use super::{Package, State, call, source};
+use super::{Ensure, Package, State, call, source};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::value::Text;
@@ -27,6 +27,12 @@ pub(super) struct Change {
     pub(super) arguments: Vec<String>,
     /// The package whose hold is released for the time of the transaction.
     pub(super) held: Option<String>,
+    /// The version of the package file, if there is one.
+    pub(super) file_version: Option<String>,
+    /// Whether the file replaces another build of its version.
+    pub(super) is_reinstall: bool,
+    /// Whether the pin that apk sets for a file must be released afterwards.
+    pub(super) releases_pin: bool,
 }
 
 impl Change {
@@ -59,6 +65,8 @@ impl Change {
                 version.unwrap_or_default(),
             ),
         };
+        let is_open = wanted.ensure == Ensure::Latest && !seen.is_held;
+        let is_pinned = wanted.file().is_some() && *record == Record::World;
         Ok(Some(Self {
             name: name.clone(),
             wanted: wanted.clone(),
@@ -66,6 +74,9 @@ impl Change {
             command,
             arguments,
             held: is_released.then(|| seen.real_name(name).into()),
+            file_version: wanted.file().and(seen.available.clone()),
+            is_reinstall: seen.is_other_build,
+            releases_pin: is_pinned && wanted.hold.map_or(is_open, |hold| !hold),
         }))
     }
 
@@ -96,6 +107,7 @@ fn line(verb: Verb, wanted: &Package, seen: &State) -> Option<&'static str> {
             Purge::AfterRemove(_) if !found?.is_removed() => manager.remove,
             Purge::AfterRemove(line) | Purge::InsteadOfRemove(line) => line,
         },
+        _ if seen.is_other_build => manager.files.reinstall,
         _ if wanted.file().is_some() => manager.files.install,
         Verb::Install if is_broken && manager.repair.is_some() => manager.repair?,
         Verb::Downgrade => manager.downgrade,

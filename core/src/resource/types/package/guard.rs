@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use super::answers::Found;
 use super::known::{Declared, Scope};
-use super::{call, names};
+use super::{call, names, source};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
@@ -129,7 +129,9 @@ pub(super) fn pins(others: &[Declared], scope: Scope<'_>, host: &dyn Host) -> Ve
         .filter(|it| it.wanted.ensure.version().is_some())
     {
         if let Some((keep, found)) = scope.manager.keep.zip(fitting(other, scope, host)) {
-            words.extend(call::words(keep, &[&found.name], &found.version));
+            let build = other.wanted.file().map(|_| source::INSTALLED_BUILD);
+            let version = build.unwrap_or(&found.version);
+            words.extend(call::words(keep, &[&found.name], version));
         }
     }
     words

@@ -32,6 +32,8 @@ pub struct Known {
     pub(super) fetch: RefCell<Option<Fetch>>,
     /// The packages that were downloaded before a removal, and are yet to be installed.
     pub(super) downloaded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    /// The packages that this run has installed from a repository, without their architectures.
+    fetched: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// The packages declared in any manifest of the run, as of the last [`Known::survey`].
     anywhere: AssertUnwindSafe<RefCell<Vec<Declared>>>,
     /// The changes made by the last resource's full upgrade or `autoremove`.
@@ -165,9 +167,28 @@ impl Known {
             .map(Error::invalid)
     }
 
+    /// Records whether the installed build of a package is one that this run has taken from a
+    /// repository.
+    pub(super) fn set_fetched(&self, name: &str, is_fetched: bool) {
+        let mut fetched = self.fetched.borrow_mut();
+        if is_fetched {
+            fetched.insert(without_architecture(name).into());
+        } else {
+            fetched.remove(without_architecture(name));
+        }
+    }
+
+    pub(super) fn is_fetched(&self, name: &str) -> bool {
+        self.fetched.borrow().contains(without_architecture(name))
+    }
+
     pub(super) fn warn(&self, text: String) {
         self.warnings.borrow_mut().push(text);
     }
+}
+
+fn without_architecture(name: &str) -> &str {
+    name.split(':').next().unwrap_or(name)
 }
 
 /// A package manager together with the run's shared package state.

@@ -7,7 +7,7 @@ use super::action::Verb;
 use super::known::Scope;
 use super::steps::Step;
 use super::upgrade::Upgrades;
-use super::{Ensure, call, marks, names};
+use super::{Ensure, call, marks, names, source};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
@@ -29,6 +29,8 @@ enum Limit {
     Absent,
     /// The package must not be removed.
     Wanted,
+    /// The package is given as a file, so only a newer version may replace it.
+    Given,
     /// The package must stay at this version. Only its own resource changes that.
     Kept(String),
 }
@@ -62,11 +64,14 @@ impl Limits {
                 || wanted.ensure.version().is_some()
                 || wanted.file().is_some() && wanted.ensure != Ensure::Latest;
             for found in names::resolve(name, false, scope, host)?.versions {
-                if is_kept && !found.is_removed() {
-                    add(&found.name, Limit::Kept(found.version));
-                } else {
-                    add(&found.name, Limit::Wanted);
-                }
+                let limit = match (is_kept, wanted.file()) {
+                    _ if found.is_removed() => Limit::Wanted,
+                    (true, Some(_)) => Limit::Kept(source::INSTALLED_BUILD.into()),
+                    (true, None) => Limit::Kept(found.version),
+                    (false, Some(_)) => Limit::Given,
+                    (false, None) => Limit::Wanted,
+                };
+                add(&found.name, limit);
             }
         }
         let kernel = running_kernel(host)?;
@@ -108,6 +113,9 @@ impl Limits {
                 (Verb::Install, Some(Limit::Absent)) => (upgrades.reject, name, ""),
                 (verb, Some(Limit::Kept(version))) if verb.installs() => {
                     (upgrades.keep, name, &**version)
+                }
+                (Verb::Upgrade, Some(Limit::Given)) if step.from == step.to => {
+                    (upgrades.keep, name, source::INSTALLED_BUILD)
                 }
                 _ => return None,
             };

@@ -14,7 +14,7 @@ use super::hold::{Holds, Record};
 use super::lists::Lists;
 use super::marks::Marks;
 use super::replacement::Cache;
-use super::source::Files;
+use super::source::{Files, Method};
 use super::unreached;
 use super::upgrade::Upgrades;
 use super::{steps, version};
@@ -177,7 +177,9 @@ pub static MANAGERS: [Manager; 4] = [
             ending: ".deb",
             describe: &["dpkg-deb -f <name> Package Version"],
             install: "install --allow-downgrades <name>",
-            offline: "",
+            reinstall: "install --allow-downgrades --reinstall <name>",
+            installed: |text| answers::names_after(text, "Unpacking "),
+            method: Method::Archives,
         },
         cache: None,
         // Allow downgrades, since an apt preference (pin) may require one.
@@ -249,7 +251,12 @@ pub static MANAGERS: [Manager; 4] = [
                 r"rpm -qp <name> --nosignature --queryformat Package:%{NAME}\nVersion:%{EPOCHNUM}:%{VERSION}-%{RELEASE}\n",
             ],
             install: "install <name>",
-            offline: "--disablerepo=*",
+            reinstall: "reinstall <name>",
+            installed: |text| steps::arriving(&steps::of_dnf(text)),
+            method: Method::Offline {
+                options: "--disablerepo=*",
+                recommended: Some("rpm -qp <name> --nosignature --recommends"),
+            },
         },
         cache: None,
         // Disable `best`, which would let one package that cannot be upgraded block all others.
@@ -326,8 +333,13 @@ pub static MANAGERS: [Manager; 4] = [
             ending: ".apk",
             describe: &["tar -xzOf <name> .PKGINFO", "apk adbdump <name>"],
             install: "add --force-non-repository <name>",
-            // Stay offline, or `--allow-untrusted` would also apply to downloaded packages.
-            offline: "--allow-untrusted --no-network",
+            reinstall: "add --force-non-repository <name>",
+            installed: |text| steps::arriving(&steps::of_apk(text)),
+            method: Method::Offline {
+                // Stay offline, or `--allow-untrusted` would also apply to downloaded packages.
+                options: "--allow-untrusted --no-network",
+                recommended: None,
+            },
         },
         // The cache directory has its own package lists, so they are updated first.
         cache: Some(Cache {
@@ -409,7 +421,10 @@ pub static MANAGERS: [Manager; 4] = [
                 "ar p <name> control.tar.gz | tar -xzOf - ./control",
             ],
             install: "install --force-downgrade <name>",
-            offline: "",
+            // The other build is removed first, since `--force-reinstall` keeps its dependencies.
+            reinstall: "install --force-downgrade <name>",
+            installed: |text| answers::names_after(text, "Configuring "),
+            method: Method::Feeds,
         },
         cache: Some(Cache {
             option: "--cache",

@@ -17,6 +17,9 @@ use crate::host::{Host, Output};
 use crate::resource::system::optional::{any, cached, leads_somewhere};
 use crate::value::NameMap;
 
+/// The file in which apk lists the wanted packages.
+pub(super) const WORLD: &str = "/etc/apk/world";
+
 /// Where a package manager records whether a package was installed manually.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Marks {
@@ -52,6 +55,12 @@ pub(super) fn is_dependency(
 /// The entry for `name` in the record of manually or automatically installed packages, if any.
 pub(super) fn entry(name: &str, scope: Scope<'_>, host: &dyn Host) -> Result<Option<String>> {
     Ok(entries(&scope.database(host), host)?.and_then(|all| all.get(name).cloned()))
+}
+
+/// The name at the start of an entry of `world`. In apk's messages, `]` ends the entry.
+pub(super) fn name_in(entry: &str) -> &str {
+    let mut parts = entry.split(['=', '<', '>', '~', '@', ']']);
+    parts.next().unwrap_or(entry)
 }
 
 /// Marks all declared packages that were installed as dependencies as manually installed, in one
@@ -101,15 +110,11 @@ impl Marks {
         let mut entries = NameMap::default();
         match self {
             Self::World => {
-                let Some(world) = database::text("/etc/apk/world", host)? else {
+                let Some(world) = database::text(WORLD, host)? else {
                     return Ok(None);
                 };
                 for entry in world.split_whitespace() {
-                    let name = entry
-                        .split(['=', '<', '>', '~', '@'])
-                        .next()
-                        .unwrap_or(entry);
-                    entries.insert(name.into(), entry.into());
+                    entries.insert(name_in(entry).into(), entry.into());
                 }
             }
             Self::Apt | Self::Dnf if !database.is_usual || host.current().0 != 0 => {

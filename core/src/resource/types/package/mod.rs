@@ -6,6 +6,7 @@
 //! - `manager` has a row for each package manager; `call` runs its commands, `answers` reads them.
 //! - `state` observes a package with `database`, `names` and `source`; `action` decides.
 //! - `transaction` makes a `change`, `together` joins those of several resources.
+//! - `archives` (apt), `feeds` (opkg) and `world` (apk) make a manager install the given files.
 //! - `guard` protects the other packages of the manifest, which are listed in `known`.
 //! - `replacement` downloads a package before the one that it replaces is removed.
 //! - `lists` fetches the lists of available packages. `marks` and `hold` tell the manager what to
@@ -36,11 +37,13 @@ use crate::value::Text;
 
 mod action;
 mod answers;
+mod archives;
 mod call;
 mod change;
 mod database;
 mod debconf;
 mod ensure;
+mod feeds;
 mod guard;
 mod hold;
 mod known;
@@ -62,6 +65,7 @@ mod transaction;
 mod unreached;
 mod upgrade;
 pub mod version;
+mod world;
 
 pub use action::Action;
 pub use ensure::Ensure;
@@ -122,8 +126,13 @@ properties! {
     /// ## Install a file
     ///
     /// With `source`, `present` means the file's version, and `latest` also accepts a newer
-    /// version. The file needs no signature. For apt, list files that need each other
-    /// consecutively. For apk, list the dependencies of an unsigned file before it.
+    /// version. The file needs no signature, and wins over a mirror's build, unless that version
+    /// was installed before the run. Dependencies and recommended packages come from the mirror;
+    /// without a network, the latter are left out. List files that need each other consecutively.
+    ///
+    /// For apk, list the dependencies of an unsigned file before it. apk never upgrades a file,
+    /// except with `latest` or `hold: false`. Outside ccm, only `hold: true` keeps apt's upgrades
+    /// from taking the mirror's build.
     ///
     /// ## Answer questions
     ///

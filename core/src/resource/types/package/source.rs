@@ -16,9 +16,30 @@ pub(super) struct Files {
     /// Pipelines that print a package file's name and version, one for each file format.
     pub(super) describe: &'static [&'static str],
     pub(super) install: &'static str,
-    /// Options for a first attempt that needs no network.
-    pub(super) offline: &'static str,
+    /// Replaces another build of the same version.
+    pub(super) reinstall: &'static str,
+    /// Reads the names of the installed packages from the output of a transaction.
+    pub(super) installed: fn(&str) -> Vec<String>,
+    pub(super) method: Method,
 }
+
+/// How to make a manager install the given files, with and without a network.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Method {
+    /// Put them into apt's cache; see `archives`.
+    Archives,
+    /// Hide opkg's feeds; see `feeds`.
+    Feeds,
+    /// Make a first attempt that needs no network.
+    Offline {
+        options: &'static str,
+        /// Lists the packages that files recommend, which that attempt would leave out.
+        recommended: Option<&'static str>,
+    },
+}
+
+/// The version that makes apt keep the installed build. For a number, it prefers a mirror's build.
+pub(super) const INSTALLED_BUILD: &str = "installed";
 
 /// Reads the version from the package file in `source`; `None` if there is no `source`.
 ///
@@ -33,10 +54,8 @@ pub(super) fn version(
     let Some(path) = wanted.file() else {
         return Ok(None);
     };
-    let fault = |text: &str| Error::invalid(format!("source {path} {text}")).about("source");
-    let Files {
-        ending, describe, ..
-    } = manager.files;
+    let fault = |text: &str| fault(path, text);
+    let ending = manager.files.ending;
     if !path.ends_with(ending) {
         return Err(fault(&format!(
             "must end with {ending} for {}",
@@ -48,8 +67,23 @@ pub(super) fn version(
         Some(stat) if stat.kind != FileKind::Regular => return Err(fault("is not a file")),
         Some(_) => {}
     }
+    let (inside, version) = describe(path, manager, host)?;
+    if name.split(':').next() != Some(&inside) {
+        return Err(fault(&format!("contains package {inside}, not {name}")));
+    }
+    match wanted.ensure.version() {
+        Some(other) if (manager.compare)(&version, other).is_ne() => {
+            Err(fault(&format!("has version {version}, not {other}")))
+        }
+        _ => Ok(Some(version)),
+    }
+}
+
+/// The name and version of the package in the file at `path`.
+pub(super) fn describe(path: &str, manager: &Manager, host: &dyn Host) -> Result<(String, String)> {
+    let fault = |text: &str| fault(path, text);
     let mut failure = fault("cannot be read as a package");
-    let read = describe.iter().find_map(|pipeline| {
+    let read = manager.files.describe.iter().find_map(|pipeline| {
         read(pipeline, path, host).unwrap_or_else(|error| {
             // With `--root`, report the command's error instead: the file may be fine, but the
             // program may be built for another architecture.
@@ -66,16 +100,11 @@ pub(super) fn version(
             None
         })
     });
-    let (inside, version) = read.ok_or(failure)?;
-    if name.split(':').next() != Some(&inside) {
-        return Err(fault(&format!("contains package {inside}, not {name}")));
-    }
-    match wanted.ensure.version() {
-        Some(other) if (manager.compare)(&version, other).is_ne() => {
-            Err(fault(&format!("has version {version}, not {other}")))
-        }
-        _ => Ok(Some(version)),
-    }
+    read.ok_or(failure)
+}
+
+fn fault(path: &str, text: &str) -> Error {
+    Error::invalid(format!("source {path} {text}")).about("source")
 }
 
 /// Prefixes a relative path with `./`, so that it cannot be mistaken for an option, URL or package

@@ -30,6 +30,9 @@ pub struct State {
     /// Whether the package is wanted but marked as a dependency, and so could be removed
     /// automatically.
     pub(super) is_dependency: bool,
+    /// Whether this run has installed the version of `source` from a repository, as a dependency
+    /// of an earlier resource.
+    pub(super) is_other_build: bool,
     pub(super) is_held: bool,
     /// The decision needs the lists of available packages, and they are outdated.
     pub(super) is_outdated: bool,
@@ -59,6 +62,7 @@ impl State {
             is_provided: false,
             available: None,
             is_dependency: false,
+            is_other_build: false,
             is_held: false,
             is_outdated: false,
             dependants: Vec::new(),
@@ -136,6 +140,8 @@ impl State {
             available,
             ..Self::empty(manager)
         };
+        seen.is_other_build =
+            scope.known.is_fetched(name) && seen.available.as_ref().is_some_and(|it| seen.has(it));
         if !removes && !wanted.answers.is_empty() && seen.installed().is_some() {
             let name = name.into();
             let debconf = Debconf::of(&name, &wanted.answers, scope);

@@ -116,6 +116,12 @@ pub(super) fn of_apk(text: &str) -> Vec<Step> {
     text.lines().filter_map(read).collect_small()
 }
 
+/// The names of the packages that the steps install.
+pub(super) fn arriving(steps: &[Step]) -> Vec<String> {
+    let installs = steps.iter().filter(|step| step.verb.installs());
+    installs.map(|step| step.name.clone()).collect_small()
+}
+
 fn verb_of(text: &str) -> Option<Verb> {
     Some(match text.split([' ', ':']).next()? {
         "Installing" => Verb::Install,

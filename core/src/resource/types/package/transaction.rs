@@ -1,21 +1,25 @@
 //! Runs the package manager to install or remove packages.
 //!
 //! A transaction is usually one command. It is retried only if the failure has a known fix:
-//! refreshing the package lists, repairing dpkg, or including the changes of later resources.
+//! refreshing the package lists, repairing dpkg, including the changes of later resources, or
+//! leaving out packages that cannot be fetched and were not asked for.
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::action::Verb;
+use super::archives::Copies;
 use super::change::Change;
 use super::known::{Declared, Scope};
-use super::{Package, State, call, debconf, guard, hold, lists, marks, replacement};
+use super::source::Method;
+use super::{Package, State, call, debconf, feeds, guard, hold, lists, marks, replacement, world};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::resource::Resource;
 use crate::resource::system::command;
+use crate::resource::system::optional::any;
 
 struct Transaction<'a> {
     scope: Scope<'a>,
@@ -24,6 +28,10 @@ struct Transaction<'a> {
     changes: Vec<Change>,
     /// The packages of the manifests that are not part of the transaction.
     others: Vec<Declared>,
+    /// Whether recommended packages are left out, because a download has failed.
+    skips_recommended: bool,
+    /// The entries that were taken out of apk's `world` file for the time of the transaction.
+    set_aside: Option<Vec<String>>,
 }
 
 /// Makes changes that [`Change::fits`] has accepted. Returns the end of the manager's output.
@@ -40,6 +48,8 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
         first,
         changes: Vec::new(),
         others: scope.declared(),
+        skips_recommended: false,
+        set_aside: None,
     };
     transaction.add(changes);
     if !first.verb.installs() {
@@ -50,6 +60,12 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     let is_cheap = scope.database(host).is_cheap();
     reached.retain(|it| is_cheap && it.is_finished && guard::is_reached(it, scope, host));
     let output = transaction.persist(host);
+    let released = match &output {
+        Ok(output) if output.code == 0 => world::release(&transaction.changes, host),
+        _ => Ok(()),
+    };
+    let put_back = transaction.set_aside.as_ref();
+    let put_back = put_back.map_or(Ok(()), |entries| world::put_back(entries, scope, host));
     replacement::finish(&transaction.changes, scope, host);
     let held = transaction.hold_again(host);
     let mut output = output?;
@@ -69,7 +85,10 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
         });
     }
     lists::note_installation(scope);
-    held?;
+    if transaction.skips_recommended {
+        scope.known.warn(NO_RECOMMENDED.into());
+    }
+    held.and(released).and(put_back)?;
     transaction.restore(&reached, host)?;
     Ok(command::said(&output))
 }
@@ -91,7 +110,7 @@ impl Transaction<'_> {
 
     /// Tries until the manager succeeds or no remedy is left.
     fn persist(&mut self, host: &mut dyn Host) -> Result<Output> {
-        let mut is_renewed = false;
+        let (mut is_renewed, mut download_failure) = (false, None);
         loop {
             for name in self.changes.iter().filter_map(|it| it.held.as_ref()) {
                 hold::set(name, false, self.scope, host)?;
@@ -114,12 +133,43 @@ impl Transaction<'_> {
                 continue;
             }
             let is_lacking = installs && result.as_ref().is_ok_and(lists::lacks_package);
-            if is_renewed || !is_lacking || !lists::renew(self.scope, host)? {
+            if !is_lacking {
                 return result;
             }
-            is_renewed = true;
-            self.choose_versions_again(host)?;
+            if !is_renewed && lists::renew(self.scope, host)? {
+                is_renewed = true;
+                self.choose_versions_again(host)?;
+            } else if self.skips_recommended {
+                return download_failure.unwrap_or(result);
+            } else if self.may_skip_recommended(&reason) {
+                self.skips_recommended = true;
+                download_failure = Some(result);
+            } else if !self.set_aside(&reason, host)? {
+                return result;
+            }
         }
+    }
+
+    /// Whether an installation of files may have failed only for a recommended package.
+    fn may_skip_recommended(&self, reason: &str) -> bool {
+        let method = self.scope.manager.files.method;
+        matches!(method, Method::Archives | Method::Feeds)
+            && is_about_download(reason)
+            && self.has_only_files()
+            && self.first.wanted.recommends != Some(false)
+    }
+
+    /// Takes blocking entries out of apk's `world` file, once. Returns whether there were any.
+    fn set_aside(&mut self, reason: &str, host: &mut dyn Host) -> Result<bool> {
+        if self.set_aside.is_some() {
+            return Ok(false);
+        }
+        self.set_aside = world::set_aside(reason, &self.changes, self.scope, host)?;
+        Ok(self.set_aside.is_some())
+    }
+
+    fn has_only_files(&self) -> bool {
+        self.changes.iter().all(|it| it.wanted.file().is_some())
     }
 
     /// Selects the versions again, since refreshed lists may offer a different latest version.
@@ -140,7 +190,11 @@ impl Transaction<'_> {
         // Also match without the version and release that apk and dnf append, as in `zsh-5.9-r4`.
         let bare = words.clone().filter_map(|word| word.rsplitn(3, '-').nth(2));
         let words = guard::set_of(&mut words.chain(bare));
-        let named = self.others.iter().filter(|it| {
+        // A further download would only keep files from being installed without a network.
+        let needs_file = self.has_only_files() && is_about_download(reason);
+        let others = self.others.iter();
+        let others = others.filter(|it| !needs_file || it.wanted.file().is_some());
+        let named = others.filter(|it| {
             words
                 .get(it.common.name.split(':').next().unwrap_or_default())
                 .is_some()
@@ -177,17 +231,75 @@ impl Transaction<'_> {
     }
 
     fn install(&self, host: &mut dyn Host) -> Result<Output> {
-        let offline = self.scope.manager.files.offline;
-        if offline.is_empty() || self.changes.iter().any(|it| it.wanted.file().is_none()) {
+        if self.changes.iter().all(|it| it.wanted.file().is_none()) {
             return self.install_guarded(host);
         }
-        let first = self.execute(offline, host)?;
-        if !lists::lacks_package(&first) {
-            return Ok(first);
+        match self.scope.manager.files.method {
+            Method::Archives => {
+                let copies = Copies::make(&self.changes, self.scope, host);
+                let output = self.install_guarded(host);
+                copies.remove(host);
+                output
+            }
+            Method::Feeds => self.install_beside_feeds(host),
+            Method::Offline {
+                options,
+                recommended,
+            } if self.has_only_files() => self.install_offline(options, recommended, host),
+            Method::Offline { .. } => self.install_guarded(host),
         }
-        let mut second = self.install_guarded(host)?;
-        second.stderr.extend(first.stderr);
-        Ok(second)
+    }
+
+    fn install_beside_feeds(&self, host: &mut dyn Host) -> Result<Output> {
+        for change in self.changes.iter().filter(|it| it.is_reinstall) {
+            let line = "opkg remove --force-depends <name>";
+            let output = call::run(&call::words(line, &[&change.name], ""), host)?;
+            if output.code != 0 {
+                return Ok(output);
+            }
+        }
+        let (words, is_offline) = (self.words("", host), self.skips_recommended);
+        match feeds::install(&words, &self.changes, is_offline, self.scope, host)? {
+            Some(output) => Ok(self.record(output)),
+            None => self.execute("", host),
+        }
+    }
+
+    /// Installs files with the `options` that need no network, unless they lack a dependency, or
+    /// the query `recommended` lists any package.
+    fn install_offline(
+        &self,
+        options: &str,
+        recommended: Option<&str>,
+        host: &mut dyn Host,
+    ) -> Result<Output> {
+        let files = self.arguments();
+        let files: Vec<&str> = files.iter().map(String::as_str).collect_small();
+        let recommended = recommended.filter(|_| self.first.wanted.recommends != Some(false));
+        let mut online = None;
+        let lists_any = |line: &&str| Ok(!call::ask(line, &files, host)?.stdout.is_empty());
+        if any(recommended, lists_any)? {
+            let output = self.install_guarded(host)?;
+            // A second attempt would hide the failure of a script.
+            if output.code == 0 || call::says(&output, &["Running transaction\n"]) {
+                return Ok(output);
+            }
+            online = Some(output);
+        }
+        let mut offline = self.execute(options, host)?;
+        if !lists::lacks_package(&offline) {
+            if online.is_some() && offline.code == 0 {
+                self.scope.known.warn(NO_RECOMMENDED.into());
+            }
+            return Ok(offline);
+        }
+        let mut online = online.map_or_else(|| self.install_guarded(host), Ok)?;
+        // apk refuses an unsigned file when it may download, but the cause is the dependency.
+        if call::says(&online, &["UNTRUSTED signature"]) {
+            core::mem::swap(&mut online.stderr, &mut offline.stderr);
+        }
+        online.stderr.extend(offline.stderr);
+        Ok(online)
     }
 
     /// Installs without removing a wanted package. The first attempt forbids removals; if it
@@ -237,18 +349,27 @@ impl Transaction<'_> {
         self.others.iter().any(|it| !it.wanted.ensure.removes())
     }
 
-    /// Runs the package manager with the extra `options`, and warns of any other packages that it
-    /// removed.
+    /// Runs the package manager with the extra `options`.
     fn execute(&self, options: &str, host: &mut dyn Host) -> Result<Output> {
         let words = self.words(options, host);
-        let output = call::run_after_repair(&words, host)?;
+        Ok(self.record(call::run_after_repair(&words, host)?))
+    }
+
+    /// Records which packages came from a repository, and warns of any other packages that were
+    /// removed.
+    fn record(&self, output: Output) -> Output {
+        let Scope { manager, known } = self.scope;
+        for name in (manager.files.installed)(&String::from_utf8_lossy(&output.stdout)) {
+            known.set_fetched(&name, true);
+        }
+        for change in self.changes.iter().filter(|it| it.wanted.file().is_some()) {
+            known.set_fetched(&change.name, change.is_reinstall && output.code != 0);
+        }
         let removed = guard::removed(&output, &self.arguments(), self.scope);
         if output.code == 0 && !removed.is_empty() {
-            self.scope
-                .known
-                .warn(format!("also removed {}", removed.join(", ")));
+            known.warn(format!("also removed {}", removed.join(", ")));
         }
-        Ok(output)
+        output
     }
 
     fn words(&self, options: &str, host: &dyn Host) -> Vec<String> {
@@ -259,7 +380,10 @@ impl Transaction<'_> {
         let line = [manager.program(), verb, options, manager.options, own].join(" ");
         let mut words = call::words(&line, &[], "");
         if self.first.verb.installs() {
-            let recommends = manager.recommends.zip(self.first.wanted.recommends);
+            let skipped = self.skips_recommended.then_some(false);
+            let recommends = manager
+                .recommends
+                .zip(skipped.or(self.first.wanted.recommends));
             words.extend(recommends.map(|(option, value)| format!("{option}{value}")));
             words.extend(guard::pins(&self.others, self.scope, host));
             words.extend(replacement::options(&self.changes, self.scope, host));
@@ -299,3 +423,10 @@ impl Transaction<'_> {
         Ok(())
     }
 }
+
+/// Whether the reason for a failure is a download of apt or opkg.
+fn is_about_download(reason: &str) -> bool {
+    reason.contains("Failed to fetch") || reason.contains("Failed to download")
+}
+
+const NO_RECOMMENDED: &str = "recommended packages could not be fetched, and were left out";

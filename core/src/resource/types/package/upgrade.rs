@@ -330,6 +330,9 @@ impl<'a> Upgrade<'a> {
             }
             lists::note_installation(scope);
             said = command::said(&output);
+            for name in steps::arriving(&plan.steps) {
+                scope.known.set_fetched(&name, true);
+            }
             made.extend_from_slice(&plan.steps);
             previous = plan;
         }
