@@ -29,9 +29,14 @@ const LARGE_ROLE: &str = r#"ccm:
 pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     let folder = &folder.join("roles");
     if shell::have("valgrind") {
-        let [few, many] = [first_run(ccm, folder, 100)?, first_run(ccm, folder, 1_000)?];
-        println!("first run of 100 and 1,000 roles: {few:.0} and {many:.0} M instructions");
-        println!("  {:.1} times (promised: 12)", many / few);
+        let mut few = first_run(ccm, folder, 10)?;
+        println!("first run of 10 roles: {few:.0} M instructions");
+        for roles in [100, 1_000] {
+            let many = first_run(ccm, folder, roles)?;
+            let ratio = many / few;
+            println!("  of {roles}: {many:.0} M, {ratio:.1} times (promised: 12)");
+            few = many;
+        }
         selected_run(ccm, folder)?;
     }
     let (manifest, data) = (site(folder, ROLE, 1_000)?, folder.join("data.yaml"));

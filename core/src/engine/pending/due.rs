@@ -28,6 +28,14 @@ pub(super) struct Due {
 }
 
 impl Due {
+    /// A record that no subscriber waits for.
+    pub(super) fn closed() -> Self {
+        Self {
+            only: Some(BTreeSet::new()),
+            ..Self::default()
+        }
+    }
+
     /// Whether the record was written by ccm 0.3.0 or earlier, which did not store the child
     /// manifest that a name belongs to.
     pub(super) fn is_old(&self) -> bool {

@@ -82,6 +82,8 @@ pub(super) struct Pending {
     gone: BTreeSet<Text>,
     /// The resources changed in this run, with one [`scoped`] key for each enclosing manifest.
     changed: NameMap<Option<Change>>,
+    /// The keys of `changed`, by resource name.
+    keys_by_name: NameMap<Vec<Text>>,
     /// The entries of `changed` as they were before the latest change, kept so that the change can
     /// be reverted.
     latest: Before,
@@ -105,6 +107,8 @@ pub(super) struct Pending {
     /// meant for any resource.
     pub(super) has_lost_subscriber: bool,
     has_failed_child: bool,
+    /// The names whose records on disk may be out of date since a refresh was last saved.
+    unsaved: BTreeSet<Text>,
     /// How many refreshes were saved to disk.
     refreshes: usize,
     /// The number of times the state file was written ahead of a change.
@@ -486,6 +490,9 @@ impl Pending {
     fn add_change(&mut self, name: &str, depth: usize, is_origin: bool) {
         let key = scoped(&self.open[depth].application.route, name);
         let is_origin = is_origin || self.change(&key).is_some_and(|it| it.is_origin);
+        if self.changed.get(&key).is_none() {
+            self.keys_by_name.or_default(name).push(key.clone());
+        }
         let before = self.changed.or_default(&key).replace(Change {
             is_origin,
             ..Change::default()
@@ -562,6 +569,7 @@ impl Pending {
         for (name, Followed { scope, is_left }) in subscriber.followed.iter() {
             let scope = &*scope.route;
             let entry = subscriber.entry(scope);
+            self.unsaved.insert(name.clone());
             if let Some(Some(change)) = self.changed.get_mut(&scoped(scope, name)) {
                 is_first |= change.done.insert(entry.clone());
                 change.effects.insert(effect.clone());

@@ -6,6 +6,9 @@
 //! manifests are not known in advance, so a run that changes very many of them falls back to the
 //! record [`EVERYTHING`]. If a run dies after such a write, some services are restarted
 //! unnecessarily. A run without changes writes nothing.
+//!
+//! In a large run, a write updates only the records that have changed since the last one. The other
+//! records can only ask for too much, and the end of the run corrects them.
 
 use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
@@ -14,6 +17,7 @@ use alloc::vec::Vec;
 use super::due::{Changes, Due, scoped, split};
 use super::route::{ANYWHERE, is_exact};
 use super::{EVERYTHING, Pending, names};
+use crate::collect::CollectSmall;
 use crate::engine::Plan;
 use crate::error::Result;
 use crate::host::Files;
@@ -29,8 +33,9 @@ impl Pending {
         (resource, plan): (&Ready, &Plan),
         files: &mut dyn Files,
     ) -> Result<()> {
-        let written = self.store.written().get(&self.manifest);
-        let stored = |name: &Text| written?.get(self.stored_name(name));
+        self.unsaved
+            .extend(changing.iter().map(|(name, _)| name.clone()));
+        let stored = |name: &Text| self.store.record(&self.manifest, self.stored_name(name));
         let is_written = |(name, origin): &(Text, Text)| match stored(name) {
             Some(due) if due.only.is_none() => due.covers(origin),
             _ => !self.is_followed(name),
@@ -38,7 +43,6 @@ impl Pending {
         if self.writes > MOST_WRITES || changing.iter().all(is_written) {
             return Ok(());
         }
-        let mut changes = written.cloned().unwrap_or_default();
         let route = self
             .open
             .last()
@@ -49,17 +53,24 @@ impl Pending {
         let later = later.flat_map(|other| names(other.kind, &other.common));
         let later =
             later.filter(|it| self.is_followed(it) && self.change(&scoped(&route, it)).is_none());
-        changing.extend(later.take(changes.len()).map(|name| (name, route.clone())));
+        let later = later.take(self.store.count(&self.manifest));
+        changing.extend(later.map(|name| (name, route.clone())));
         if self.writes == MOST_WRITES {
             changing.push((EVERYTHING.into(), ANYWHERE.into()));
         }
+        let mut changes = Changes::default();
         for (name, origin) in changing {
+            self.unsaved.insert(name.clone());
             let name = self.stored_name(&name).clone();
-            let mut due = Due::reopened(changes.get(&name), &|scope| origin.starts_with(scope));
+            let old = (changes.get(&name)).or_else(|| self.store.record(&self.manifest, &name));
+            let mut due = Due::reopened(old, &|scope| origin.starts_with(scope));
             due.origins.insert(origin);
             changes.insert(name, due);
         }
-        self.store.write_ahead(&self.manifest, &changes, files)?;
+        // The spare directory does not survive a power cut, so its use counts as an error.
+        if let Some(refusal) = self.store.amend(&self.manifest, &changes, files)? {
+            return Err(refusal);
+        }
         self.writes += 1;
         Ok(())
     }
@@ -71,7 +82,27 @@ impl Pending {
             return Ok(());
         }
         self.refreshes += 1;
-        self.save(&|_| true, files)
+        if self.changed.len() <= SMALL {
+            self.save(&|_| true, files)?;
+        } else {
+            self.save_unsaved(files)?;
+        }
+        self.unsaved.clear();
+        Ok(())
+    }
+
+    /// Like [`Pending::save`], for the records that have changed since they were saved.
+    fn save_unsaved(&mut self, files: &mut dyn Files) -> Result<()> {
+        self.save_others(files)?;
+        // Resources with a secret in their names can share one record.
+        self.unsaved.extend(self.stored_names.keys().cloned());
+        let mut records = self.records(&self.unsaved, &|_| true);
+        for name in self.unsaved.iter().map(|name| self.stored_name(name)) {
+            if records.get(name).is_none() {
+                records.insert(name.clone(), Due::closed());
+            }
+        }
+        self.store.amend(&self.manifest, &records, files).map(drop)
     }
 
     /// Saves the refreshes that are still pending. `may_exist` says whether a resource name may
@@ -90,18 +121,32 @@ impl Pending {
         {
             return Ok(());
         }
+        self.save_others(files)?;
+        let names = self.left.keys().chain(self.keys_by_name.keys());
+        let records = self.records(&names.cloned().collect_small(), may_exist);
+        self.store.write(&self.manifest, &records, files)
+    }
+
+    fn save_others(&mut self, files: &mut dyn Files) -> Result<()> {
         for (manifest, changes) in self.others.iter() {
             self.store.write(manifest, &self.redacted(changes), files)?;
         }
+        Ok(())
+    }
+
+    /// The records to store for those `names` that a subscriber may still wait for.
+    fn records(&self, names: &BTreeSet<Text>, may_exist: &dyn Fn(&str) -> bool) -> Changes {
         let mut rest = Changes::default();
-        for (name, due) in self.all_changes().iter() {
+        for name in names {
+            let Some(mut due) = self.merged(name) else {
+                continue;
+            };
             // Keep the change after a child manifest failed, since the resource may be in the part
             // that did not run.
             let is_kept = may_exist(name)
                 || self.has_failed_child
                 || due.origins.iter().any(|it| is_exact(it))
                 || self.gone.contains(name);
-            let mut due = due.clone();
             due.owed.retain(|entry| self.owed.contains(entry));
             if is_kept {
                 due = self.rest(name, due);
@@ -112,28 +157,22 @@ impl Pending {
                 rest.insert(name.clone(), due);
             }
         }
-        self.store
-            .write(&self.manifest, &self.redacted(&rest), files)
+        self.redacted(&rest)
     }
 
-    /// Merges the pending changes from earlier runs with the changes of this run.
-    fn all_changes(&self) -> Changes {
-        let (mut changes, mut reopened) = (self.left.clone(), BTreeSet::<Text>::new());
-        for (key, change) in self.changed.iter() {
-            let Some(change) = change else { continue };
-            let (scope, name) = split(key);
-            if reopened.insert(name.into()) {
-                let is_affected = |scope: &str| self.change(&scoped(scope, name)).is_some();
-                changes.insert(
-                    name.into(),
-                    Due::reopened(self.left.get(name), &is_affected),
-                );
-            }
-            let due = changes.or_default(name);
-            due.origins.extend(change.is_origin.then(|| scope.into()));
+    /// Merges the change to `name` that earlier runs have left with the changes of this run.
+    fn merged(&self, name: &str) -> Option<Due> {
+        let keys = self.keys_by_name.get(name).into_iter().flatten();
+        let mut merged = None;
+        for (key, change) in keys.filter_map(|key| Some((key, self.change(key)?))) {
+            let is_affected = |scope: &str| self.change(&scoped(scope, name)).is_some();
+            let due =
+                merged.get_or_insert_with(|| Due::reopened(self.left.get(name), &is_affected));
+            due.origins
+                .extend(change.is_origin.then(|| split(key).0.into()));
             due.done.extend(change.done.iter().cloned());
         }
-        changes
+        merged.or_else(|| self.left.get(name).cloned())
     }
 
     /// Updates `due`, the record of a change to `name`, with the subscribers that still need a
@@ -226,6 +265,9 @@ fn is_within(text: &str, routes: &BTreeSet<Text>) -> bool {
 /// The maximum number of refreshes, and of skipped child manifests, that a run saves one by one.
 /// With more, a refresh may be repeated without need.
 const FEW: usize = 100;
+
+/// Up to this many changes, each refresh saves all records.
+const SMALL: usize = 32;
 
 /// After this many writes ahead of changes, the file records that everything may have changed. A
 /// single manifest never reaches the limit: after the first [`FEW`] refreshes, each write doubles

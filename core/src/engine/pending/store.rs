@@ -7,14 +7,16 @@
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::due::{Changes, Due};
+use crate::collect::CollectSmall;
 use crate::error::{Cause, Error, Kind, Result};
 use crate::host::Files;
 use crate::span::Source;
 use crate::text::sha256;
 use crate::value::json::{self, JsonStyle};
-use crate::value::{Map, NameMap, Text, Value};
+use crate::value::{NameMap, Text};
 
 /// The pending-refresh files of all manifests.
 #[derive(Debug, Default)]
@@ -22,10 +24,16 @@ pub(super) struct Store {
     /// The directory that holds the files. If `None`, nothing is stored.
     pub(super) directory: Option<String>,
     pub(super) spare: Option<String>,
+    /// A record that was removed from its file stays here, [closed](Due::closed).
     written: NameMap<Changes>,
+    /// The JSON of these records, so that each write converts only the records that differ.
+    members: NameMap<Members>,
     /// The manifests whose latest file is in the spare directory.
     in_spare: BTreeSet<Text>,
 }
+
+/// The member `"name":{…}` of each record of a file, or an empty text if the record is closed.
+type Members = NameMap<String>;
 
 impl Store {
     pub(super) fn unread_copy(&self) -> Self {
@@ -39,6 +47,22 @@ impl Store {
     /// The stored changes, keyed by manifest.
     pub(super) fn written(&self) -> &NameMap<Changes> {
         &self.written
+    }
+
+    /// The record of a resource in the file of a manifest.
+    pub(super) fn record(&self, manifest: &str, name: &str) -> Option<&Due> {
+        let due = self.written.get(manifest)?.get(name);
+        due.filter(|due| due.is_open())
+    }
+
+    /// The number of records in the file of a manifest.
+    pub(super) fn count(&self, manifest: &str) -> usize {
+        let records = self
+            .written
+            .get(manifest)
+            .into_iter()
+            .flat_map(NameMap::iter);
+        records.filter(|(_, due)| due.is_open()).count()
     }
 
     /// Reads all files. If one is damaged, the others are still loaded.
@@ -77,25 +101,25 @@ impl Store {
         changes: &Changes,
         files: &mut dyn Files,
     ) -> Result<()> {
-        self.replace(manifest, changes, files).map(drop)
-    }
-
-    /// Like [`Store::write`], for use before a change. Falling back to the spare directory is
-    /// reported as an error, since it does not survive a power cut.
-    pub(super) fn write_ahead(
-        &mut self,
-        manifest: &Text,
-        changes: &Changes,
-        files: &mut dyn Files,
-    ) -> Result<()> {
-        self.replace(manifest, changes, files)?.map_or(Ok(()), Err)
+        let mut all = changes.clone();
+        for name in self
+            .written
+            .get(manifest)
+            .into_iter()
+            .flat_map(NameMap::keys)
+        {
+            if all.get(name).is_none() {
+                all.insert(name.clone(), Due::closed());
+            }
+        }
+        self.amend(manifest, &all, files).map(drop)
     }
 
     /// Moves the files of the spare directory to the disk, if that has become writable.
     pub(super) fn catch_up(&mut self, files: &mut dyn Files) -> Result<()> {
         for manifest in self.in_spare.clone() {
-            let changes = self.written.get(&manifest).cloned().unwrap_or_default();
-            match self.write_to_disk(&manifest, &changes, files) {
+            let text = to_text(&manifest, &self.take_members(&manifest)?);
+            match self.write_to_disk(&manifest, text.as_deref(), files) {
                 Err(error) if is_read_only(&error) => break,
                 result => result?,
             }
@@ -103,23 +127,31 @@ impl Store {
         Ok(())
     }
 
-    /// Replaces a manifest's state file. Returns `Some` with the disk's error if the file was
-    /// written to the spare directory instead.
-    fn replace(
+    /// Replaces some records in the file of a manifest, and removes those that are closed. Returns
+    /// `Some` with the disk's error if the file was written to the spare directory instead.
+    pub(super) fn amend(
         &mut self,
         manifest: &Text,
         changes: &Changes,
         files: &mut dyn Files,
     ) -> Result<Option<Error>> {
-        let open = changes.iter().filter(|(_, due)| due.is_open());
-        let changes: Changes = open.map(|(of, due)| (of.clone(), due.clone())).collect();
-        let written = self.written.get(manifest);
-        if written.map_or(changes.is_empty(), |written| *written == changes) {
+        let differs = |(name, due): &(&Text, &Due)| {
+            self.record(manifest, name) != due.is_open().then_some(due)
+        };
+        let new: Vec<_> = changes.iter().filter(differs).collect_small();
+        if new.is_empty() {
             return Ok(None);
         }
-        let refusal = match (self.write_to_disk(manifest, &changes, files), &self.spare) {
+        // After an error, the members are made again from `written`.
+        let mut members = self.take_members(manifest)?;
+        for (name, due) in &new {
+            members.insert((*name).clone(), member(name, due)?);
+        }
+        let text = to_text(manifest, &members);
+        let result = self.write_to_disk(manifest, text.as_deref(), files);
+        let refusal = match (result, &self.spare) {
             (Err(error), Some(spare)) if is_read_only(&error) => {
-                let text = to_text(manifest, &changes)?;
+                let text = text.unwrap_or_else(|| file_text(manifest, ""));
                 if files
                     .write_state(&path(spare, manifest), text.as_bytes())
                     .is_err()
@@ -131,14 +163,34 @@ impl Store {
             }
             (result, _) => result.map(|()| None)?,
         };
-        self.written.insert(manifest.clone(), changes);
+        self.members.insert(manifest.clone(), members);
+        let written = self.written.or_default(manifest);
+        for (name, due) in new {
+            written.insert(name.clone(), due.clone());
+        }
         Ok(refusal)
     }
 
+    fn take_members(&mut self, manifest: &str) -> Result<Members> {
+        let mut members = core::mem::take(self.members.or_default(manifest));
+        if members.is_empty() {
+            for (name, due) in self
+                .written
+                .get(manifest)
+                .into_iter()
+                .flat_map(NameMap::iter)
+            {
+                members.insert(name.clone(), member(name, due)?);
+            }
+        }
+        Ok(members)
+    }
+
+    /// Writes the file of a manifest. Without a text, removes it.
     fn write_to_disk(
         &mut self,
         manifest: &Text,
-        changes: &Changes,
+        text: Option<&str>,
         files: &mut dyn Files,
     ) -> Result<()> {
         let Some(directory) = &self.directory else {
@@ -149,8 +201,8 @@ impl Store {
             .spare
             .as_ref()
             .filter(|_| self.in_spare.contains(manifest));
-        if !changes.is_empty() {
-            files.write_state(&own, to_text(manifest, changes)?.as_bytes())?;
+        if let Some(text) = text {
+            files.write_state(&own, text.as_bytes())?;
         } else if spare.is_none() || files.stat(&own)?.is_some() {
             files.remove(&own)?;
         }
@@ -171,14 +223,26 @@ fn path(directory: &str, manifest: &str) -> String {
     format!("{directory}/{}", name.get(..16).unwrap_or(&name))
 }
 
-fn to_text(manifest: &Text, changes: &Changes) -> Result<String> {
-    let changes = changes.iter().map(|(of, due)| (of.clone(), due.to_value()));
-    let changes = Map::from_iter(changes).into();
-    let file = Map::from_iter([
-        ("manifest".into(), Value::Text(manifest.clone())),
-        ("changed".into(), changes),
-    ]);
-    json::to_string(&Value::from(file), JsonStyle::COMPACT)
+fn member(name: &str, due: &Due) -> Result<String> {
+    let mut text = String::new();
+    if due.is_open() {
+        json::quote(&mut text, name, false);
+        text.extend([":", &json::to_string(&due.to_value(), JsonStyle::COMPACT)?]);
+    }
+    Ok(text)
+}
+
+/// The text of a state file; `None` if all its records are closed.
+fn to_text(manifest: &str, members: &Members) -> Option<String> {
+    let open = members.iter().map(|(_, text)| &**text);
+    let open: Vec<&str> = open.filter(|text| !text.is_empty()).collect_small();
+    (!open.is_empty()).then(|| file_text(manifest, &open.join(",")))
+}
+
+fn file_text(manifest: &str, members: &str) -> String {
+    let mut name = String::new();
+    json::quote(&mut name, manifest, false);
+    format!(r#"{{"changed":{{{members}}},"manifest":{name}}}"#)
 }
 
 /// Reads a state file, and returns the name of its manifest and the pending changes. Returns `None`
