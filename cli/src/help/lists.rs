@@ -156,6 +156,10 @@ const FILES: &[(&str, &str)] = &[
         "the services that are started or stopped when the boot has ended",
     ),
     (
+        "/var/run/ccm-wireguard",
+        "earlier versions of `mesh0.conf`, until the running interface has the new one",
+    ),
+    (
         "/etc/ccm-undo/",
         "while a trial is open: the old `/etc/fstab` for the next boot, and the old ccm if the trial \
          replaces it",

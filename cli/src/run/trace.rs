@@ -445,6 +445,7 @@ impl Accounts for Traced<'_> {
         fn group_name(&self, gid: u32) -> Option<String>;
         fn current(&self) -> (u32, u32);
         fn remote_login(&self) -> Option<String>;
+        fn login_address(&self) -> Option<IpAddr>;
         fn home(&self, uid: u32) -> Option<String>;
     }
 

@@ -1,9 +1,10 @@
 //! Changes one resource, and updates the journal and the pending refreshes accordingly.
 
 use super::session::Refresh;
-use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, pending, undo};
+use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::tunnel::Tunnel;
 use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo};
 
 /// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
@@ -26,6 +27,7 @@ pub(super) fn make(
         session: stage.session,
         observer: stage.observer,
         is_recorded: false,
+        tunnel: mesh::tunnel(resource, &*stage.host),
     };
     let step = StepContext {
         occasion: Occasion {
@@ -39,7 +41,11 @@ pub(super) fn make(
         deltas,
         listener: &mut change,
     };
-    let taken = resource.run_step(step, &mut *stage.host)?;
+    let mut taken = resource.run_step(step, &mut *stage.host)?;
+    let (tunnel, host) = (change.tunnel.take(), &mut *stage.host);
+    for text in mesh::finish(resource, tunnel, run.mode.noop, &mut taken, deltas, host)? {
+        change.warn(&text);
+    }
     if taken.would.is_none() {
         if let Some(text) = change.session.missed_change(resource, run.mode.noop) {
             change.warn(&text);
@@ -87,6 +93,8 @@ struct Change<'a> {
     observer: &'a mut dyn Observer,
     /// Whether the journal has an entry for the change.
     is_recorded: bool,
+    /// The WireGuard interface that follows the resource.
+    tunnel: Option<Tunnel>,
 }
 
 impl Change<'_> {
@@ -120,6 +128,9 @@ impl Listener for Change<'_> {
     }
 
     fn before_change(&mut self, host: &mut dyn Host) {
+        if let Some(tunnel) = &mut self.tunnel {
+            tunnel.save(host);
+        }
         let saved = self.session.before_change(self.resource, self.plan, host);
         pending::warn(saved, self.observer);
     }

@@ -46,6 +46,7 @@ mod history;
 pub mod id;
 mod key;
 mod limit;
+mod mesh;
 mod mode;
 mod nested;
 mod parameters;

@@ -68,6 +68,11 @@ pub trait Accounts {
     fn remote_login(&self) -> Option<String> {
         None
     }
+    /// The client's address, if an ssh connection carries this run.
+    #[doc(hidden)]
+    fn login_address(&self) -> Option<core::net::IpAddr> {
+        None
+    }
     /// Keeps other programs from changing the account files until the lock is dropped.
     ///
     /// # Errors

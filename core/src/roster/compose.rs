@@ -33,6 +33,8 @@ pub struct Mesh {
     view: View,
     logins: Logins,
     homes: Homes,
+    /// The resource that follows the WireGuard configuration.
+    drop_in: Option<Node>,
     /// For each module, the rendered content of each fact, or `None` if it depends on the machine.
     common: NameMap<Vec<Option<Text>>>,
 }
@@ -60,7 +62,8 @@ pub enum Resource<'m> {
         /// The rendered text of the fact.
         content: Text,
     },
-    /// A resource that a module declares, or the `apply` of the machine's own manifest.
+    /// A resource that a module declares, the drop-in for WireGuard, or the `apply` of the
+    /// machine's own manifest.
     Carried(&'m Node),
 }
 
@@ -97,6 +100,7 @@ impl Mesh {
             modules: named,
             view,
             logins: logins.clone(),
+            drop_in: wireguard::drop_in(),
             common: NameMap::default(),
         };
         let mut faults = mesh.missing_modules(found);
@@ -160,6 +164,7 @@ impl Mesh {
         let mut resources = Vec::new();
         if let Some(file) = network.file(node) {
             resources.push(Resource::Wireguard(file.into()));
+            resources.extend(self.drop_in.iter().map(Resource::Carried));
         }
         let account = self.logins.of(node).account;
         let rewritten = self.aliases.rewritten(machine);

@@ -9,6 +9,8 @@ use core::net::IpAddr;
 
 use super::record::{Address, Machine, Record, Wireguard};
 use crate::collect::CollectSmall;
+use crate::span::Source;
+use crate::yaml::{self, Limits, Node};
 
 /// The path of the configuration.
 pub const PATH: &str = "/etc/wireguard/mesh0.conf";
@@ -16,6 +18,10 @@ pub const PATH: &str = "/etc/wireguard/mesh0.conf";
 pub const KEY: &str = "/etc/wireguard/mesh0.key";
 /// The alias of the resource. Aliases of facts are `MODULE/FACT`.
 pub const ALIAS: &str = "mesh/wireguard";
+/// The path of the drop-in for systemd.
+pub(crate) const DROP_IN: &str = "/etc/systemd/system/wg-quick@mesh0.service.d/ccm-key.conf";
+/// The alias of the drop-in.
+pub(crate) const DROP_IN_ALIAS: &str = "mesh/wireguard-reload";
 
 /// Maximum number of warnings about pairs of machines that cannot reach each other.
 const LISTED: usize = 200;
@@ -188,6 +194,29 @@ impl<'r> Network<'r> {
         addresses.sort_by_key(|address| address.ip);
         addresses
     }
+}
+
+/// The resource that sets the private key again after a reload of `wg-quick@mesh0`. The reload
+/// erases the key, since it skips `PostUp`.
+pub(super) fn drop_in() -> Option<Node> {
+    let text = format!(
+        r#"file:
+  name: {DROP_IN}
+  alias: {DROP_IN_ALIAS}
+  ensure: present
+  owner: root
+  group: root
+  mode: "0644"
+  parents: true
+  content: |
+    [Service]
+    ExecReload=/usr/bin/env wg set %i private-key {KEY}
+  control:
+    if: fileExists("/lib/systemd/systemd") || fileExists("/usr/lib/systemd/systemd")
+"#
+    );
+    let document = yaml::read(&Source::anonymous(text), &Limits::default()).ok()?;
+    Some(document.root().clone())
 }
 
 /// The address in CIDR notation as a single host: `/32` or `/128`.

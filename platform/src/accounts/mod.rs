@@ -7,6 +7,7 @@
 pub(crate) mod lock;
 
 use std::cell::RefCell;
+use std::net::IpAddr;
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::Result;
@@ -17,6 +18,7 @@ use nix::unistd::{getegid, geteuid};
 
 use crate::Linux;
 use crate::environment::{DOAS_USER, SUDO_USER};
+use crate::login::Login;
 use crate::os::errno::io_fault;
 use crate::remote::received;
 use crate::root;
@@ -76,6 +78,13 @@ impl ccm_core::host::Accounts for Linux {
         received::request().filter(|_| !root::is_entered())?;
         let before_sudo = SUDO_USER.value().or_else(|| DOAS_USER.value());
         before_sudo.or_else(|| self.user_name(self.current().0))
+    }
+
+    fn login_address(&self) -> Option<IpAddr> {
+        // A daemon that was started over ssh still has the variables of that login.
+        let login = Login::own().filter(|it| !it.is_detached || received::request().is_some())?;
+        let client: IpAddr = login.connection.split(' ').next()?.parse().ok()?;
+        Some(client.to_canonical())
     }
 
     fn home(&self, uid: u32) -> Option<String> {

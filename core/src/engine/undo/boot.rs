@@ -5,11 +5,17 @@ use crate::engine::Session;
 use crate::error::{Error, Result};
 use crate::resource::system::managed::is_of_hook;
 use crate::resource::undo::{Step, Undo};
+use crate::roster::wireguard::DROP_IN;
 
 /// Whether a boot must do more than restore a path, to undo what a journal entry records.
 #[must_use]
 pub fn needs_ccm_at_boot(entry: Stored<'_>) -> bool {
-    let is_read_early = |path: &str| READ_BEFORE_HOOK.iter().any(|it| path.starts_with(it));
+    // The drop-in of a mesh only matters to a reload.
+    let is_read_early = |path: &str| {
+        READ_BEFORE_HOOK.iter().any(|it| path.starts_with(it))
+            && !path.ends_with("/wg-quick@mesh0.service.d")
+            && path != DROP_IN
+    };
     match entry.get("step").and_then(read_step) {
         Some(step) => outlasts_boot(&step),
         None => entry.flag("acts") == Some(true) || entry.text("path").is_some_and(is_read_early),
@@ -67,3 +73,21 @@ const STARTS_HOOK: &str = "/boot/ /bin/sh /bin/bash /bin/dash /bin/busybox /sbin
     /etc/inittab /etc/init.d/rcS /etc/ld.so.preload /etc/preinit /etc/rc.common /etc/rc.conf \
     /etc/runit/1 /etc/runit/2 /lib/functions.sh /lib/functions/ /lib/preinit/ /lib/rc/ \
     /lib/systemd/systemd";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::path;
+    use crate::value::{Map, Value};
+
+    #[test]
+    fn the_boot_script_can_remove_the_drop_in_of_a_mesh() {
+        let needs_ccm = |path: &str| {
+            let mut entry = Map::new();
+            entry.insert("path", path);
+            needs_ccm_at_boot(Stored::new(&Value::from(entry)))
+        };
+        assert!(!needs_ccm(DROP_IN) && !needs_ccm(&path::parent(DROP_IN)));
+        assert!(needs_ccm(&DROP_IN.replace("ccm-key", "other")));
+    }
+}

@@ -38,7 +38,9 @@ use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
 use crate::resource::access;
 use crate::resource::rollback::Passes;
+use crate::resource::system::tunnel::Tunnel;
 use crate::resource::undo::Step;
+use crate::roster::wireguard;
 use crate::value::{NameMap, Value};
 
 #[doc(hidden)]
@@ -139,6 +141,8 @@ pub struct Changes {
     keys: Vec<String>,
     /// The digests of the account fields that the run has edited outside its account resources.
     own_edits: NameMap<()>,
+    /// Whether the run has changed the WireGuard file of a mesh.
+    has_tunnel: bool,
 }
 
 /// Restores the file saved in the journal entry with the given index.
@@ -220,6 +224,7 @@ impl Changes {
         let has_effect = |at: &usize| changes.all.get(*at).is_some_and(|it| !it.is_cancelled);
         let changed = names.iter().filter(|(_, all)| all.iter().any(has_effect));
         let changed: NameMap<()> = changed.map(|(name, _)| (name.clone(), ())).collect();
+        changes.has_tunnel = changed.get(&["file#", wireguard::ALIAS].concat()).is_some();
         let has_changed = |pattern: &String| wildcard::matching(&changed, pattern).next().is_some();
         for entry in subscribers {
             let latest = entry.text("place").and_then(|it| narrowed.get(it));
@@ -247,6 +252,7 @@ impl Changes {
     /// Restores the files and the links that enable services, and runs no step that needs a
     /// running system. Errors are left to [`Changes::undo`], which must follow.
     pub fn undo_files(&self, restore: &mut Restore<'_>, host: &mut dyn Host) {
+        self.save_tunnel(host);
         for change in self.all.iter().rev() {
             let _ = change.restore_accounts(host);
             for step in change.steps.iter().rev() {
@@ -324,6 +330,13 @@ impl Changes {
         steps
             .filter_map(Step::part)
             .find(|part| crate::parts::lacks(part))
+    }
+
+    /// Notes the mesh's WireGuard file before it is restored, so that the interface can follow.
+    fn save_tunnel(&self, host: &mut dyn Host) -> Option<Tunnel> {
+        let mut tunnel = self.has_tunnel.then(|| Tunnel::open(host))??;
+        tunnel.save(host);
+        Some(tunnel)
     }
 
     fn passes(&self) -> Passes {

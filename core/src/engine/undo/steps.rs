@@ -46,15 +46,21 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let network = changes.network.as_ref().filter(|_| options.is_on_trial);
     let mut passes = changes.passes();
     passes.is_network_saved = network.is_some_and(|it| it.gap().is_none());
+    let tunnel = changes.save_tunnel(machine.host());
     let mut errors = backwards(changes, &mut passes, machine);
     let host = machine.host();
+    let mut warnings = Vec::new();
+    if let Some(mut tunnel) = tunnel {
+        errors.extend(tunnel.follow(host).err());
+        warnings = tunnel.warnings;
+    }
     let mut forwards = Forwards {
         changes,
         options,
         passes,
         left: (0..changes.all.len()).collect_small(),
         checks: Some(Vec::new()),
-        warnings: Vec::new(),
+        warnings,
     };
     let mut failed = forwards.take(host);
     let restored = changes.programs();

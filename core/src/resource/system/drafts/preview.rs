@@ -211,6 +211,7 @@ impl Accounts for Preview<'_> {
         fn group_name(&self, gid: u32) -> Option<String>;
         fn current(&self) -> (u32, u32);
         fn remote_login(&self) -> Option<String>;
+        fn login_address(&self) -> Option<core::net::IpAddr>;
         fn home(&self, uid: u32) -> Option<String>;
     }
 
