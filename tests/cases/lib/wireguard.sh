@@ -1,15 +1,10 @@
 # The machine gw of a mesh, with the real systemd and wg-quick@.service. $own is its public key.
-# wg-quick starts wireguard-go if the kernel lacks WireGuard.
 . "$LIB/systemd.sh"
-need wg wg-quick wireguard-go
-mkdir -p /dev/net /etc/wireguard; mknod /dev/net/tun c 10 200
+. "$LIB/wireguard-quick.sh"
 cp /lib/systemd/system/wg-quick* /run/
 boot_with_journal
 cp /run/wg-quick* /lib/systemd/system/; quietly systemctl daemon-reload
-(umask 077; wg genkey >/etc/wireguard/mesh0.key)
-own=$(wg pubkey </etc/wireguard/mesh0.key)
 
-new_key() { wg genkey | wg pubkey; }
 # mesh [NAME NUMBER KEY]...: applies a record with gw and these machines to gw, whose manifest is m.yaml if that exists.
 mesh() {
     printf 'machines:\n  gw: {address: 10.20.0.1, %swireguard: {public_key: "%s", endpoint: "127.0.0.1:51820", listen_port: 51820}}\n' \
