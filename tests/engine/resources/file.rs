@@ -591,7 +591,7 @@ fn a_broken_rule_is_refused_with_its_place_and_resource() {
         ),
         ("file: {name: /, ensure: absent, force: true}", "force"),
         (
-            "file: {name: /etc/x, ensure: absent, validate: check %}",
+            "file: {name: /etc/x, ensure: directory, validate: check %}",
             "validate",
         ),
         (

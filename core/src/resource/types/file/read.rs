@@ -47,8 +47,7 @@ impl File<Field<Text>> {
             let text = "`force` is only for `ensure: absent` and `ensure: directory`";
             return Err(block.fault("force", text).clashing_with(&["ensure"]));
         }
-        let writes = self.ensure == Ensure::Present || self.part.is_some();
-        if self.validate.is_some() && !writes {
+        if self.validate.is_some() && self.ensure == Ensure::Directory && self.part.is_none() {
             let text = "`validate` is only for the content of a file";
             return Err(block.fault("validate", text).clashing_with(&["ensure"]));
         }
