@@ -17,6 +17,7 @@ use core::panic::AssertUnwindSafe;
 
 use super::behaviour::Resolve;
 use super::conflicts::RunConflicts;
+use super::system::accounts::Orphans;
 use super::system::backup::Backups;
 use super::system::boot::Boot;
 use super::system::document::Document;
@@ -72,6 +73,7 @@ pub(crate) struct RunState {
     /// The paths of all resources.
     pub(crate) managed: Managed,
     pub(super) backups: Backups,
+    pub(super) orphans: Orphans,
     /// The OpenWrt UCI sections that any resource declares.
     pub(super) sections: uci::Declared,
     /// The users of the cron jobs.

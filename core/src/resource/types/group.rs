@@ -15,8 +15,8 @@ use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name}
 use crate::resource::system::settings;
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Offer, REMOVAL_OF, Resource, Wants,
-    Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Known, Offer, REMOVAL_OF, Resource,
+    Wants, Writes, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -31,8 +31,8 @@ properties! {
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
-        /// the number; by default the next free one in the range of /etc/login.defs. If it changes,
-        /// files keep the old number
+        /// the number; by default the next free one in the range of /etc/login.defs that no home in
+        /// /home has. If it changes, files keep the old number
         gid: Option<i32>,
         /// users that are members; others stay as they are
         members: Vec<Text>,
@@ -113,7 +113,7 @@ impl Resource for Group {
         let name = &*cx.common.name;
         let found = Tables::read(cx.known, host)?;
         let mut wanted = found.clone();
-        self.change(name, &mut wanted, host)?;
+        self.change(name, &mut wanted, cx.known, host)?;
         let exists = found.entry(File::Group, name).is_some();
         Ok(State {
             found,
@@ -220,7 +220,13 @@ impl Resource for Group {
 }
 
 impl Group {
-    fn change(&self, name: &str, tables: &mut Tables, host: &dyn Host) -> Result<()> {
+    fn change(
+        &self,
+        name: &str,
+        tables: &mut Tables,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Result<()> {
         let old_gid = tables
             .entry(File::Group, name)
             .map(|entry| entry.text(ID).to_string());
@@ -236,7 +242,12 @@ impl Group {
         match (old_gid, self.gid) {
             (None, Some(gid)) => tables.add_group(name, tables.require_free(File::Group, gid)?),
             (None, None) => {
-                let gid = Rules::read(host)?.free_id(File::Group, self.system, tables)?;
+                let leftovers = known.run.orphans.leftovers(File::Group, name, None, host)?;
+                let rules = Rules::read(host)?;
+                let gid = match rules.former_id(File::Group, self.system, tables, &leftovers) {
+                    Some(gid) => gid,
+                    None => rules.free_id(File::Group, self.system, tables, &leftovers)?,
+                };
                 tables.add_group(name, gid);
             }
             (Some(old), Some(gid)) if old != gid.to_string() => {

@@ -18,10 +18,12 @@ use crate::resource::{Difference, Known, Writes};
 use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
 use crate::value::{Map, NameMap, Text};
 
+mod orphans;
 mod rules;
 mod table;
 mod undo;
 
+pub(crate) use orphans::{Leftovers, Orphans};
 pub(crate) use rules::Rules;
 use table::Table;
 pub(crate) use undo::Lines;

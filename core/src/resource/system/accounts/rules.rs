@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::{File, Tables};
+use super::{File, Leftovers, Tables};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -54,15 +54,21 @@ impl Rules {
 
     /// Finds an id that no user or group uses. A system account gets the highest free id in its
     /// range. Other accounts get the id after the highest one in use. They fill a gap only as a
-    /// last resort, because a removed user may have left files.
-    pub(crate) fn free_id(&self, file: File, is_system: bool, tables: &Tables) -> Result<u32> {
+    /// last resort, because a removed user may have left files. The ids of `leftovers` are skipped.
+    pub(crate) fn free_id(
+        &self,
+        file: File,
+        is_system: bool,
+        tables: &Tables,
+        leftovers: &Leftovers,
+    ) -> Result<u32> {
         let ids = self.ids(file, is_system);
         let all = tables
             .entries(File::Passwd)
             .chain(tables.entries(File::Group));
         let mut used: Vec<u32> = all.filter_map(|entry| entry.number(ID)).collect_small();
         used.sort_unstable();
-        let is_free = |id: &u32| used.binary_search(id).is_err();
+        let is_free = |id: &u32| used.binary_search(id).is_err() && !leftovers.ids.contains(id);
         let found = if is_system {
             ids.rev().find(is_free)
         } else {
@@ -76,6 +82,19 @@ impl Rules {
                 "no free id is left for a new account: see the ranges in {PATH}"
             ))
         })
+    }
+
+    /// The id that owns a returning account's home, if it is free and in the account's range.
+    pub(crate) fn former_id(
+        &self,
+        file: File,
+        is_system: bool,
+        tables: &Tables,
+        leftovers: &Leftovers,
+    ) -> Option<u32> {
+        let [uid, gid] = leftovers.own?;
+        let id = if file == File::Group { gid } else { uid };
+        (self.ids(file, is_system).contains(&id) && tables.by_id(file, id).is_none()).then_some(id)
     }
 
     /// Allocates a new user's subordinate ids for rootless containers, after all ranges in use.

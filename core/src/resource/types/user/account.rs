@@ -9,14 +9,21 @@ use super::login::default_shell;
 use super::password::{NO_PASSWORD, SHADOWED};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::system::accounts::{File, Rules, Tables};
+use crate::resource::Known;
+use crate::resource::system::accounts::{File, Leftovers, Rules, Tables};
 use crate::text::passwd::{COMMENT, GID, HOME, ID, MEMBERS, NAME, SHELL};
 use crate::value::Text;
 
 impl User {
     /// Creates or updates the account `name` in `tables`, including its password and group
     /// memberships.
-    pub(super) fn change(&self, name: &str, tables: &mut Tables, host: &dyn Host) -> Result<()> {
+    pub(super) fn change(
+        &self,
+        name: &str,
+        tables: &mut Tables,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Result<()> {
         let gid = self
             .group
             .as_deref()
@@ -29,7 +36,12 @@ impl User {
             .map(|uid| tables.require_free(File::Passwd, uid))
             .transpose()?;
         if old.is_none() {
-            self.add(name, uid, &Rules::read(host)?, tables)?;
+            let home = self.home.as_deref();
+            let leftovers = known
+                .run
+                .orphans
+                .leftovers(File::Passwd, name, home, host)?;
+            self.add(name, uid, &Rules::read(host)?, &leftovers, tables)?;
             tables.set(File::Passwd, name, SHELL, default_shell(host)?);
         }
         let uid = uid.map(|uid| uid.to_string());
@@ -50,19 +62,31 @@ impl User {
     }
 
     /// Adds the entry of a new user, with the default of each field.
-    fn add(&self, name: &str, uid: Option<u32>, rules: &Rules, tables: &mut Tables) -> Result<()> {
+    fn add(
+        &self,
+        name: &str,
+        uid: Option<u32>,
+        rules: &Rules,
+        leftovers: &Leftovers,
+        tables: &mut Tables,
+    ) -> Result<()> {
         let own_gid = self.own_group(name, tables)?;
+        let former = |file| rules.former_id(file, self.system, tables, leftovers);
+        let uid = uid.or_else(|| former(File::Passwd));
+        let former_gid = former(File::Group).filter(|_| self.uid.is_none() && uid.is_some());
         // Reuse the gid of the user's own group as the uid, if that uid is free.
-        let uid = match uid.or(own_gid.filter(|gid| tables.by_id(File::Passwd, *gid).is_none())) {
+        let is_free =
+            |id: &u32| tables.by_id(File::Passwd, *id).is_none() && !leftovers.ids.contains(id);
+        let uid = match uid.or(own_gid.filter(is_free)) {
             Some(uid) => uid,
-            None => rules.free_id(File::Passwd, self.system, tables)?,
+            None => rules.free_id(File::Passwd, self.system, tables, leftovers)?,
         };
-        let mut gid = own_gid.unwrap_or(uid);
+        let mut gid = own_gid.or(former_gid).unwrap_or(uid);
         if self.group.is_none() && own_gid.is_none() {
             let is_allowed =
                 self.uid.is_some() || rules.ids(File::Group, self.system).contains(&gid);
             if !is_allowed || tables.by_id(File::Group, gid).is_some() {
-                gid = rules.free_id(File::Group, self.system, tables)?;
+                gid = rules.free_id(File::Group, self.system, tables, leftovers)?;
             }
             tables.add_group(name, gid);
         }

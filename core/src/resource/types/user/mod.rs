@@ -56,7 +56,11 @@ properties! {
     /// ## Accounts
     ///
     /// A new user gets its number, password ages, home mode and subordinate ids as
-    /// /etc/login.defs says. `absent` also removes the user's crontab.
+    /// /etc/login.defs says. `absent` also removes the user's crontab, but only warns of processes.
+    ///
+    /// Without `uid`, a new user gets the free number that owns its home in /home. Otherwise it
+    /// skips numbers that own entries of /home, and that of a user whom this run has removed while
+    /// processes run. A removed user's other files pass to whoever gets the number.
     ///
     /// ## Keys
     ///
@@ -259,7 +263,7 @@ impl Resource for User {
                 state.leftover = own_home(name, &state.found, host)?;
             }
         } else {
-            self.change(name, &mut wanted, host)?;
+            self.change(name, &mut wanted, cx.known, host)?;
             let home = home_of(name, &wanted);
             state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
             let login = Login::of(name, &wanted);
@@ -305,6 +309,10 @@ impl Resource for User {
         if self.ensure == Ensure::Absent && state.exists {
             // Remove the crontab: a later user of this name would inherit the jobs.
             crontabs::remove_table(name, cx.known, host)?;
+            let owner = owner_of(name, &state.found);
+            if let (Some(uid), Some(gid)) = (owner.uid, owner.gid) {
+                cx.known.run.orphans.add_removed([uid, gid]);
+            }
         }
         state.wanted.write(&File::ALL, &state.found, host)?;
         drop(lock);
@@ -337,7 +345,7 @@ impl Resource for User {
                 warnings.extend(self.last_key_warning(cx, seen, host));
                 warnings
             }
-            Ensure::Absent => Vec::new(),
+            Ensure::Absent => Vec::from_iter(process_warning(cx, seen, host)),
         }
     }
 
@@ -467,6 +475,17 @@ impl State {
         let [old, new] = [&self.found, &self.wanted].map(|tables| owner_of(name, tables).uid);
         old.filter(|_| old != new)
     }
+}
+
+/// A warning if processes outlive their account. It goes anyway, so that it allows no new login.
+fn process_warning(cx: &Context<'_, User>, seen: &State, host: &dyn Host) -> Option<String> {
+    let uid = owner_of(&cx.common.name, &seen.found).uid;
+    let uid = uid.filter(|uid| seen.wanted.by_id(File::Passwd, *uid).is_none())?;
+    let process = cx.known.run.orphans.process_of(uid, host)?;
+    Some(format!(
+        "the user's processes, such as {process}, keep running, and a later account may get their \
+         uid: end them with `pkill -KILL -U {uid}`"
+    ))
 }
 
 /// Refuses `remove_home` after a failure, which may have been the copy that should save the files.
