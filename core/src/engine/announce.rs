@@ -91,7 +91,7 @@ pub(super) fn prepare(
 ) -> Result<()> {
     let behaviour = &resource.kind.behaviour;
     let Some(sweep) = (behaviour.sweep)(resource) else {
-        if behaviour.reads_ahead {
+        if (behaviour.reads_ahead)(resource, &stage.session.known, &*stage.host) {
             read_children(false, run, stage)?;
         }
         return Ok(());

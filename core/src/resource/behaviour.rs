@@ -5,6 +5,7 @@
 
 use super::system::sweep::Sweep;
 use super::{Common, Known, Planned, Ready, Resource};
+use crate::host::Host;
 use crate::render::Env;
 use crate::value::Text;
 
@@ -32,6 +33,11 @@ pub(crate) trait Behaviour: Resource {
     /// there are none.
     fn sweep(&self, _name: &str) -> Option<Sweep> {
         None
+    }
+
+    /// As [`Behaviour::READS_AHEAD`], for a type that needs the later resources only now and then.
+    fn needs_later(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
+        false
     }
 
     /// Drops the slips of properties that will not be used. Called after `read` was evaluated.
@@ -69,7 +75,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) is_part: bool,
     pub(crate) has_home: bool,
     pub(crate) restarts: bool,
-    pub(crate) reads_ahead: bool,
+    pub(crate) reads_ahead: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) ensure_of_all: Option<&'static str>,
     pub(crate) sweep: fn(&Ready) -> Option<Sweep>,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
@@ -88,7 +94,10 @@ impl BehaviourTable {
             is_part: R::IS_PART,
             has_home: R::HAS_HOME,
             restarts: R::RESTARTS,
-            reads_ahead: R::READS_AHEAD,
+            reads_ahead: |resource, known, host| {
+                let needs_later = |own: &R| own.needs_later(&resource.common, known, host);
+                R::READS_AHEAD || resource.own().is_some_and(needs_later)
+            },
             ensure_of_all: R::ENSURE_OF_ALL,
             sweep: |resource| resource.own::<R>()?.sweep(&resource.common.name),
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
@@ -103,6 +112,7 @@ impl BehaviourTable {
     /// Replaces the hooks with no-ops, for a type that was left out of this build.
     pub(super) const fn without_code(self) -> Self {
         Self {
+            reads_ahead: |_, _, _| false,
             sweep: |_| None,
             unpacked_file: |_| None,
             on_read: |_, _, _| {},

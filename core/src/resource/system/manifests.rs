@@ -238,6 +238,15 @@ impl Manifests {
         self.begun.first().into_iter().chain(read)
     }
 
+    /// The child manifests that were read ahead, and are yet to run.
+    pub(crate) fn ahead(&self) -> impl Iterator<Item = &Rc<Manifest>> {
+        let children = self.children.iter();
+        children.filter_map(|(_, child)| match &child.content {
+            Content::Read(manifest) if !child.is_final && !manifest.is_skipped => Some(manifest),
+            Content::Read(_) | Content::None | Content::Unknown(_) => None,
+        })
+    }
+
     /// Whether a resource named `second` comes after one named `first`.
     pub(crate) fn comes_after(&self, second: &str, first: &str) -> bool {
         let resources = self.begun.iter().flat_map(|manifest| manifest.present());

@@ -1,5 +1,5 @@
-//! Guards against an expression that gives no key, as when `--hiera` is forgotten. With
-//! `only_keys`, that would remove every key of the account.
+//! Guards against an expression that gives no key, as when `--hiera` is forgotten, and against a
+//! missing `authorized_keys`. With `only_keys`, both would remove every key of the account.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,34 +10,46 @@ use super::key_file::KeyFile;
 use super::{State, User};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::manifests::Manifest;
 use crate::resource::system::text_file;
-use crate::resource::{Context, Planned, Ready};
+use crate::resource::{Common, Context, Known, Planned, Ready};
 use crate::text::lines;
 
 impl User {
-    /// A warning if an expression takes the account's last key away.
+    /// A warning if an expression or a missing list takes the account's last key away.
     pub(super) fn last_key_warning(
         &self,
         cx: &Context<'_, Self>,
         seen: &State,
         host: &dyn Host,
     ) -> Option<String> {
-        let written = cx.common.node("authorized_keys")?;
-        let is_literal = !written.is_result() && written.items().is_some_and(<[_]>::is_empty);
+        let written = cx.common.node("authorized_keys");
         let loses_all = self.only_keys
-            && !is_literal
+            && !has_empty_key_list(cx.common)
             && self.key_lines().next().is_none()
             && seen.key_files.iter().any(|file| has_key(&file.path, host));
         loses_all.then(|| {
+            let (fault, remedy) = match written {
+                Some(_) => ("gives no key", "check the data"),
+                None => ("is missing", "list the keys"),
+            };
             format!(
-                "`authorized_keys` gives no key, so `only_keys` removes the last key of {}: check \
-                 the data, or write `authorized_keys: []`",
+                "`authorized_keys` {fault}, so `only_keys` removes the last key of {}: {remedy}, \
+                 or write `authorized_keys: []`",
                 cx.common.name
             )
         })
     }
 
+    /// Whether this is the login of `--host`, with `only_keys` and without `authorized_keys`.
+    pub(super) fn closes_login(&self, common: &Common, host: &dyn Host) -> bool {
+        self.only_keys
+            && common.node("authorized_keys").is_none()
+            && host.remote_login().as_deref() == Some(&*common.name)
+    }
+
     /// Refuses to lock `--host` out, unless an earlier resource has given another account a key.
+    /// Without `authorized_keys`, a later key counts too: the author may close root first.
     pub(super) fn require_login(
         &self,
         cx: &Context<'_, Self>,
@@ -46,9 +58,13 @@ impl User {
     ) -> Result<()> {
         if let Some(text) = self.last_key_warning(cx, seen, host)
             && host.remote_login().as_deref() == Some(&*cx.common.name)
-            && !any_earlier(cx, host, &|resource| {
+            && !any_on(Side::Earlier, cx, host, &|resource| {
                 gives_key(resource, &seen.key_files, cx, host)
             })
+            && !(self.closes_login(cx.common, host)
+                && any_on(Side::Later, cx, host, &|resource| {
+                    will_give_key(resource, cx.known, host)
+                }))
         {
             return Err(Error::invalid(text)
                 .doing("refusing to lock --host out")
@@ -58,10 +74,35 @@ impl User {
     }
 }
 
-/// Whether a resource that comes before the current one passes `test`.
-fn any_earlier(cx: &Context<'_, User>, host: &dyn Host, test: &dyn Fn(&Ready) -> bool) -> bool {
+/// Whether `authorized_keys` is a literal `[]`, by which the author asks for no keys.
+pub(crate) fn has_empty_key_list(common: &Common) -> bool {
+    let written = common.node("authorized_keys");
+    written.is_some_and(|list| !list.is_result() && list.items().is_some_and(<[_]>::is_empty))
+}
+
+/// Where a resource is, seen from the current one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Earlier,
+    Later,
+}
+
+/// Whether a resource on one side of the current one passes `test`.
+fn any_on(
+    side: Side,
+    cx: &Context<'_, User>,
+    host: &dyn Host,
+    test: &dyn Fn(&Ready) -> bool,
+) -> bool {
     let manifests = cx.known.run.manifests.borrow();
-    manifests.begun.iter().any(|manifest| {
+    let has_one = |manifest: &Manifest, resources: &[Planned]| {
+        resources.iter().any(|resource| {
+            resource
+                .preview(&manifest.world, host)
+                .is_ok_and(|ready| test(&ready))
+        })
+    };
+    let in_begun = manifests.begun.iter().any(|manifest| {
         let is_running = |index| {
             manifests
                 .running
@@ -76,16 +117,33 @@ fn any_earlier(cx: &Context<'_, User>, host: &dyn Host, test: &dyn Fn(&Ready) ->
             Some((_, apply)) => Arc::ptr_eq(common, &apply.common),
             None => common.name == cx.common.name && common.site.span == cx.common.site.span,
         };
-        let mut earlier = manifest
-            .resources
-            .iter()
-            .take_while(|resource| !is_current(resource));
-        earlier.any(|resource| {
-            resource
-                .preview(&manifest.world, host)
-                .is_ok_and(|ready| test(&ready))
-        })
-    })
+        let mut parts = manifest.resources.splitn(2, is_current);
+        let part = parts.nth(usize::from(side == Side::Later));
+        has_one(manifest, part.unwrap_or_default())
+    });
+    in_begun
+        || side == Side::Later
+            && manifests
+                .ahead()
+                .any(|child| has_one(child, &child.resources))
+}
+
+/// Whether a later resource is going to give any account a key.
+fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
+    let is_set = |key| resource.common.node(key).is_some();
+    let has_key = match resource.own::<User>() {
+        Some(user) => user.key_lines().next().is_some(),
+        // A `file` that sets only the mode or owner gives none.
+        None => ["content", "source", "line", "target"]
+            .into_iter()
+            .any(is_set),
+    };
+    has_key
+        && &*resource.common.ensure != "absent"
+        && resource
+            .writes(known, host)
+            .files()
+            .any(|path| path.contains("/authorized_keys"))
 }
 
 /// Whether a resource has put a key into a file that is not `emptied`, or would in a real run.

@@ -17,8 +17,8 @@ use crate::resource::system::accounts::{Action, File, Tables, check_field, check
 use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Offer, Resource, Wants,
-    Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, Resource,
+    Wants, Writes, member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::text::path;
@@ -37,6 +37,7 @@ mod wants;
 
 use home::{home_of, make_home, own_home, owner_of};
 use key_file::{KeyFile, Missing};
+pub(crate) use last_key::has_empty_key_list;
 use login::Login;
 use password::is_hash;
 
@@ -68,9 +69,10 @@ properties! {
     /// /etc/dropbear/authorized_keys. ccm corrects an owner or mode that would make SSH ignore
     /// the file. If the home directory is the cause, the resource fails.
     ///
-    /// With `only_keys`, ccm warns if an expression gives no key and the last key is removed.
-    /// For the account that `--host` has logged in to, the resource fails instead, unless an
-    /// earlier resource gives another account a key. A literal `[]` always removes all keys.
+    /// ccm warns if `only_keys` removes the last key because `authorized_keys` is missing or an
+    /// expression gives none. For the login of `--host`, the resource fails instead, unless an
+    /// earlier resource gives another account a key; without `authorized_keys`, a later one counts
+    /// too. A literal `[]` always removes all keys.
     ///
     /// ## Limits
     ///
@@ -138,6 +140,10 @@ pub struct State {
 
 impl Behaviour for User {
     const HAS_HOME: bool = true;
+
+    fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
+        self.closes_login(common, host)
+    }
 }
 
 impl Resource for User {
