@@ -201,6 +201,14 @@ impl World {
         self.has_looked.take()
     }
 
+    /// Returns a copy that evaluates content too. See [`World::for_paths`].
+    pub(crate) fn for_content(&self) -> Self {
+        Self {
+            is_for_paths: false,
+            ..self.for_paths()
+        }
+    }
+
     pub(crate) fn is_for_paths(&self) -> bool {
         self.is_for_paths
     }

@@ -10,9 +10,11 @@
 //! comment in a block. In a client file, a new setting is appended if the last block is `Host *` or
 //! is not indented.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{lines, path};
+use crate::collect::CollectSmall;
 
 /// The program that reads an OpenSSH configuration file: sshd or ssh.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,6 +32,54 @@ pub(crate) struct Blocks {
     pub(crate) place: Option<usize>,
     /// Whether the last block ends with an indented setting.
     is_indented: bool,
+}
+
+/// A line of sshd's configuration.
+pub(crate) struct Setting {
+    /// The keyword in lower case and under its current name. For `Subsystem`, also the name of the
+    /// subsystem.
+    pub(crate) keyword: String,
+    pub(crate) values: Vec<String>,
+}
+
+impl Setting {
+    /// `None` for a comment or an empty line.
+    pub(crate) fn of(line: &[u8]) -> Option<Self> {
+        let text = lines::text(line);
+        let all = text
+            .split([' ', '\t', '=', '"'])
+            .filter(|word| !word.is_empty());
+        let mut words = all.take_while(|word| !word.starts_with('#'));
+        let mut keyword = current_name(words.next()?);
+        if keyword == "subsystem" {
+            keyword.extend([" ", words.next()?]);
+        }
+        let values = words.map(String::from).collect_small();
+        Some(Self { keyword, values })
+    }
+
+    /// Whether sshd ignores all but the first line with this keyword.
+    pub(crate) fn first_wins(&self) -> bool {
+        NOT_ONLY_FIRST.split(' ').all(|other| other != self.keyword)
+    }
+
+    /// Whether two lines differ only in their spelling.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        let value = |setting: &Self| current_name(&setting.values.join(" "));
+        self.keyword == other.keyword && value(self) == value(other)
+    }
+}
+
+/// A keyword or value in lower case, with the old names that sshd still accepts replaced.
+fn current_name(word: &str) -> String {
+    let lower = word.to_ascii_lowercase();
+    match &*lower {
+        "challengeresponseauthentication" => "kbdinteractiveauthentication".into(),
+        "pubkeyacceptedkeytypes" => "pubkeyacceptedalgorithms".into(),
+        "hostbasedacceptedkeytypes" => "hostbasedacceptedalgorithms".into(),
+        "without-password" => "prohibit-password".into(),
+        _ => lower,
+    }
 }
 
 impl Reader {
@@ -177,3 +227,8 @@ fn words(line: &[u8]) -> [&[u8]; 3] {
     let mut all = all.filter(|word| !word.is_empty());
     [(); 3].map(|()| all.next().unwrap_or_default())
 }
+
+/// The keywords of sshd whose lines add up, and those whose last line wins in some of its versions.
+const NOT_ONLY_FIRST: &str = "match include port listenaddress hostkey hostcertificate acceptenv \
+    allowusers allowgroups denyusers denygroups persourcepenalties ipqos streamlocalbindmask \
+    fingerprinthash maxstartups persourcemaxstartups persourcenetblocksize";

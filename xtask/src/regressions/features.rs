@@ -51,6 +51,12 @@ const fn feature(name: &'static str, lines: &'static [Line]) -> Feature {
 /// The last release checks and applies these without an error.
 #[rustfmt::skip]
 pub const FEATURES: &[Feature] = &[
+    // Lines of sshd.
+    feature("a later line removes the setting that sshd prefers", &[
+        Before("mkdir -p /srv/fleet && printf 'Port 22\\nX11Forwarding yes\\n' >/srv/fleet/sshd_config"),
+        Resource("line: [/srv/fleet/sshd_config: {each: [Port 2222, X11Forwarding no], line: '{{ Item }}'}]"),
+        Resource("line: [/srv/fleet/sshd_config: {ensure: absent, line: X11Forwarding yes}]"),
+    ]),
     // Shared data.
     feature("a later file changes the key of a built value", &[
         All("domain: example.org"),

@@ -134,6 +134,12 @@ impl Edit<'_> {
             .find(|at| !is_comment(file.get(*at)))
     }
 
+    /// The index of the first wanted line after the edit. The lines above it do not change.
+    pub(super) fn position(&self, file: &Lines) -> Option<usize> {
+        let patched = self.patches(file).ok()?.into_iter().map(|(at, _)| at);
+        patched.chain(file.equal(self.line?)).min()
+    }
+
     /// If the line is a global OpenSSH setting but ends up inside a `Match` or `Host` block,
     /// returns the index of that block's first line.
     pub(super) fn condition(&self, file: &Lines) -> Option<usize> {

@@ -1,7 +1,7 @@
 //! `line`: manages one line and leaves the rest of the file unchanged.
 //!
 //! `search` finds lines with the help of `index`, `edit` decides which of them change, and
-//! `backrefs` fills in groups.
+//! `backrefs` fills in groups. `overridden` finds an earlier line that sshd prefers.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -33,6 +33,7 @@ use crate::value::Text;
 mod backrefs;
 mod edit;
 mod index;
+mod overridden;
 mod search;
 
 use edit::{Edit, Insertion, Patch};
@@ -144,6 +145,11 @@ impl Behaviour for Line {
         {
             line.note_match(&ready.common, known);
         }
+    }
+
+    // A later role may remove the line that sshd prefers.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        !self.preferred_lines(common, known, host).is_empty()
     }
 }
 
@@ -282,10 +288,19 @@ impl Resource for Line {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        let overridden = || {
+            let mut all = self.preferred_lines(cx.common, cx.known, host).into_iter();
+            let winner = all.find(|line| !line.is_removed(cx.known, host))?;
+            Some(format!(
+                "sshd ignores this line, because it takes the first value, from {}: remove that \
+                 line, or replace it with `pattern`",
+                winner.place()
+            ))
+        };
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
             (self.ensure, self.lines(cx, host), self.edit_in(cx))
         else {
-            return Vec::new();
+            return Vec::from_iter(overridden());
         };
         let place = |at: usize| format!("{}:{}", self.path(cx), at + 1);
         let rival = (self.choice == Choice::Active).then(|| edit.rival(&lines));
@@ -310,6 +325,7 @@ impl Resource for Line {
                 .into()
         });
         rival
+            .or_else(overridden)
             .into_iter()
             .chain(condition)
             .chain(general)
@@ -387,6 +403,26 @@ impl Line {
         self.path.as_deref().unwrap_or(&cx.common.name)
     }
 
+    /// See [`overridden::rivals`].
+    fn preferred_lines(
+        &self,
+        common: &Common,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Vec<overridden::Rival> {
+        let path = self.path.as_deref().unwrap_or(&common.name);
+        let edit = (self.reader(path) == Some(Reader::Server)).then(|| self.edit(path));
+        let Some(Ok(mut edit)) = edit else {
+            return Vec::new();
+        };
+        edit.follows_match = known.with_match.borrow().contains(path);
+        overridden::rivals(&edit, path, known, host)
+    }
+
+    fn reader(&self, path: &str) -> Option<Reader> {
+        Reader::of(path, self.validate.as_ref().map_or(&[], Validate::words))
+    }
+
     /// The lines of the file; `None` if it does not exist.
     fn lines(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Option<Rc<Lines>>> {
         let file = TextFile::at(self.path(cx), host)?;
@@ -419,7 +455,7 @@ impl Line {
             matches: self.choice,
             backrefs: self.backrefs == Some(true),
             place,
-            reader: Reader::of(path, self.validate.as_ref().map_or(&[], Validate::words)),
+            reader: self.reader(path),
             follows_match: false,
         })
     }
