@@ -5,7 +5,7 @@ use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pe
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::tunnel::Tunnel;
-use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo};
+use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents};
 
 /// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
 pub(super) fn make(
@@ -28,6 +28,7 @@ pub(super) fn make(
         observer: stage.observer,
         is_recorded: false,
         tunnel: mesh::tunnel(resource, &*stage.host),
+        changes_contents: false,
     };
     let step = StepContext {
         occasion: Occasion {
@@ -95,6 +96,8 @@ struct Change<'a> {
     is_recorded: bool,
     /// The WireGuard interface that follows the resource.
     tunnel: Option<Tunnel>,
+    /// See [`contents::differ`].
+    changes_contents: bool,
 }
 
 impl Change<'_> {
@@ -110,6 +113,15 @@ impl Listener for Change<'_> {
     fn warn(&mut self, text: &str) {
         let title = &self.event.title();
         self.observer.note(&Note::Warning { title, text });
+    }
+
+    fn differs(&mut self, deltas: &Deltas) {
+        let name = contents::name(self.resource.kind, &self.resource.common);
+        if let Some(name) = name.filter(|_| contents::differ(deltas)) {
+            self.changes_contents = true;
+            let removes = deltas.0.iter().any(|delta| delta.action == "remove");
+            undo::record::add_name(&name, removes, self.session);
+        }
     }
 
     fn keeps_journal(&self) -> bool {
@@ -131,7 +143,9 @@ impl Listener for Change<'_> {
         if let Some(tunnel) = &mut self.tunnel {
             tunnel.save(host);
         }
-        let saved = self.session.before_change(self.resource, self.plan, host);
+        let saved =
+            self.session
+                .before_change(self.resource, self.changes_contents, self.plan, host);
         pending::warn(saved, self.observer);
     }
 

@@ -5,7 +5,7 @@
 
 use alloc::borrow::Cow;
 
-use crate::resource::Reference;
+use crate::resource::{Reference, contents};
 use crate::value::Text;
 
 /// A type and a name, ordered by their hash. The order is good for finding a resource, not for
@@ -27,7 +27,10 @@ impl Key {
 
     pub(super) fn matches(&self, wildcard: &Reference) -> bool {
         let matches = super::wildcard::matches;
-        matches(wildcard.kind(), &self.kind) && matches(wildcard.name(), &self.name)
+        let is_of_contents = self.kind == contents::KIND && self.name.ends_with('/');
+        !is_of_contents
+            && matches(wildcard.kind(), &self.kind)
+            && matches(wildcard.name(), &self.name)
     }
 }
 

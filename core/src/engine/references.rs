@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::{Event, Note, Session, Stage, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::resource::{Planned, Reference};
+use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
 use crate::text::nearest::hint;
 use crate::value::{NameMap, Text};
@@ -20,6 +20,8 @@ pub(super) struct Earlier {
     names: NameMap<()>,
     /// Further names, which are sorted in only when a reference needs them.
     unsorted: Vec<String>,
+    /// The [`contents::name`] of each earlier `file` that copies a directory.
+    copies: NameMap<()>,
     /// The resource types with an empty `each`. A wildcard reference to such a type is allowed to
     /// match nothing.
     emptied: Vec<Text>,
@@ -40,6 +42,11 @@ impl Earlier {
             .chain(aliases_of(common.alias.as_deref()))
         {
             self.add_name(resource.kind.name, name);
+        }
+        if resource.kind.behaviour.is_file
+            && let Some(name) = contents::name(resource.kind, common)
+        {
+            self.copies.insert(name, ());
         }
     }
 
@@ -71,6 +78,10 @@ impl Earlier {
             for reference in references {
                 while let Some(name) = self.unsorted.pop() {
                     self.names.insert(name.into(), ());
+                }
+                let copy = reference.as_str().strip_suffix('*');
+                if word == "subscribe" && copy.is_some_and(|name| self.copies.get(name).is_some()) {
+                    continue;
                 }
                 if !self.is_incomplete && self.reported < MOST && !self.has(reference, session) {
                     self.reported += 1;
@@ -143,7 +154,10 @@ pub(super) fn warn_of_wildcards(resource: &Planned, event: &Event, stage: &mut S
         ("subscribe", &common.subscribe),
     ] {
         for reference in references {
-            if open.wildcards.get(reference.as_str()) == Some(&false) && open.searches < MOST {
+            if open.wildcards.get(reference.as_str()) == Some(&false)
+                && open.searches < MOST
+                && !(word == "subscribe" && session.has_copy(reference.as_str()))
+            {
                 *open.wildcards.or_default(reference.as_str()) = true;
                 open.searches += 1;
                 if open.emptied.get(reference.kind()).is_none() && !session.has_match(reference) {

@@ -41,6 +41,9 @@ pub(crate) struct StepContext<'a> {
 pub(crate) trait Listener {
     fn warn(&mut self, text: &str);
 
+    /// Receives the differences before the change is recorded or made.
+    fn differs(&mut self, _deltas: &Deltas) {}
+
     /// Whether [`Listener::record`] is to be called.
     fn keeps_journal(&self) -> bool {
         false
@@ -126,6 +129,7 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
     if is_listed_later == Some(false) {
         diff = difference(phases, host).flatten();
         phases.deltas(host, deltas);
+        listener.differs(deltas);
     }
     if decision.is_some() && !occasion.noop {
         host.make_writable()?;

@@ -45,7 +45,7 @@ use super::{Event, Note, Observer, Plan, Run, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Files, Host};
-use crate::resource::{Common, Identity, Planned, Ready, Reference, Type};
+use crate::resource::{Common, Identity, Planned, Ready, Reference, Type, contents};
 use crate::roster::aliases_of;
 use crate::text::secret::{Secrets, hide_user_info};
 use crate::value::{NameMap, Text};
@@ -463,6 +463,7 @@ impl Pending {
     pub(super) fn before_change(
         &mut self,
         resource: &Ready,
+        changes_contents: bool,
         plan: &Plan,
         number: &dyn Fn(&str, usize) -> Option<usize>,
         files: &mut dyn Files,
@@ -471,6 +472,7 @@ impl Pending {
             return Ok(());
         }
         let (mut changing, mut own) = (Vec::new(), names(resource.kind, &resource.common));
+        own.retain(|name| changes_contents || !contents::is_name(name));
         self.latest.clear();
         for origin in (0..self.open.len()).rev() {
             for name in own {
@@ -619,12 +621,13 @@ fn name(to: &Reference) -> Text {
 }
 
 /// The names by which a resource can be referenced: `type#name` and, if it has an alias,
-/// `type#alias`.
+/// `type#alias`. See also [`contents::name`].
 fn names(kind: &Type, common: &Common) -> Vec<Text> {
     [&*common.name]
         .into_iter()
         .chain(aliases_of(common.alias.as_deref()))
         .map(|name| [kind.name, "#", &hide_user_info(name)].concat().into())
+        .chain(contents::name(kind, common))
         .collect_small()
 }
 

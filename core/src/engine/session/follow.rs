@@ -13,7 +13,7 @@ use crate::engine::pending::Resolved;
 use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
 use crate::host::Files;
-use crate::resource::{Identity, Planned, Ready, Reference};
+use crate::resource::{Identity, Planned, Ready, Reference, contents};
 use crate::roster::aliases_of;
 use crate::text::secret::hide_credentials;
 use crate::value::NameMap;
@@ -40,6 +40,33 @@ impl Session {
     /// Whether a wildcard matches any resource of the run so far. This is a linear search.
     pub(in crate::engine) fn has_match(&self, wildcard: &Reference) -> bool {
         self.history.has_match(wildcard)
+    }
+
+    /// Whether a wildcard is `file#DIRECTORY/*` for a directory that the run has copied.
+    pub(in crate::engine) fn has_copy(&self, wildcard: &str) -> bool {
+        let has = |end| {
+            let name = wildcard.strip_suffix(end);
+            name.and_then(|name| self.history.named(name)).is_some()
+        };
+        has("*") && has("/*")
+    }
+
+    /// Adds the result for the [contents] of a resource's directory to the histories. Unless they
+    /// `differ`, they count as unchanged.
+    pub(super) fn remember_contents(&mut self, record: &Record, differ: bool, is_dry: bool) {
+        let mut record = Record {
+            kind: contents::KIND.into(),
+            name: format!("{}/", record.name).into(),
+            alias: None,
+            unmet: false,
+            ..record.clone()
+        };
+        record.outcome.changed &= differ;
+        record.outcome.failed &= differ;
+        for depth in 0..=self.depth() {
+            self.history_at_mut(depth)
+                .add(&record, is_dry, &Identity::default);
+        }
     }
 
     /// Whether a reference may mean a resource of a child manifest that a dry run could not read.
@@ -75,6 +102,7 @@ impl Session {
                 .iter()
                 .filter(|name| history.notable.get(name).is_none());
             let names = wildcard::matching(&history.notable, pattern).chain(due);
+            let names = names.filter(|name| pattern.ends_with("/*") || !contents::is_name(name));
             let found = names.filter_map(|name| Reference::parse(name.clone()));
             named.extend(found.filter(|found| history.get(found).is_some()));
         }
@@ -126,6 +154,9 @@ impl Session {
         reference: &Reference,
         written: &Reference,
     ) -> Result<bool> {
+        if contents::is_name(reference.as_str()) && wildcard::is_in(written.as_str()) {
+            return Ok(true);
+        }
         self.history_of(written)
             .get(reference)
             .map(|past| past.is_met())
@@ -258,6 +289,7 @@ impl Session {
     pub(in crate::engine) fn before_change(
         &mut self,
         resource: &Ready,
+        changes_contents: bool,
         plan: &Plan,
         files: &mut dyn Files,
     ) -> Result<()> {
@@ -268,7 +300,8 @@ impl Session {
                     .index,
             )
         };
-        self.pending.before_change(resource, plan, &number, files)
+        self.pending
+            .before_change(resource, changes_contents, plan, &number, files)
     }
 
     /// Saves the pending refreshes at the end of a run.

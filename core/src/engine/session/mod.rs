@@ -32,7 +32,7 @@ use super::undo::record::Recorder;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
 use crate::resource::undo::Stored;
-use crate::resource::{Identity, Known, Reference};
+use crate::resource::{Identity, Known, Reference, contents};
 use crate::span::Source;
 use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
@@ -253,6 +253,9 @@ impl Session {
             self.add_steps(&record, identity(event), event.noop, followed);
         }
         self.own.unique += u64::from(self.remember(&record, event.noop, &|| identity(event)));
+        if let Some(differ) = contents_differ(event) {
+            self.remember_contents(&record, differ, event.noop);
+        }
         self.predicted.add(event);
         self.write(event, files)
     }
@@ -295,6 +298,9 @@ impl Session {
         let event = Stored::new(event);
         let is_dry = event.flag("noop") == Some(true);
         self.remember(record, is_dry, &|| identity);
+        if let Some(differ) = contents::differ_in_event(event) {
+            self.remember_contents(record, differ, is_dry);
+        }
         let properties = event.get("properties").map(Stored::new);
         if let (Some(properties), None) = (properties, event.flag("health_check_only")) {
             let followed = properties.list("subscribe").iter();
@@ -366,6 +372,18 @@ fn identity(event: &Event) -> Identity {
         Some(Properties::Resolved(resource)) => Identity::of(resource),
         Some(Properties::Written(_)) | None => Identity::default(),
     }
+}
+
+/// See [`contents::differ`]. `None` if the resource neither copies nor purges a directory.
+fn contents_differ(event: &Event) -> Option<bool> {
+    let (common, deltas) = match event.properties.as_ref()? {
+        Properties::Resolved(resource) => (&resource.common, Some(&resource.deltas)),
+        Properties::Written(resource) => (&resource.common, None),
+    };
+    contents::name(event.kind, common)?;
+    // A dry run lists no differences for a source that is yet to be created.
+    let deltas = deltas.filter(|deltas| !deltas.0.is_empty());
+    Some(deltas.map_or(event.outcome.changed, contents::differ))
 }
 
 fn read(path: &str, files: &dyn Files) -> Result<(Record, Value)> {

@@ -54,6 +54,13 @@ impl NewFiles {
         }
     }
 
+    /// Adds a further name for the resource `own`, which may also remove old files.
+    pub(super) fn add_name(&mut self, name: &str, own: &str, removes: bool) {
+        let age = self.resources.get(own).copied().filter(|_| !removes);
+        let known = self.resources.or_default(name);
+        *known = age.unwrap_or(Age::Old).max(*known);
+    }
+
     fn age(&mut self, resource: &Ready, writes: &Writes, host: &dyn Host) -> Age {
         let mut is_new = |path: &str| {
             if matches!(host.stat(path), Ok(None)) {

@@ -200,6 +200,20 @@ impl Recorder {
     }
 }
 
+/// Gives the current resource a further name in the journal. `removes` says whether its change
+/// removes files that were there before.
+pub(in crate::engine) fn add_name(name: &str, removes: bool, session: &mut Session) {
+    for depth in 0..=session.depth() {
+        let name = session.journal_name(name, depth);
+        let recorder = &mut session.recorder;
+        // The resource has no names if the run keeps no journal.
+        if let Some(own) = recorder.names.own.first() {
+            recorder.new_files.add_name(&name, own, removes);
+            recorder.names.own.push(name);
+        }
+    }
+}
+
 /// Notes that the latest change has had no effect, so that it needs no undo step.
 pub(in crate::engine) fn cancel(host: &dyn Host) {
     let mut entry = Map::new();
