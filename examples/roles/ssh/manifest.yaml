@@ -4,9 +4,13 @@ data:
   # @validate value == "" || value matches "^(ssh-|ecdsa-|sk-)[^ ]+ AAAA"
   ssh_key: ""
 
-  # The account that gets the keys. It is created if it is missing, and keeps the keys that it has.
+  # The account that gets the keys. It is created if it is missing.
   # @validate value matches "^[a-z_][a-z0-9_.-]*$"
   ssh_admin: root
+
+  # Whether ssh_admin loses all keys but those of ssh_key. Without this, a key that leaves ssh_key still logs in.
+  # @validate value == true || value == false
+  ssh_only_keys: false
 
   # Whether root may still log in with a key. false needs ssh_key and another ssh_admin, who should be able to become root.
   # @validate value == true || value == false
@@ -43,6 +47,7 @@ ccm:
         name: "{{ Data.ssh_admin }}"
         each: "{{ Data.ssh_key == '' ? [] : [Data.ssh_key] }}"
         authorized_keys: ["{{ Item }}"]
+        only_keys: "{{ Data.ssh_only_keys }}"
 
     - file:
         # `sshd -t` needs this directory, which the first start of the server creates.

@@ -31,6 +31,12 @@ is_denied by_password ops || fail "the password still works"
 has 'permitrootlogin no'; has 'allowusers ops'; has 'allowusers backup'
 stable
 
+ssh-keygen -q -t ed25519 -N '' -f new
+site ssh "{ssh_admin: ops, ssh_key: '$(cat new.pub)'}"; applies
+within 5 by_key ops || fail "the old key is removed without ssh_only_keys"
+site ssh "{ssh_admin: ops, ssh_key: '$(cat new.pub)', ssh_only_keys: true}"; applies; stable
+is_denied by_key ops && login ops -i new -o BatchMode=yes || fail "the wrong key logs in: $(cat ssh.txt)"
+
 site ssh "{ssh_key: '$(cat key.pub)', ssh_root_login: false}"; applies
 within 5 by_key root || fail "the only account with the key is locked out: $(cat ssh.txt)"
 

@@ -1,5 +1,5 @@
 # The cookbook's recipes for accounts meet an old account of that name, with a password, a group and a key.
-# Right: the account gets what the recipe names, and keeps the rest.
+# Right: the account gets what the recipe names, loses its old key, and keeps the rest.
 . "$LIB/recipes.sh"
 need sudo visudo
 used_machine
@@ -9,8 +9,8 @@ has_hash() { [ "$(getent shadow "$1" | cut -d: -f2)" = "$2" ]; }
 recipe cookbook 'An administrator with a key and sudo'
 follow
 holds setpriv --reuid ann --regid ann --init-groups sudo -n true
-holds test "$(ssh-keygen -lf ~ann/.ssh/authorized_keys | cut -d' ' -f3 | xargs)" = 'laptop ann'
-edited ~ann/.ssh/authorized_keys "+$(grep -o 'ssh-ed25519 .*' m.yaml)"
+holds test "$(ssh-keygen -lf ~ann/.ssh/authorized_keys | cut -d' ' -f3 | xargs)" = ann
+edited ~ann/.ssh/authorized_keys '-# laptop' "-$(grep ^ssh- $BEFORE/home/ann/.ssh/authorized_keys)" "+$(grep -o 'ssh-ed25519 .*' m.yaml)"
 old=$(grep ^ann: $BEFORE/etc/passwd); edited /etc/passwd "-$old" "+${old%:*}:/bin/bash"
 changed_only 'added /etc/sudoers.d/ann'
 
