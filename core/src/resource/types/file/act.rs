@@ -65,7 +65,10 @@ pub(super) fn carry_out(
                     error => error,
                 })?
         }
-        Action::SetAttributes(_) => done.had_no_effect = !host.set_attributes(path, &attributes)?,
+        Action::SetAttributes(_) => {
+            require_usable_root(path, &attributes)?;
+            done.had_no_effect = !host.set_attributes(path, &attributes)?;
+        }
         Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
         Action::MakeDirectory => {
             make_parents(path, &attributes, host)?;
@@ -89,6 +92,18 @@ pub(super) fn carry_out(
         tree::copy(wanted, path, &attributes, managed, host)?;
     }
     Ok(done)
+}
+
+/// Refuses to close `/` or to give it away. That is never meant: an expression in the path was
+/// empty, or the attributes are for the files of a copy.
+fn require_usable_root(path: &str, wanted: &Attributes) -> Result<()> {
+    let is_of_root = wanted.uid.unwrap_or(0) == 0 && wanted.gid.unwrap_or(0) == 0;
+    if path != "/" || is_of_root && matches!(wanted.mode, None | Some(0o555 | 0o755)) {
+        return Ok(());
+    }
+    Err(Error::invalid(
+        "/ can only get the owner and group root, and the mode 0755 or 0555",
+    ))
 }
 
 /// Builds the diff that an action would cause in the file or the directory's contents.
