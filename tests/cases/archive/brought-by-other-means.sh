@@ -31,6 +31,15 @@ has_text /opt/sum.tgz/app/bin/tool 1; has_modes 600 /srv/sum.tgz
 cp app.tgz /srv/old.tgz; echo 2 >app/bin/tool; tar czf new.tgz app
 unpacks old.tgz 'url: new.tgz'; has_text /opt/old.tgz/app/bin/tool 2
 
+# The file of another user is unpacked only if the manifest vouches for it.
+need python3
+mkdir www; cp new.tgz www; python3 -m http.server 8123 --bind 127.0.0.1 --directory www >server.txt 2>&1 & listens 8123
+for name in theirs owner same; do install -o nobody app.tgz /srv/$name.tgz; done
+unpacks theirs.tgz "url: 'http://127.0.0.1:8123/new.tgz'"; has_text /opt/theirs.tgz/app/bin/tool 2
+unpacks owner.tgz "url: 'http://127.0.0.1:9/a.tgz', owner: nobody"; has_text /opt/owner.tgz/app/bin/tool 1
+unpacks same.tgz 'url: /srv/same.tgz'; has_text /opt/same.tgz/app/bin/tool 1
+kill $!
+
 # An image.
 need busybox; busybox_system disk; mkdir -p disk/{srv,usr/local/bin}
 manifest <<<'- file: [/srv/new.tgz: {ensure: present, source: new.tgz}]

@@ -18,7 +18,8 @@ pub(super) enum Need {
     Nothing,
     /// The archive is unpacked as it is, so its server need not be reachable.
     Unpack,
-    /// The local file in `url` has another content, and replaces the archive.
+    /// The archive is fetched from `url`, since it has another content, or belongs to a user who
+    /// could have put anything there.
     Replace,
     /// The archive cannot be unpacked.
     Warning(String),
@@ -48,12 +49,24 @@ pub(super) fn need(wanted: &Archive, name: &str, known: &Known, host: &dyn Host)
         )),
     };
     let need = look(name, Need::Unpack);
-    if need == Need::Unpack
-        && wanted.checksum.is_none()
-        && let Some(source) = address::local_path(wanted.url.as_str())?
-        && host.same(name, &source).is_ok_and(|is_same| !is_same)
-    {
-        return Ok(look(&source, Need::Replace));
+    if need != Need::Unpack || wanted.checksum.is_some() {
+        return Ok(need);
     }
-    Ok(need)
+    let source = address::local_path(wanted.url.as_str())?;
+    Ok(
+        match source.map(|source| (host.same(name, &source), source)) {
+            Some((Ok(true), _)) => need,
+            Some((Ok(false), source)) => look(&source, Need::Replace),
+            _ if is_of_other_user(wanted, name, host)? => Need::Replace,
+            _ => need,
+        },
+    )
+}
+
+/// Whether the file `name` belongs neither to root, nor to the user who runs ccm, nor to `owner`.
+fn is_of_other_user(wanted: &Archive, name: &str, host: &dyn Host) -> Result<bool> {
+    let owner = wanted.attributes(host).ok().and_then(|wanted| wanted.uid);
+    let trusted = [Some(0), Some(host.current().0), owner];
+    let found = host.stat(name)?;
+    Ok(found.is_none_or(|found| !trusted.contains(&Some(found.uid))))
 }
