@@ -72,6 +72,13 @@ impl Due {
         self.only.is_none() && self.origins.contains(origin) && !self.done.iter().any(is_affected)
     }
 
+    /// The texts of the record that may start with a route.
+    pub(super) fn routes(&self) -> impl Iterator<Item = &str> {
+        let all = self.origins.iter().chain(self.only.iter().flatten());
+        let all = all.chain(&self.done).chain(&self.owed);
+        all.map(|entry| split(entry).1)
+    }
+
     /// Adds the record of another resource that is stored under the same name.
     pub(super) fn merge(&mut self, other: Self) {
         self.origins.extend(other.origins);

@@ -59,8 +59,8 @@ pub(super) struct Pending {
     manifest: Text,
     /// Whether this is a run with `--root`.
     is_image: bool,
-    /// Whether routes avoid digests of secrets, as in the records that `--root` creates.
-    redacts_routes: bool,
+    /// The texts in all records that start with a route.
+    stored_routes: NameMap<()>,
     /// The stored name of each resource that has a secret in its name.
     stored_names: NameMap<Text>,
     /// The stored names whose changes were copied to the real names of resources.
@@ -203,7 +203,6 @@ impl Pending {
         if self.is_image || has_image {
             self.manifest = self.record_name(plan, private, host);
         }
-        self.redacts_routes = has_image || self.manifest.starts_with(IMAGE);
         for (manifest, changes) in self.store.written().iter() {
             if *manifest == self.manifest {
                 self.left = changes.clone();
@@ -212,6 +211,9 @@ impl Pending {
             }
             if changes.iter().any(|(_, due)| due.is_old()) {
                 self.numbered = Some(Numbered::default());
+            }
+            for route in changes.iter().flat_map(|(_, due)| due.routes()) {
+                self.stored_routes.or_default(route);
             }
         }
         self.index = Index::of(&self.left);
@@ -251,8 +253,7 @@ impl Pending {
             return;
         }
         let mut open = self.open.pop().unwrap_or_default();
-        let hidden = self.redacts_routes.then(|| private.clone());
-        open.children = open.application.children(plan, &hidden.unwrap_or_default());
+        open.children = self.routed_children(&open.application, plan, private);
         open.is_real = run.mode.changes();
         self.redact_names(plan, private);
         if !self.left.is_empty() {

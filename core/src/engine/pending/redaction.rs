@@ -7,10 +7,12 @@
 //! Names in plain text, as ccm 0.5.0 and earlier stored them, still match.
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::due::{Changes, Due};
+use super::route::Application;
 use super::{Pending, names};
 use crate::collect::CollectSmall;
 use crate::engine::Plan;
@@ -82,15 +84,15 @@ impl Pending {
     /// The name of the record that belongs to this manifest, whose path is in `self.manifest`.
     ///
     /// An image gets a digest of the path. A reproducible image must not depend on the path at all,
-    /// so it gets a digest of the names of the manifest's resources.
+    /// so it gets a digest of the names of the manifest's resources, which other sites may share.
     pub(super) fn record_name(&self, plan: &Plan, private: &Secrets, host: &dyn Host) -> Text {
         let path = &*self.manifest;
         let mut resources = String::new();
         for resource in &plan.resources {
             resources.extend([resource.kind.name, "#", &written(resource, private), "\n"]);
         }
-        let digest = |text: &str| format!("{IMAGE}{:.16}", sha256(text.as_bytes()));
-        let all = [path, &digest(path), &digest(&resources)];
+        let digest = |start, text: &str| format!("{start}{:.16}", sha256(text.as_bytes()));
+        let all = [path, &digest(IMAGE, path), &digest(SHARED, &resources)];
         let new = match (self.is_image, host.build_time()) {
             (false, _) => all[0],
             (true, None) => all[1],
@@ -99,6 +101,44 @@ impl Pending {
         let stored = self.store.written();
         let old = all.into_iter().find(|name| stored.get(name).is_some());
         old.unwrap_or(new).into()
+    }
+
+    /// Whether the change `name` may belong to another site that shares this manifest's record.
+    pub(super) fn is_of_other_site(&self, name: &Text) -> bool {
+        self.manifest.starts_with(SHARED)
+            && self.left.get(name).is_some()
+            && !self.planned.contains(name)
+            && !self.gone.contains(name)
+    }
+
+    /// The children of a manifest. Their routes depend on no secret in an image, and are plain on a
+    /// running machine. A child keeps the other form for as long as a record has it.
+    pub(super) fn routed_children(
+        &self,
+        caller: &Rc<Application>,
+        plan: &Plan,
+        private: &Secrets,
+    ) -> Vec<(usize, Rc<Application>)> {
+        let none = &Secrets::default();
+        let (usual, other) = if self.is_image {
+            (private, none)
+        } else {
+            (none, private)
+        };
+        let mut children = caller.children(plan, usual);
+        if private.is_empty() || self.stored_routes.is_empty() {
+            return children;
+        }
+        let is_stored = |child: &Application| {
+            let mut found = self.stored_routes.starting_with(&child.route);
+            found.next().is_some()
+        };
+        for (child, other) in children.iter_mut().zip(caller.children(plan, other)) {
+            if !is_stored(&child.1) && is_stored(&other.1) {
+                *child = other;
+            }
+        }
+        children
     }
 
     /// Chooses the stored names of a manifest's resources that have a secret in their name, and
@@ -197,6 +237,9 @@ fn exact(shared: &str, name: &str) -> Text {
 
 /// The start of the name of a record that a run with `--root` has created.
 pub(super) const IMAGE: &str = "image ";
+
+/// As [`IMAGE`], for the record of a reproducible image.
+const SHARED: &str = "image with ";
 
 /// Comes before a digest that depends on a secret.
 const EXACT: char = '\x01';

@@ -148,10 +148,10 @@ impl Pending {
                 || due.origins.iter().any(|it| is_exact(it))
                 || self.gone.contains(name);
             due.owed.retain(|entry| self.owed.contains(entry));
-            if is_kept {
-                due = self.rest(name, due);
-            } else {
-                due.only = Some(BTreeSet::new());
+            match (self.is_of_other_site(name), is_kept) {
+                (true, _) => {}
+                (false, true) => due = self.rest(name, due),
+                (false, false) => due.only = Some(BTreeSet::new()),
             }
             if due.is_open() {
                 rest.insert(name.clone(), due);

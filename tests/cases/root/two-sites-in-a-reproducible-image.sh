@@ -1,0 +1,15 @@
+# Two sites with equal top manifests build one reproducible image. Each leaves a refresh for a role that is skipped.
+# Right: each site does its own refresh later, once, and then no record is left.
+need busybox
+busybox_system disk; mkdir disk/srv a b
+export SOURCE_DATE_EPOCH=1700000000
+for site in a b; do
+    manifest $site/m.yaml <<<'- apply: [main.yaml: {}]'
+    manifest $site/main.yaml <<<"- file: [/srv/$site: {ensure: present}]
+- apply: [late.yaml: {control: {if: \"fileExists('/srv/go')\"}}]"
+    manifest $site/late.yaml <<<"- exec: [echo $site >>/srv/ran: {provider: shell, refreshonly: true, subscribe: ['file#/srv/$site']}]"
+    applies --root disk $site/m.yaml
+done
+cp -a disk/srv disk/var /; touch /srv/go
+for site in a b a b; do applies $site/m.yaml; done
+has_text <(xargs </srv/ran) 'a b'; has_text <(ls /var/lib/ccm/pending) ''
