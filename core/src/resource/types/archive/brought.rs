@@ -53,14 +53,13 @@ pub(super) fn need(wanted: &Archive, name: &str, known: &Known, host: &dyn Host)
         return Ok(need);
     }
     let source = address::local_path(wanted.url.as_str())?;
-    Ok(
-        match source.map(|source| (host.same(name, &source), source)) {
-            Some((Ok(true), _)) => need,
-            Some((Ok(false), source)) => look(&source, Need::Replace),
-            _ if is_of_other_user(wanted, name, host)? => Need::Replace,
-            _ => need,
-        },
-    )
+    let compared = source.map(|source| (host.same(name, &source), source));
+    Ok(match compared {
+        Some((Ok(true), _)) => need,
+        Some((Ok(false), source)) => look(&source, Need::Replace),
+        _ if is_of_other_user(wanted, name, host)? => Need::Replace,
+        _ => need,
+    })
 }
 
 /// Whether the file `name` belongs neither to root, nor to the user who runs ccm, nor to `owner`.
