@@ -19,7 +19,7 @@ use crate::engine::Plan;
 use crate::host::Host;
 use crate::resource::{Planned, short_digest};
 use crate::text::secret::{Secrets, hide_credentials};
-use crate::text::sha256;
+use crate::text::{path, sha256};
 use crate::value::{NameMap, Text};
 
 /// The stored names of a subscriber that has a secret.
@@ -83,11 +83,15 @@ impl Redacted {
 impl Pending {
     /// The name of the record that belongs to this manifest, whose path is in `self.manifest`.
     ///
-    /// An image gets a digest of the path. A reproducible image must not depend on the path at all,
-    /// so it gets a digest of the names of the manifest's resources, which other sites may share.
+    /// An image gets a digest of the path. A reproducible image must not depend on the folder, so
+    /// it gets a digest of the names of the YAML file and its resources. Other sites may share it.
     pub(super) fn record_name(&self, plan: &Plan, private: &Secrets, host: &dyn Host) -> Text {
         let path = &*self.manifest;
-        let mut resources = String::new();
+        // A folder and a tarball of one site give the same name.
+        let mut resources = String::from(match path::name(path) {
+            name if name.ends_with(".yaml") || name.ends_with(".yml") => name,
+            _ => "manifest.yaml",
+        });
         for resource in &plan.resources {
             resources.extend([resource.kind.name, "#", &written(resource, private), "\n"]);
         }
