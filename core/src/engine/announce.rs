@@ -10,7 +10,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::render::Env;
-use crate::resource::system::manifests::{Child, Content, Gap, Manifest, is_seed, may_have_seed};
+use crate::resource::system::manifests::{Child, Content, Gap, Manifest, is_seed};
 use crate::resource::{Planned, Ready};
 use crate::text::address::{has_scheme, is_remote, local_path};
 use crate::value::{NameMap, Text};
@@ -207,23 +207,10 @@ fn read_child(
         return Content::None;
     }
     match read_manifest(place, child, may_fetch, is_skipped, run, stage) {
-        Content::Unknown(gap) if is_skipped && hides_seeds(child, gap, stage) => {
-            Content::Unknown(Gap::Skipped)
-        }
-        // Any other manifest that does not run need not be readable.
+        // A manifest that does not run need not be readable.
         Content::Unknown(_) if is_skipped => Content::None,
         content => content,
     }
-}
-
-/// Whether a child manifest that exists, but could not be read, may have seeded a file.
-fn hides_seeds(child: &Child, gap: Gap, stage: &Stage<'_>) -> bool {
-    let (folder, name) = (child.parent.world.folder(), &child.apply.common.name);
-    gap != Gap::Unfetched
-        && folder.find(name).is_ok()
-        && nested::loader(stage)(folder.path(), name).map_or(gap == Gap::Unreadable, |loaded| {
-            may_have_seed(loaded.source.text())
-        })
 }
 
 /// Reads a child manifest. Errors are reported later, when its `apply` runs.

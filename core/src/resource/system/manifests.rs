@@ -83,8 +83,6 @@ pub(crate) enum Content {
 pub(crate) enum Gap {
     /// The manifest is on a server or in a pipe.
     Unfetched,
-    /// The manifest is skipped for now and cannot be read, but may have [seeds](is_seed).
-    Skipped,
     /// The manifest or a file that it needs does not exist. Another resource may still write it.
     Missing,
     Unreadable,
@@ -95,14 +93,6 @@ pub(crate) enum Gap {
 pub(crate) fn is_seed(resource: &Planned) -> bool {
     let replace = resource.common.node("replace");
     replace.is_some_and(|node| node.text() != Some("true"))
-}
-
-/// Whether the text of a manifest may have a [seed](is_seed), or a child with one.
-pub(crate) fn may_have_seed(text: &str) -> bool {
-    let mut before_colons = text
-        .split(':')
-        .map(|part| part.trim_end_matches([' ', '"', '\'']));
-    before_colons.any(|part| part.ends_with("replace") || part.ends_with("apply"))
 }
 
 impl Child {
@@ -217,7 +207,6 @@ impl Manifests {
     pub(crate) fn worst_gap(&self, sweep: Sweep, directory: &str) -> Option<(Gap, String)> {
         let children = self.gaps.iter().filter_map(|it| self.children.get(it));
         let gaps = children.filter_map(|child| match child.content {
-            Content::Unknown(Gap::Skipped) if sweep != Sweep::Files => None,
             Content::Unknown(gap) if !child.is_final => {
                 Some((sweep.later_gap(gap, child.is_in(directory)), &child.apply))
             }

@@ -48,14 +48,6 @@ impl Sweep {
                     "cannot be read: correct the error of that `apply`",
                 )));
             }
-            Gap::Skipped => {
-                let why = "cannot be read, and may have files with `replace: false`: to see its \
-                           error, run `ccm check`";
-                return Ok(Verdict {
-                    is_held: true,
-                    warning: Some(nothing(why)),
-                });
-            }
             Gap::Missing => (true, nothing("cannot be read yet")),
             // Block the sweep after a failure, which may be the reason why the server is
             // unreachable.
