@@ -26,3 +26,15 @@ done
 cp -a disk/srv disk/var /; touch /srv/go
 for site in c d c d; do applies $site.yaml; done
 has_text <(xargs </srv/ran) 'c d'
+
+# These sites differ only in their data. The second is edited before the first boot.
+rm -r /srv/{go,ran,c,d} disk/srv/{c,d} disk/var/lib/ccm
+for site in c d; do
+    mkdir $site
+    manifest $site/m.yaml <<<"- apply: ['../role-{{ Data.site }}.yaml': {}]"
+    echo "data: {site: $site}" >>$site/m.yaml
+    applies --root disk $site/m.yaml
+done
+cp -a disk/srv disk/var /; touch /srv/go; echo '# A comment.' >>d/m.yaml
+for site in c d c d; do applies $site/m.yaml; done
+has_text <(xargs </srv/ran) 'c d'

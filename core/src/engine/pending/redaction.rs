@@ -84,19 +84,19 @@ impl Pending {
     /// The name of the record that belongs to this manifest, whose path is in `self.manifest`.
     ///
     /// An image gets a digest of the path. A reproducible image must not depend on the folder, so
-    /// it gets a digest of the names of the YAML file and its resources. Other sites may share it.
+    /// it gets a digest of the YAML file's name and text. Other sites may share it.
     pub(super) fn record_name(&self, plan: &Plan, private: &Secrets, host: &dyn Host) -> Text {
         let path = &*self.manifest;
         // A folder and a tarball of one site give the same name.
-        let mut resources = String::from(match path::name(path) {
+        let mut file = String::from(match path::name(path) {
             name if name.ends_with(".yaml") || name.ends_with(".yml") => name,
             _ => "manifest.yaml",
         });
-        for resource in &plan.resources {
-            resources.extend([resource.kind.name, "#", &written(resource, private), "\n"]);
+        if let Some((source, _)) = &plan.world.slips.manifest {
+            file.push_str(&private.hide(source.text()));
         }
         let digest = |start, text: &str| format!("{start}{:.16}", sha256(text.as_bytes()));
-        let all = [path, &digest(IMAGE, path), &digest(SHARED, &resources)];
+        let all = [path, &digest(IMAGE, path), &digest(SHARED, &file)];
         let new = match (self.is_image, host.build_time()) {
             (false, _) => all[0],
             (true, None) => all[1],
