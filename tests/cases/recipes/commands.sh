@@ -1,17 +1,26 @@
 # The cookbook's recipes for commands, on a used machine.
 # Right: each command runs as often as its recipe says, with the right user and input, and all else stays.
 . "$LIB/recipes.sh"
-need git
+need git ssh-keygen
 used_machine
 
 # The manifest is in a folder that ann cannot enter.
 recipe cookbook 'Run a command once, or with a pipe'
-git init -q app; echo hello >app/README; git -C app add README; git -C app -c user.name=a -c user.email=a@b commit -qm first
+follow
+holds test "$(stat -c %U ~ann/deploy-key)" = ann
+changed_only 'added /home/ann/deploy-key' 'added /home/ann/deploy-key.pub'
+
+recipe cookbook 'Deploy from git'
+build main git 1; quietly dpkg -i /srv/main/git_1-1_all.deb
+mkdir roles; cp -r /checkout/examples/roles/git roles
+git init -q app; printf '#!/bin/sh\nid -un >>/srv/app/built\n' | install /dev/stdin app/build
+git -C app add build; git -C app -c user.name=a -c user.email=a@b commit -qm first; git -C app tag v1.2
 git clone -q --bare app /srv/main/app.git; git -C /srv/main/app.git update-server-info
 follow
-has_text ~ann/app/README hello
-holds test -z "$(find ~ann/app ! -user ann)"
-changed_only 'added /home/ann/app' 'added /home/ann/app/*'
+has_text /srv/app/built ann
+has_modes '755 755' /srv/app /srv/app/build
+holds test -z "$(find /srv/app ! -user ann)"
+changed_only 'added /srv/app' 'added /srv/app/*' "$PENDING"
 
 recipe cookbook "Use a command's output as a value"
 install -m 640 -g team /dev/stdin /srv/banner <<<old
