@@ -16,6 +16,8 @@ mod machine;
 mod memory;
 mod output;
 mod real;
+mod retire;
+mod retire_table;
 mod roles;
 mod secrets;
 mod select;
