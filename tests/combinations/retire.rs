@@ -72,7 +72,8 @@ fn retires(machine: &mut impl Machine, site: &Site) -> Verdict {
                 return Err(with_manifest(format!("{name} has {outcome}: {error}")));
             }
         }
-        let is_right = |line: &&str| RIGHT_WARNINGS.iter().any(|text| line.contains(text));
+        // The machine in memory has no shell.
+        let is_right = |line: &&str| line.contains("/bin/sh does not exist");
         if let Some(warning) = run.warnings.lines().find(|line| !is_right(line)) {
             return Err(with_manifest(warning.into()));
         }
@@ -101,9 +102,10 @@ fn retires(machine: &mut impl Machine, site: &Site) -> Verdict {
 }
 
 /// Whether a resource neither removes nor overwrites what the machine has. No manifest could bring
-/// that back without a copy. Settings with a plain old value are kept, and `purge` is dropped.
+/// that back without a copy. Settings with a plain old value are kept; `purge` and `follow` go.
 fn only_adds(resource: &mut Resource, before: &State) -> bool {
     resource.properties.remove("purge");
+    resource.properties.remove("follow");
     // In the reverse order, a reference would name a later resource.
     resource.properties.remove("require");
     resource.properties.remove("subscribe");
@@ -143,7 +145,9 @@ fn only_adds(resource: &mut Resource, before: &State) -> bool {
         ("uci", _) => ["net.@zone", "net.lan.k"].contains(&name),
         _ => false,
     };
-    !is_taken && place != LINK && resource.text("ensure") != Some("absent")
+    // The symlink leads to another file, and `cron` takes the last line of its file for the job.
+    let is_shared = [LINK, "/etc/cron.d/one"].contains(&&*place);
+    !is_taken && !is_shared && resource.text("ensure") != Some("absent")
 }
 
 /// The text of the table that lets a path differ.
@@ -158,9 +162,6 @@ fn excuse(site: &Site, left: &Left<'_>) -> Option<&'static str> {
 fn content(description: &str) -> &str {
     description.splitn(3, ' ').last().unwrap()
 }
-
-/// The machine in memory has no shell, and other resources may write to the file of a job.
-const RIGHT_WARNINGS: [&str; 2] = ["/bin/sh does not exist", "jobs that ccm does not manage"];
 
 /// Enough seeds to meet every type, and everything that stays.
 const SEEDS: u64 = 300;
