@@ -1,7 +1,7 @@
 //! The law about taking resources away again, and the manual's table "Retire something".
 //!
-//! Both come from the list in `retire_table`. After a change there, copy the table that the failing test prints into
-//! `docs/sites.md`.
+//! Both come from the list in `retire_table`. After a change there, copy the table that the failing
+//! test prints into `docs/sites.md`.
 
 use ccm_core::resource::TYPES;
 use ccm_core::text::path;
