@@ -330,9 +330,29 @@ impl fmt::Display for Site {
         let Position { line, column } = self.position();
         match self.source.name() {
             "" => write!(f, "{line}:{column}"),
-            name => write!(f, "{name}:{line}:{column}"),
+            name => write!(f, "{}:{line}:{column}", with_member_names(name)),
         }
     }
+}
+
+/// The directories between a private folder and the top of the archive that is unpacked in it.
+#[doc(hidden)]
+pub const DEEP: &str = "/_/_/_/_/_/_/_/_/";
+
+/// Replaces each path of an unpacked file in a message by its name in the archive. The folder is
+/// gone when the message is read.
+pub(crate) fn with_member_names(mut text: &str) -> String {
+    let mut shown = String::new();
+    while let Some((before, after)) = text.split_once(DEEP) {
+        // The target of `--host` replaces the paths of sent files by those of the sender.
+        if after.starts_with(".ccm-sent") {
+            shown.extend([before, DEEP]);
+        } else {
+            shown += before.trim_end_matches(|letter| !" \n\"'`(=".contains(letter));
+        }
+        text = after;
+    }
+    shown + text
 }
 
 /// A line and a column.

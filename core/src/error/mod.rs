@@ -14,7 +14,7 @@ pub use jet::JetFault;
 pub use render::RenderFault;
 pub use yaml::YamlFault;
 
-use crate::span::Site;
+use crate::span::{Site, with_member_names};
 
 pub mod expr;
 mod gotmpl;
@@ -385,9 +385,9 @@ impl Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for context in self.0.doing.iter().rev() {
-            write!(f, "{context}: ")?;
+            write!(f, "{}: ", with_member_names(context))?;
         }
-        write!(f, "{}", self.0.kind)?;
+        f.write_str(&with_member_names(&self.0.kind.to_string()))?;
         // For a multi-line template, also print the position inside it, since the file position may
         // only point to its start.
         let is_below = |site: &Site| site.source.name().is_empty() && site.position().line > 1;

@@ -118,6 +118,8 @@ impl Contents {
             files: self.files.clone(),
         };
         index.check()?;
+        // The machine will download this bundle.
+        index.check_size(crate::unpack::Limits::default().bytes)?;
         let mut bundle = Vec::new();
         self.write(&mut bundle, &index, key).map(|()| bundle)
     }

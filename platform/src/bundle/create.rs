@@ -84,7 +84,7 @@ pub fn create_with(
     // Write into a private folder, where no other user can change the file. Then replace the output
     // atomically.
     remove_abandoned();
-    let private = PrivateFolder::new()?;
+    let private = PrivateFolder::with_room(index.size()).or_else(|_| PrivateFolder::new())?;
     let path = private.path().join("bundle").to_string_lossy().into_owned();
     let mode = write(&path, contents, &index, key)?;
     let attributes = Attributes {

@@ -105,7 +105,6 @@ impl Index {
 
     /// Validates the index. Called both when writing and when reading it.
     pub(super) fn check(&self) -> Result<()> {
-        let limits = Limits::default();
         if !is_name(&self.name) {
             return Err(Error::invalid(format!(
                 "{:?} is not a valid name for a bundle: use up to 64 letters, digits, dots, _ and -",
@@ -135,15 +134,25 @@ impl Index {
                 odd.path
             )));
         }
-        let bytes = self
-            .files
-            .iter()
-            .fold(0_u64, |sum, entry| sum.saturating_add(entry.size));
-        if bytes > limits.bytes || self.files.len() > limits.members as usize {
+        let most = Limits::default().members;
+        if self.files.len() > most as usize {
+            return Err(Error::limit(format!("it holds more than {most} files")));
+        }
+        Ok(())
+    }
+
+    /// The size of all files in bytes.
+    pub(super) fn size(&self) -> u64 {
+        let sizes = self.files.iter().map(|entry| entry.size);
+        sizes.fold(0, u64::saturating_add)
+    }
+
+    /// Fails if the files have more than `most` bytes.
+    pub(super) fn check_size(&self, most: u64) -> Result<()> {
+        if self.size() > most {
             return Err(Error::limit(format!(
-                "it holds more than {} MiB or {} files",
-                limits.bytes >> 20,
-                limits.members
+                "it holds more than {} MiB",
+                most >> 20
             )));
         }
         Ok(())

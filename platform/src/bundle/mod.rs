@@ -26,7 +26,8 @@ use tar::Header;
 use self::index::{Entry, Index};
 use self::minisign::Signature;
 use crate::os::errno::io_fault;
-use crate::unpack::Unpacked;
+use crate::unpack::member::Tree;
+use crate::unpack::{Limits, Unpacked};
 use crate::{Linux, read_up_to, trusted};
 
 pub use self::create::{NewBundle, create, generate};
@@ -142,17 +143,32 @@ pub fn unpack(
     keys: &[PublicKey],
 ) -> Result<(Unpacked, Seal)> {
     let mut tree = Unpacked::empty()?;
+    let most = Limits::default().bytes;
+    let seal = unpack_into(&mut tree, machine, name, stream, keys, most)?;
+    Ok((tree, seal))
+}
+
+/// As [`unpack`], into an empty `tree`. The files may have `most` bytes.
+pub(crate) fn unpack_into(
+    tree: &mut Unpacked,
+    machine: &Linux,
+    name: &str,
+    stream: &mut dyn Read,
+    keys: &[PublicKey],
+    most: u64,
+) -> Result<Seal> {
     let mut modes = Vec::new();
-    let seal = read(machine, name, stream, keys, &mut |entry, content| {
+    let seal = read(machine, name, stream, keys, most, &mut |entry, content| {
         if entry.path == modes::FILE {
             return content.copy(entry, &mut modes);
         }
+        tree.reserve(entry.size, 0)?;
         tree.file(&entry.path, entry.mode(), &mut |file| {
             content.copy(entry, file)
         })
     })?;
-    modes::restore(&String::from_utf8_lossy(&modes), &mut tree)?;
-    Ok((tree, seal))
+    modes::restore(&String::from_utf8_lossy(&modes), tree)?;
+    Ok(seal)
 }
 
 /// Verifies all of a bundle.
@@ -165,9 +181,14 @@ pub fn verify(
     stream: &mut dyn Read,
     keys: &[PublicKey],
 ) -> Result<Seal> {
-    read(machine, name, stream, keys, &mut |entry, content| {
-        content.copy(entry, &mut std::io::sink())
-    })
+    read(
+        machine,
+        name,
+        stream,
+        keys,
+        u64::MAX,
+        &mut |entry, content| content.copy(entry, &mut std::io::sink()),
+    )
 }
 
 fn read(
@@ -175,11 +196,13 @@ fn read(
     name: &str,
     stream: &mut dyn Read,
     keys: &[PublicKey],
+    most: u64,
     take: &mut dyn FnMut(&Entry, &mut Stream<'_>) -> Result<()>,
 ) -> Result<Seal> {
     let mut stream = Stream { inner: stream };
     let mut all = || {
         let (index, key) = stream.index(keys)?;
+        index.check_size(most)?;
         for entry in &index.files {
             if machine.stop_requested().is_some() {
                 return Err(Error::invalid("interrupted"));

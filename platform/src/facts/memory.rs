@@ -110,9 +110,7 @@ fn memory(roots: &Roots) -> Value {
     }
     let lines = Lines::parse(&roots.proc("meminfo").unwrap_or_default());
     let total = lines.get("MemTotal");
-    let available = lines
-        .find("MemAvailable")
-        .unwrap_or_else(|| estimate(&lines, roots));
+    let available = available(&lines, roots);
     // In a virtual machine, more memory may be reported as available than there is.
     let used = total.saturating_sub(available);
     let computed = |key: &str| match key {
@@ -135,6 +133,45 @@ fn memory(roots: &Roots) -> Value {
         )
     };
     record(VIRTUAL_FIELDS, VIRTUAL.iter().map(member).collect_small())
+}
+
+/// The memory that files in RAM could take, in bytes.
+pub(crate) struct Spare {
+    pub(crate) available: u64,
+    /// With the kernel's reserves, all caches and the swap. More would get a process killed.
+    pub(crate) at_most: u64,
+}
+
+pub(crate) fn spare() -> Spare {
+    let roots = Roots::from_environment();
+    let Some(text) = roots.proc("meminfo") else {
+        // The system call does not report the caches.
+        let (available, at_most) = sysinfo().map_or((u64::MAX, u64::MAX), |info| {
+            let all = info.ram_total().saturating_add(info.swap_free());
+            (info.ram_unused(), all)
+        });
+        return Spare { available, at_most };
+    };
+    let lines = Lines::parse(&text);
+    let available = available(&lines, &roots);
+    let parts = [
+        "MemFree",
+        "Active(file)",
+        "Inactive(file)",
+        "SReclaimable",
+        "SwapFree",
+    ];
+    let sum = |sum: u64, name: &&str| sum.saturating_add(lines.get(name));
+    Spare {
+        available,
+        at_most: parts.iter().fold(0, sum).max(available),
+    }
+}
+
+fn available(lines: &Lines, roots: &Roots) -> u64 {
+    lines
+        .find("MemAvailable")
+        .unwrap_or_else(|| estimate(lines, roots))
 }
 
 /// Available memory on kernels before 3.14, computed as later kernels do: free memory above the low

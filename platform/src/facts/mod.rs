@@ -37,6 +37,7 @@ pub use described::FACTS;
 #[doc(hidden)]
 pub use lazy::Lazy;
 pub(crate) use lazy::complete;
+pub(crate) use memory::spare as spare_memory;
 pub(crate) use network::addresses_of;
 
 /// A family of facts: a top-level key.

@@ -182,6 +182,11 @@ impl<'a> Input<'a> {
         }
     }
 
+    /// Whether the source is on a server.
+    pub(super) fn is_download(&self) -> bool {
+        self.folder == ccm_core::text::address::NO_DIRECTORY
+    }
+
     /// The number of bytes that a server has announced.
     pub(super) fn size(&self) -> Option<u64> {
         #[cfg(feature = "tls")]

@@ -19,8 +19,8 @@ use crate::bundle::{self, Seal, Trust};
 use crate::os::errno::{fault, is_missing};
 use crate::os::netlink;
 use crate::remote::received;
-use crate::unpack::{BLOCK, Compression, Limits, Unpacked, unpack};
-use crate::{Linux, limited, read_up_to, root, trusted};
+use crate::unpack::{BLOCK, Compression, Limits, Unpacked, begins_tar};
+use crate::{Linux, environment, limited, read_up_to, root, trusted};
 
 mod address;
 pub(crate) mod copy;
@@ -163,27 +163,42 @@ fn load_rest(
     }
     ccm_core::need!("unpack");
     let path = input.name.clone();
+    let with_head = |left: u64| left.saturating_add(head.len() as u64);
+    let file_size = input.bytes_left().map(with_head);
+    // Without its size, a bomb cannot be told from a large site.
+    let limits = file_size.map_or_else(Limits::default, Limits::of_archive);
+    // The agent downloads into its cache, and then only renames the folder.
+    let mut tree = if input.is_download() && environment::TMPDIR.path().is_some() {
+        Unpacked::empty()?
+    } else {
+        Unpacked::expecting(file_size.or(input.size()).unwrap_or(0))?
+    };
     let mut whole = Summed::new(Cursor::new(head).chain(&mut *input));
-    let (tree, seal) = match format {
+    let mut seal = None;
+    let unpacked = match format {
         Format::Bundle => {
-            let (tree, seal) = bundle::unpack(machine, &path, &mut whole, &trust.keys(machine)?)?;
-            (tree, Some(seal))
+            let keys = trust.keys(machine)?;
+            bundle::unpack_into(&mut tree, machine, &path, &mut whole, &keys, limits.bytes)
+                .map(|verified| seal = Some(verified))
         }
         Format::Compressed(compression) => {
             let mut tar = compression.decoder(&mut whole);
-            (unpack(machine, &path, &mut tar, &Limits::default())?, None)
+            tree.add_tar(machine, &path, &mut tar, &limits)
         }
-        Format::Tar | Format::Text => (
-            unpack(machine, &path, &mut whole, &Limits::default())?,
-            None,
-        ),
+        Format::Tar | Format::Text => tree.add_tar(machine, &path, &mut whole, &limits),
     };
+    unpacked.map_err(|error| tree.advise(error))?;
     let digest = whole.finish(Limits::default().bytes);
     let digest = digest.map_err(|error| input.fault(&error))?;
+    let loaded = manifest(machine, &path, tree, chosen)?;
+    // A bundle has only files that its author's folder had.
+    if let (None, Some(tree)) = (&seal, &loaded.unpacked) {
+        tree.drop_apple_metadata(machine, &loaded.text)?;
+    }
     Ok(Loaded {
         seal,
         digest: Some(digest),
-        ..manifest(machine, &path, tree, chosen)?
+        ..loaded
     })
 }
 
@@ -395,19 +410,23 @@ enum Format {
 }
 
 impl Format {
-    /// Detects the format by the first block, since standard input has no name. The extension is
-    /// checked too, so that a damaged tarball is not mistaken for text.
+    /// Detects the format by the first block. The extension counts only if the content is not
+    /// recognized, so that a damaged tarball is not mistaken for text. But a `.ccm` file must be a
+    /// bundle, since its user expects a signature.
     fn of(head: &[u8], path: &str) -> Self {
         let named = |suffixes: &[&str]| suffixes.iter().any(|suffix| path.ends_with(suffix));
         if bundle::begins(head) || named(&[".ccm"]) {
             Self::Bundle
+        } else if begins_tar(head) {
+            // A tar file starts with a name, which could match the magic bytes of a compression.
+            Self::Tar
         } else if let Some(compression) = Compression::of(head) {
             Self::Compressed(compression)
+        } else if head.get(257..262) == Some(b"ustar") && head.contains(&0) {
+            Self::Tar
         } else if named(&[".tgz", ".tar.gz"]) {
             Self::Compressed(Compression::Gzip)
-        } else if head.get(257..262) == Some(b"ustar")
-            || named(&[".tar", ".tar.xz", ".tar.zst", ".tar.bz2"])
-        {
+        } else if named(&[".tar", ".tar.xz", ".tar.zst", ".tar.bz2"]) {
             Self::Tar
         } else {
             Self::Text

@@ -129,14 +129,19 @@ fn is_writable(directory: &str) -> bool {
 /// `None` if the path cannot be examined.
 pub(crate) fn is_lost_at_boot(path: &str) -> Option<bool> {
     let real = nearest_existing(path)?;
-    // An overlay stores all changes in its upper layer, but a file of a lower layer stays.
-    let magic = match overlay::upper(&real) {
-        Some(upper) if real.is_dir() || upper.path.exists() => upper.magic,
-        _ => magic(&statfs(&real).ok()?),
-    };
     // With `--root`, treat RAM as persistent, since an image may be built there.
-    let is_ram = matches!(magic, TMPFS | RAMFS) && !root::is_entered();
+    let is_ram = is_in_ram(&real)? && !root::is_entered();
     Some(real.starts_with("/tmp") || is_ram)
+}
+
+/// Whether a path without symlinks is on a file system in RAM. `None` if it cannot be examined.
+pub(crate) fn is_in_ram(real: &Path) -> Option<bool> {
+    // An overlay stores all changes in its upper layer, but a file of a lower layer stays.
+    let magic = match overlay::upper(real) {
+        Some(upper) if real.is_dir() || upper.path.exists() => upper.magic,
+        _ => magic(&statfs(real).ok()?),
+    };
+    Some(matches!(magic, TMPFS | RAMFS))
 }
 
 /// The real path of a file, or of its nearest parent that exists. A symlink is followed even if its

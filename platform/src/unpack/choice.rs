@@ -18,7 +18,7 @@ impl Unpacked {
         while !name.is_empty() && path::is_local(name) {
             for file in ["", MANIFEST] {
                 let member = path::join(&[&start, name, file]);
-                if self.folder.join(&member).is_file() {
+                if self.folder().join(&member).is_file() {
                     return Ok(member);
                 }
             }
@@ -40,10 +40,7 @@ impl Unpacked {
     pub(crate) fn nearest(&self, machine: &Linux, archive: &str) -> Result<String> {
         let refuse =
             |text| Err(Error::invalid(text).with_hint("choose a manifest with --manifest"));
-        let inner = self
-            .manifest()
-            .and_then(|path| path.strip_prefix(&self.folder).ok()?.to_str());
-        let Some(nearest) = inner else {
+        let Some(nearest) = self.nearest.as_deref() else {
             return refuse(format!("{MANIFEST} not found in {archive}"));
         };
         match self.doubt_about(machine, nearest) {
@@ -85,7 +82,7 @@ impl Unpacked {
 
     /// The absolute path of a member.
     pub(crate) fn path_of(&self, member: &str) -> String {
-        path::join(&[&self.folder.to_string_lossy(), member])
+        path::join(&[&self.folder().to_string_lossy(), member])
     }
 }
 

@@ -9,6 +9,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 use ccm_core::error::Cause;
+use ccm_core::span::DEEP;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
@@ -36,10 +37,7 @@ const PREFIX: &str = "ccm-unpacked-";
 impl PrivateFolder {
     /// Creates a folder in the first suitable place.
     pub(crate) fn new() -> Result<Self> {
-        // The agent unpacks into its cache, which may have to be remounted first.
-        if let Some(chosen) = environment::TMPDIR.path() {
-            remount::before_write(&chosen)?;
-        }
+        prepare_chosen()?;
         let mut first_error = None;
         for place in places() {
             match safe_directory(&place).and_then(|parent| Self::create_in(&parent)) {
@@ -51,22 +49,6 @@ impl PrivateFolder {
             .unwrap_or_else(|| Error::invalid("no usable directory for temporary files")))
     }
 
-    /// Creates a folder in the first place for temporary files that has room for this many bytes.
-    pub(crate) fn with_room(bytes: u64) -> Result<Self> {
-        let usual = places().take_while(|place| place != "/var/tmp");
-        let mut parents = usual.filter_map(|place| safe_directory(&place).ok());
-        let create = |parent: PathBuf| {
-            remove_abandoned_in(&parent);
-            has_room(&parent, bytes).then(|| Self::create_in(&parent).ok())?
-        };
-        parents.find_map(create).ok_or_else(|| {
-            let size = bytes.div_ceil(1024);
-            Error::invalid(format!(
-                "neither /tmp, /run nor /dev/shm has room for the manifest's files ({size} KiB)"
-            ))
-        })
-    }
-
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }
@@ -75,13 +57,13 @@ impl PrivateFolder {
     /// check which paths they open, so the depth keeps `sh ../x` or `sh ../../x` from reaching the
     /// world-writable /tmp.
     pub(crate) fn create_deep(&self) -> Result<PathBuf> {
-        let path = self.path.join("_/_/_/_/_/_/_/_");
+        let path = self.path.join(DEEP.trim_matches('/'));
         let made = DirBuilder::new().mode(0o700).recursive(true).create(&path);
         made.map_err(|error| io_fault("create a folder in", self.path.to_string_lossy(), &error))?;
         Ok(path)
     }
 
-    fn create_in(parent: &Path) -> Result<Self> {
+    pub(super) fn create_in(parent: &Path) -> Result<Self> {
         for _ in 0..ATTEMPTS {
             let mut random = [0; 8];
             crate::os::clock::random(&mut random);
@@ -121,11 +103,9 @@ impl Drop for PrivateFolder {
     }
 }
 
-/// Removes the private folders that this user's killed runs left in the temporary directory.
+/// Removes the private folders that this user's killed runs left in the temporary directories.
 pub fn remove_abandoned() {
-    if let Some(parent) = places().find_map(|place| safe_directory(&place).ok()) {
-        remove_abandoned_in(&parent);
-    }
+    directories().for_each(|directory| remove_abandoned_in(&directory));
 }
 
 /// Whether the file system of `path` has `bytes` free. Also true if it does not report its size.
@@ -133,7 +113,7 @@ pub(crate) fn has_room(path: &Path, bytes: u64) -> bool {
     crate::files::free(path).is_ok_and(|free| free >= bytes)
 }
 
-fn remove_abandoned_in(parent: &Path) {
+pub(super) fn remove_abandoned_in(parent: &Path) {
     for entry in fs::read_dir(parent).into_iter().flatten().flatten() {
         let name = entry.file_name();
         let digits = name.to_str().and_then(|name| name.strip_prefix(PREFIX));
@@ -172,6 +152,17 @@ fn lock(path: &Path) -> Result<File, Errno> {
     flock(&folder, FlockOperation::NonBlockingLockExclusive)
         .map_err(|errno| Errno::from_raw(errno.raw_os_error()))?;
     Ok(folder)
+}
+
+/// Makes `TMPDIR` writable. The agent unpacks into its cache, which may have to be remounted first.
+pub(super) fn prepare_chosen() -> Result<()> {
+    let chosen = environment::TMPDIR.path();
+    chosen.map_or(Ok(()), |chosen| remount::before_write(&chosen))
+}
+
+/// The real paths of those [`places`] that exist and are safe.
+pub(super) fn directories() -> impl Iterator<Item = PathBuf> {
+    places().filter_map(|place| safe_directory(&place).ok())
 }
 
 /// Directories for temporary files. A rescue system may lack some of them.

@@ -23,7 +23,7 @@ pub struct Limits {
     pub depth: u32,
 }
 
-/// The default limits, used for a manifest's tarball.
+/// The default limits, used for a site that is downloaded or piped.
 impl Default for Limits {
     fn default() -> Self {
         Self {
@@ -35,9 +35,9 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// The limits for a resource's archive of `size` bytes. Software rarely compresses more than
+    /// The limits for an archive in a file of `size` bytes. Software rarely compresses more than
     /// 10:1, while a decompression bomb reaches 1000:1.
-    pub(super) fn of_archive(size: u64) -> Self {
+    pub(crate) fn of_archive(size: u64) -> Self {
         Self {
             bytes: size.saturating_mul(100).max(256 << 20),
             members: 1_000_000,
@@ -52,6 +52,10 @@ pub(crate) trait Tree {
     fn member_name(&self, name: &[u8]) -> Result<String>;
     /// How many directories have been created.
     fn directories(&self) -> u32;
+    /// Makes room for the next member, which stores `size` bytes and may have holes.
+    fn reserve(&mut self, _size: u64, _holes: u64) -> Result<()> {
+        Ok(())
+    }
     /// Adds a directory, and those above it where they are missing.
     fn add_directory(&mut self, name: &str, mode: u32) -> Result<()>;
     /// Adds a file. `fill` writes its content.

@@ -5,18 +5,22 @@
 //! `tarball` and `zip` read the members, `member` checks names and sizes. What the members become
 //! is decided by a `member::Tree`: `Unpacked` or `crate::files::Staging`. If anything is
 //! wrong, nothing of the archive is used. `choice` decides which manifest of a tarball is applied.
+//! `room` and `space` decide where its files go, and `apple` drops the metadata of macOS.
 
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::Read;
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use ccm_core::error::{Cause, Kind};
+use ccm_core::text::path;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
-use crate::Linux;
 use crate::os::errno::io_fault;
+use crate::{Linux, root};
 
+mod apple;
 mod archive;
 pub(crate) mod checksum;
 mod choice;
@@ -27,6 +31,8 @@ mod gzip;
 pub(crate) mod member;
 mod placed;
 mod probe;
+mod room;
+mod space;
 mod sparse;
 mod tarball;
 mod zip;
@@ -37,43 +43,91 @@ pub(crate) use archive::into_directory;
 pub(crate) use compression::Compression;
 pub use member::Limits;
 pub(crate) use probe::is_never_unpacked;
-pub(crate) use tarball::BLOCK;
+pub(crate) use tarball::{BLOCK, begins as begins_tar};
 
 pub use folder::remove_abandoned;
 pub(crate) use folder::{PrivateFolder, discard, has_room};
 use member::{Link, Tree, member_name};
+use space::Space;
 
 /// The files of a tarball or bundle. Dropping this value removes them.
 #[derive(Debug)]
 pub struct Unpacked {
-    folder: PathBuf,
-    /// The private folder that contains `folder`, and removes it on drop.
-    _private: PrivateFolder,
+    space: Space,
     directories: u32,
+    /// The name of the shallowest `manifest.yaml`.
+    nearest: Option<String>,
+    /// The path of that member.
     manifest: Option<PathBuf>,
-    /// The mode of each member in the archive.
+    /// The modes of the members that matter later: documents, metadata of macOS, and those that
+    /// lack a permission of [`USUAL`]. Other members take no memory.
     modes: NameMap<u32>,
 }
 
 impl Unpacked {
-    /// An empty folder.
+    /// An empty folder in the first directory for temporary files. It stays there.
     ///
     /// # Errors
     /// If no folder can be created.
     pub(crate) fn empty() -> Result<Self> {
-        let private = PrivateFolder::new()?;
-        Ok(Self {
-            folder: private.create_deep()?,
-            _private: private,
+        Space::fixed().map(Self::new)
+    }
+
+    /// An empty folder for about this many bytes. It moves if the members need more room.
+    ///
+    /// # Errors
+    /// If no folder can be created.
+    pub(crate) fn expecting(bytes: u64) -> Result<Self> {
+        Space::expecting(bytes).map(Self::new)
+    }
+
+    fn new(space: Space) -> Self {
+        Self {
+            space,
             directories: 0,
+            nearest: None,
             manifest: None,
             modes: NameMap::default(),
-        })
+        }
+    }
+
+    /// Adds the members of a tar stream. `name` is used in errors.
+    pub(crate) fn add_tar(
+        &mut self,
+        machine: &Linux,
+        name: &str,
+        tar: &mut dyn Read,
+        limits: &Limits,
+    ) -> Result<()> {
+        tarball::read(machine, name, tar, limits, self)
+    }
+
+    /// Adds advice to an error of unpacking, if the site was too large.
+    pub(crate) fn advise(&self, error: Error) -> Error {
+        let is_full = matches!(error.kind(), Kind::System(system) if system.cause == Cause::Full);
+        let advice = match error.kind() {
+            _ if is_full && root::is_entered() => "--root uses only RAM, so pack less",
+            _ if is_full => "set TMPDIR to a directory with room",
+            Kind::Limit(_) => "pack less",
+            _ => return error,
+        };
+        error.with_hint(&format!(
+            "it was being unpacked in {}: {advice}, or unpack it, and apply the folder",
+            self.space.directory().display()
+        ))
+    }
+
+    fn note_mode(&mut self, name: &str, mode: u32) {
+        let matters = USUAL & !mode != 0 || is_document(name) || apple::has_name(name);
+        // A later member of the same name replaces an earlier one.
+        if matters || self.modes.get(name).is_some() {
+            self.modes.insert(name.into(), mode);
+        }
     }
 
     /// Creates a directory, and its parents where they are missing.
     pub(crate) fn directory(&mut self, name: &str) -> Result<()> {
-        let path = self.folder.join(name);
+        let path = self.folder().join(name);
         if path.is_dir() {
             return Ok(());
         }
@@ -97,7 +151,7 @@ impl Unpacked {
         if let Some((parent, _)) = name.rsplit_once('/') {
             self.directory(parent)?;
         }
-        let path = self.folder.join(name);
+        let path = self.folder().join(name);
         let fail = |error: std::io::Error| io_fault("write", name, &error);
         let mut file = OpenOptions::new()
             .write(true)
@@ -107,13 +161,14 @@ impl Unpacked {
             .open(&path)
             .map_err(fail)?;
         fill(&mut file)?;
-        self.modes.insert(name.into(), mode);
+        self.note_mode(name, mode);
         file.set_permissions(Permissions::from_mode(mode & 0o755 | 0o600))
             .map_err(fail)?;
         // Prefer the shallowest manifest. `tar` stores files in any order, so a role's nested
         // manifest can come before the site's.
-        let is_deeper = |earlier: &PathBuf| earlier.iter().count() > path.iter().count();
-        if path.ends_with("manifest.yaml") && self.manifest.as_ref().is_none_or(is_deeper) {
+        let is_deeper = |earlier: &String| earlier.split('/').count() > name.split('/').count();
+        if path::name(name) == "manifest.yaml" && self.nearest.as_ref().is_none_or(is_deeper) {
+            self.nearest = Some(name.into());
             self.manifest = Some(path);
         }
         Ok(())
@@ -122,10 +177,10 @@ impl Unpacked {
     /// Restores the mode of each member that lacks a permission which `manifest` has. Other
     /// differences may come from the umask of whoever packed the archive.
     pub(crate) fn keep_narrow_modes(&self, manifest: &str) -> Result<()> {
-        let usual = self.modes.get(manifest).map_or(0, |mode| mode & 0o644);
+        let usual = self.modes.get(manifest).map_or(USUAL, |mode| mode & USUAL);
         for (name, mode) in self.modes.iter() {
             if usual & !mode != 0 && !name.is_empty() {
-                let path = self.folder.join(&**name);
+                let path = self.folder().join(&**name);
                 // The owner must still be able to read and remove everything.
                 let needed = if path.is_dir() { 0o700 } else { 0o400 };
                 fs::set_permissions(&path, Permissions::from_mode(mode & 0o755 | needed))
@@ -144,13 +199,13 @@ impl Unpacked {
     /// Moves the files to a new path on the same file system. They are then no longer removed on
     /// drop.
     pub(crate) fn move_to(&self, path: &Path) -> std::io::Result<()> {
-        fs::rename(&self.folder, path)
+        fs::rename(self.folder(), path)
     }
 
     /// The path of the folder.
     #[must_use]
     pub fn folder(&self) -> &Path {
-        &self.folder
+        &self.space.path
     }
 }
 
@@ -164,8 +219,15 @@ impl Tree for Unpacked {
         self.directories
     }
 
+    fn reserve(&mut self, size: u64, holes: u64) -> Result<()> {
+        if self.space.reserve(size, holes)? {
+            self.manifest = self.nearest.as_ref().map(|name| self.folder().join(name));
+        }
+        Ok(())
+    }
+
     fn add_directory(&mut self, name: &str, mode: u32) -> Result<()> {
-        self.modes.insert(name.into(), mode);
+        self.note_mode(name, mode);
         self.directory(name)
     }
 
@@ -204,9 +266,20 @@ pub fn unpack(
     limits: &Limits,
 ) -> Result<Unpacked> {
     let mut tree = Unpacked::empty()?;
-    tarball::read(machine, name, tar, limits, &mut tree)?;
+    tree.add_tar(machine, name, tar, limits)?;
     Ok(tree)
 }
+
+/// Whether a member may be a manifest, data or a template of resources.
+fn is_document(name: &str) -> bool {
+    matches!(
+        name.rsplit_once('.'),
+        Some((_, "yaml" | "yml" | "json" | "jet"))
+    )
+}
+
+/// The permissions that most files have.
+const USUAL: u32 = 0o644;
 
 #[cfg(test)]
 pub(crate) mod tests;

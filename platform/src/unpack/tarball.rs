@@ -16,7 +16,7 @@ use crate::Linux;
 pub(crate) const BLOCK: usize = 512;
 
 /// Whether a file that starts with these bytes is a tar archive with members.
-pub(super) fn begins(head: &[u8]) -> bool {
+pub(crate) fn begins(head: &[u8]) -> bool {
     head.get(..BLOCK)
         .map(Header::from_byte_slice)
         .is_some_and(is_sound)
@@ -146,10 +146,11 @@ impl Members<'_> {
             let text = format!("member {name} has conflicting sizes, {size} and {other}");
             return Err(Error::invalid(text));
         }
-        if let Some(sparse) = &extended.sparse {
-            // Count the holes too, since they take space on some file systems.
-            self.budget.take_bytes(sparse.size.saturating_sub(size))?;
-        }
+        // Count the holes too, since they take space on some file systems.
+        let sparse = extended.sparse.as_ref();
+        let holes = sparse.map_or(0, |sparse| sparse.size.saturating_sub(size));
+        self.budget.take_bytes(holes)?;
+        self.tree.reserve(size, holes)?;
         let mode = header.mode();
         match header.entry_type() {
             EntryType::Directory => self.tree.add_directory(&name, mode.unwrap_or(0o755)),

@@ -48,6 +48,6 @@ one_line() { refuses "$@"; [ "$(wc -l <out.txt)" = 1 ] || fail "more than a line
 # copies NAME: the copies of ccm that a machine keeps in RAM.
 copies() { on "$1" find /tmp /run -type f -size +500k; }
 # sites NAME: the sites that lie on a machine.
-sites() { on "$1" find /tmp /run -name 'ccm-unpacked-*'; }
+sites() { on "$1" find /tmp /run /var/tmp -name 'ccm-unpacked-*'; }
 # no_sites NAME: whether it has none.
 no_sites() { [ -z "$(sites "$1")" ]; }

@@ -13,4 +13,5 @@ on gate cmp /srv/large - <site/large || fail "the file differs"
 peak=$(sort -n memory.txt | tail -1); [ "$peak" -lt 8000 ] || fail "a ccm has needed $peak KiB"
 
 on gate mount -o remount,size=50m /tmp; on gate mount -o remount,size=50m /run
+on gate mount -t tmpfs -o size=50m none /var/tmp; on gate mount -o remount,bind,ro /
 one_line 1 'has room for the manifest' --host gate site
