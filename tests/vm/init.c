@@ -7,6 +7,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +19,8 @@
 #include <time.h>
 #include <unistd.h>
 
-static void run(const char *label, char *const argv[]) {
+/* Runs a program, and returns its peak memory in KiB. */
+static long run(const char *label, char *const argv[]) {
     static char *const env[] = {"LANG=C", NULL};
     printf("== %s\n", label);
     fflush(stdout);
@@ -34,6 +36,7 @@ static void run(const char *label, char *const argv[]) {
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     printf("== %s: exit %d, peak %ld KiB\n", label, code, usage.ru_maxrss);
     fflush(stdout);
+    return usage.ru_maxrss;
 }
 
 static void show(const char *path) {
@@ -110,6 +113,57 @@ static void repair(void) {
     off();
 }
 
+/* The number of bytes in /srv/files before the first that differs from what `pack` of the benchmark has written. */
+static uint64_t right_bytes(void) {
+    static uint64_t words[8192];
+    uint64_t count = 0;
+    for (int number = 0;; number++) {
+        char path[40];
+        snprintf(path, sizeof path, "/srv/files/%06d", number);
+        FILE *in = fopen(path, "r");
+        if (!in)
+            return count * 8;
+        for (size_t got; (got = fread(words, 8, 8192, in)) > 0;) {
+            for (size_t at = 0; at < got; at++, count++) {
+                if (words[at] != count / 4)
+                    return count * 8;
+            }
+        }
+        fclose(in);
+    }
+}
+
+/* The number of ccm's private folders in a directory. */
+static int private_folders(const char *path) {
+    int count = 0;
+    DIR *directory = opendir(path);
+    for (struct dirent *entry; directory && (entry = readdir(directory));)
+        count += strncmp(entry->d_name, "ccm-unpacked-", 13) == 0;
+    return count;
+}
+
+/* Applies large tarballs from a read-only disk. The root is on another disk, and /tmp and /run are in RAM. */
+static void stick(void) {
+    mount("tmpfs", "/tmp", "tmpfs", 0, NULL);
+    mount("tmpfs", "/run", "tmpfs", 0, "mode=755");
+    /* The kernel may still be looking for the disk. */
+    for (int tries = 600; tries > 0 && mount("/dev/nvme0n2", "/mnt", "ext4", MS_RDONLY, NULL) != 0; tries--)
+        usleep(100000);
+    printf("== the stick: %s\n", open("/mnt/new", O_CREAT | O_WRONLY, 0600) < 0 ? strerror(errno) : "writable");
+    const char *labels[] = {"first", "second", "compressed"};
+    char *tarballs[] = {"/mnt/site.tar", "/mnt/site.tar", "/mnt/site.tgz"};
+    int is_small = 1, left = 0;
+    for (int at = 0; at < 3; at++) {
+        char *apply[] = {"/ccm", "apply", "--detailed-exitcodes", tarballs[at], NULL};
+        is_small &= run(labels[at], apply) <= 16 * 1024;
+        left += private_folders("/tmp") + private_folders("/run") + private_folders("/var/tmp") + private_folders("/");
+    }
+    printf("== right bytes: %d MiB\n", (int)(right_bytes() >> 20));
+    printf("== within 16 MiB: %s\n", is_small ? "yes" : "no");
+    printf("== left behind: %d\n", left);
+    off();
+}
+
 int main(int argc, char *argv[]) {
     if (getpid() != 1)
         return service(argc > 1 ? argv[1] : "");
@@ -127,6 +181,8 @@ int main(int argc, char *argv[]) {
         mount("proc", "/proc", "proc", 0, NULL);
         mount("sysfs", "/sys", "sysfs", 0, NULL);
     }
+    if (strcmp(test, "stick") == 0)
+        stick();
     if (strcmp(test, "readonly") == 0) {
         mount("tmpfs", "/tmp", "tmpfs", 0, NULL);
         mount(NULL, "/", NULL, MS_REMOUNT | MS_RDONLY, NULL);

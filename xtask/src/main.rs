@@ -44,10 +44,11 @@ const USAGE: &str = "usage: cargo xtask TASK
   compat                   the Rust interface of the libraries, against that of the last release
   regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
                            generated sites with the last release and this ccm: files, refreshes and exit codes
-  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish] [--ccm BIN]
+  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball] [--ccm BIN]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;
-                           --host, beside plain logins; mesh publish of 50 and 500 machines
+                           --host, beside plain logins; mesh publish of 50 and 500 machines;
+                           local tarballs of 30 and 300 MiB
   compare [--ccm BIN] [--reference BIN]
                            the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
   dist [--target T]… [--edition E]… [--record | --install]
@@ -65,7 +66,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            cuts the power, lets calls fail and kills runs at every system call
   slips [SITE] [--ccm BIN] [--strict] [--filter RE] [-v]
                            plants one slip of the author at a time in a correct site; none may pass silently
-  vm [--only CASE]…        boots virtual machines that contain nothing but ccm
+  vm [--only CASE]… [--ccm BIN]
+                           boots virtual machines that contain nothing but ccm; BIN is for those with x86_64
   initramfs [--only TOOL]… [--ccm BIN]
                            builds an initramfs with initramfs-tools and dracut, and boots it
   inits [--only INIT]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]

@@ -17,6 +17,7 @@ mod publish;
 mod roles;
 pub mod site;
 pub mod ssh;
+pub mod tarball;
 mod undo;
 
 use std::fs;
@@ -65,6 +66,8 @@ pub struct Flags {
     ssh: bool,
     #[argh(switch)]
     publish: bool,
+    #[argh(switch)]
+    tarball: bool,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -77,10 +80,11 @@ pub fn run(flags: Flags) -> Outcome {
         flags.site,
         flags.ssh,
         flags.publish,
+        flags.tarball,
     ];
     ensure!(
         kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
-        "--count, --linear, --network, --site, --ssh and --publish cannot be used together"
+        "--count, --linear, --network, --site, --ssh, --publish and --tarball cannot be used together"
     );
     match flags {
         Flags { count: true, .. } => count(),
@@ -89,6 +93,7 @@ pub fn run(flags: Flags) -> Outcome {
         Flags { site: true, .. } => site::run(ccm()?),
         Flags { ssh: true, .. } => ssh::run(&ccm()?),
         Flags { publish: true, .. } => publish::run(&ccm()?),
+        Flags { tarball: true, .. } => tarball::run(&ccm()?),
         _ => beside_floor(ccm()?),
     }
 }
@@ -155,6 +160,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         "--bench",
         "languages",
     ]))?;
+    tarball::run(&ccm)?;
     attacks()
 }
 

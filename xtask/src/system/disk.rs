@@ -30,6 +30,10 @@ impl Disk {
         Ok(disk)
     }
 
+    pub fn path(&self) -> &Path {
+        &self.0
+    }
+
     /// The options of qemu. If qemu is killed, the disk has what the guest's kernel had sent to it.
     pub fn options(&self) -> [String; 4] {
         options(&self.0, "disk", "nvme,serial=1,drive=disk".into())

@@ -13,5 +13,6 @@ pub mod reduced;
 pub mod rescue;
 pub mod selinux;
 pub mod ssh;
+mod stick;
 pub mod tree;
 pub mod vm;

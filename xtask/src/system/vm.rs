@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
 
+use super::{disk, stick};
 use crate::dist::archive::{Entry, Style, gzip, tar};
 use crate::dist::{Edition, MINI, WHOLE};
 use crate::support::debian::Suite;
@@ -223,6 +224,14 @@ const CASES: &[Case] = &[
             "== done",
         ],
     },
+    Case {
+        name: stick::NAME,
+        machine: PC,
+        edition: &WHOLE,
+        memory: "110",
+        extra: &[],
+        shows: stick::SHOWS,
+    },
 ];
 
 /// Time limit of a boot. Emulated processors are slow.
@@ -253,6 +262,8 @@ ccm:
 pub struct Flags {
     #[argh(option)]
     only: Vec<String>,
+    #[argh(option)]
+    ccm: Option<PathBuf>,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -270,7 +281,14 @@ pub fn run(flags: Flags) -> Outcome {
         let folder = folder(machine)?;
         let kernel = kernel(&folder, machine)?;
         for case in cases {
-            let initramfs = initramfs(&folder, machine, case.edition)?;
+            let ccm = match &flags.ccm {
+                Some(ccm) if machine.triple == PC.triple => ccm.clone(),
+                _ => dist::build(dist::target(machine.triple)?, case.edition)?,
+            };
+            let initramfs = match case.name {
+                stick::NAME => disk::empty_initramfs(&folder)?,
+                _ => initramfs(&folder, machine, &ccm)?,
+            };
             let started = Instant::now();
             let guest = Guest {
                 machine,
@@ -278,7 +296,10 @@ pub fn run(flags: Flags) -> Outcome {
                 kernel: &kernel,
                 initramfs: &initramfs,
             };
-            let console = guest.boot(&format!("CASE={}", case.name), case.extra)?;
+            let console = match case.name {
+                stick::NAME => stick::boot(&guest, &folder, &ccm)?,
+                name => guest.boot(&format!("CASE={name}"), case.extra)?,
+            };
             fs::write(folder.join(format!("{}.log", case.name)), &console)?;
             let lacking: Vec<&&str> = case
                 .shows
@@ -349,8 +370,7 @@ pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf> {
 }
 
 /// An initramfs with init, `ccm` and manifests. It has no shell and no libraries.
-fn initramfs(folder: &Path, machine: &Machine, edition: &Edition) -> Result<PathBuf> {
-    let ccm = dist::build(dist::target(machine.triple)?, edition)?;
+fn initramfs(folder: &Path, machine: &Machine, ccm: &Path) -> Result<PathBuf> {
     let init = init(folder, machine)?;
     let file = |path: &str, data: &[u8]| Entry {
         path: path.to_owned(),
