@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
-use ccm_core::engine::Run;
-use ccm_core::engine::check::{self, Finding};
+use ccm_core::engine::check::{self, Dropped, Finding, Since};
+use ccm_core::engine::{Loaded, Run};
 use ccm_core::span::Source;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json::{self, JsonStyle};
@@ -44,16 +44,35 @@ pub(crate) struct Check {
     /// configuration directory)
     #[argh(option, arg_name = "PUBLIC")]
     key: Option<String>,
+    /// an older revision of the manifest: warn of what it manages, and the new one leaves on the
+    /// machine
+    #[argh(option, arg_name = "OLD")]
+    since: Option<String>,
     /// print JSON
     #[argh(switch)]
     json: bool,
     /// the manifest, as for `ccm apply`
     #[argh(positional)]
-    manifest: String,
+    pub(super) manifest: String,
     /// further manifests; each is checked by itself
     #[argh(positional)]
-    more: Vec<String>,
+    pub(super) more: Vec<String>,
 }
+
+/// A manifest with its external data.
+pub(super) struct Site {
+    /// Loads the child manifests, and keeps the files of an archive.
+    pub(super) loader: Loader,
+    pub(super) loaded: Loaded,
+    /// The files of `secrets`, followed by the sources of `--hiera`.
+    pub(super) data: Vec<Source>,
+    /// How many of `data` are files of `secrets`.
+    pub(super) secrets: usize,
+    environ: Map,
+}
+
+/// The sources of `--hiera`. They are kept for the next manifest, since a pipe can be read only once.
+type Hiera = Option<Vec<Result<Source>>>;
 
 /// A finding, paired with the manifest argument that produced it.
 type Found<'a> = (&'a str, &'a Finding);
@@ -61,13 +80,31 @@ type Found<'a> = (&'a str, &'a Finding);
 /// The parts of the target that a check cannot see. They are always listed as not checked.
 const STATE: &str = "the users, packages, services, programs and files of the target";
 
+impl Site {
+    /// The run of the manifest on a machine with these facts.
+    pub(super) fn run(&self, facts: Value, host: &Linux, console: &Console) -> Result<Run> {
+        let (data, environ) = (&self.data, &self.environ);
+        let overlay = inputs::resolve_overlay(data, self.secrets, &facts, environ, host, console)?;
+        let overlay = inputs::with_misspelt_keys(overlay, data, &self.loaded, host);
+        Ok(Run {
+            overlay: overlay.map(Arc::new),
+            environ: environ.clone(),
+            ..Run::new(&self.loaded.identity, facts)
+        })
+    }
+}
+
 impl Check {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
-        let (mut checks, mut data) = (Vec::new(), None);
+        if self.since.is_some() {
+            self.require_comparable()?;
+        }
+        let (mut checks, mut data, mut since) = (Vec::new(), None, None);
         for manifest in self.manifests() {
             let mut check = check::Check::default();
-            if let Err(error) = self.add_machines(manifest, &mut data, &mut check, console) {
-                check.add_mistake(error);
+            match self.add_machines(manifest, &mut data, &mut check, console) {
+                Ok(comparison) => since = comparison,
+                Err(error) => check.add_mistake(error),
             }
             checks.push((&**manifest, check));
         }
@@ -85,10 +122,18 @@ impl Check {
         for text in checks.iter().flat_map(|(_, check)| check.warnings()) {
             problem::warn(console, &Error::invalid(text));
         }
+        let mut dropped = None;
+        if cfg!(feature = "since")
+            && let Some(since) = &since
+        {
+            unchecked.extend(since.findings().map(|finding| (&*self.manifest, finding)));
+            dropped = since.dropped();
+            self.warn_of_dropped(dropped.unwrap_or_default(), console);
+        }
         if self.json {
             console
                 .out
-                .text(&self.as_json(&mistakes, &unchecked, console)?);
+                .text(&self.as_json(&mistakes, &unchecked, dropped, console)?);
         } else {
             self.show(&mistakes, &unchecked, console);
         }
@@ -103,56 +148,87 @@ impl Check {
         [&self.manifest].into_iter().chain(&self.more)
     }
 
-    /// Checks one manifest. `hiera` keeps the sources of `--hiera` for the next manifest, since a
-    /// pipe can be read only once.
+    /// The file of facts of each machine, or `None` for this machine as a sample.
+    pub(super) fn machines(&self) -> impl Iterator<Item = Option<&String>> {
+        let files = self.facts.iter().map(Some);
+        files.chain(self.facts.is_empty().then_some(None))
+    }
+
+    /// Checks one manifest. With `--since`, returns the comparison.
     fn add_machines(
         &self,
         manifest: &str,
-        hiera: &mut Option<Vec<Result<Source>>>,
+        hiera: &mut Hiera,
         check: &mut check::Check,
         console: &Console,
-    ) -> Result<()> {
-        inputs::require_one_stdin(self.hiera.iter().chain(self.manifests()))?;
+    ) -> Result<Option<Since>> {
+        let sources = self.hiera.iter().chain(self.manifests());
+        inputs::require_one_stdin(sources.chain(&self.since))?;
+        if cfg!(feature = "since")
+            && let Some(old) = &self.since
+        {
+            return self.compare(old, check, console).map(Some);
+        }
         let host = Linux::new();
+        let mut site = self.open(manifest, &host, console)?;
+        self.add_data(&mut site, hiera, check, &host, console)?;
+        let load = |directory: &str, name: &str| site.loader.load(&host, console, directory, name);
+        for file in self.machines() {
+            let facts = self.facts_of(file, &host, console);
+            let run = facts.and_then(|facts| site.run(facts, &host, console));
+            check.add_machine(&site.loaded, run, file.is_none(), (&host, &load));
+        }
+        Ok(None)
+    }
+
+    /// Loads a manifest, still without its data.
+    pub(super) fn open(&self, manifest: &str, host: &Linux, console: &Console) -> Result<Site> {
         let loader = Loader::new(Guard::for_check(self.key.clone())).choosing(self.chosen.clone());
-        let load = |directory: &str, name: &str| loader.load(&host, console, directory, name);
-        let loaded = load("", manifest)?;
-        parts::require_for_manifest(&loaded, &host)?;
-        let mut data = secrets::Cache::default().load(&loaded, Some(check), &host, console)?;
-        let secrets = data.len();
+        let loaded = loader.load(host, console, "", manifest)?;
+        parts::require_for_manifest(&loaded, host)?;
+        Ok(Site {
+            loader,
+            loaded,
+            data: Vec::new(),
+            secrets: 0,
+            environ: Map::new(),
+        })
+    }
+
+    /// Loads the secrets of a manifest, the sources of `--hiera` and the environment.
+    pub(super) fn add_data(
+        &self,
+        site: &mut Site,
+        hiera: &mut Hiera,
+        check: &mut check::Check,
+        host: &Linux,
+        console: &Console,
+    ) -> Result<()> {
+        site.data = secrets::Cache::default().load(&site.loaded, Some(check), host, console)?;
+        site.secrets = site.data.len();
         if hiera.is_none() {
-            let read = |name: &String| load::read(console, name, || load_overlay(&host, name));
+            let read = |name: &String| load::read(console, name, || load_overlay(host, name));
             *hiera = Some(self.hiera.iter().map(read).collect_small());
         }
         for source in hiera.iter().flatten() {
             match source {
-                Ok(source) => data.push(source.clone()),
+                Ok(source) => site.data.push(source.clone()),
                 Err(error) if error.is_locked() => check.add_unknown_data(error.copy()),
                 Err(error) => return Err(error.copy()),
             }
         }
-        let environ = inputs::environ(false, console)?;
-        let run = |file| {
-            let facts = self.facts_of(file, &host, console)?;
-            let overlay =
-                inputs::resolve_overlay(&data, secrets, &facts, &environ, &host, console)?;
-            let overlay = inputs::with_misspelt_keys(overlay, &data, &loaded, &host);
-            Ok(Run {
-                overlay: overlay.map(Arc::new),
-                environ: environ.clone(),
-                ..Run::new(&loaded.identity, facts)
-            })
-        };
-        let files = self.facts.iter().map(Some);
-        for file in files.chain(self.facts.is_empty().then_some(None)) {
-            check.add_machine(&loaded, run(file), file.is_none(), (&host, &load));
-        }
+        site.environ = inputs::environ(false, console)?;
         Ok(())
     }
 
     /// Returns the facts from `file`, or this machine's facts if `file` is `None`. Values from
     /// `--fact` are merged over the result.
-    fn facts_of(&self, file: Option<&String>, host: &Linux, console: &Console) -> Result<Value> {
+    pub(super) fn facts_of(
+        &self,
+        file: Option<&String>,
+        host: &Linux,
+        console: &Console,
+    ) -> Result<Value> {
         let options = Options {
             gathered: Some(match file {
                 Some(_) => Map::new(),
@@ -165,9 +241,9 @@ impl Check {
         inputs::facts(&options, host, console)
     }
 
-    /// The `--facts` files of the machines that a finding concerns.
-    fn files(&self, finding: &Finding) -> Vec<&str> {
-        let files = finding.machines.iter().filter_map(|at| self.facts.get(*at));
+    /// The `--facts` files of some machines.
+    pub(super) fn files(&self, machines: &[usize]) -> Vec<&str> {
+        let files = machines.iter().filter_map(|at| self.facts.get(*at));
         files.map(String::as_str).collect_small()
     }
 
@@ -178,11 +254,16 @@ impl Check {
         if !self.more.is_empty() {
             scope = format!("{manifest}: ");
         }
-        let files = self.files(finding);
+        scope + &self.with_files(&finding.machines)
+    }
+
+    /// Returns a prefix that names the facts files of some machines, unless those are all.
+    pub(super) fn with_files(&self, machines: &[usize]) -> String {
+        let files = self.files(machines);
         if (1..self.facts.len()).contains(&files.len()) {
-            scope += &format!("with {}: ", files.join(", "));
+            return format!("with {}: ", files.join(", "));
         }
-        scope
+        String::new()
     }
 
     fn show(&self, mistakes: &[Found<'_>], unchecked: &[Found<'_>], console: &Console) {
@@ -212,6 +293,7 @@ impl Check {
         &self,
         mistakes: &[Found<'_>],
         unchecked: &[Found<'_>],
+        dropped: Option<&[Dropped]>,
         console: &Console,
     ) -> Result<String> {
         let record = |&(manifest, finding): &Found<'_>| {
@@ -221,7 +303,7 @@ impl Check {
             }
             let message = console.private.message(&finding.error);
             record.insert("message", &*hide_credentials(&message));
-            let files = self.files(finding).into_iter().map(Value::from);
+            let files = self.files(&finding.machines).into_iter().map(Value::from);
             record.insert("facts", files.collect_small::<Vec<_>>());
             if let Some(site) = problem::places(&finding.error).first() {
                 let position = site.position();
@@ -248,6 +330,11 @@ impl Check {
             mistakes.iter().map(record).collect_small::<Vec<_>>(),
         );
         result.insert("not_checked", unchecked.collect_small::<Vec<_>>());
+        if cfg!(feature = "since")
+            && let Some(dropped) = dropped
+        {
+            result.insert("dropped", self.dropped_as_json(dropped, console));
+        }
         Ok(json::to_string(&Value::Map(result), JsonStyle::PRETTY)? + "\n")
     }
 }

@@ -19,6 +19,7 @@ pub(crate) mod mesh;
 #[cfg(feature = "nats")]
 mod registration;
 mod session;
+mod since;
 mod status;
 mod undo;
 

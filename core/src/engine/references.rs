@@ -27,6 +27,8 @@ pub(super) struct Earlier {
     emptied: Vec<Text>,
     /// Whether `names` may lack some earlier resources, such as those of a child manifest.
     pub(super) is_incomplete: bool,
+    /// Whether the name of an earlier resource could not be evaluated.
+    pub(super) has_unknown_name: bool,
     /// Whether an earlier `apply` has resources that only the run will know.
     pub(super) is_after_apply: bool,
     /// Whether `control` skips an earlier `apply`, which a wildcard may have been meant for.
@@ -83,7 +85,8 @@ impl Earlier {
                 if word == "subscribe" && copy.is_some_and(|name| self.copies.get(name).is_some()) {
                     continue;
                 }
-                if !self.is_incomplete && self.reported < MOST && !self.has(reference, session) {
+                let is_complete = !self.is_incomplete && !self.has_unknown_name;
+                if is_complete && self.reported < MOST && !self.has(reference, session) {
                     self.reported += 1;
                     warnings.push(unmet(word, reference, resource, all));
                 }

@@ -170,7 +170,7 @@ impl Env<'_> {
 
     /// Notes that a failed expression is not a mistake if it names data that only the target may
     /// have, such as a secret that cannot be decrypted here.
-    pub(super) fn excuse_unknown_data(&self, expression: &str) {
+    pub(crate) fn excuse_unknown_data(&self, expression: &str) {
         let Some(target) = self
             .world
             .target

@@ -226,6 +226,21 @@ impl Node {
         }
     }
 
+    /// A copy of a map in which each entry has the value that `value_of` gives for it.
+    pub(crate) fn with_entries(&self, value_of: &dyn Fn(&Entry) -> Self) -> Self {
+        let Content::Map(entries) = &self.content else {
+            return self.clone();
+        };
+        let mut entries = entries.to_vec();
+        for entry in &mut entries {
+            entry.value = value_of(entry);
+        }
+        Self {
+            span: self.span,
+            content: Content::Map(entries.into()),
+        }
+    }
+
     /// Whether the node came out of an expression, so that its texts are not templates.
     pub(crate) fn is_result(&self) -> bool {
         matches!(self.content, Content::Result(_))

@@ -5,6 +5,8 @@
 //! It continues after a mistake, and treats a run's warnings as mistakes too, except for doubts.
 //! A manifest with `strict` gets the same check before it runs: see the module `strict`.
 
+mod listing;
+mod since;
 mod strict;
 
 use alloc::format;
@@ -27,6 +29,9 @@ use crate::span::{Site, Span};
 use crate::text::address::has_scheme;
 use crate::value::NameMap;
 use crate::yaml::{self, Limits};
+use listing::Listener;
+#[doc(hidden)]
+pub use since::{Dropped, Revision, Since};
 
 /// The findings about a manifest, for one or more machines.
 #[derive(Debug, Default)]
@@ -92,17 +97,35 @@ impl Check {
         has_sample_facts: bool,
         (host, load): (&dyn Host, &Load<'_>),
     ) {
+        self.walk(loaded, run, has_sample_facts, (host, load), None);
+    }
+
+    /// As [`Check::add_machine`]. Returns whether all manifests were read.
+    fn walk(
+        &mut self,
+        loaded: &Loaded,
+        run: Result<Run>,
+        has_sample_facts: bool,
+        (host, load): (&dyn Host, &Load<'_>),
+        listener: Option<&mut (dyn Listener + 'static)>,
+    ) -> bool {
         self.is_strict = false;
         let target = Target::new(has_sample_facts);
         target.has_unknown_data.set(self.has_unknown_data);
         let session = Session::default();
         let mut walk = Walk::new(self, target, &session, (host, load));
+        walk.is_certain = listener
+            .as_ref()
+            .is_none_or(|listener| listener.needs_conflicts());
+        (walk.listener, walk.earlier.is_incomplete) = (listener, run.is_err());
         match run {
             Ok(run) => walk.all(loaded, &run, None),
             Err(error) => walk.fault(error),
         }
+        let is_whole = walk.is_whole();
         self.beside = walk.target.beside.take();
         self.machines += 1;
+        is_whole
     }
 
     /// The files that the latest machine has named by relative paths.
@@ -198,6 +221,8 @@ struct Walk<'a> {
     callers: Vec<Caller>,
     /// The events before the checked manifest, which its references may name.
     session: &'a Session,
+    /// With `--since`, collects the things of the resources.
+    listener: Option<&'a mut (dyn Listener + 'static)>,
     host: &'a dyn Host,
     load: &'a Load<'a>,
 }
@@ -232,6 +257,7 @@ impl<'a> Walk<'a> {
             is_counted: false,
             callers: Vec::new(),
             session,
+            listener: None,
             host,
             load,
         }
@@ -243,6 +269,9 @@ impl<'a> Walk<'a> {
         if self.only_counts() && self.size <= limit::MOST {
             (self.earlier, self.conflicts, self.size) = Default::default();
             self.is_counted = true;
+            if let Some(listener) = &mut self.listener {
+                listener.restart();
+            }
             self.manifest(loaded, run, parent);
         }
     }
@@ -465,8 +494,11 @@ impl<'a> Walk<'a> {
                 (Some(_), Some(name)) if &*item.kind != "apply" => {
                     self.earlier.add_name(&item.kind, name);
                 }
-                (Some(_), _) => self.earlier.is_incomplete = true,
+                (Some(_), _) => self.earlier.has_unknown_name = true,
             }
+            self.tell(env, run, |listener, cx| {
+                listener.item(item, read.error.is_none(), &items.source, cx);
+            });
             if let Some((error, is_mistake)) = read.error {
                 self.check.add(error, is_mistake, false);
             }
@@ -523,6 +555,9 @@ impl<'a> Walk<'a> {
         if is_certain && !run.mode.health_only && !self.is_lenient() {
             self.compare(resource, ready.as_ref(), env);
         }
+        self.tell(env, run, |listener, cx| {
+            listener.resource(resource, ready.as_ref(), cx);
+        });
         env.world().slips.clear();
         let entries = self.with_slips(register::entries(common, env), &common.site, env);
         self.step(resource, entries);

@@ -58,6 +58,7 @@ mod shared;
 mod slips;
 mod source;
 mod state;
+pub(crate) mod things;
 mod tree;
 mod values;
 mod wants;

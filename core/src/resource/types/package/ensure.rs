@@ -32,7 +32,7 @@ impl Ensure {
         matches!(self, Self::Version(word) if &**word == "purged")
     }
 
-    pub(super) fn removes(&self) -> bool {
+    pub(crate) fn removes(&self) -> bool {
         *self == Self::Absent || self.is_purged()
     }
 

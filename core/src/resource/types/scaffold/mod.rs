@@ -33,6 +33,7 @@ use crate::value::{Map, Text, Value};
 mod post;
 mod record;
 mod target;
+pub(crate) mod things;
 mod tree;
 
 pub use post::Post;

@@ -38,6 +38,7 @@ mod path;
 mod purge;
 mod slips;
 mod status;
+pub(crate) mod things;
 
 pub(crate) use declared::{Declared, Progress};
 pub use options::Options;

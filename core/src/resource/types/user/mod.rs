@@ -32,6 +32,7 @@ mod key_file;
 mod last_key;
 mod login;
 mod password;
+pub(crate) mod things;
 mod upgrade;
 mod wants;
 

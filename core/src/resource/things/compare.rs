@@ -1,0 +1,219 @@
+//! Finds the things of an old revision that a new revision neither names nor covers.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{LINE, Mark, Noun, PATTERN, TEXT, Thing, Things, above, is_path, key};
+use crate::collect::CollectSmall;
+use crate::span::Site;
+use crate::text::pattern::Pattern;
+use crate::value::NameMap;
+
+/// An old resource that leaves something behind, or may do so.
+pub(crate) struct Remains<'a> {
+    /// The `type#name` of the resource.
+    pub(crate) id: &'a str,
+    pub(crate) site: &'a Site,
+    /// Says what stays, without any content. `None` if nothing is known to stay.
+    pub(crate) message: Option<String>,
+    /// Whether the resource has things of which only the target can tell if they stay.
+    pub(crate) is_open: bool,
+}
+
+/// What becomes of an old thing. Of two fates, the greater holds.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Fate {
+    Stays,
+    Unknown,
+    /// The new revision manages or removes the thing.
+    Handled,
+}
+
+struct Comparison<'a> {
+    old: &'a Things,
+    new: &'a Things,
+    /// For each file, the patterns of the new revision that replace or remove old lines.
+    patterns: NameMap<Vec<&'a Pattern>>,
+    /// The steps left for trying those patterns.
+    fuel: u64,
+}
+
+impl Things {
+    /// The resources of this revision that leave something behind after a run of `new`.
+    pub(crate) fn remains(&self, mut new: Self) -> Vec<Remains<'_>> {
+        // A line with a new template may turn out to be any of the old lines.
+        for (file, template) in core::mem::take(&mut new.templates) {
+            if !self.has_line(&file, TEXT, &template) {
+                new.mark(&key(&[&file, LINE]), &[Mark::Unknown]);
+            }
+        }
+        let mut comparison = Comparison::new(self, &new);
+        let (mut all, mut numbers) = (Vec::new(), 0..);
+        for things in self.list.chunk_by(|a, b| a.resource == b.resource) {
+            let resource = things.first().map(|thing| thing.resource);
+            let Some((id, site)) = resource.and_then(|index| self.resources.get(index)) else {
+                continue;
+            };
+            let (mut staying, mut is_open) = (Vec::new(), false);
+            for (thing, number) in things.iter().zip(&mut numbers) {
+                match comparison.fate(thing, number) {
+                    Fate::Handled => {}
+                    Fate::Stays if thing.noun != Noun::Unknown && new.unread.get(id).is_none() => {
+                        staying.push(thing);
+                    }
+                    Fate::Stays | Fate::Unknown => is_open = true,
+                }
+            }
+            if is_open || !staying.is_empty() {
+                all.push(Remains {
+                    id,
+                    site,
+                    message: message(&staying),
+                    is_open,
+                });
+            }
+        }
+        all
+    }
+
+    fn has_line(&self, file: &str, form: &str, text: &str) -> bool {
+        self.marks(&key(&[file, LINE, form, text])).has(Mark::Named)
+    }
+}
+
+impl<'a> Comparison<'a> {
+    fn new(old: &'a Things, new: &'a Things) -> Self {
+        let mut patterns = NameMap::default();
+        for (file, all) in new.patterns.iter() {
+            // A pattern that takes one line, and is not new, has found its line already.
+            let own = all.iter().filter(|(pattern, takes_all)| {
+                *takes_all || !old.has_line(file, PATTERN, pattern.source())
+            });
+            let own = own.map(|(pattern, _)| pattern).collect_small();
+            patterns.insert(file.clone(), own);
+        }
+        Self {
+            old,
+            new,
+            patterns,
+            fuel: FUEL,
+        }
+    }
+
+    /// The fate of the thing at index `number` of the old revision.
+    fn fate(&mut self, thing: &Thing, number: usize) -> Fate {
+        let mut fate = self.fate_of_key(&thing.key, number);
+        if fate != Fate::Handled && !thing.second_key.is_empty() {
+            fate = fate.max(self.fate_of_key(&thing.second_key, number));
+        }
+        for key in [&thing.key, &thing.second_key] {
+            if fate != Fate::Handled {
+                fate = fate.max(self.fate_by_patterns(key));
+            }
+        }
+        fate
+    }
+
+    fn fate_of_key(&self, key: &str, number: usize) -> Fate {
+        let marks = self.new.marks(key);
+        if marks.has(Mark::Named) || self.is_removed(key, number) || self.is_purged(key) {
+            return Fate::Handled;
+        }
+        let mut fate = Fate::Stays;
+        for holder in above(key) {
+            let marks = self.new.marks(holder);
+            // Through a symlink that was there before, things went to its target.
+            let is_replaced = marks.has(Mark::Replaces) && !self.old.marks(holder).has(Mark::Link);
+            if marks.has(Mark::Covers) || is_replaced || self.is_removed(holder, number) {
+                return Fate::Handled;
+            }
+            if marks.has(Mark::Unknown) {
+                fate = Fate::Unknown;
+            }
+        }
+        fate
+    }
+
+    /// Whether `key` is removed as a symlink, with its owner, or by the old revision itself.
+    fn is_removed(&self, key: &str, number: usize) -> bool {
+        let (old, new) = (self.old.marks(key), self.new.marks(key));
+        let is_covered = |owner: &String| self.new.marks(owner).has(Mark::Covers);
+        old.removed_after > number
+            || !new.has(Mark::Named) && self.old.owners.get(key).is_some_and(is_covered)
+            || is_path(key) && old.has(Mark::Link) && new.has(Mark::Unlinks)
+    }
+
+    /// Whether `purge` removes the path of `key`.
+    fn is_purged(&self, key: &str) -> bool {
+        let path = key.split('\0').next().unwrap_or_default();
+        if !is_path(path) || self.new.marks(path).has(Mark::Named) {
+            return false;
+        }
+        for directory in above(path) {
+            let marks = self.new.marks(directory);
+            if marks.has(Mark::Purged) {
+                let below = path.get(directory.len() + 1..).unwrap_or_default();
+                let keep = self.new.keeps.get(directory);
+                return !keep.map_or(marks.has(Mark::Unpacked), |is_kept| is_kept(below));
+            }
+            if marks.has(Mark::Closed) {
+                break;
+            }
+        }
+        false
+    }
+
+    /// Tries the new patterns on `key`, if it is the text of a line.
+    fn fate_by_patterns(&mut self, key: &str) -> Fate {
+        let mut parts = key.splitn(4, '\0');
+        let (Some(file), Some(LINE), Some(TEXT), Some(text)) =
+            (parts.next(), parts.next(), parts.next(), parts.next())
+        else {
+            return Fate::Stays;
+        };
+        for pattern in self.patterns.get(file).into_iter().flatten() {
+            self.fuel = self.fuel.saturating_sub(pattern.steps(text.len()).max(1));
+            if self.fuel == 0 {
+                return Fate::Unknown;
+            }
+            if pattern.is_match(text) {
+                return Fate::Handled;
+            }
+        }
+        Fate::Stays
+    }
+}
+
+/// Says that things stay: `the account and 2 keys are no longer managed, and stay`.
+fn message(things: &[&Thing]) -> Option<String> {
+    let mut groups: Vec<(&Thing, usize)> = Vec::new();
+    for thing in things {
+        match groups
+            .iter_mut()
+            .find(|(first, _)| first.noun == thing.noun)
+        {
+            Some((_, count)) => *count += 1,
+            None => groups.push((thing, 1)),
+        }
+    }
+    let phrase = |&(first, count): &(&Thing, usize)| match (first.noun, count) {
+        (Noun::The(noun), _) => format!("the {noun}"),
+        (Noun::A(noun), 1) => format!("a {noun}"),
+        (Noun::A(noun), _) => format!("{count} {noun}s"),
+        (Noun::Path | Noun::Unknown, 1) => first.key.clone(),
+        (Noun::Path | Noun::Unknown, _) => format!("{count} paths such as {}", first.key),
+    };
+    let phrases: Vec<String> = groups.iter().map(phrase).collect_small();
+    let subject = match phrases.split_last()? {
+        (last, []) => last.clone(),
+        (last, others) => format!("{} and {last}", others.join(", ")),
+    };
+    Some(match things {
+        [_] => subject + " is no longer managed, and stays",
+        _ => subject + " are no longer managed, and stay",
+    })
+}
+
+/// Bounds the work of trying each new pattern on each old line. The remaining lines are unknown.
+const FUEL: u64 = 200_000_000;

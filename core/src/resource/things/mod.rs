@@ -1,0 +1,241 @@
+//! The things that one revision of a manifest manages, for `ccm check --since`.
+//!
+//! A *thing* is what stays on a machine when its resource is deleted: a path, an account, a line.
+//! Its *key* is a path or a word, followed by details, such as `user`, `ann`, `keys` and one key.
+//! A thing is *below* each start of its key, and below the directories above its path.
+//!
+//! `list` records the things of each type, `outline` helps where a resource cannot be evaluated,
+//! and `compare` finds what stays. No table of types points here, so the linker drops this module
+//! from a build without `--since`.
+
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::span::Site;
+use crate::text::path;
+use crate::text::pattern::Pattern;
+use crate::value::NameMap;
+
+mod compare;
+mod list;
+mod outline;
+
+pub(crate) use list::{Detail, has_things};
+pub(crate) use outline::outline;
+
+/// What the resources of one revision name, remove and cover on one machine.
+#[derive(Default)]
+pub(crate) struct Things {
+    /// The `type#name` and the position of each resource.
+    resources: Vec<(String, Site)>,
+    /// The things, in the order of their resources.
+    list: Vec<Thing>,
+    marks: NameMap<Marks>,
+    /// For each purged directory with `keep`, whether a relative path is kept.
+    keeps: NameMap<Box<IsKept>>,
+    /// The keys that are removed with another key, such as a home directory with its account.
+    owners: NameMap<String>,
+    /// For each file, the patterns of its `line` resources, and whether they take all matches.
+    patterns: NameMap<Vec<(Pattern, bool)>>,
+    /// The file and the template of each line whose text only the target knows.
+    templates: Vec<(String, String)>,
+    /// The `type#name` of each resource of which nothing else is known.
+    unread: NameMap<()>,
+}
+
+type IsKept = dyn Fn(&str) -> bool;
+
+struct Thing {
+    /// The index in [`Things::resources`].
+    resource: usize,
+    noun: Noun,
+    key: String,
+    /// A second key, or an empty text. A job, for example, is also below its file.
+    second_key: String,
+}
+
+/// How a warning calls a thing.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Noun {
+    /// The resource's only thing of this kind: `the account`.
+    The(&'static str),
+    /// One of several: `a key`, `2 keys`.
+    A(&'static str),
+    /// A path that the resource's name does not show.
+    Path,
+    /// Things that cannot be listed.
+    Unknown,
+}
+
+/// What a revision says about a key.
+#[derive(Clone, Copy)]
+pub(crate) enum Mark {
+    /// A resource manages, needs or removes the thing.
+    Named,
+    /// Nothing stays below the key, except for what resources name.
+    Covers,
+    /// Resources may name unknown things below the key.
+    Unknown,
+    /// A directory that `purge` of a directory above does not look into.
+    Closed,
+    /// A directory with `purge`.
+    Purged,
+    /// A directory that an archive is unpacked into. `purge` only works there with `keep`.
+    Unpacked,
+    /// The directories above the path are named.
+    HasParents,
+    /// The path is a symlink.
+    Link,
+    /// A symlink replaces any file or directory at the path.
+    Replaces,
+    /// The path is removed if it is a symlink.
+    Unlinks,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Marks {
+    /// A bit for each [`Mark`].
+    bits: u16,
+    /// The number of things that were listed before the key was last removed.
+    removed_after: usize,
+}
+
+impl Marks {
+    fn has(self, mark: Mark) -> bool {
+        self.bits & (1 << mark as u16) != 0
+    }
+}
+
+impl Things {
+    /// Adds a resource of which only the `type#name` is known.
+    pub(crate) fn add_unread(&mut self, id: String, site: Site) {
+        self.unread.insert(id.as_str().into(), ());
+        self.resources.push((id, site));
+        self.push(Noun::Unknown, "?".into(), String::new());
+    }
+
+    /// Records a thing of the current resource.
+    pub(crate) fn has(&mut self, noun: Noun, key: &str) {
+        self.has_in(noun, key, "");
+    }
+
+    /// Records a thing that is also below `holder`, such as its file, unless that is empty.
+    pub(crate) fn has_in(&mut self, noun: Noun, key: &str, holder: &str) {
+        self.names(key);
+        let second_key = match holder {
+            "" => String::new(),
+            holder => self::key(&[holder, ""]),
+        };
+        self.push(noun, key.into(), second_key);
+    }
+
+    /// Records an entry in a system file, or its removal.
+    pub(crate) fn entry(&mut self, noun: Noun, key: &str, file: &str, is_present: bool) {
+        if !is_present {
+            return self.removes(key);
+        }
+        self.has_in(noun, key, file);
+        if !file.is_empty() {
+            self.names(file);
+        }
+    }
+
+    /// Records that the current resource needs a thing, which it is not reported for.
+    pub(crate) fn names(&mut self, key: &str) {
+        self.mark(key, &[Mark::Named]);
+    }
+
+    /// Records that the current resource removes a thing and everything below it.
+    pub(crate) fn removes(&mut self, key: &str) {
+        let count = self.list.len();
+        self.marks_mut(key, &[Mark::Named, Mark::Covers])
+            .removed_after = count;
+    }
+
+    /// Records that the current resource has things below `key` that cannot be listed.
+    pub(crate) fn has_unknown(&mut self, key: &str) {
+        self.mark(key, &[Mark::Unknown]);
+        let end = if is_path(key) { "/?" } else { "\0?" };
+        self.push(Noun::Unknown, [key, end].concat(), String::new());
+    }
+
+    /// Records that the current resource creates the directories above `path`.
+    pub(crate) fn names_parents(&mut self, path: &str) {
+        for parent in above(path) {
+            if self.marks(parent).has(Mark::HasParents) {
+                break;
+            }
+            self.mark(parent, &[Mark::Named, Mark::HasParents]);
+        }
+    }
+
+    /// Records `purge` for a directory. `is_kept` is `None` without `keep`.
+    pub(crate) fn purges(&mut self, directory: &str, is_kept: Option<Box<IsKept>>) {
+        self.mark(directory, &[Mark::Purged]);
+        if let Some(is_kept) = is_kept {
+            self.keeps.insert(directory.into(), is_kept);
+        }
+    }
+
+    /// Records that `key` is removed by a revision that covers `owner` and does not name `key`.
+    pub(crate) fn goes_with(&mut self, key: &str, owner: String) {
+        self.owners.insert(key.into(), owner);
+    }
+
+    pub(crate) fn mark(&mut self, key: &str, marks: &[Mark]) {
+        self.marks_mut(key, marks);
+    }
+
+    fn marks_mut(&mut self, key: &str, added: &[Mark]) -> &mut Marks {
+        let marks = self.marks.or_default(key);
+        for mark in added {
+            marks.bits |= 1 << *mark as u16;
+        }
+        marks
+    }
+
+    fn marks(&self, key: &str) -> Marks {
+        self.marks.get(key).copied().unwrap_or_default()
+    }
+
+    fn push(&mut self, noun: Noun, key: String, second_key: String) {
+        self.list.push(Thing {
+            resource: self.resources.len().saturating_sub(1),
+            noun,
+            key,
+            second_key,
+        });
+    }
+}
+
+/// Joins the parts of a key.
+pub(crate) fn key(parts: &[&str]) -> String {
+    parts.join("\0")
+}
+
+/// The key of a path. That of `/` is empty, so that it is a start of all others.
+pub(crate) fn path_key(path: &str) -> String {
+    if path::is_clean(path) {
+        path.trim_end_matches('/').into()
+    } else {
+        path::clean(path).trim_end_matches('/').into()
+    }
+}
+
+fn is_path(key: &str) -> bool {
+    (key.is_empty() || key.starts_with('/')) && !key.contains('\0')
+}
+
+/// The keys that `key` is below, the nearest first.
+fn above(key: &str) -> impl Iterator<Item = &str> {
+    fn parent(key: &str) -> Option<&str> {
+        Some(key.rsplit_once('\0').or_else(|| key.rsplit_once('/'))?.0)
+    }
+    core::iter::successors(parent(key), |key| parent(key))
+}
+
+/// The details in the key of a line: the word, and what comes before its text or its pattern.
+const LINE: &str = "line";
+const TEXT: &str = "text";
+const PATTERN: &str = "pattern";
