@@ -22,6 +22,7 @@ mod roles;
 mod secrets;
 mod select;
 mod sharing;
+mod since;
 mod site;
 #[path = "../support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]
@@ -53,6 +54,7 @@ in_memory! {
     a_dry_run_names_what_the_run_changes: laws::foresees, 600;
     a_subscriber_is_refreshed_once_if_anything_it_names_has_changed: laws::refreshes, 600;
     purge_spares_what_other_resources_write: laws::owns, 600;
+    a_comparison_of_revisions_tells_what_stays: since::tells_what_stays, 100;
     loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
     an_undo_restores_the_machine_in_memory: laws::undoes, 600;
     a_selected_run_changes_only_what_is_selected: select::selects, 300;

@@ -114,7 +114,7 @@ pub(crate) fn objection(site: &Site) -> Option<usize> {
     Some(at.unwrap_or_else(|| panic!("{mistake}\n{site}")))
 }
 
-fn load(manifests: &Manifests, name: &str) -> Result<Loaded> {
+pub(crate) fn load(manifests: &Manifests, name: &str) -> Result<Loaded> {
     let found = manifests.iter().find(|(other, _)| other == name);
     let (_, text) = found.ok_or_else(|| Error::invalid(format!("{name} does not exist")))?;
     Ok(Loaded {
@@ -123,7 +123,7 @@ fn load(manifests: &Manifests, name: &str) -> Result<Loaded> {
     })
 }
 
-fn with_sources() -> Memory {
+pub(crate) fn with_sources() -> Memory {
     let host = Memory::new().with_file("/site/tree.tgz", "p: packed");
     let add = |host: Memory, (path, text)| host.with_file(path, text);
     SOURCES.into_iter().fold(host, add)
