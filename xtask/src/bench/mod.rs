@@ -15,6 +15,7 @@ mod network;
 mod packages;
 mod publish;
 mod roles;
+mod since;
 pub mod site;
 pub mod ssh;
 pub mod tarball;
@@ -141,6 +142,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         of(many, thousand)
     );
     instructions::run(&ccm, &folder)?;
+    since::run(&ccm, &folder)?;
     memory::run(&ccm, &folder)?;
     entries::run(&ccm, &folder)?;
     each::run(&ccm, &folder)?;
