@@ -18,6 +18,8 @@ pub const PATH: &str = "/etc/wireguard/mesh0.conf";
 pub const KEY: &str = "/etc/wireguard/mesh0.key";
 /// The alias of the resource. Aliases of facts are `MODULE/FACT`.
 pub const ALIAS: &str = "mesh/wireguard";
+/// The reference to that resource.
+pub(crate) const REFERENCE: &str = "file#mesh/wireguard";
 /// The path of the drop-in for systemd.
 pub(crate) const DROP_IN: &str = "/etc/systemd/system/wg-quick@mesh0.service.d/ccm-key.conf";
 /// The alias of the drop-in.

@@ -224,7 +224,7 @@ impl Changes {
         let has_effect = |at: &usize| changes.all.get(*at).is_some_and(|it| !it.is_cancelled);
         let changed = names.iter().filter(|(_, all)| all.iter().any(has_effect));
         let changed: NameMap<()> = changed.map(|(name, _)| (name.clone(), ())).collect();
-        changes.has_tunnel = changed.get(&["file#", wireguard::ALIAS].concat()).is_some();
+        changes.has_tunnel = changed.get(wireguard::REFERENCE).is_some();
         let has_changed = |pattern: &String| wildcard::matching(&changed, pattern).next().is_some();
         for entry in subscribers {
             let latest = entry.text("place").and_then(|it| narrowed.get(it));
