@@ -2,8 +2,8 @@
 //!
 //! apt treats a file and an entry of its lists as one package if they have the same version, sizes
 //! and dependencies, and then downloads it. It also prefers an earlier download that has the same
-//! name and size. Neither involves a checksum. So for the time of the installation, a copy of the
-//! file takes the place of that download.
+//! name and size. Neither involves a checksum. So for the time of the installation, a symbolic
+//! link to the file takes the place of that download. A copy could fill a small disk.
 
 use alloc::format;
 use alloc::string::String;
@@ -16,28 +16,28 @@ use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::command::judge;
-use crate::resource::system::optional::exists;
+use crate::resource::system::optional::leads_somewhere;
 
-/// The files that were copied to apt's cache.
+/// The links in apt's cache.
 #[derive(Default)]
-pub(super) struct Copies {
-    /// The path of each copy, and whether an earlier download was renamed to make room for it.
+pub(super) struct Links {
+    /// The path of each link, and whether an earlier download was renamed to make room for it.
     paths: Vec<(String, bool)>,
 }
 
-impl Copies {
-    /// Copies the files for which apt may know another build. A failure is only a warning, since
+impl Links {
+    /// Links the files for which apt may know another build. A failure is only a warning, since
     /// the other build is often the same file.
     pub(super) fn make(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> Self {
-        let mut copies = Self::default();
+        let mut links = Self::default();
         if scope.database(host).is_usual
-            && let Err(error) = copies.add(changes, scope, host)
+            && let Err(error) = links.add(changes, scope, host)
         {
             scope.known.warn(format!(
                 "apt may take another build of the same version instead of the file: {error}"
             ));
         }
-        copies
+        links
     }
 
     fn add(&mut self, changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
@@ -59,12 +59,20 @@ impl Copies {
                 path = format!("{folder}{name}_{}_{arch}.deb", version.replace(':', "%3a"));
                 is_offered = offered.get(version).is_some();
             });
-            let is_cached = exists(&path, host)?;
-            if is_offered || is_cached {
+            let is_cached = leads_somewhere(&path, host)?;
+            if is_cached {
+                // The download may be the file itself.
+                if host.is_same_inode(&path, &file) {
+                    continue;
+                }
+                run("mv -f <name>", &[&path, &backup(&path)], host)?;
+            } else if is_offered {
                 run("mkdir -p <name>", &[folder], host)?;
-                self.paths.push((path.clone(), is_cached));
-                run("cp --backup=simple <name>", &[&file, &path], host)?;
+            } else {
+                continue;
             }
+            self.paths.push((path.clone(), is_cached));
+            run("ln -sfr <name>", &[&file, &path], host)?;
         }
         Ok(())
     }
@@ -72,14 +80,20 @@ impl Copies {
     /// Leaves the cache as it was.
     pub(super) fn remove(self, host: &mut dyn Host) {
         for (path, was_cached) in self.paths {
-            // Ignore errors: `apt-get clean` removes what is left.
-            let _ = if was_cached {
-                run("mv -f <name>", &[&format!("{path}~"), &path], host)
+            let result = if was_cached {
+                run("mv -f <name>", &[&backup(&path), &path], host)
             } else {
                 run("rm -f <name>", &[&path], host)
             };
+            // No command starts in an interrupted run. `apt-get clean` removes what is still left.
+            let _ = result.or_else(|_| host.remove(&path));
         }
     }
+}
+
+/// Where an earlier download waits. The name lets a hook that deletes `*.deb` delete it too.
+fn backup(path: &str) -> String {
+    format!("{path}~.deb")
 }
 
 fn answer(line: &str, names: &[&str], host: &dyn Host) -> Result<String> {

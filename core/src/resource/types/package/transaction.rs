@@ -9,7 +9,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::action::Verb;
-use super::archives::Copies;
+use super::archives::Links;
 use super::change::Change;
 use super::known::{Declared, Scope};
 use super::source::Method;
@@ -236,9 +236,9 @@ impl Transaction<'_> {
         }
         match self.scope.manager.files.method {
             Method::Archives => {
-                let copies = Copies::make(&self.changes, self.scope, host);
+                let links = Links::make(&self.changes, self.scope, host);
                 let output = self.install_guarded(host);
-                copies.remove(host);
+                links.remove(host);
                 output
             }
             Method::Feeds => self.install_beside_feeds(host),
