@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::answers::words_after;
+use super::answers::{names_after, words_after};
 use super::change::Change;
 use super::known::Scope;
 use super::{call, database, guard, source};
@@ -71,32 +71,81 @@ pub(super) fn install(
     output
 }
 
+/// Removes the builds that files replace. Returns the output of a removal that has failed.
+pub(super) fn remove_other_builds(
+    changes: &[Change],
+    host: &mut dyn Host,
+) -> Result<Option<Output>> {
+    for change in changes.iter().filter(|it| it.is_reinstall) {
+        let line = "opkg remove --force-depends <name>";
+        let output = call::run(&call::words(line, &[&change.name], ""), host)?;
+        if output.code != 0 {
+            return Ok(Some(output));
+        }
+    }
+    Ok(None)
+}
+
 impl Installation<'_> {
     fn run(&self, is_offline: bool, host: &mut dyn Host) -> Result<Option<Output>> {
-        let mut extra = Vec::from(["--noaction".into(), "--download-only".into()]);
-        let probe = self.opkg(FEED, &extra, host)?;
-        let text = String::from_utf8_lossy(&[&*probe.stdout, &probe.stderr].concat()).into_owned();
-        let mut lacking = words_after(&text, "cannot find dependency ");
-        lacking.extend(words_after(&text, "unsatisfied recommendation for "));
-        if is_offline || probe.code == 0 && lacking.is_empty() {
-            return self.opkg(FEED, &[], host).map(Some);
-        }
-        if !any(self.changes, |change| self.is_in_feed(change, host))? {
-            return Ok(None);
-        }
-        // Name what the files lack, since opkg only sees the dependencies of the feed's builds.
-        for name in lacking {
-            if self.scope.database(host).is_offered(name, host)? {
-                extra.push(name.into());
+        let mut probe = self.simulate(FEED, &[], host)?;
+        let mut lacking = named_in(&probe, LACKS);
+        lacking.extend(named_in(&probe, "unsatisfied recommendation for "));
+        let mut downloads = Vec::new();
+        if !is_offline && (probe.code != 0 || !lacking.is_empty()) {
+            if !any(self.changes, |change| self.is_in_feed(change, host))? {
+                return Ok(None);
+            }
+            // Name what the files lack, since opkg only sees the dependencies of the feed's builds.
+            let mut names = Vec::new();
+            for name in lacking {
+                if self.scope.database(host).is_offered(&name, host)? {
+                    names.push(name);
+                }
+            }
+            // The second round is for names that packages only provide.
+            for _ in 0..2 {
+                // Without a cache, opkg downloads to its working directory. A package that fails
+                // the verification stays there, so every failure must end the installation.
+                let download = self.simulate(CACHE, &names, host)?;
+                if download.code != 0 {
+                    return Ok(Some(download));
+                }
+                downloads = self.downloads(host)?;
+                probe = self.simulate(FEED, &downloads, host)?;
+                names = named_in(&probe, LACKS);
+                if probe.code == 0 || names.is_empty() {
+                    break;
+                }
             }
         }
-        // Without a cache, opkg downloads to its working directory. A package that fails the
-        // verification stays there, so every failure must end the installation.
-        let download = self.opkg(CACHE, &extra, host)?;
-        if download.code != 0 {
-            return Ok(Some(download));
+        // opkg would install a file without its dependency if another file needs that file.
+        if probe.code != 0 && call::says(&probe, &[LACKS]) {
+            return Ok(Some(probe));
         }
-        self.opkg(FEED, &self.downloads(host)?, host).map(Some)
+        remove_other_builds(self.changes, host)?
+            .map_or_else(|| self.opkg(&self.settings, FEED, &downloads, host), Ok)
+            .map(Some)
+    }
+
+    /// Runs the command without installing anything, as if the other builds were already removed.
+    fn simulate(&self, hidden: &str, extra: &[String], host: &mut dyn Host) -> Result<Output> {
+        let extra = [extra, &["--noaction".into(), "--download-only".into()]].concat();
+        let replaced = self.changes.iter().filter(|it| it.is_reinstall);
+        let replaced = guard::set_of(&mut replaced.map(|it| &*it.name));
+        if replaced.is_empty() {
+            return self.opkg(&self.settings, hidden, &extra, host);
+        }
+        let status = database::text(STATUS, host)?.unwrap_or_default();
+        let stays = |paragraph: &&str| {
+            let names = words_after(paragraph, "Package: ");
+            names.first().is_none_or(|it| replaced.get(it).is_none())
+        };
+        let rest: Vec<&str> = status.split("\n\n").filter(stays).collect_small();
+        let root = path::join(&[&self.folder, ROOT]);
+        host.write_state(&format!("{root}{STATUS}"), rest.join("\n\n").as_bytes())?;
+        let settings = format!("dest root {root}\n{}", without(&self.settings, "destroot/"));
+        self.opkg(&settings, hidden, &extra, host)
     }
 
     /// Whether a feed has the version of this change's file.
@@ -114,7 +163,8 @@ impl Installation<'_> {
         let files = self.changes.iter().filter(|it| it.wanted.file().is_some());
         let given = guard::set_of(&mut files.map(|it| &*it.name));
         let mut paths = Vec::new();
-        for file in host.list(&self.folder)?.iter().filter(|it| *it != SETTINGS) {
+        let files = host.list(&self.folder)?;
+        for file in files.iter().filter(|it| *it != SETTINGS && *it != ROOT) {
             let path = path::join(&[&self.folder, file]);
             let (name, _) = source::describe(&path, self.scope.manager, host)?;
             if given.get(&name).is_none() {
@@ -124,15 +174,16 @@ impl Installation<'_> {
         Ok(paths)
     }
 
-    /// Runs the command with `extra` arguments, and without the settings that start with `hidden`.
-    fn opkg(&self, hidden: &str, extra: &[String], host: &mut dyn Host) -> Result<Output> {
-        let is_shown = |line: &&str| {
-            let letters = line.chars().filter(|it| !" \t\"".contains(*it));
-            !letters.take(hidden.len()).eq(hidden.chars())
-        };
-        let lines: Vec<&str> = self.settings.lines().filter(is_shown).collect_small();
+    /// Runs the command with `extra` arguments, without the `settings` that start with `hidden`.
+    fn opkg(
+        &self,
+        settings: &str,
+        hidden: &str,
+        extra: &[String],
+        host: &mut dyn Host,
+    ) -> Result<Output> {
         let path = path::join(&[&self.folder, SETTINGS]);
-        host.write_state(&path, (lines.join("\n") + "\n").as_bytes())?;
+        host.write_state(&path, without(settings, hidden).as_bytes())?;
         let words = [&self.words, extra, &["--conf".into(), path]].concat();
         let mut command = call::command(&words, host);
         // This hides /etc/opkg. opkg does not read the file of `--conf` a second time.
@@ -150,6 +201,26 @@ impl Installation<'_> {
     }
 }
 
+/// The lines of `settings` that do not start with `hidden`, apart from blanks and quotes.
+fn without(settings: &str, hidden: &str) -> String {
+    let is_shown = |line: &&str| {
+        let letters = line.chars().filter(|it| !" \t\"".contains(*it));
+        !letters.take(hidden.len()).eq(hidden.chars())
+    };
+    let lines: Vec<&str> = settings.lines().filter(is_shown).collect_small();
+    lines.join("\n") + "\n"
+}
+
+/// The names that follow `before` in the output.
+fn named_in(output: &Output, before: &str) -> Vec<String> {
+    let bytes = [&*output.stdout, &output.stderr].concat();
+    names_after(&String::from_utf8_lossy(&bytes), before)
+}
+
+const LACKS: &str = "cannot find dependency ";
+const STATUS: &str = "/usr/lib/opkg/status";
+/// The name of the folder with the copy of [`STATUS`].
+const ROOT: &str = "root";
 /// The name of the copy of the configuration.
 const SETTINGS: &str = "opkg.conf";
 /// How the settings for a feed and for the cache start, without blanks and quotes.

@@ -251,17 +251,11 @@ impl Transaction<'_> {
     }
 
     fn install_beside_feeds(&self, host: &mut dyn Host) -> Result<Output> {
-        for change in self.changes.iter().filter(|it| it.is_reinstall) {
-            let line = "opkg remove --force-depends <name>";
-            let output = call::run(&call::words(line, &[&change.name], ""), host)?;
-            if output.code != 0 {
-                return Ok(output);
-            }
-        }
         let (words, is_offline) = (self.words("", host), self.skips_recommended);
         match feeds::install(&words, &self.changes, is_offline, self.scope, host)? {
             Some(output) => Ok(self.record(output)),
-            None => self.execute("", host),
+            None => feeds::remove_other_builds(&self.changes, host)?
+                .map_or_else(|| self.execute("", host), Ok),
         }
     }
 
