@@ -86,8 +86,8 @@ pub(super) fn describe(path: &str, manager: &Manager, host: &dyn Host) -> Result
     let read = manager.files.describe.iter().find_map(|pipeline| {
         read(pipeline, path, host).unwrap_or_else(|error| {
             // With `--root`, report the command's error instead: the file may be fine, but the
-            // program may be built for another architecture.
-            if host.is_offline() {
+            // program may be built for another architecture. An interrupted run starts none.
+            if host.is_offline() || host.stop_requested().is_some() {
                 failure = error;
             } else if let Some((program, _)) = pipeline.split_once(' ')
                 && host.find(program).is_none()

@@ -12,11 +12,10 @@ use super::known::Scope;
 use super::{call, database, guard, marks};
 use crate::collect::CollectSmall;
 use crate::error::Result;
-use crate::host::Host;
-use crate::resource::system::command::judge;
+use crate::host::{Attributes, Content, Host};
 
 /// If the `reason` for a failure blames entries of other packages that are not installed, removes
-/// all such entries. Returns those that [`put_back`] must add again, or `None` if nothing changed.
+/// all such entries. Returns them for [`put_back`], or `None` if nothing changed.
 pub(super) fn set_aside(
     reason: &str,
     changes: &[Change],
@@ -39,13 +38,9 @@ pub(super) fn set_aside(
             continue;
         }
         missing.push(name);
-        let is_blamed = blamed.get(name).is_some();
-        if is_blamed && own.get(name).is_none() {
+        kept.push(entry.into());
+        if blamed.get(name).is_some() && own.get(name).is_none() {
             blocking.push(name);
-        }
-        // A checksum stands for a lost file, and the file's resource adds it again.
-        if !(is_blamed && entry.contains("><")) {
-            kept.push(entry.into());
         }
     }
     let words = call::words("apk del --no-network <name>", &missing, "");
@@ -62,14 +57,21 @@ pub(super) fn set_aside(
 
 /// Adds the entries again, unless their packages have new ones. apk itself refuses to do that.
 pub(super) fn put_back(entries: &[String], scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
-    let mut command = call::command(&["tee".into(), "-a".into(), marks::WORLD.into()], host);
+    let mut lines = String::new();
     for entry in entries {
         if marks::entry(marks::name_in(entry), scope, host)?.is_none() {
-            command.input.extend(entry.bytes().chain([b'\n']));
+            lines.extend([entry, "\n"]);
         }
     }
-    if !command.input.is_empty() {
-        judge(&command, call::run_command(command.clone(), host))?;
+    if !lines.is_empty() {
+        // An undo must not bring back the file that lacks the entries.
+        if let Some(journal) = host.journal() {
+            journal.pass_over(marks::WORLD);
+        }
+        // A command could not do this, since none starts in an interrupted run.
+        let world = database::text(marks::WORLD, host)?.unwrap_or_default() + &lines;
+        let content = Content::Bytes(world.as_bytes());
+        host.write(marks::WORLD, content, &Attributes::default())?;
     }
     Ok(())
 }
