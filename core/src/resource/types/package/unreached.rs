@@ -2,11 +2,13 @@
 //!
 //! Exit codes do not say that: they are the same if only one source of many is down.
 
+use alloc::format;
 use alloc::string::String;
 
-use super::call;
 use super::known::Scope;
+use super::{call, database};
 use crate::host::{Host, Output};
+use crate::resource::system::optional::list_optional;
 use crate::value::NameMap;
 
 /// Whether the output of a command that fetches the lists shows that no source was reached.
@@ -27,19 +29,56 @@ pub(super) fn by_apt(output: &Output, _: Scope<'_>, _: &dyn Host) -> bool {
 }
 
 /// apk prints `DESCRIPTION [ADDRESS]` for each list that it has, and warns of those that are old.
-pub(super) fn by_apk(output: &Output, _: Scope<'_>, _: &dyn Host) -> bool {
+/// apk 2 prints nothing for a list without a description, so the configured addresses count too.
+pub(super) fn by_apk(output: &Output, _: Scope<'_>, host: &dyn Host) -> bool {
     let listing = String::from_utf8_lossy(&output.stdout);
-    let mut sources = listing
+    let listed = listing
         .lines()
-        .filter_map(|line| line.strip_suffix(']')?.rsplit_once(" ["));
+        .filter_map(|line| Some(line.strip_suffix(']')?.rsplit_once(" [")?.1));
+    let configuration = apk_repositories(host);
+    let mut sources = listed.chain(configuration.lines().filter_map(apk_address));
     let warnings = String::from_utf8_lossy(&output.stderr);
     let is_old = |address| {
         [":", "/"]
             .iter()
             .any(|end| warnings.contains(&[address, *end].concat()))
     };
-    (output.code != 0 || warnings.contains("WARNING: opening"))
-        && sources.all(|(_, address)| is_old(address))
+    (output.code != 0 || warnings.contains("WARNING: opening")) && sources.all(is_old)
+}
+
+/// The text of the files that list apk's sources.
+fn apk_repositories(host: &dyn Host) -> String {
+    const PATH: &str = "/etc/apk/repositories";
+    let read = |path: &str| {
+        database::text(path, host)
+            .ok()
+            .flatten()
+            .unwrap_or_default()
+    };
+    let mut text = read(PATH);
+    let names = list_optional(&format!("{PATH}.d"), host).ok().flatten();
+    for name in names
+        .iter()
+        .flatten()
+        .filter(|name| name.ends_with(".list"))
+    {
+        text.extend(["\n", &read(&format!("{PATH}.d/{name}"))]);
+    }
+    text
+}
+
+/// The address in a line of the form `[@TAG] ADDRESS`, without its login, which apk masks.
+fn apk_address(line: &str) -> Option<&str> {
+    let mut words = line
+        .split_whitespace()
+        .filter(|word| !word.starts_with('@'));
+    let address = words.next()?;
+    let is_plain = words.next().is_none() && !line.contains(['#', '$']);
+    address
+        .trim_end_matches('/')
+        .rsplit('@')
+        .next()
+        .filter(|_| is_plain)
 }
 
 /// dnf names the sources that it skips, but not those whose lists are recent.
