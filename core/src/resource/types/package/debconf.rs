@@ -246,10 +246,10 @@ impl<'a> Debconf<'a> {
             // Warn about an unrecorded cleared answer, which may have been discarded instead of
             // used. A password that was just set is exempt, since passwords are normally cleared
             // after use.
+            let is_new = (differs && it.is_secret()) || (is_preseeded && old.is_withheld(name));
             let is_doubtful = it.value.is_empty()
                 && !answer.is_empty()
-                && !(differs && it.is_secret())
-                && !(is_preseeded && old.is_withheld(name))
+                && !is_new
                 && old.has(name, answer, question).is_none();
             if it.kind.is_empty() {
                 let text = format!("no package has the debconf question {name}: see debconf-show {package}");
