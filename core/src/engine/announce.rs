@@ -2,15 +2,18 @@
 //! that need them. Such a resource is typically a *sweep*, which changes whatever no resource
 //! names: `purge` must keep the children's files, and an upgrade must respect their packages.
 
+use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
+use alloc::vec::Vec;
 
 use super::control::is_managed;
+use super::session::Names;
 use super::{Event, Loaded, Note, Plan, Run, Stage, limit, nested};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::render::Env;
-use crate::resource::system::manifests::{Child, Content, Gap, Manifest, is_seed};
+use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address, is_seed};
 use crate::resource::{Planned, Ready};
 use crate::text::address::{has_scheme, is_remote, local_path};
 use crate::value::{NameMap, Text};
@@ -28,10 +31,26 @@ pub(super) struct ReadAhead {
     pub(super) is_outdated: bool,
 }
 
+/// How a manifest takes part in the run.
+#[derive(Clone, Copy)]
+struct Share {
+    /// See [`Manifest::is_skipped`].
+    is_skipped: bool,
+    /// See [`Manifest::is_whole`].
+    is_whole: bool,
+    /// Whether the run is going to apply the manifest.
+    is_applied: bool,
+}
+
 /// Pushes the manifest of `plan` onto the stack of running manifests.
 pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
     let state = &stage.session.known.run;
-    let manifest = listed(plan, run, current_place(stage), false, stage);
+    let share = Share {
+        is_skipped: false,
+        is_whole: !stage.session.selection.filters(run),
+        is_applied: true,
+    };
+    let manifest = listed(plan, run, current_place(stage), share, stage);
     state.managed.begin(
         &manifest,
         plan.world.unpacked(),
@@ -125,25 +144,40 @@ pub(super) fn current_place(stage: &Stage<'_>) -> Text {
 }
 
 /// Builds a plan's entry in the run's list of manifests.
-fn listed(
-    plan: &Plan,
-    run: &Run,
-    place: Text,
-    is_skipped: bool,
-    stage: &Stage<'_>,
-) -> Rc<Manifest> {
-    let (env, all) = (plan.env(&*stage.host), plan.resources.iter());
-    let is_listed = |resource: &&Planned| match outlook(resource, &env) {
-        Outlook::MayRun if !is_skipped => true,
-        Outlook::MayRun | Outlook::NotNow => is_seed(resource),
-        Outlook::Never => false,
-    };
+fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) -> Rc<Manifest> {
+    let (env, session) = (plan.env(&*stage.host), &*stage.session);
+    let (mut resources, mut idle, mut met) = (Vec::new(), BTreeSet::new(), Names::default());
+    let leaves_out = session.selection.leaves_out();
+    for resource in &plan.resources {
+        let (common, outlook) = (&resource.common, outlook(resource, &env));
+        let is_listed = match outlook {
+            Outlook::MayRun if !share.is_skipped => true,
+            Outlook::MayRun | Outlook::NotNow => is_seed(resource),
+            Outlook::Never => false,
+        };
+        resources.extend(is_listed.then(|| resource.clone()));
+        let is_apply = resource.kind.name == "apply";
+        // The `control` of an `apply` is evaluated again when its manifest is read.
+        let mut will_run = share.is_applied && (is_apply || outlook == Outlook::MayRun);
+        if leaves_out {
+            let is_selected = share.is_whole || session.selection.has(resource, &plan.world);
+            will_run &= (is_selected || is_apply) && session.will_meet(common, &met);
+            if is_selected && will_run || outlook == Outlook::Never {
+                met.add(resource.kind.name, &common.name, common.alias.as_deref());
+            }
+        }
+        if !will_run {
+            idle.insert(address(resource));
+        }
+    }
     let manifest = Manifest {
         place,
         chain: run.chain.clone(),
         world: plan.world.for_paths(),
-        resources: all.filter(is_listed).cloned().collect_small(),
-        is_skipped,
+        resources,
+        idle,
+        is_whole: share.is_whole,
+        is_skipped: share.is_skipped,
         applies: plan
             .applies()
             .map(|(at, it)| (at, it.clone()))
@@ -248,7 +282,16 @@ fn read_manifest(
     };
     let read = nested::read_ahead(apply, is_skipped, &env, &run, stage);
     match read.and_then(|(plan, run)| limit::admit(&plan, &run, stage).map(|()| (plan, run))) {
-        Ok((plan, run)) => Content::Read(listed(&plan, &run, place.clone(), is_skipped, stage)),
+        Ok((plan, child)) => {
+            let share = Share {
+                is_skipped,
+                is_whole: parent.is_whole || stage.session.selection.has(apply, &parent.world),
+                is_applied: !is_skipped
+                    && parent.will_run(apply)
+                    && child.mode.changes() == run.mode.changes(),
+            };
+            Content::Read(listed(&plan, &child, place.clone(), share, stage))
+        }
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),
         Err(_) if !is_remote(name) && matches!(kind(name, &env, &*stage.host), Ok(None)) => {
             Content::Unknown(Gap::Missing)

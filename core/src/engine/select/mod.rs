@@ -24,6 +24,8 @@ use crate::value::{NameMap, Text};
 #[derive(Debug, Default)]
 pub(super) struct Selection {
     references: Vec<Text>,
+    /// Whether the outermost manifest has a resource that is not selected.
+    leaves_out: bool,
     /// The child manifests that were read ahead, by the index path of their `apply`.
     children: NameMap<Surveyed>,
     /// Whether the latest `apply` is selected, and with it everything below.
@@ -47,10 +49,16 @@ impl Selection {
         !self.references.is_empty()
     }
 
+    /// As [`Selection::is_partial`], but false if the references select the whole site.
+    pub(super) fn leaves_out(&self) -> bool {
+        self.is_partial() && self.leaves_out
+    }
+
     /// The same selection, for another session.
     pub(super) fn unread_copy(&self) -> Self {
         Self {
             references: self.references.clone(),
+            leaves_out: self.leaves_out,
             ..Self::default()
         }
     }
@@ -60,7 +68,9 @@ impl Selection {
         self.is_partial() && (run.within.is_none() || !self.is_all_below)
     }
 
-    fn has(&self, resource: &Planned, world: &World) -> bool {
+    /// Whether a reference matches the resource itself.
+    pub(super) fn has(&self, resource: &Planned, world: &World) -> bool {
+        need!("select", true);
         let mut references = self.references.iter();
         references.any(|reference| pattern::matches(reference, resource, world))
     }

@@ -78,6 +78,8 @@ impl Stage<'_> {
             survey.manifest(plan, "", false, run, self);
         }
         survey.require_matches()?;
+        let mut all = plan.resources.iter();
+        selection.leaves_out = !all.all(|resource| selection.has(resource, &plan.world));
         self.session.selection = selection;
         Ok(())
     }

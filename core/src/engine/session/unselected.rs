@@ -3,7 +3,7 @@
 //! Such a resource does not meet a `require`. It is not a failure either, which would postpone the
 //! refreshes that are due.
 
-use super::Session;
+use super::{Names, Session};
 use crate::engine::{Event, wildcard};
 use crate::resource::{Common, Identity, Reference, Type};
 use crate::roster::aliases_of;
@@ -48,6 +48,15 @@ impl Session {
                 .filter(is_missing)
         };
         Reference::parse(name?.clone())
+    }
+
+    /// Whether each `require` of a later resource is sure to name nothing that is left out.
+    /// `coming` names the resources of its manifest that run before it.
+    pub(in crate::engine) fn will_meet(&self, resource: &Common, coming: &Names) -> bool {
+        resource.require.iter().all(|written| {
+            coming.has(written.as_str())
+                || self.knows(written) && self.unselected(written).is_none()
+        })
     }
 
     /// Whether the nearest role that has a resource of this name has run all of them. Several roles

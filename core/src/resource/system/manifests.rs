@@ -8,6 +8,7 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::managed::with_parents;
@@ -47,8 +48,13 @@ pub(crate) struct Manifest {
     /// See [`World::for_paths`].
     pub(crate) world: World,
     /// The resources that `control` does not rule out, and the [seeds](is_seed) that it rules out
-    /// only in the present state of the machine.
+    /// only in the present state of the machine. Sweeps spare all of them, but a guard that relies
+    /// on one must ask [`Manifest::will_run`].
     pub(crate) resources: Vec<Planned>,
+    /// The [`address`] of each resource that may not get its turn.
+    pub(crate) idle: BTreeSet<usize>,
+    /// Whether all resources of the manifest and its descendants are selected.
+    pub(crate) is_whole: bool,
     /// Whether such a `control` skips the whole manifest, so that only its seeds are listed.
     pub(crate) is_skipped: bool,
     /// All `apply` resources, each with its index in the manifest.
@@ -95,6 +101,11 @@ pub(crate) fn is_seed(resource: &Planned) -> bool {
     replace.is_some_and(|node| node.text() != Some("true"))
 }
 
+/// The memory address that identifies a resource while its manifest is listed.
+pub(crate) fn address(resource: &Planned) -> usize {
+    Arc::as_ptr(&resource.common).addr()
+}
+
 impl Child {
     fn is_in(&self, directory: &str) -> bool {
         let name = &self.apply.common.name;
@@ -107,6 +118,13 @@ impl Manifest {
     /// The index path, such as `3/0/`, of the `apply` at `index` in this manifest.
     pub(crate) fn place_of(&self, index: usize) -> Text {
         format!("{}{index}/", self.place).into()
+    }
+
+    /// Whether one of the manifest's resources gets its turn, unless something fails. Ruled out are
+    /// those that `control` skips for now, those of a later manifest that may change nothing, and
+    /// those that are not selected or may require such a resource.
+    pub(crate) fn will_run(&self, resource: &Planned) -> bool {
+        !self.idle.contains(&address(resource))
     }
 
     /// The resources whose `ensure` is not `absent`.
@@ -231,7 +249,7 @@ impl Manifests {
     pub(crate) fn ahead(&self) -> impl Iterator<Item = &Rc<Manifest>> {
         let children = self.children.iter();
         children.filter_map(|(_, child)| match &child.content {
-            Content::Read(manifest) if !child.is_final && !manifest.is_skipped => Some(manifest),
+            Content::Read(manifest) if !child.is_final => Some(manifest),
             Content::Read(_) | Content::None | Content::Unknown(_) => None,
         })
     }

@@ -91,7 +91,8 @@ impl Rival {
         let manifests = known.run.manifests.borrow();
         manifests.all().any(|manifest| {
             let mut of_file = manifest.resources.iter().filter(is_of_file);
-            of_file.any(|resource| removes(resource, &manifest.world))
+            of_file
+                .any(|resource| manifest.will_run(resource) && removes(resource, &manifest.world))
         })
     }
 }

@@ -61,16 +61,23 @@ struct Entry {
 pub(crate) struct Declared {
     pub(super) common: Arc<Common>,
     pub(super) wanted: Package,
-    pub(super) is_finished: bool,
+    is_finished: bool,
+    will_run: bool,
 }
 
 impl Declared {
-    fn of(resource: &Ready) -> Option<Self> {
+    fn of(resource: &Ready, will_run: bool) -> Option<Self> {
         Some(Self {
             common: resource.common.clone(),
             wanted: resource.own::<Package>()?.clone(),
             is_finished: false,
+            will_run,
         })
+    }
+
+    /// Whether the resource's turn is still to come.
+    pub(super) fn is_ahead(&self) -> bool {
+        self.will_run && !self.is_finished
     }
 
     fn may_belong_to(&self, manager: &Manager) -> bool {
@@ -82,10 +89,10 @@ impl Declared {
 impl Known {
     /// Registers a resource that will be managed. A manifest's resources are registered in reverse
     /// order.
-    pub(crate) fn declare(&self, resource: &Ready) {
+    pub(crate) fn declare(&self, resource: &Ready, will_run: bool) {
         self.update(&resource.common.name, &mut |entry| {
             if entry.declared.as_ref().is_none_or(|it| it.is_finished) {
-                entry.declared = Declared::of(resource);
+                entry.declared = Declared::of(resource, will_run);
             }
         });
     }
@@ -99,11 +106,11 @@ impl Known {
             for resource in manifest.resources.iter().rev() {
                 if resource.kind.name == Package::NAME
                     && names.insert(resource.common.name.clone())
-                    && let Ok(resource) = resource.preview(&manifest.world, host)
+                    && let Ok(ready) = resource.preview(&manifest.world, host)
                 {
                     // Register the name, since rpm is queried for all names at once.
                     self.update(&resource.common.name, &mut |_| {});
-                    found.extend(Declared::of(&resource));
+                    found.extend(Declared::of(&ready, manifest.will_run(resource)));
                 }
             }
         }

@@ -187,7 +187,10 @@ impl Behaviour for Package {
         if &*resource.common.name != ALL
             && let Some(package) = resolve(resource)
         {
-            known.packages.declare(&package);
+            let manifests = known.run.manifests.borrow();
+            let mut running = manifests.running.last().into_iter();
+            let will_run = running.all(|manifest| manifest.will_run(resource));
+            known.packages.declare(&package, will_run);
         }
     }
 

@@ -108,9 +108,9 @@ fn download_one(
     let Some(change) = change.filter(|_| !scope.known.downloaded.borrow().contains(name)) else {
         return Ok(());
     };
-    if other.is_finished {
+    if !other.is_ahead() {
         let text = "it is not installed: in the manifest, put the package to remove before its \
-             replacement";
+             replacement, and apply both";
         return Err(Error::invalid(text));
     }
     // Check that the package exists: for an unknown name, apk downloads nothing but exits with 0.

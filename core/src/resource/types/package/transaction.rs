@@ -58,7 +58,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     let answers = debconf::prepare(changes, &transaction.others, scope, host)?;
     let mut reached = transaction.others.clone();
     let is_cheap = scope.database(host).is_cheap();
-    reached.retain(|it| is_cheap && it.is_finished && guard::is_reached(it, scope, host));
+    reached.retain(|it| is_cheap && !it.is_ahead() && guard::is_reached(it, scope, host));
     let output = transaction.persist(host);
     let released = match &output {
         Ok(output) if output.code == 0 => world::release(&transaction.changes, host),
@@ -212,12 +212,8 @@ impl Transaction<'_> {
     /// The change that `other` needs, if that resource has not run yet and may join this
     /// transaction.
     fn early_change(&self, other: &Declared, host: &dyn Host) -> Option<Change> {
-        let Declared {
-            common,
-            wanted,
-            is_finished,
-        } = other;
-        if *is_finished || common.require.iter().any(|it| it.kind() != Package::NAME) {
+        let Declared { common, wanted, .. } = other;
+        if !other.is_ahead() || common.require.iter().any(|it| it.kind() != Package::NAME) {
             return None;
         }
         let seen = State::read(wanted, &common.name, self.scope, host).ok()?;

@@ -10,7 +10,7 @@ use super::key_file::KeyFile;
 use super::{State, User};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::system::manifests::Manifest;
+use crate::resource::system::manifests::{Manifest, is_seed};
 use crate::resource::system::text_file;
 use crate::resource::{Common, Context, Known, Planned, Ready};
 use crate::text::lines;
@@ -87,7 +87,7 @@ enum Side {
     Later,
 }
 
-/// Whether a resource on one side of the current one passes `test`.
+/// Whether a resource that runs on one side of the current one passes `test`.
 fn any_on(
     side: Side,
     cx: &Context<'_, User>,
@@ -97,9 +97,11 @@ fn any_on(
     let manifests = cx.known.run.manifests.borrow();
     let has_one = |manifest: &Manifest, resources: &[Planned]| {
         resources.iter().any(|resource| {
-            resource
-                .preview(&manifest.world, host)
-                .is_ok_and(|ready| test(&ready))
+            // An earlier seed is judged by the file that it has left.
+            (manifest.will_run(resource) || side == Side::Earlier && is_seed(resource))
+                && resource
+                    .preview(&manifest.world, host)
+                    .is_ok_and(|ready| test(&ready))
         })
     };
     let in_begun = manifests.begun.iter().any(|manifest| {
