@@ -152,7 +152,10 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         let (common, outlook) = (&resource.common, outlook(resource, &env));
         let is_listed = match outlook {
             Outlook::MayRun if !share.is_skipped => true,
-            Outlook::MayRun | Outlook::NotNow => is_seed(resource),
+            // A resource that is left out might have made the `control` true.
+            Outlook::MayRun | Outlook::NotNow => {
+                is_seed(resource) || leaves_out && &*common.ensure != "absent"
+            }
             Outlook::Never => false,
         };
         resources.extend(is_listed.then(|| resource.clone()));

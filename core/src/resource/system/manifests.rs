@@ -48,8 +48,8 @@ pub(crate) struct Manifest {
     /// See [`World::for_paths`].
     pub(crate) world: World,
     /// The resources that `control` does not rule out, and the [seeds](is_seed) that it rules out
-    /// only in the present state of the machine. Sweeps spare all of them, but a guard that relies
-    /// on one must ask [`Manifest::will_run`].
+    /// only in the present state of the machine; with `--select`, not only the seeds. Sweeps spare
+    /// all of them, but a guard that relies on one must ask [`Manifest::will_run`].
     pub(crate) resources: Vec<Planned>,
     /// The [`address`] of each resource that may not get its turn.
     pub(crate) idle: BTreeSet<usize>,
