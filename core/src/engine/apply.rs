@@ -54,10 +54,14 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
 
         stop.count(&event);
         tally.count(&event);
+        // In a whole run, only a failure leaves a requirement unmet. What stops after a failure
+        // must stop here too.
+        let is_refused = select::has_refused(&event, stage);
+        tally.failed += u64::from(is_refused);
         stage.session.end_step(resource, at, &event);
         references::warn_of_wildcards(resource, &event, stage);
         report_step(resource, &event, run, stage);
-        if event.outcome.failed && ends_after_failure(plan, run, stage) {
+        if (event.outcome.failed || is_refused) && ends_after_failure(plan, run, stage) {
             break;
         }
     }
@@ -114,7 +118,7 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     let saved = stage.session.record(event, &mut *stage.host);
     stage.warn_if_unsaved(saved);
     stage.session.read_ahead.is_outdated |= event.outcome.changed && !event.noop;
-    if event.outcome.failed {
+    if event.outcome.failed || select::has_refused(event, stage) {
         let title = event.without(&stage.private()).title();
         stage.session.known.run.managed.add_failure(title);
     }

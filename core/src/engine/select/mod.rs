@@ -183,6 +183,12 @@ pub(super) fn refuses(written: &Reference, event: &mut Event, stage: &mut Stage<
     true
 }
 
+/// Whether a resource was skipped because it requires one that was left out.
+pub(super) fn has_refused(event: &Event, stage: &Stage<'_>) -> bool {
+    let mut unmet = event.unmet.iter();
+    unmet.any(|missing| stage.session.unselected(missing).is_some())
+}
+
 /// Names the subscribers that were left out and need a refresh. Called at the end of the run, since
 /// a later resource of the same name can still trigger a subscriber.
 pub(super) fn warn_of_refreshes(run: &Run, stage: &mut Stage<'_>) {
