@@ -161,7 +161,7 @@ fn record(resource: &Planned, index: usize, run: &Run, stage: &mut Stage<'_>) ->
     stage.session.begin_step(resource, index);
     stage.session.end_step(resource, index, &event);
     stage.session.known.end_resource(resource, true);
-    stage.session.record_uncounted(&event);
+    stage.session.record_uncounted(&event, &resource.common);
     stage.observer.left_out();
     event
 }

@@ -5,15 +5,19 @@
 
 use super::{Names, Session};
 use crate::engine::{Event, wildcard};
-use crate::resource::{Common, Identity, Reference, Type};
+use crate::resource::{Common, Identity, Reference, Type, contents};
 use crate::roster::aliases_of;
 use crate::text::secret::hide_user_info;
 use crate::value::Text;
 
 impl Session {
     /// Lets references find a resource, without counting it in the summary of the run.
-    pub(in crate::engine) fn record_uncounted(&mut self, event: &Event) {
-        self.remember(&event.record(), event.noop, &Identity::default);
+    pub(in crate::engine) fn record_uncounted(&mut self, event: &Event, common: &Common) {
+        let record = event.record();
+        self.remember(&record, event.noop, &Identity::default);
+        if contents::name(event.kind, common).is_some() {
+            self.remember_contents(&record, false, event.noop);
+        }
     }
 
     /// Notes in all running manifests that a resource was left out.
