@@ -27,6 +27,7 @@ mod route;
 mod save;
 mod store;
 mod subscribers;
+mod twins;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -41,6 +42,7 @@ use self::redaction::{IMAGE, Redacted};
 use self::route::{Application, Index};
 use self::store::Store;
 use self::subscribers::{Followed, Subscriber};
+use self::twins::Twin;
 use super::{Event, Note, Observer, Plan, Run, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Result;
@@ -95,6 +97,8 @@ pub(super) struct Pending {
     by_address: BTreeMap<usize, usize>,
     /// The indices of the subscribers, by each name that they subscribe to.
     by_name: NameMap<Vec<usize>>,
+    /// The resources that `--select` has left out, by the thing that they manage.
+    twins: NameMap<Vec<Twin>>,
     /// The old-style names of subscribers; `None` unless a record of ccm 0.3.0 or earlier exists.
     numbered: Option<Numbered>,
     /// The routes of the child manifests not yet read.
@@ -137,6 +141,8 @@ pub(super) struct Change {
     /// Whether the resource is declared directly in the manifest, rather than in one of its
     /// children.
     is_origin: bool,
+    /// Whether another resource has made the change, so that no history has it. See [`twins`].
+    is_of_twin: bool,
     /// The subscriptions that were handled after the change.
     done: BTreeSet<Text>,
     /// The [`Subscriber::served_as`] of those subscriptions.
@@ -400,7 +406,7 @@ impl Pending {
         found
     }
 
-    /// Whether an earlier run has left a refresh of `resource` pending.
+    /// Whether an earlier run, or a change to a twin, has left a refresh of `resource` pending.
     pub(super) fn is_due(&self, resource: &Arc<Common>) -> bool {
         let Some(&at) = self.by_address.get(&address(resource)) else {
             return false;
@@ -410,6 +416,12 @@ impl Pending {
             return true;
         }
         subscriber.followed.iter().any(|(name, followed)| {
+            if !self.twins.is_empty()
+                && let Some(change) = self.change(&scoped(&followed.scope.route, name))
+                && change.is_of_twin
+            {
+                return true;
+            }
             let others = self.others.iter().map(|(_, changes)| changes);
             let all = others.chain(followed.is_left.then_some(&self.left));
             all.filter_map(|changes| changes.get(name))
@@ -472,13 +484,15 @@ impl Pending {
         if self.subscribers.is_empty() && self.unread.is_empty() {
             return Ok(());
         }
-        let (mut changing, mut own) = (Vec::new(), names(resource.kind, &resource.common));
+        let mut own = names(resource.kind, &resource.common);
         own.retain(|name| changes_contents || !contents::is_name(name));
         self.latest.clear();
+        let mut changing = self.change_twins(resource, changes_contents);
         for origin in (0..self.open.len()).rev() {
             for name in own {
                 for depth in 0..=origin {
-                    self.add_change(&name, depth, depth == origin);
+                    let scope = self.open[depth].application.route.clone();
+                    self.add_change(&name, &scope, depth == origin);
                     self.follow_earlier_name(&name, depth, number);
                 }
                 changing.push((name, self.open[origin].application.route.clone()));
@@ -488,19 +502,20 @@ impl Pending {
         self.write_ahead(changing, (resource, plan), files)
     }
 
-    /// Records a change to `name` in the manifest at `depth`. Subscribers that were refreshed for
-    /// an earlier change to `name` need another refresh.
-    fn add_change(&mut self, name: &str, depth: usize, is_origin: bool) {
-        let key = scoped(&self.open[depth].application.route, name);
+    /// Records a change to `name` in the manifest with the route `scope`. Subscribers that were
+    /// refreshed for an earlier change to `name` need another refresh.
+    fn add_change(&mut self, name: &str, scope: &str, is_origin: bool) -> &mut Change {
+        let key = scoped(scope, name);
         let is_origin = is_origin || self.change(&key).is_some_and(|it| it.is_origin);
         if self.changed.get(&key).is_none() {
             self.keys_by_name.or_default(name).push(key.clone());
         }
-        let before = self.changed.or_default(&key).replace(Change {
+        let change = self.changed.or_default(&key);
+        self.latest.push((key, change.take()));
+        change.insert(Change {
             is_origin,
             ..Change::default()
-        });
-        self.latest.push((key, before));
+        })
     }
 
     /// Subscribes wildcard subscribers that have already run to `name`, if their pattern matches

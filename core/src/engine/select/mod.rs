@@ -139,6 +139,10 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
             (behaviour.on_read)(resource, &resolve, known);
         }
         (behaviour.on_left_out)(resource, &resolve, known);
+        stage
+            .session
+            .pending
+            .leave_out(resource, &|| resolve(resource));
         if !common.subscribe.is_empty() {
             let subscriber = Subscriber {
                 resource: resource.clone(),

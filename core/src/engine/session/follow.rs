@@ -114,10 +114,10 @@ impl Session {
         self.index = index;
         for written in &resource.common.subscribe {
             let depth = self.depth_of(written.as_str());
-            let (count, named) = (
-                self.history_at(depth).len(),
-                &self.named(core::slice::from_ref(written)),
-            );
+            let count = self.history_at(depth).len();
+            let mut named = self.named(core::slice::from_ref(written));
+            self.add_unselected_matches(written, &mut named);
+            let named = &named;
             self.pending.follow(
                 resource,
                 &Resolved {

@@ -3,6 +3,8 @@
 //! Such a resource does not meet a `require`. It is not a failure either, which would postpone the
 //! refreshes that are due.
 
+use alloc::borrow::Cow;
+
 use super::{Names, Session};
 use crate::engine::{Event, wildcard};
 use crate::resource::{Common, Identity, Reference, Type, contents};
@@ -61,6 +63,24 @@ impl Session {
             coming.has(written.as_str())
                 || self.knows(written) && self.unselected(written).is_none()
         })
+    }
+
+    /// Adds the resources that a wildcard subscription matches, and that were left out. A selected
+    /// resource may still change what they manage. A path needs no help, since all roles share it.
+    pub(super) fn add_unselected_matches(
+        &self,
+        written: &Reference,
+        named: &mut Cow<'_, [Reference]>,
+    ) {
+        if self.selection.is_partial()
+            && self.is_wildcard(written)
+            && !written.name().starts_with('/')
+        {
+            let names = wildcard::matching(&self.history_of(written).unselected, written.as_str());
+            named
+                .to_mut()
+                .extend(names.filter_map(|name| Reference::parse(name.clone())));
+        }
     }
 
     /// Whether the nearest role that has a resource of this name has run all of them. Several roles
