@@ -62,6 +62,12 @@ pub(crate) trait Behaviour: Resource {
 
     /// Called in place of the step of a resource that is not selected.
     fn on_left_out(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
+
+    /// Whether the step of a resource that is not selected would report a change that an earlier
+    /// resource has made for it.
+    fn has_changed_early(_resource: &Planned, _known: &Known, _host: &dyn Host) -> bool {
+        false
+    }
 }
 
 /// Evaluates a resource ahead of time, if it is managed.
@@ -84,6 +90,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &Known),
     pub(crate) on_end: fn(&Planned, bool, &Known),
     pub(crate) on_left_out: fn(&Planned, &Resolve<'_>, &Known),
+    pub(crate) has_changed_early: fn(&Planned, &Known, &dyn Host) -> bool,
 }
 
 impl BehaviourTable {
@@ -106,6 +113,7 @@ impl BehaviourTable {
             on_begin: R::on_begin,
             on_end: R::on_end,
             on_left_out: R::on_left_out,
+            has_changed_early: R::has_changed_early,
         }
     }
 
@@ -120,6 +128,7 @@ impl BehaviourTable {
             on_begin: |_, _, _| {},
             on_end: |_, _, _| {},
             on_left_out: |_, _, _| {},
+            has_changed_early: |_, _, _| false,
             ..self
         }
     }

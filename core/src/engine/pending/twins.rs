@@ -10,6 +10,9 @@ use alloc::vec::Vec;
 
 use super::{Pending, names};
 use crate::collect::CollectSmall;
+use crate::engine::Plan;
+use crate::error::Result;
+use crate::host::Files;
 use crate::need;
 use crate::resource::{Common, Identity, Planned, Ready, Type, contents};
 use crate::value::Text;
@@ -32,6 +35,21 @@ impl Pending {
             let twin = routes.zip(callers.chain([names(kind, common)]));
             self.twins.or_default(&key).push(twin.collect_small());
         }
+    }
+
+    /// Records that the transaction of an earlier resource has changed one that is left out.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub(in crate::engine) fn change_left_out(
+        &mut self,
+        resource: &Ready,
+        plan: &Plan,
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        let changing = self.change_twins(resource, false);
+        self.latest.clear();
+        self.write_ahead(changing, (resource, plan), files)
     }
 
     /// Records a change for each twin of `resource`. Returns their names, each with the route of

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use self::survey::{Child, Surveyed};
 use super::announce::{self, Outlook};
-use super::{Event, Note, Plan, Run, Stage, control, limit, nested, references, step};
+use super::{Event, Note, Plan, Run, Stage, control, limit, nested, pending, references, step};
 use crate::need;
 use crate::render::World;
 use crate::resource::{Planned, Reference};
@@ -150,6 +150,16 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
                 is_dry: run.mode.noop,
             };
             stage.session.selection.subscribers.push(subscriber);
+        }
+        if run.mode.changes()
+            && (behaviour.has_changed_early)(resource, &stage.session.known, host)
+            && let Some(ready) = resolve(resource)
+        {
+            let saved = stage
+                .session
+                .pending
+                .change_left_out(&ready, plan, &mut *stage.host);
+            pending::warn(saved, stage.observer);
         }
     }
     record(resource, index, run, stage);

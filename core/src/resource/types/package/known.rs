@@ -153,6 +153,20 @@ impl Known {
         declared.is_some_and(|it| !it.wanted.ensure.removes())
     }
 
+    /// What the manifests want of a package, with the manager of this run's transactions. `None` if
+    /// no transaction can have changed the package.
+    pub(super) fn after_transaction(&self, name: &str) -> Option<(Package, Scope<'_>)> {
+        let manager = self.original.borrow().last()?.manager;
+        let declared = self.entries.borrow().get(name)?.declared.clone()?;
+        let scope = Scope {
+            manager,
+            known: self,
+        };
+        declared
+            .may_belong_to(manager)
+            .then_some((declared.wanted, scope))
+    }
+
     pub(super) fn set_early(&self, name: &Text, verb: Verb) {
         self.update(name, &mut |entry| entry.early = Some(verb));
     }

@@ -199,6 +199,27 @@ impl Behaviour for Package {
             known.packages.finish(&resource.common, is_skipped);
         }
     }
+
+    fn has_changed_early(
+        resource: &Planned,
+        known: &crate::resource::Known,
+        host: &dyn Host,
+    ) -> bool {
+        crate::need!("select", false);
+        let name = &resource.common.name;
+        known
+            .packages
+            .after_transaction(name)
+            .is_some_and(|(wanted, scope)| {
+                let seen = State {
+                    found: names::installed(name, scope, host).into_iter().next(),
+                    ..State::empty(scope.manager)
+                };
+                let version = seen.installed().map(|found| found.version.clone());
+                action::version_before(name, &seen, scope) != version
+                    && action::done_earlier(&wanted, name, &seen, scope).is_some()
+            })
+    }
 }
 
 impl Resource for Package {
