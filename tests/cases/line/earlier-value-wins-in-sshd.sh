@@ -40,6 +40,7 @@ given "$yes" 'Include sshd_config.d/*.conf'; loses $main:1 "${yes,,}"
 site "$(set_line "  $no")"
 given "$yes" 'Match User git' '  X11Forwarding no'; wins "${no,,}"
 given 'Match User git' "  $yes"; loses $main:2 "${yes,,}"
+given "$yes"; site "$(set_line 'Match User git')" "$(set_line "  $no")"; wins "${no,,}"
 
 # Old names, and keywords whose later lines count.
 given 'KbdInteractiveAuthentication no'; site "$(set_line 'ChallengeResponseAuthentication yes')"; loses $main:1 'kbdinteractiveauthentication no'

@@ -289,6 +289,10 @@ impl Resource for Line {
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
         let overridden = || {
+            // A dry run has not added the `Match` line that begins this line's block.
+            if cx.occasion.noop && cx.known.with_match.borrow().contains(self.path(cx)) {
+                return None;
+            }
             let mut all = self.preferred_lines(cx.common, cx.known, host).into_iter();
             let winner = all.find(|line| !line.is_removed(cx.known, host))?;
             Some(format!(
