@@ -18,6 +18,10 @@ apply 'user: [ann: {}]'; owns ann /home/ann
 apply 'user: [bob: {ensure: absent}]' 'group: [cid: {}]' 'user: [cid: {}]'; is_apart cid /home/bob
 apply 'group: [bob: {}]' 'user: [bob: {}]'; owns bob /home/bob
 
+# A private group that the manifest declares has another number than its user.
+apply 'group: [max: {}]' 'user: [max: {group: max}]'; apply 'user: [max: {ensure: absent}]' 'group: [max: {ensure: absent}]'
+apply 'group: [ned: {}]' 'user: [ned: {group: ned}]'; is_apart ned /home/max
+
 leaves daemon1 'system: true'; apply 'user: [daemon2: {system: true}]'; is_apart daemon2 /home/daemon1
 
 # A home that is a symlink, and whose group has another number than its owner.

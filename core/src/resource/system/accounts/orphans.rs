@@ -72,9 +72,14 @@ impl Orphans {
                 .iter()
                 .filter(|[uid, _]| self.process_of(*uid, host).is_some()),
         );
+        // A private group has the number of its user, unless it was created by itself.
+        let is_private = |&[uid, gid]: &Ids| {
+            let is_shared = |other: &Ids| other[0] != uid && other[1] == gid;
+            uid == gid || host.user_name(uid).is_none() && !owners.iter().any(is_shared)
+        };
         let avoided = owners
             .iter()
-            .filter(|[uid, gid]| file == File::Passwd || uid == gid);
+            .filter(|ids| file == File::Passwd || is_private(ids));
         let mut ids: BTreeSet<u32> = avoided.flatten().copied().collect_small();
         let own = owner(&home, host);
         for id in own.iter().flatten() {
