@@ -43,6 +43,10 @@ impl Room {
     }
 
     /// Measures a directory. `is_first` means that small sites go there too.
+    #[allow(
+        clippy::useless_conversion,
+        reason = "32-bit targets have narrower fields"
+    )]
     fn of(directory: &Path, is_first: bool) -> Option<Self> {
         let disk = statvfs(directory).ok()?;
         let mut free = crate::files::free(directory).ok()?;
