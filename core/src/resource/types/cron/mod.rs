@@ -197,6 +197,7 @@ impl Resource for Cron {
                 .and_then(|_| self.key(false))
                 .filter(|_| !has_own_file),
             line: line.transpose().ok()?,
+            digest: None,
         };
         let table = Table::of(&Rc::new(old.into()));
         Some(if table.is_right(&job) {

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::daemon::FOLDER;
-use super::table::{Job, Table, command_of};
+use super::table::{Job, Table, command_of, digest_of};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::system::crontabs::announce;
@@ -48,19 +48,24 @@ impl<'a> Place<'a> {
             gid: Some(0),
             mode: Some(mode),
         };
-        Ok(Self {
+        let mut place = Self {
             table: file.document(known, host)?,
             job: Job {
                 name,
                 has_own_file: owner.is_none(),
                 line: None,
                 key: None,
+                digest: None,
             },
             path,
             file,
             has_secret: false,
             owner,
-        })
+        };
+        if place.job.has_own_file && !place.has_job() && place.table.has_jobs() {
+            place.job.digest = place.digests(host).lines().next().map(Into::into);
+        }
+        Ok(place)
     }
 
     /// Keeps other users from reading the file, also if it exists already.
@@ -161,10 +166,7 @@ impl<'a> Place<'a> {
         let Some(line) = &self.job.line else {
             return host.remove(path);
         };
-        let (new, old) = (
-            sha256(command_of(line).as_bytes()) + "\n",
-            self.digests(host),
-        );
+        let (new, old) = (digest_of(line) + "\n", self.digests(host));
         let all = [&new, old.strip_prefix(&*new).unwrap_or(&old)].concat();
         host.write_state(path, &all.as_bytes()[..all.len().min(RECORDED)])
     }

@@ -15,8 +15,8 @@ use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::Deltas;
 use crate::resource::system::document::{Bytes, Document};
-use crate::text::lines;
 use crate::text::pieces::Pieces;
+use crate::text::{lines, sha256};
 use crate::value::NameMap;
 
 /// A parsed crontab.
@@ -39,6 +39,8 @@ pub(super) struct Job<'a> {
     pub(super) line: Option<String>,
     /// The key of the unmarked lines that are adopted.
     pub(super) key: Option<String>,
+    /// The digest of the command that ccm wrote last. It tells the job from lines added since.
+    pub(super) digest: Option<String>,
 }
 
 impl Document for Table {
@@ -115,14 +117,22 @@ impl Table {
         }
     }
 
-    /// Finds an unmarked job in `/etc/cron.d/NAME`. If the file has several lines, picks the exact
-    /// match, or the only line with the same user and command.
+    /// Finds an unmarked job in `/etc/cron.d/NAME`. If the file has several lines, picks the only
+    /// line with the command that ccm wrote last, else the exact match or the only line with the
+    /// same user and command.
     fn unmarked(&self, job: &Job<'_>) -> Option<usize> {
         if is_lone_job(&self.to_bytes()) {
             return Some(0);
         }
-        let wanted = job.line.as_deref()?;
         let text = |at: &usize| lines::text(self.lines.get(*at));
+        if let Some(digest) = &job.digest {
+            let mut own = (0..self.lines.len())
+                .filter(|at| is_job(&text(at)) && digest_of(&text(at)) == *digest);
+            if let (Some(only), None) = (own.next(), own.next()) {
+                return Some(only);
+            }
+        }
+        let wanted = job.line.as_deref()?;
         let is_similar =
             |at: &usize| is_job(&text(at)) && after_schedule(&text(at)).eq(after_schedule(wanted));
         match &*(0..self.lines.len())
@@ -308,6 +318,11 @@ fn after_schedule(line: &str) -> impl Iterator<Item = &str> {
 pub(super) fn command_of(line: &str) -> String {
     let words: Vec<&str> = after_schedule(line).skip(1).collect_small();
     words.join(" ")
+}
+
+/// The digest of the command of a line in `/etc/cron.d`.
+pub(super) fn digest_of(line: &str) -> String {
+    sha256(command_of(line).as_bytes())
 }
 
 const MARK: &str = "# ccm ";
