@@ -307,7 +307,7 @@ impl Check {
             record.insert("facts", files.collect_small::<Vec<_>>());
             if let Some(site) = problem::places(&finding.error).first() {
                 let position = site.position();
-                record.insert("file", site.source.name());
+                record.insert("file", &*hide_credentials(site.source.name()));
                 record.insert("line", u64::from(position.line));
                 record.insert("column", u64::from(position.column));
             }
