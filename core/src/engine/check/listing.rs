@@ -14,8 +14,8 @@ use crate::manifest::Item;
 use crate::render::{Env, Target, has_expression};
 use crate::resource::property::read::Reading;
 use crate::resource::things::{Detail, Things, has_things, outline};
-use crate::resource::{Planned, Ready, Type};
-use crate::span::Source;
+use crate::resource::{Common, Planned, Ready, Type};
+use crate::span::{Site, Source};
 
 /// Follows a check. The check knows only this trait, so a build without `--since` lacks the rest.
 pub(super) trait Listener {
@@ -25,6 +25,8 @@ pub(super) trait Listener {
     fn restart(&mut self);
     /// Called for each resource that may run. `ready` is `None` if it could not be evaluated.
     fn resource(&mut self, resource: &Planned, ready: Option<&Ready>, cx: &Context<'_>);
+    /// Called for each resource that its `control` skips.
+    fn skipped(&mut self, resource: &Common, cx: &Context<'_>);
     /// Called after the resources of an item. `is_read` says whether all of them were read.
     fn item(&mut self, item: &Item, is_read: bool, source: &Source, cx: &Context<'_>);
 }
@@ -49,6 +51,8 @@ pub(super) struct Lister {
     /// The number of resources that were read again as outlines.
     outlined: usize,
     is_incomplete: bool,
+    /// The first resource of the old revision that is skipped for facts that are only a sample.
+    pub(super) skipped: Option<Site>,
 }
 
 impl Listener for Lister {
@@ -72,6 +76,19 @@ impl Listener for Lister {
                 self.is_incomplete |= resource.kind.name == "apply";
                 cx.forget_errors();
             }
+        }
+    }
+
+    fn skipped(&mut self, resource: &Common, cx: &Context<'_>) {
+        let Some(control) = &resource.control else {
+            return;
+        };
+        let mut conditions = control.when.iter().chain(&control.unless);
+        if self.is_old
+            && cx.target.has_sample_facts
+            && conditions.any(|test| test.expression.to_ascii_lowercase().contains("facts"))
+        {
+            self.skipped.get_or_insert_with(|| resource.site.clone());
         }
     }
 

@@ -525,7 +525,10 @@ impl<'a> Walk<'a> {
         }
         let is_managed = self.with_slips(is_managed, &common.site, env);
         match self.step(resource, is_managed) {
-            Some(false) => self.earlier.has_skipped_child |= resource.kind.name == "apply",
+            Some(false) => {
+                self.earlier.has_skipped_child |= resource.kind.name == "apply";
+                self.tell(env, run, |listener, cx| listener.skipped(common, cx));
+            }
             is_managed if self.leaves_to_its_turn(resource, is_managed.is_none(), env) => {
                 let findings = core::mem::take(&mut self.check.findings);
                 let indices = core::mem::take(&mut self.check.indices);

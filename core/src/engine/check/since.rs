@@ -20,7 +20,7 @@ use crate::value::NameMap;
 #[derive(Debug, Default)]
 pub struct Since {
     dropped: Vec<Dropped>,
-    /// The index in `dropped` of each resource, by its name and cx.
+    /// The index in `dropped` of each resource, by its name and position.
     indices: NameMap<usize>,
     /// What could not be compared.
     unchecked: Check,
@@ -115,6 +115,12 @@ impl Since {
         let machine = (host, side.load);
         let is_whole =
             (side.check).walk(side.loaded, side.run, is_sample, machine, Some(&mut lister));
+        if let Some(site) = lister.skipped.take() {
+            let text = "what stays on other machines: `control` is false with this machine's \
+                        facts; give theirs with --facts";
+            self.unchecked
+                .add(Error::invalid(text).at(site), false, false);
+        }
         let things = lister.finish().filter(|_| is_whole);
         if things.is_none() {
             self.add_unlisted(side.loaded.source.name());
