@@ -24,6 +24,13 @@ drops 'exec: {name: /bin/false}, hostname: {name: a}, timezone: {name: UTC}, pac
 drops 'link: {name: /etc/localtime, target: /usr/share/zoneinfo/UTC}' 'timezone: {name: UTC}'
 drops 'service: {name: a}, service: {name: b.service}, service: {name: c, ensure: stopped, enable: false}' 'service: {name: b, ensure: stopped}' service#a
 drops 'module: {name: a-b}, sysctl: {name: vm/swappiness, value: "1"}' 'module: {name: a_b}, sysctl: {name: vm.swappiness, value: "2"}'
+swappiness() { echo "sysctl: {name: vm.swappiness, $1}"; }
+own='file: /etc/sysctl.d/own.conf'
+drops "$(swappiness "value: '1', $own")" "$(swappiness 'ensure: absent')" sysctl#vm.swappiness
+drops "$(swappiness "value: '1', $own")" "$(swappiness "ensure: absent, $own")"
+drops "$(swappiness "value: '1', $own")" "$(swappiness "value: '2'")"
+drops "$(swappiness "value: '1', $own")" 'file: {name: /etc/sysctl.d/own.conf, ensure: absent}'
+drops "$(swappiness "value: '60', persist: false"), $(swappiness "ensure: absent, $own")" ''
 drops 'swap: {name: /dev/sdb}, swap: {name: /srv/swap, size: 1M}' 'swap: {name: "*", ensure: absent}' swap#/srv/swap
 says 'the file is no longer managed, and stays (old/m.yaml:3)'
 app() { echo "archive: {name: /opt/app-$1.tgz, ensure: present, url: 'https://example.org/a.tgz', extract_parent: /opt, creates: /opt/$2/run, cleanup: true}"; }
@@ -54,6 +61,10 @@ drops "$ann, file: {name: /srv/ann/a, ensure: present}, file: {name: ~ann/b, ens
 port='line: {name: port, path: /srv/a, line: Port 22}'
 drops "$port" 'line: {name: port, path: /srv/a, line: Port 23}' line#port
 drops "$port" 'line: {name: other, path: /srv/a, line: Port 23, pattern: ^Port}'
+ports="$port, line: {name: second, path: /srv/a, line: Port 222}"
+drops "$ports" 'line: {name: /srv/a, line: Port 23, pattern: ^Port}' line#second
+drops "$ports" 'line: {name: /srv/a, line: Port 23, pattern: ^Port, matches: all}'
+drops "$ports" 'line: {name: /srv/a, ensure: absent, pattern: ^Port}'
 drops "$port" 'line: {name: /srv/a, ensure: absent, pattern: "22$"}'
 drops "$port" 'file: {name: /srv/a, ensure: present, content: x}'
 drops "$port" 'file: {name: /srv/a, ensure: present, content: x, replace: false}' line#port

@@ -34,9 +34,16 @@ struct Comparison<'a> {
     old: &'a Things,
     new: &'a Things,
     /// For each file, the patterns of the new revision that replace or remove old lines.
-    patterns: NameMap<Vec<&'a Pattern>>,
+    patterns: NameMap<Vec<NewPattern<'a>>>,
     /// The steps left for trying those patterns.
     fuel: u64,
+}
+
+struct NewPattern<'a> {
+    pattern: &'a Pattern,
+    takes_all: bool,
+    /// The old line that the pattern replaces, if it takes only one.
+    taken: Option<&'a str>,
 }
 
 impl Things {
@@ -90,8 +97,12 @@ impl<'a> Comparison<'a> {
             let own = all.iter().filter(|(pattern, takes_all)| {
                 *takes_all || !old.has_line(file, PATTERN, pattern.source())
             });
-            let own = own.map(|(pattern, _)| pattern).collect_small();
-            patterns.insert(file.clone(), own);
+            let own = own.map(|(pattern, takes_all)| NewPattern {
+                pattern,
+                takes_all: *takes_all,
+                taken: None,
+            });
+            patterns.insert(file.clone(), own.collect_small());
         }
         Self {
             old,
@@ -102,7 +113,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// The fate of the thing at index `number` of the old revision.
-    fn fate(&mut self, thing: &Thing, number: usize) -> Fate {
+    fn fate(&mut self, thing: &'a Thing, number: usize) -> Fate {
         let mut fate = self.fate_of_key(&thing.key, number);
         if fate != Fate::Handled && !thing.second_key.is_empty() {
             fate = fate.max(self.fate_of_key(&thing.second_key, number));
@@ -165,19 +176,23 @@ impl<'a> Comparison<'a> {
     }
 
     /// Tries the new patterns on `key`, if it is the text of a line.
-    fn fate_by_patterns(&mut self, key: &str) -> Fate {
+    fn fate_by_patterns(&mut self, key: &'a str) -> Fate {
         let mut parts = key.splitn(4, '\0');
         let (Some(file), Some(LINE), Some(TEXT), Some(text)) =
             (parts.next(), parts.next(), parts.next(), parts.next())
         else {
             return Fate::Stays;
         };
-        for pattern in self.patterns.get(file).into_iter().flatten() {
-            self.fuel = self.fuel.saturating_sub(pattern.steps(text.len()).max(1));
+        for new in self.patterns.get_mut(file).into_iter().flatten() {
+            self.fuel = self
+                .fuel
+                .saturating_sub(new.pattern.steps(text.len()).max(1));
             if self.fuel == 0 {
                 return Fate::Unknown;
             }
-            if pattern.is_match(text) {
+            if new.pattern.is_match(text)
+                && (new.takes_all || *new.taken.get_or_insert(text) == text)
+            {
                 return Fate::Handled;
             }
         }

@@ -3,7 +3,6 @@
 //! To add a type, add a line to [`Things::add`], and its things to `tests/combinations/since.rs`.
 
 use alloc::format;
-use alloc::string::String;
 
 use super::{LINE, Mark, Noun, PATTERN, TEXT, Things, key, path_key};
 use crate::host::Files;
@@ -218,8 +217,17 @@ impl Things {
     }
 
     fn sysctl(&mut self, sysctl: &sysctl::Sysctl, name: &str) {
-        let file: Option<String> = sysctl.persist.then(|| path_key(&sysctl.file));
-        let name = kernel_parameter::path(name);
-        self.system_entry("parameter", &name, &file.unwrap_or_default(), sysctl.ensure);
+        let (file, name) = (path_key(&sysctl.file), kernel_parameter::path(name));
+        // `absent` only removes the line from its own `file`.
+        let [stored, live] = [&*file, "live"].map(|holder| key(&[holder, "parameter", &name]));
+        if sysctl.ensure != Ensure::Present {
+            self.removes(&stored);
+            return self.removes(&live);
+        }
+        let holder = if sysctl.persist { stored } else { live };
+        self.has_in(Noun::The("parameter"), &key(&["parameter", &name]), &holder);
+        if sysctl.persist {
+            self.names(&file);
+        }
     }
 }
