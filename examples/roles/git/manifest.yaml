@@ -4,6 +4,7 @@
 data:
   # The repository: an address, or an absolute path. All users could read a password here, so give
   # git_user a key for ssh or a credential helper instead. Nothing is asked on the terminal.
+  # A path must belong to git_user, or be a `safe.directory` in that user's configuration of git.
   # @require
   # @validate value matches "^(/|[^-].*:)" && !(value matches "^[a-z+]+://[^/@]*:[^/]*@")
   git_url:
