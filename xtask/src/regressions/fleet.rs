@@ -28,9 +28,11 @@ impl Fleet {
         if seed % 3 != 1 {
             return None;
         }
-        let mut dice = Dice(seed);
         let mut features = Vec::new();
         for feature in FEATURES {
+            // Each feature has its own dice, so that a new feature changes no other choice.
+            let mix = |sum: u64, letter| sum.wrapping_mul(31).wrapping_add(u64::from(letter));
+            let mut dice = Dice(feature.name.bytes().fold(seed, mix));
             if dice.roll(2) == 0 {
                 features.push((feature, dice.pick(&[BOTH, BOTH, &[GATE], &[WEB]])));
             }
@@ -41,15 +43,20 @@ impl Fleet {
         if let Some(alarm) = FALSE_ALARMS.get(turn as usize) {
             features.push((alarm, &[GATE]));
         }
-        let machines = MACHINES.map(|(name, manifest, facts)| Machine {
-            name,
-            manifest,
-            facts,
-            umask: dice.pick(&["022", "022", "027", "077"]),
-            has_tarball: dice.roll(5) < 2,
+        // The umasks and the tarball take turns too.
+        let mut turn = seed as usize / 3;
+        let machines = MACHINES.map(|(name, manifest, facts)| {
+            turn += 1;
+            Machine {
+                name,
+                manifest,
+                facts,
+                umask: ["022", "027", "077"][turn % 3],
+                has_tarball: turn % 2 == 0,
+            }
         });
         Some(Self {
-            seed: dice.0,
+            seed,
             features,
             machines: machines.into(),
         })

@@ -35,7 +35,7 @@ pub(crate) fn require_spared(
     if path::is_absolute(source) || removed.peek().is_none() {
         return Ok(());
     }
-    let real = real_path::of(&real_path::absolute(source, host), host)?;
+    let real = real_path::of_source(source, host)?;
     let top = real_path::of(directory, host)?;
     let mut paths = removed.map(|name| path::join(&[&top, name]));
     if paths.any(|path| is_in(&path, &real) || is_in(&real, &path)) {

@@ -27,6 +27,16 @@ pub(crate) fn absolute(path: &str, host: &dyn Host) -> String {
     path::join(&["/", &host.working_directory().unwrap_or_default(), path])
 }
 
+/// Like [`of`], for a path that may be relative. Such a path also works below a directory that the
+/// user cannot enter, and then stays unresolved.
+pub(crate) fn of_source(path: &str, host: &dyn Host) -> Result<String> {
+    let whole = absolute(path, host);
+    match of(&whole, host) {
+        Err(_) if !path::is_absolute(path) => Ok(whole),
+        result => result,
+    }
+}
+
 /// Resolves a path, and lists the symlinks on the way.
 pub(crate) fn with_links(path: &str, host: &dyn Host) -> Result<(String, Vec<String>)> {
     let links = RefCell::new(Vec::new());
@@ -47,9 +57,8 @@ pub(crate) fn trusted(path: &str, host: &dyn Host) -> Result<String> {
 
 /// Whether `path` resolves to `directory` or to something inside it.
 pub(crate) fn is_within(path: &str, directory: &str, host: &dyn Host) -> Result<bool> {
-    let with_slash = |path| {
-        of(&absolute(path, host), host).map(|real| format!("{}/", real.trim_end_matches('/')))
-    };
+    let with_slash =
+        |path| of_source(path, host).map(|real| format!("{}/", real.trim_end_matches('/')));
     Ok(with_slash(path)?.starts_with(&with_slash(directory)?))
 }
 

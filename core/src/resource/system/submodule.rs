@@ -23,7 +23,7 @@ pub fn listing_of_missing(directory: &str, host: &dyn Host) -> Option<String> {
     if !host.list(directory).ok()?.is_empty() {
         return None;
     }
-    let real = real_path::of(&real_path::absolute(directory, host), host).ok()?;
+    let real = real_path::of_source(directory, host).ok()?;
     for above in with_parents(&real).skip(1) {
         let below = real.strip_prefix(above)?.trim_start_matches('/');
         for name in [".gitmodules", SENT_LIST] {
