@@ -46,7 +46,7 @@ fn a_retired_site_leaves_only_what_the_manual_says_in_memory() {
 
 #[test]
 #[ignore = "needs root, mounts, netns, ip, tar"]
-fn a_retired_site_leaves_only_what_the_manual_says() {
+fn a_retired_site_leaves_only_what_the_manual_says_on_a_real_machine() {
     real::enter(|machine| drop(holds_for(generate::site, machine, retires, 40)));
 }
 
