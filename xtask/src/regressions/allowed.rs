@@ -101,6 +101,7 @@ const FALSE_ALARMS: &[&str] = &[
     "Data.servers does not exist; did you mean Data.server?",
     "level role:{{ lookup('facts.role', '') }}: fact facts.role does not exist;",
     "[n]} ]] is treated as plain text:",
+    "resolving hierarchy level row:{{ Facts.rack.row ?? '' }}: cannot get row from nil",
 ];
 
 #[cfg(test)]
