@@ -69,7 +69,7 @@ use target::Target;
 pub(crate) use disks::magic;
 pub(crate) use labels::Labels;
 pub(crate) use learned::Learned;
-pub(crate) use remove::directory as remove_directory;
+pub(crate) use remove::{directory as remove_directory, empty as empty_directory};
 pub(crate) use staging::Staging;
 pub(crate) use target::flush_renames;
 

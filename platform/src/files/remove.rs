@@ -186,7 +186,7 @@ pub(super) fn lock(directory: &OwnedFd, name: &str, file: impl AsFd) -> nix::Res
 }
 
 /// Removes everything in a directory, or nothing if a part of it must not be removed.
-pub(super) fn empty(parent: &OwnedFd, directory: &OwnedFd, path: &str) -> Result<()> {
+pub(crate) fn empty(parent: &OwnedFd, directory: &OwnedFd, path: &str) -> Result<()> {
     let scope = Scope::around(parent, path)?;
     scope.walk(directory, path, MAX_DEPTH, Pass::Check)?;
     scope.walk(directory, path, MAX_DEPTH, Pass::Remove)

@@ -4,7 +4,8 @@
 //! its process lives. The kernel releases the lock however the process ends, so a folder without a
 //! lock is abandoned.
 
-use std::fs::{self, DirBuilder, File};
+use std::fs::{self, DirBuilder};
+use std::os::fd::OwnedFd;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
@@ -17,7 +18,7 @@ use nix::sys::stat::Mode;
 use nix::unistd::geteuid;
 use rustix::fs::{FlockOperation, flock};
 
-use crate::files::remove_directory;
+use crate::files::{empty_directory, remove_directory};
 use crate::open::is_trusted;
 use crate::os::errno::{io_fault, refusal};
 use crate::writable::remount;
@@ -28,7 +29,7 @@ use crate::{environment, root};
 pub(crate) struct PrivateFolder {
     path: PathBuf,
     /// `None` on a file system without locks.
-    _lock: Option<File>,
+    lock: Option<OwnedFd>,
 }
 
 /// The names of private folders start with this; 16 hexadecimal digits follow.
@@ -82,7 +83,7 @@ impl PrivateFolder {
                 Err(_) => None,
             };
             if path.exists() {
-                return Ok(Self { path, _lock: lock });
+                return Ok(Self { path, lock });
             }
         }
         Err(refusal(
@@ -99,6 +100,10 @@ const ATTEMPTS: u32 = 16;
 
 impl Drop for PrivateFolder {
     fn drop(&mut self) {
+        // The run may have hidden the path below a mount, where no later run would find the files.
+        if let Some(folder) = self.lock.as_ref().filter(|_| !self.path.exists()) {
+            let _ = empty_directory(folder, folder, "");
+        }
         remove(&self.path);
     }
 }
@@ -146,9 +151,9 @@ fn remove(path: &Path) {
 }
 
 /// Locks a folder for this process, without waiting.
-fn lock(path: &Path) -> Result<File, Errno> {
+fn lock(path: &Path) -> Result<OwnedFd, Errno> {
     let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
-    let folder = File::from(open(path, flags, Mode::empty())?);
+    let folder = open(path, flags, Mode::empty())?;
     flock(&folder, FlockOperation::NonBlockingLockExclusive)
         .map_err(|errno| Errno::from_raw(errno.raw_os_error()))?;
     Ok(folder)

@@ -3,8 +3,6 @@
 //! `/tmp` comes first, since it is often in RAM and spares the flash. A site that does not fit
 //! there, or would take most of the memory, goes to the next directory that has room.
 
-use std::fs;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use ccm_core::collect::CollectSmall;
@@ -55,19 +53,18 @@ impl Room {
             let blocks = u64::from(disk.blocks_free());
             free = free.max(blocks.saturating_mul(u64::from(disk.fragment_size())));
         }
+        // The site's scripts could not run there. `/run` is often mounted in this way.
+        let is_unfit = !is_first && disk.flags().contains(FsFlags::ST_NOEXEC);
         if !is_in_ram(directory)? {
-            let device = |path: &Path| fs::metadata(path).ok().map(|meta| meta.dev());
-            // The run will probably copy the files to the root file system.
-            let gets_copies = !is_first && device(directory) == device(Path::new("/"));
-            let easy = if gets_copies { free / 2 } else { free };
-            return Some(Self([easy, free, free]));
+            // The run may copy the files to the same disk.
+            let easy = if is_first { free } else { free / 2 };
+            return Some(Self([if is_unfit { 0 } else { easy }, free, free]));
         }
         let memory = facts::spare_memory();
         let is_chosen = root::is_entered() || environment::TMPDIR.path().is_some();
         let easy = if is_first && is_chosen {
             memory.at_most
-        } else if !is_first && disk.flags().contains(FsFlags::ST_NOEXEC) {
-            // The site's scripts could not run there. `/run` is often mounted in this way.
+        } else if is_unfit {
             0
         } else {
             SMALL.max(memory.available / 4 * 3)

@@ -52,7 +52,7 @@ impl Fleet {
                 manifest,
                 facts,
                 umask: ["022", "027", "077"][turn % 3],
-                has_tarball: turn % 2 == 0,
+                has_tarball: turn.is_multiple_of(2),
             }
         });
         Some(Self {
