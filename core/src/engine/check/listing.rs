@@ -31,6 +31,20 @@ pub(super) trait Listener {
     fn item(&mut self, item: &Item, is_read: bool, source: &Source, cx: &Context<'_>);
 }
 
+/// Follows a check without `--since`. If `None` were passed instead, the optimiser would put the
+/// vtable of [`Lister`] into its unused half, and every build would link that code.
+pub(super) struct NoListener;
+
+impl Listener for NoListener {
+    fn needs_conflicts(&self) -> bool {
+        true
+    }
+    fn restart(&mut self) {}
+    fn resource(&mut self, _: &Planned, _: Option<&Ready>, _: &Context<'_>) {}
+    fn skipped(&mut self, _: &Common, _: &Context<'_>) {}
+    fn item(&mut self, _: &Item, _: bool, _: &Source, _: &Context<'_>) {}
+}
+
 /// Where a [`Listener`] evaluates a resource.
 pub(super) struct Context<'a> {
     env: Env<'a>,

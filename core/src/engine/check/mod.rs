@@ -29,7 +29,7 @@ use crate::span::{Site, Span};
 use crate::text::address::has_scheme;
 use crate::value::NameMap;
 use crate::yaml::{self, Limits};
-use listing::Listener;
+use listing::{Listener, NoListener};
 #[doc(hidden)]
 pub use since::{Dropped, Revision, Since};
 
@@ -97,7 +97,7 @@ impl Check {
         has_sample_facts: bool,
         (host, load): (&dyn Host, &Load<'_>),
     ) {
-        self.walk(loaded, run, has_sample_facts, (host, load), None);
+        self.walk(loaded, run, has_sample_facts, (host, load), &mut NoListener);
     }
 
     /// As [`Check::add_machine`]. Returns whether all manifests were read.
@@ -107,17 +107,15 @@ impl Check {
         run: Result<Run>,
         has_sample_facts: bool,
         (host, load): (&dyn Host, &Load<'_>),
-        listener: Option<&mut (dyn Listener + 'static)>,
+        listener: &mut (dyn Listener + 'static),
     ) -> bool {
         self.is_strict = false;
         let target = Target::new(has_sample_facts);
         target.has_unknown_data.set(self.has_unknown_data);
         let session = Session::default();
         let mut walk = Walk::new(self, target, &session, (host, load));
-        walk.is_certain = listener
-            .as_ref()
-            .is_none_or(|listener| listener.needs_conflicts());
-        (walk.listener, walk.earlier.is_incomplete) = (listener, run.is_err());
+        walk.is_certain = listener.needs_conflicts();
+        (walk.listener, walk.earlier.is_incomplete) = (Some(listener), run.is_err());
         match run {
             Ok(run) => walk.all(loaded, &run, None),
             Err(error) => walk.fault(error),

@@ -113,8 +113,7 @@ impl Since {
         host: &dyn Host,
     ) -> Option<Things> {
         let machine = (host, side.load);
-        let is_whole =
-            (side.check).walk(side.loaded, side.run, is_sample, machine, Some(&mut lister));
+        let is_whole = (side.check).walk(side.loaded, side.run, is_sample, machine, &mut lister);
         if let Some(site) = lister.skipped.take() {
             let text = "what stays on other machines: `control` is false with this machine's \
                         facts; give theirs with --facts";
