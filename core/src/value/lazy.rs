@@ -5,14 +5,14 @@
 
 use alloc::string::String;
 use alloc::sync::Arc;
-use core::fmt::Debug;
+use core::fmt::{self, Debug};
 use core::panic::RefUnwindSafe;
 
 use super::{Entries, Map, Shape, Value};
 
 /// The source of a [`Map::lazy`]. It computes each value at most once.
 #[doc(hidden)]
-pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
+pub trait LazyMap: Send + Sync + RefUnwindSafe {
     /// The value of a key, which must match its value in [`LazyMap::all`].
     fn get(&self, key: &str) -> Option<&Value>;
 
@@ -48,6 +48,13 @@ pub trait LazyMap: Debug + Send + Sync + RefUnwindSafe {
     /// which they were merged.
     fn encrypted_files(&self) -> &[(String, Map)] {
         &[]
+    }
+}
+
+// As a supertrait, `Debug` would link the formatting of every source and of all values.
+impl Debug for dyn LazyMap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("LazyMap")
     }
 }
 
