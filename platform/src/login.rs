@@ -7,9 +7,10 @@ use std::fs;
 use std::time::Duration;
 
 use ccm_core::host::Accounts;
-use procfs::process::{Process, all_processes};
+use procfs::process::all_processes;
 
 use crate::environment;
+use crate::process::stat::Stat;
 
 /// A login over ssh.
 #[derive(Debug)]
@@ -111,11 +112,11 @@ struct Member {
 
 impl Member {
     fn of(id: i32) -> Option<Self> {
-        let stat = Process::new(id).and_then(|it| it.stat()).ok()?;
-        let millis = stat.starttime.saturating_mul(1000) / procfs::ticks_per_second().max(1);
+        let stat = Stat::of(id)?;
+        let millis = stat.started.saturating_mul(1000) / procfs::ticks_per_second().max(1);
         Some(Self {
             id,
-            parent: stat.ppid,
+            parent: stat.parent,
             started: Duration::from_millis(millis),
         })
     }

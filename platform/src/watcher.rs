@@ -26,6 +26,7 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::journal::{self, Run, State};
 use crate::os::errno::io_fault;
+use crate::process::stat::Stat;
 use crate::remote::{boot_copy, received};
 use crate::state::place::is_lost_at_boot;
 use crate::{Linux, lock, process, trusted};
@@ -298,8 +299,7 @@ pub fn paths_for_boot() -> Result<(String, String)> {
 
 /// Whether a process is a zombie. The first process of a container may never reap its children.
 fn is_zombie(process: i32) -> bool {
-    let stat = procfs::process::Process::new(process).and_then(|it| it.stat());
-    stat.is_ok_and(|stat| stat.state == 'Z')
+    Stat::of(process).is_some_and(|stat| stat.state == 'Z')
 }
 
 fn uptime() -> Duration {

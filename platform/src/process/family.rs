@@ -16,8 +16,10 @@ use nix::sys::prctl::set_child_subreaper;
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::sys::wait::WaitPidFlag;
 use nix::unistd::{Pid, getpid};
-use procfs::process::{Stat, all_processes};
+use procfs::process::all_processes;
 use rustix::process::{PidfdFlags, WaitOptions, pidfd_open, wait};
+
+use super::stat::Stat;
 
 /// A running command.
 pub(super) struct Family {
@@ -198,8 +200,7 @@ impl Process {
     fn all() -> Option<Vec<Self>> {
         let processes = all_processes().ok()?;
         let all: Vec<Self> = processes
-            .filter_map(|process| process.ok()?.stat().ok())
-            .map(|stat| Self::from(&stat))
+            .filter_map(|process| Self::of(process.ok()?.pid))
             .collect_small();
         Some(all).filter(|all| !all.is_empty())
     }
@@ -209,17 +210,16 @@ impl Process {
     fn age(&self) -> (u64, Pid) {
         (self.started, self.id)
     }
-}
 
-impl From<&Stat> for Process {
-    fn from(stat: &Stat) -> Self {
-        Self {
-            id: Pid::from_raw(stat.pid),
-            parent: Pid::from_raw(stat.ppid),
-            group: Pid::from_raw(stat.pgrp),
-            started: stat.starttime,
+    fn of(id: i32) -> Option<Self> {
+        let stat = Stat::of(id)?;
+        Some(Self {
+            id: Pid::from_raw(id),
+            parent: Pid::from_raw(stat.parent),
+            group: Pid::from_raw(stat.group),
+            started: stat.started,
             is_dead: matches!(stat.state, 'Z' | 'X'),
-        }
+        })
     }
 }
 

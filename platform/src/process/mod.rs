@@ -31,6 +31,7 @@ mod family;
 pub(crate) mod filter;
 mod identity;
 mod start;
+pub(crate) mod stat;
 mod tail;
 mod watch;
 
