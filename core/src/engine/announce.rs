@@ -2,7 +2,6 @@
 //! that need them. Such a resource is typically a *sweep*, which changes whatever no resource
 //! names: `purge` must keep the children's files, and an upgrade must respect their packages.
 
-use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
@@ -146,7 +145,7 @@ pub(super) fn current_place(stage: &Stage<'_>) -> Text {
 /// Builds a plan's entry in the run's list of manifests.
 fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) -> Rc<Manifest> {
     let (env, session) = (plan.env(&*stage.host), &*stage.session);
-    let (mut resources, mut idle, mut met) = (Vec::new(), BTreeSet::new(), Names::default());
+    let (mut resources, mut idle, mut met) = (Vec::new(), Vec::new(), Names::default());
     let leaves_out = session.selection.leaves_out();
     for resource in &plan.resources {
         let (common, outlook) = (&resource.common, outlook(resource, &env));
@@ -170,9 +169,10 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
             }
         }
         if !will_run {
-            idle.insert(address(resource));
+            idle.push(address(resource));
         }
     }
+    idle.sort_unstable();
     let manifest = Manifest {
         place,
         chain: run.chain.clone(),

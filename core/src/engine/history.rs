@@ -35,7 +35,7 @@ pub(super) struct History {
     /// The `type#name` and `type#alias` of the resources that were not selected.
     pub(super) unselected: NameMap<()>,
     /// For each subscription, the latest event of its subscriber.
-    turns: BTreeMap<Key, EventId>,
+    turns: NameMap<EventId>,
     /// The last event of the earlier runs of the session.
     before_run: Option<EventId>,
 }
@@ -232,12 +232,9 @@ impl Changes {
 }
 
 impl Subscription<'_> {
-    fn key(&self) -> Key {
+    fn key(&self) -> Text {
         let (name, to) = (hide_credentials(self.name), hide_credentials(self.to));
         let (kind, identity, is_dry) = (self.kind, self.identity, self.is_dry);
-        Key::new(
-            "",
-            format!("{kind}#{name}\0{identity} {is_dry} {to}").into(),
-        )
+        format!("{kind}#{name}\0{identity} {is_dry} {to}").into()
     }
 }

@@ -4,7 +4,7 @@
 //! Paths are only listed in a run with such a resource. Each resource lists its paths when it runs,
 //! and the rest are listed when the first sweep needs them.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -30,8 +30,10 @@ pub(crate) struct Managed {
     /// Whether any manifest started so far has a resource with `purge` or a recursive ownership
     /// change: see [`sweeps`].
     has_sweep: Cell<bool>,
-    /// The resources whose paths were listed when they ran, by memory address.
-    listed: RefCell<BTreeMap<usize, Arc<Common>>>,
+    /// The memory addresses of the resources whose paths were listed when they ran.
+    listed: RefCell<BTreeSet<u64>>,
+    /// Keeps those resources in memory, so that no other gets the same address.
+    held: RefCell<Vec<Arc<Common>>>,
     /// The paths that `purge` must keep. A trailing `/` protects a directory but not its contents.
     paths: RefCell<BTreeSet<Text>>,
     /// Those of `paths` that have capitals, in lower case.
@@ -110,9 +112,9 @@ impl Managed {
             return;
         }
         self.warnings.take();
-        self.listed
-            .borrow_mut()
-            .insert(address(common), common.clone());
+        if self.listed.borrow_mut().insert(address(common)) {
+            self.held.borrow_mut().push(common.clone());
+        }
         if sweeps(common) {
             self.list_others(known, host);
         }
@@ -153,11 +155,7 @@ impl Managed {
         let unlisted = core::mem::take(&mut known.run.manifests.borrow_mut().unlisted);
         for manifest in unlisted {
             for resource in manifest.present() {
-                if !self
-                    .listed
-                    .borrow()
-                    .contains_key(&address(&resource.common))
-                {
+                if !self.listed.borrow().contains(&address(&resource.common)) {
                     let writes = resource.writes(&manifest.world, known, host);
                     let id = with_place(&resource.id(), &resource.common);
                     self.add(&id, &writes, &mut real, host);
@@ -422,6 +420,6 @@ fn sweeps(common: &Common) -> bool {
 
 /// The memory address of `common`. It distinguishes resources with the same name and position, such
 /// as the instances of one `each`.
-fn address(common: &Arc<Common>) -> usize {
-    Arc::as_ptr(common).addr()
+fn address(common: &Arc<Common>) -> u64 {
+    Arc::as_ptr(common).addr() as u64
 }

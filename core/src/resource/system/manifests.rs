@@ -51,8 +51,8 @@ pub(crate) struct Manifest {
     /// only in the present state of the machine; with `--select`, not only the seeds. Sweeps spare
     /// all of them, but a guard that relies on one must ask [`Manifest::will_run`].
     pub(crate) resources: Vec<Planned>,
-    /// The [`address`] of each resource that may not get its turn.
-    pub(crate) idle: BTreeSet<usize>,
+    /// The [`address`] of each resource that may not get its turn, sorted.
+    pub(crate) idle: Vec<usize>,
     /// Whether all resources of the manifest and its descendants are selected.
     pub(crate) is_whole: bool,
     /// Whether such a `control` skips the whole manifest, so that only its seeds are listed.
@@ -124,7 +124,7 @@ impl Manifest {
     /// those that `control` skips for now, those of a later manifest that may change nothing, and
     /// those that are not selected or may require such a resource.
     pub(crate) fn will_run(&self, resource: &Planned) -> bool {
-        !self.idle.contains(&address(resource))
+        self.idle.binary_search(&address(resource)).is_err()
     }
 
     /// The resources whose `ensure` is not `absent`.

@@ -1,7 +1,6 @@
 //! Finds the ids that removed accounts have left in use, so that a new account does not inherit
 //! their homes or processes.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::vec::Vec;
 use core::cell::RefCell;
@@ -23,8 +22,8 @@ pub(crate) struct Orphans {
     homes: RefCell<NameMap<Option<Ids>>>,
     /// The users that this run has removed.
     removed: RefCell<Vec<Ids>>,
-    /// The lowest process id of each uid that has processes.
-    processes: Memo<BTreeMap<u32, u32>>,
+    /// The pairs of uid and process id, sorted.
+    processes: Memo<Vec<(u32, u32)>>,
 }
 
 /// A uid and a gid.
@@ -32,9 +31,17 @@ pub(crate) type Ids = [u32; 2];
 
 /// The ids that a new account avoids, and those that it returns to.
 pub(crate) struct Leftovers {
-    pub(crate) ids: BTreeSet<u32>,
+    /// Sorted.
+    ids: Vec<u32>,
     /// The owner of the account's own home, if the account should return to it.
     pub(crate) own: Option<Ids>,
+}
+
+impl Leftovers {
+    /// Whether a new account avoids this id.
+    pub(crate) fn contains(&self, id: u32) -> bool {
+        self.ids.binary_search(&id).is_ok()
+    }
 }
 
 impl Orphans {
@@ -42,10 +49,11 @@ impl Orphans {
         self.removed.borrow_mut().push(user);
     }
 
-    /// The id of a process that runs with this uid.
+    /// The lowest id of a process that runs with this uid.
     pub(crate) fn process_of(&self, uid: u32, host: &dyn Host) -> Option<u32> {
         let all = self.processes.get("", host, || processes_by_uid(host));
-        all.get(&uid).copied()
+        let &(found, pid) = all.get(all.partition_point(|(other, _)| *other < uid))?;
+        (found == uid).then_some(pid)
     }
 
     /// The leftovers for the new account `name`, whose `home` is by default `/home/NAME`. A group
@@ -80,10 +88,11 @@ impl Orphans {
         let avoided = owners
             .iter()
             .filter(|ids| file == File::Passwd || is_private(ids));
-        let mut ids: BTreeSet<u32> = avoided.flatten().copied().collect_small();
+        let mut ids: Vec<u32> = avoided.flatten().copied().collect_small();
+        ids.sort_unstable();
         let own = owner(&home, host);
-        for id in own.iter().flatten() {
-            ids.remove(id);
+        if let Some([uid, gid]) = own {
+            ids.retain(|id| *id != uid && *id != gid);
         }
         // A home of another name may be shared, and its owner may have left a private one too.
         let is_only_entry = |[uid, _]: &Ids| {
@@ -106,10 +115,10 @@ fn owner(home: &str, host: &dyn Host) -> Option<Ids> {
     Some([found.uid, found.gid])
 }
 
-/// Maps each real, effective or saved uid of a live process to the lowest such process. Empty
+/// Pairs each real, effective or saved uid of a live process with its id, sorted. Empty
 /// without `/proc`, and for a system that is not running.
-fn processes_by_uid(host: &dyn Host) -> BTreeMap<u32, u32> {
-    let mut found = BTreeMap::new();
+fn processes_by_uid(host: &dyn Host) -> Vec<(u32, u32)> {
+    let mut found = Vec::new();
     if host.is_offline() {
         return found;
     }
@@ -121,10 +130,10 @@ fn processes_by_uid(host: &dyn Host) -> BTreeMap<u32, u32> {
             continue;
         };
         for uid in uids.split_ascii_whitespace().flat_map(str::parse) {
-            let lowest = found.entry(uid).or_insert(pid);
-            *lowest = pid.min(*lowest);
+            found.push((uid, pid));
         }
     }
+    found.sort_unstable();
     found
 }
 

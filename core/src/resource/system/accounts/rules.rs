@@ -68,7 +68,7 @@ impl Rules {
             .chain(tables.entries(File::Group));
         let mut used: Vec<u32> = all.filter_map(|entry| entry.number(ID)).collect_small();
         used.sort_unstable();
-        let is_free = |id: &u32| used.binary_search(id).is_err() && !leftovers.ids.contains(id);
+        let is_free = |id: &u32| used.binary_search(id).is_err() && !leftovers.contains(*id);
         let found = if is_system {
             ids.rev().find(is_free)
         } else {

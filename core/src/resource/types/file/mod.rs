@@ -321,7 +321,8 @@ impl Resource for File {
         let Some(Source(source)) = self.source.as_ref().filter(|_| self.is_tree()) else {
             return Ok(());
         };
-        let mut empty = BTreeSet::from([Text::from(".")]);
+        let mut empty = BTreeSet::new();
+        empty.insert(Text::from("."));
         tree::list(self, host, &mut |below, source| {
             empty.remove(&*path::parent(below));
             let extent = if source.kind == FileKind::Directory {

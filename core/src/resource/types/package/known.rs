@@ -102,7 +102,8 @@ impl Known {
     pub(super) fn survey(&self, manifests: &Manifests, host: &dyn Host) {
         let mut found = Vec::new();
         for manifest in manifests.all() {
-            let mut names = BTreeSet::from([Text::from(ALL)]);
+            let mut names = BTreeSet::new();
+            names.insert(Text::from(ALL));
             for resource in manifest.resources.iter().rev() {
                 if resource.kind.name == Package::NAME
                     && names.insert(resource.common.name.clone())

@@ -76,7 +76,7 @@ impl User {
         let former_gid = former(File::Group).filter(|_| self.uid.is_none() && uid.is_some());
         // Reuse the gid of the user's own group as the uid, if that uid is free.
         let is_free =
-            |id: &u32| tables.by_id(File::Passwd, *id).is_none() && !leftovers.ids.contains(id);
+            |id: &u32| tables.by_id(File::Passwd, *id).is_none() && !leftovers.contains(*id);
         let uid = match uid.or(own_gid.filter(is_free)) {
             Some(uid) => uid,
             None => rules.free_id(File::Passwd, self.system, tables, leftovers)?,
