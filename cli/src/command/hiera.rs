@@ -1,6 +1,7 @@
 //! `ccm hiera`: prints resolved data, for people and shell scripts.
 
 use argh::{ArgsInfo, FromArgs};
+use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
 use ccm_core::hiera::{Document, Options, Origins};
 use ccm_core::host::Files;
@@ -134,7 +135,7 @@ impl Parse {
         let (document, mut sources) = load_with_secrets(&input, &host, console)?;
         let document = Document::read(&document)?;
         let shared = load_shared(document.source(), &host)?;
-        let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect();
+        let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect_small();
         let secrets = sources.len();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);
         let facts = gathered(self.env_facts, self.facts.as_deref(), facts, console)?;

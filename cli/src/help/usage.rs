@@ -100,24 +100,29 @@ pub(super) fn list(
         if index == 0 {
             *to += &format!("\n{heading}:\n");
         }
-        *to += &format!("  {name}");
-        let mut column = name.len() + 2;
-        if column + 2 > COLUMN {
+        item(to, &name, help.as_ref());
+    }
+}
+
+/// Appends a name and its description, which is wrapped in a column of its own.
+fn item(to: &mut String, name: &str, help: &str) {
+    *to += &format!("  {name}");
+    let mut column = name.len() + 2;
+    if column + 2 > COLUMN {
+        to.push('\n');
+        column = 0;
+    }
+    for word in help.split(' ') {
+        if column > COLUMN && column + 1 + word.len() > WIDTH {
             to.push('\n');
             column = 0;
         }
-        for word in help.as_ref().split(' ') {
-            if column > COLUMN && column + 1 + word.len() > WIDTH {
-                to.push('\n');
-                column = 0;
-            }
-            let gap = if column < COLUMN { COLUMN - column } else { 1 };
-            to.extend(core::iter::repeat_n(' ', gap));
-            *to += word;
-            column += gap + word.len();
-        }
-        to.push('\n');
+        let gap = if column < COLUMN { COLUMN - column } else { 1 };
+        to.extend(core::iter::repeat_n(' ', gap));
+        *to += word;
+        column += gap + word.len();
     }
+    to.push('\n');
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! line that uses any of them becomes a [`super::Call`].
 
 use argh::{FlagInfoKind, Optionality, SubCommandInfo};
+use ccm_core::collect::CollectSmall;
 
 use crate::flag::{Command, Flag, option, switch};
 use crate::syntax;
@@ -97,7 +98,13 @@ pub(crate) fn add_to(ccm: &mut Command) {
 
 fn add_flags(command: &mut Command, has_trials: bool) {
     let own = &FLAGS[..FLAGS.len() - usize::from(!has_trials)];
-    command.flags = Vec::from_iter(command.flags.iter().chain(own).map(copy)).leak();
+    command.flags = command
+        .flags
+        .iter()
+        .chain(own)
+        .map(copy)
+        .collect_small::<Vec<_>>()
+        .leak();
 }
 
 fn push(apply: &Command) -> SubCommandInfo {

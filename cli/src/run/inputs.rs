@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, misspelt_keys};
 use ccm_core::span::Source;
@@ -296,7 +297,7 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
     let mut variables: Vec<(Text, Value)> = known
         .filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| (name.into(), value.into()))
-        .collect();
+        .collect_small();
     if read_env {
         let dotenv = dotenv::read_here()?;
         for warning in &dotenv.warnings {

@@ -348,14 +348,22 @@ pub(crate) fn read<T>(
     name: &str,
     read: impl FnOnce() -> Result<T>,
 ) -> Result<T> {
-    console.diagnose(Level::Info, "reading", &[("source", name.into())]);
-    let began = Instant::now();
+    let began = log_start(console, name);
     let result = if is_remote(name) {
         console.during(format!("downloading {name}"), read)
     } else {
         read()
     };
+    log_end(console, name, began);
+    result
+}
+
+fn log_start(console: &Console, name: &str) -> Instant {
+    console.diagnose(Level::Info, "reading", &[("source", name.into())]);
+    Instant::now()
+}
+
+fn log_end(console: &Console, name: &str, began: Instant) {
     let pairs = [("source", name.into()), ("runtime", shown(began.elapsed()))];
     console.diagnose(Level::Debug, "finished reading", &pairs);
-    result
 }

@@ -9,6 +9,7 @@
 //! Lines are printed as the run progresses, so the width of the name column is computed in advance
 //! from the plan.
 
+use ccm_core::collect::CollectSmall;
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
 use ccm_core::resource::Delta;
 use ccm_core::value::NameMap;
@@ -251,7 +252,9 @@ fn outcome(event: &Event) -> (&'static str, u8) {
 fn details(event: &Event) -> String {
     let differences = event.differences();
     let listed = differences.iter().take(LISTED);
-    let mut parts: Vec<String> = listed.map(|delta| phrase(delta, event.noop)).collect();
+    let mut parts: Vec<String> = listed
+        .map(|delta| phrase(delta, event.noop))
+        .collect_small();
     if differences.len() > LISTED {
         parts.push(format!("and {} more", differences.len() - LISTED));
     }

@@ -19,7 +19,7 @@ use ccm_core::host::{
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::value::{Text, Value};
-use ccm_core::{Result, forward_to_host};
+use ccm_core::{Error, Result, forward_to_host};
 use ccm_platform::Linux;
 
 use self::command::run_and_log;
@@ -56,8 +56,7 @@ impl<'a> Traced<'a> {
     ) -> Result<T> {
         let began = Instant::now();
         let result = look(self.host);
-        let seen = result.as_ref().map(seen).map_err(ToString::to_string);
-        log(self.console, Level::Debug, what, path, began, seen);
+        self.log_seen(what, path, began, result.as_ref().map(seen));
         result
     }
 
@@ -70,10 +69,18 @@ impl<'a> Traced<'a> {
     ) -> Result<T> {
         let began = Instant::now();
         let result = act(self.host);
-        let done = result.as_ref().map(|_| "done".to_owned());
-        let done = done.map_err(ToString::to_string);
-        log(self.console, Level::Info, what, path, began, done);
+        self.log_done(what, path, began, result.as_ref().err());
         result
+    }
+
+    fn log_seen(&self, what: &str, path: &str, began: Instant, seen: Result<String, &Error>) {
+        let seen = seen.map_err(ToString::to_string);
+        log(self.console, Level::Debug, what, path, began, seen);
+    }
+
+    fn log_done(&self, what: &str, path: &str, began: Instant, error: Option<&Error>) {
+        let done = error.map_or_else(|| Ok("done".to_owned()), |error| Err(error.to_string()));
+        log(self.console, Level::Info, what, path, began, done);
     }
 }
 

@@ -281,7 +281,11 @@ impl Agent {
         let checks = self.manifests.iter().filter_map(|it| it.check);
         let fetches = fetches.filter(|_| self.fetching.len() < FETCHES);
         let runs = runs.chain(checks).filter(|_| self.busy.is_none());
-        fetches.chain(runs).chain([self.round]).min()
+        let mut first = self.round;
+        for time in fetches.chain(runs) {
+            first = first.min(time);
+        }
+        Some(first)
     }
 
     /// When the manifest runs next, if nothing happens until then.

@@ -12,6 +12,7 @@ use alloc::vec::Vec;
 
 use super::step::{self, Begun};
 use super::{Event, Note, Observer, Outcome, Plan, Run, Stage, pending, undo};
+use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::resource::system::drafts::{Effects, Preview, Report};
 use crate::resource::{Planned, Ready};
@@ -146,7 +147,9 @@ impl<'a> Batch<'a> {
                 title: title.clone(),
                 text: text.clone(),
             });
-            member.messages.splice(..0, warnings);
+            let mut messages: Vec<_> = warnings.collect_small();
+            messages.append(&mut member.messages);
+            member.messages = messages;
         }
         if is_repeated {
             member = self.repeat(member, stage);

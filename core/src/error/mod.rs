@@ -179,7 +179,11 @@ impl Error {
 
     /// Applies `change` to the error's message, contexts and output, for example to hide secrets.
     #[must_use]
-    pub fn reworded(mut self, change: impl Fn(&str) -> String) -> Self {
+    pub fn reworded(self, change: impl Fn(&str) -> String) -> Self {
+        self.reworded_by(&change)
+    }
+
+    fn reworded_by(mut self, change: &dyn Fn(&str) -> String) -> Self {
         let text = self.0.kind.to_string();
         let changed = change(&text);
         if changed != text {
@@ -188,7 +192,7 @@ impl Error {
         for context in &mut self.0.doing {
             *context = change(context).into();
         }
-        self.0.brief = self.0.brief.as_deref().map(&change);
+        self.0.brief = self.0.brief.as_deref().map(change);
         self.0.output = change(&self.0.output);
         self
     }

@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::part::Part;
+use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::render::{Known, World};
 use crate::span::Site;
@@ -204,7 +205,7 @@ fn order(section: Part<'_>) -> Result<Vec<Level<'_>>> {
             }),
             None => Err(fault(HieraFault::OrderNotTexts, item)),
         })
-        .collect()
+        .collect_small()
 }
 
 fn mode(section: Part<'_>) -> Result<Merge> {

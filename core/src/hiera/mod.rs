@@ -356,7 +356,7 @@ impl Resolved {
             .iter()
             .take(SHOWN)
             .flat_map(Failure::sentences)
-            .collect();
+            .collect_small();
         if failures.len() > SHOWN {
             sentences.push(format!("and {} more keys", failures.len() - SHOWN));
         }

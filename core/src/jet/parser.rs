@@ -154,8 +154,12 @@ impl Parser<'_> {
     }
 
     pub(super) fn unexpected<T>(&self, token: &Token, wanted: &'static str) -> Result<T> {
+        Err(self.unexpected_error(token, wanted))
+    }
+
+    fn unexpected_error(&self, token: &Token, wanted: &'static str) -> Error {
         let written = || format!("`{}`", brief(token.span.of(self.source.text())));
-        Err(self.fault(
+        self.fault(
             token.span,
             match &token.kind {
                 TokenKind::Fault(fault) => fault.clone(),
@@ -167,7 +171,7 @@ impl Parser<'_> {
                 }
                 _ => JetFault::UnexpectedToken(written(), wanted),
             },
-        ))
+        )
     }
 
     pub(super) fn expect(&mut self, operator: &str, wanted: &'static str) -> Result<Token> {

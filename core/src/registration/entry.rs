@@ -139,7 +139,8 @@ impl Entry {
             ("annotations", Value::Map(annotations.collect())),
             ("ttl", self.ttl.map_or(Value::Null, Ttl::to_value)),
         ];
-        let members = members.map(|(key, value)| (key.into(), value)).to_vec();
+        let members = members.into_iter().map(|(key, value)| (key.into(), value));
+        let members: Vec<_> = members.collect_small();
         let shape: &'static [Member] = match self.ttl {
             Some(Ttl::Zero) => &WITH_NULL,
             _ => &MEMBERS,

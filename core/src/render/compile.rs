@@ -34,7 +34,7 @@ impl Env<'_> {
             cached(
                 &self.compiled().programs,
                 text.get(found.inner).unwrap_or(""),
-                compile,
+                &compile,
             )?;
         }
         Ok(())
@@ -43,7 +43,7 @@ impl Env<'_> {
     /// As [`Env::compile_text`], for a condition.
     pub(crate) fn compile_condition(&self, expression: &str) -> Result<()> {
         let compile = |source: &Source| Program::compile_bool(source, &self.scope(&Fuel::new()));
-        cached(&self.compiled().conditions, expression, compile).map(drop)
+        cached(&self.compiled().conditions, expression, &compile).map(drop)
     }
 }
 
@@ -51,7 +51,7 @@ impl Env<'_> {
 pub(super) fn cached(
     programs: &RefCell<NameMap<Rc<Program>>>,
     text: &str,
-    compile: impl FnOnce(&Source) -> Result<Program>,
+    compile: &dyn Fn(&Source) -> Result<Program>,
 ) -> Result<Rc<Program>> {
     if let Some(program) = programs.borrow().get(text) {
         return Ok(program.clone());

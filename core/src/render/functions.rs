@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 
 use super::template_name::extension;
 use super::{Env, Missing, Pass, Printed, printf, reboot, registrations, shared};
+use crate::collect::CollectSmall;
 use crate::error::{Error, RenderFault, Result};
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
@@ -419,7 +420,7 @@ impl<'e> Env<'e> {
             .iter()
             .filter(|signature| names.contains(&signature.name))
             .copied()
-            .collect();
+            .collect_small();
         Offered {
             env: *self,
             names,

@@ -110,6 +110,7 @@ pub struct Env<'a> {
 impl<'a> Env<'a> {
     /// Creates an environment in which all functions are available.
     #[must_use]
+    #[inline(never)]
     pub fn new(world: &'a World, host: &'a dyn Host) -> Self {
         Self {
             world,
@@ -303,7 +304,7 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(&fuel);
         let compile = |source: &Source| Program::compile_bool(source, &scope);
-        cached(&self.compiled().conditions, expression, compile)?
+        cached(&self.compiled().conditions, expression, &compile)?
             .evaluate_bool(&scope)
             .map_err(|fault| self.suggest_path(fault))
             .inspect_err(|_| self.excuse_unknown_data(expression))
@@ -321,7 +322,7 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
-        cached(&self.compiled().programs, expression, compile)?
+        cached(&self.compiled().programs, expression, &compile)?
             .evaluate_value(&scope)
             .map_err(|fault| self.suggest_path(fault))
             .inspect_err(|_| self.excuse_unknown_data(expression))

@@ -49,7 +49,7 @@ impl Env<'_> {
         let fuel = Fuel::new();
         let scope = self.scope(&fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
-        let program = cached(&self.compiled().programs, expression, compile).ok()?;
+        let program = cached(&self.compiled().programs, expression, &compile).ok()?;
         program.range_length(&scope)
     }
 

@@ -15,9 +15,15 @@ const LONGEST: usize = 64;
 /// wins.
 #[must_use]
 pub fn nearest<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let mut known = known.into_iter();
+    nearest_of(name, &mut || known.next())
+}
+
+/// The body of [`nearest`], which is compiled only once.
+fn nearest_of<'a>(name: &str, next: &mut dyn FnMut() -> Option<&'a str>) -> Option<&'a str> {
     let wanted: Vec<char> = folded(name)?;
     let mut best: Option<(usize, &str)> = None;
-    for candidate in known {
+    while let Some(candidate) = next() {
         if candidate == name {
             continue;
         }
@@ -45,7 +51,11 @@ pub fn nearest<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> Opti
 /// `, did you mean NAME?` for the end of an error message, or nothing.
 #[must_use]
 pub fn hint<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> alloc::string::String {
-    nearest(name, known).map_or_else(Default::default, |known| {
+    did_you_mean(nearest(name, known))
+}
+
+fn did_you_mean(nearest: Option<&str>) -> alloc::string::String {
+    nearest.map_or_else(Default::default, |known| {
         alloc::format!(", did you mean {known}?")
     })
 }

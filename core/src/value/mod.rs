@@ -15,6 +15,7 @@ pub use list::List;
 pub use name_map::NameMap;
 pub use record::{Member, Shown};
 
+use crate::collect::CollectSmall;
 use lazy::Content;
 
 pub mod compare;
@@ -434,7 +435,10 @@ impl Map {
     /// Sets a key. Inserting in key order is cheap; use [`Map::from_entries`] for many unsorted
     /// keys.
     pub fn insert(&mut self, key: impl Into<Text>, value: impl Into<Value>) {
-        let (key, value) = (key.into(), value.into());
+        self.set(key.into(), value.into());
+    }
+
+    fn set(&mut self, key: Text, value: Value) {
         let found = self.find(&key);
         let entries = Arc::make_mut(&mut self.0).entries_mut();
         match found {
@@ -518,7 +522,7 @@ impl Map {
 
 impl FromIterator<(Text, Value)> for Map {
     fn from_iter<I: IntoIterator<Item = (Text, Value)>>(entries: I) -> Self {
-        Self::from_entries(entries.into_iter().collect())
+        Self::from_entries(entries.into_iter().collect_small())
     }
 }
 

@@ -57,7 +57,7 @@ impl<V> NameMap<V> {
 
     /// Sets the value of a name, and returns the value that it had before.
     pub fn insert(&mut self, name: Text, value: V) -> Option<V> {
-        let index = *self.indices.entry(name).or_insert(self.values.len());
+        let index = index_or_next(&mut self.indices, name);
         if let Some(known) = self.values.get_mut(index) {
             return Some(core::mem::replace(known, value));
         }
@@ -71,10 +71,10 @@ impl<V> NameMap<V> {
     where
         V: Default,
     {
-        let index = self.index_of(name).unwrap_or_else(|| {
-            self.insert(name.into(), V::default());
-            self.len() - 1
-        });
+        let index = index_or_copy(&mut self.indices, name);
+        if index == self.values.len() {
+            self.values.push(V::default());
+        }
         &mut self.values[index]
     }
 
@@ -108,6 +108,18 @@ impl<V> NameMap<V> {
             .iter()
             .filter_map(|(name, index)| Some((name, self.values.get(*index)?)))
     }
+}
+
+/// The index of a name. A new name gets the next index.
+fn index_or_next(indices: &mut BTreeMap<Text, usize>, name: Text) -> usize {
+    let next = indices.len();
+    *indices.entry(name).or_insert(next)
+}
+
+/// As [`index_or_next`], but copies the name only if it is new.
+fn index_or_copy(indices: &mut BTreeMap<Text, usize>, name: &str) -> usize {
+    let known = indices.get(name).copied();
+    known.unwrap_or_else(|| index_or_next(indices, name.into()))
 }
 
 impl<V> FromIterator<(Text, V)> for NameMap<V> {

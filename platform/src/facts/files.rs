@@ -144,13 +144,21 @@ impl Merged {
 
 /// The first file of facts in a directory that was refused. No such file is opened.
 fn first_file(directory: &str) -> Option<String> {
-    let listed = std::fs::read_dir(format!("{directory}/facts.d"));
-    let names = listed.into_iter().flatten().flatten();
-    let names = names.map(|entry| format!("facts.d/{}", entry.file_name().to_string_lossy()));
-    let names = NAMES.map(String::from).into_iter().chain(names);
-    let paths = names.map(|name| format!("{directory}/{name}"));
+    let mut paths = Vec::new();
+    for name in NAMES {
+        paths.push(format!("{directory}/{name}"));
+    }
+    if let Ok(listed) = std::fs::read_dir(format!("{directory}/facts.d")) {
+        for entry in listed.flatten() {
+            let name = entry.file_name();
+            paths.push(format!("{directory}/facts.d/{}", name.to_string_lossy()));
+        }
+    }
+    paths.sort_unstable();
     let is_file = |path: &str| std::fs::symlink_metadata(path).is_ok_and(|file| !file.is_dir());
-    paths.filter(|path| has_facts(path) && is_file(path)).min()
+    paths
+        .into_iter()
+        .find(|path| has_facts(path) && is_file(path))
 }
 
 /// Whether a file in `facts.d` is read.

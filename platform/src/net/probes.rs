@@ -1,6 +1,7 @@
 //! Probes of other machines. They may take long, so each runs in a thread of its own, and the wait
 //! for it ends at a deadline or when this process is asked to stop.
 
+use std::any::Any;
 use std::io::{Error as IoError, pipe};
 use std::net::{IpAddr, SocketAddr, TcpStream, ToSocketAddrs, UdpSocket};
 use std::os::fd::{AsFd, AsRawFd};
@@ -97,6 +98,22 @@ impl Linux {
         timeout: Duration,
         work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
     ) -> Result<T> {
+        let work = Box::new(move || Ok(Box::new(work()?) as Answer));
+        let answer = self.answer_in_time(operation, object, timeout, work)?;
+        let answer = answer
+            .downcast()
+            .map_err(|_| no_answer(operation, object))?;
+        Ok(*answer)
+    }
+
+    /// The body of [`Linux::in_time`], which is compiled only once.
+    fn answer_in_time(
+        &self,
+        operation: &'static str,
+        object: &str,
+        timeout: Duration,
+        work: Box<dyn FnOnce() -> std::io::Result<Answer> + Send>,
+    ) -> Result<Answer> {
         let fail = |error: IoError| io_fault(operation, object, &error);
         // The pipe is closed when the thread ends, which wakes this one.
         let (end, held) = pipe().map_err(fail)?;
@@ -116,12 +133,7 @@ impl Linux {
         {
             Woken::Ready => match worker.join() {
                 Ok(result) => result.map_err(fail),
-                Err(_) => Err(refusal(
-                    operation,
-                    object,
-                    Cause::Other,
-                    "ended unexpectedly",
-                )),
+                Err(_) => Err(no_answer(operation, object)),
             },
             Woken::TimedOut => {
                 let text = format!("no answer within {timeout:?}");
@@ -133,6 +145,13 @@ impl Linux {
             }
         }
     }
+}
+
+/// The result of work in another thread, of any type.
+type Answer = Box<dyn Any + Send>;
+
+fn no_answer(operation: &'static str, object: &str) -> Error {
+    refusal(operation, object, Cause::Other, "ended unexpectedly")
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use super::{Loaded, Run, Session, control, each, health, limit, nested, register
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message, slips};
-use crate::render::{Env, Known, Severity, Slips, Target, World, has_expression};
+use crate::render::{Env, Known, Severity, Slip, Slips, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
@@ -281,16 +281,24 @@ impl<'a> Walk<'a> {
         let error = slips
             .iter()
             .position(|slip| slip.severity == Severity::Error);
-        let (mut error, mut is_open) = match (error.map(|at| slips.remove(at)), result) {
-            (Some(slip), _) => (slip.error, slip.is_open),
-            (None, Err(error)) => (error, self.target.take_unknown()),
+        match (error.map(|at| slips.remove(at)), result) {
+            (Some(slip), _) => Err(self.most_certain(slip.error, slip.is_open, slips)),
+            (None, Err(error)) => Err(self.most_certain(error, self.target.take_unknown(), slips)),
             (None, Ok(value)) => {
-                for slip in slips {
-                    self.check.add(slip.error, !slip.is_open, false);
-                }
-                return Ok(value);
+                self.add_slips(slips);
+                Ok(value)
             }
-        };
+        }
+    }
+
+    fn add_slips(&mut self, slips: Vec<Slip>) {
+        for slip in slips {
+            self.check.add(slip.error, !slip.is_open, false);
+        }
+    }
+
+    /// Returns `error`, unless it depends on the target and one of the slips is surely a mistake.
+    fn most_certain(&self, mut error: Error, mut is_open: bool, slips: Vec<Slip>) -> Error {
         let certain = slips
             .into_iter()
             .find(|slip| slip.severity == Severity::Mistake && !slip.is_open);
@@ -298,7 +306,7 @@ impl<'a> Walk<'a> {
             (error, is_open) = (slip.error, false);
         }
         self.target.set_unknown(is_open);
-        Err(error)
+        error
     }
 
     /// Whether the run is so large that this pass only counts resources, following `apply` but

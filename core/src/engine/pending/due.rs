@@ -10,6 +10,11 @@ use crate::value::{Map, NameMap, Text, Value};
 /// The pending changes of a manifest and its children, keyed by resource name.
 pub(super) type Changes = NameMap<Due>;
 
+/// [`BTreeSet::retain`], compiled once for all predicates.
+pub(super) fn retain(set: &mut BTreeSet<Text>, keeps: &dyn Fn(&Text) -> bool) {
+    set.retain(keeps);
+}
+
 /// Tracks which subscribers still need a refresh after a resource changed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Due {
@@ -62,7 +67,7 @@ impl Due {
             due.origins.insert(ANYWHERE.into());
         }
         due.only = None;
-        due.done.retain(|entry| !is_affected(split(entry).0));
+        retain(&mut due.done, &|entry| !is_affected(split(entry).0));
         due
     }
 
@@ -82,7 +87,7 @@ impl Due {
     /// Adds the record of another resource that is stored under the same name.
     pub(super) fn merge(&mut self, other: Self) {
         self.origins.extend(other.origins);
-        self.done.retain(|entry| other.done.contains(entry));
+        retain(&mut self.done, &|entry| other.done.contains(entry));
         match (&mut self.only, other.only) {
             (Some(only), Some(more)) => only.extend(more),
             (only, _) => *only = None,

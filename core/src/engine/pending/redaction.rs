@@ -11,7 +11,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::due::{Changes, Due};
+use super::due::{Changes, Due, retain};
 use super::route::Application;
 use super::{Pending, names};
 use crate::collect::CollectSmall;
@@ -196,8 +196,8 @@ impl Pending {
             if due.is_open() && !self.matched.contains(name) {
                 let mut due = due.clone();
                 if self.is_image {
-                    due.done.retain(|entry| !entry.contains(EXACT));
-                    due.owed.retain(|entry| !entry.contains(EXACT));
+                    retain(&mut due.done, &|entry| !entry.contains(EXACT));
+                    retain(&mut due.owed, &|entry| !entry.contains(EXACT));
                 }
                 add(&mut stored, self.stored_name(name), due);
             }

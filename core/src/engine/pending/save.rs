@@ -14,7 +14,7 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::due::{Changes, Due, scoped, split};
+use super::due::{Changes, Due, retain, scoped, split};
 use super::route::{ANYWHERE, is_exact};
 use super::{EVERYTHING, Pending, names};
 use crate::collect::CollectSmall;
@@ -147,7 +147,7 @@ impl Pending {
                 || self.has_failed_child
                 || due.origins.iter().any(|it| is_exact(it))
                 || self.gone.contains(name);
-            due.owed.retain(|entry| self.owed.contains(entry));
+            retain(&mut due.owed, &|entry| self.owed.contains(entry));
             match (self.is_of_other_site(name), is_kept) {
                 (true, _) => {}
                 (false, true) => due = self.rest(name, due),
@@ -237,7 +237,7 @@ impl Pending {
             if !is_open && !due.is_old() {
                 // Drop the entries of child manifests that were removed, so that they do not stay
                 // forever.
-                due.done.retain(|entry| is_within(split(entry).1, &waiting));
+                retain(&mut due.done, &|entry| is_within(split(entry).1, &waiting));
             }
             // Drop the origins whose change was handled, so that editing such a role's data does
             // not trigger a refresh.
@@ -247,7 +247,7 @@ impl Pending {
                 && !scopes.contains("")
                 && due.origins.iter().any(is_needed)
             {
-                due.origins.retain(is_needed);
+                retain(&mut due.origins, &is_needed);
             }
             due.only = (!is_open).then_some(waiting);
         }

@@ -234,15 +234,14 @@ impl Session {
             };
             // Find the subscriber's latest event for this subscription. A dry run also considers
             // the events of real runs.
-            let all = identities
-                .into_iter()
-                .flatten()
-                .flat_map(|it| [(it, false), (it, is_dry)]);
-            let turn = all.filter_map(turn).max();
+            let mut latest = None;
+            for identity in identities.into_iter().flatten() {
+                latest = latest.max(turn((identity, false)).max(turn((identity, is_dry))));
+            }
             let named = self.named(core::slice::from_ref(to));
             // The matches of a wildcard count only where the wildcard is resolved.
             let history = self.history_of(to);
-            followed.extend(named.iter().map(|it| (it.clone(), history, turn)));
+            followed.extend(named.iter().map(|it| (it.clone(), history, latest)));
         }
         followed
     }

@@ -151,9 +151,11 @@ impl Uses {
     fn unread(&self, journal: Option<&Changes>, host: &dyn Host) -> Vec<String> {
         let (files, read) = self.files(journal, true);
         let files = files.iter().filter(|(_, programs)| **programs != 0);
-        let mut all = Vec::from_iter(files.map(|(path, _)| {
-            format!("{path} changes, but nothing reloads the program that reads it")
-        }));
+        let mut all: Vec<_> = files
+            .map(|(path, _)| {
+                format!("{path} changes, but nothing reloads the program that reads it")
+            })
+            .collect_small();
         for Use {
             resource, effect, ..
         } in &self.all
@@ -212,6 +214,6 @@ impl Changes {
         if changes.clone().any(|it| it.acts) {
             return None;
         }
-        access::idle_warning(&Vec::from_iter(changes.map(|it| &*it.resource)))
+        access::idle_warning(&changes.map(|it| &*it.resource).collect_small::<Vec<_>>())
     }
 }

@@ -555,10 +555,15 @@ impl<'t> Parser<'t> {
 
     #[cold]
     fn unexpected<T>(&mut self, lexeme: Lexeme, context: &'static str) -> Parsed<T> {
+        refuse(self.fault_of(lexeme, context), lexeme.span)
+    }
+
+    /// Describes a lexeme that is not expected.
+    fn fault_of(&mut self, lexeme: Lexeme, context: &'static str) -> Fault {
         if lexeme.token == Token::Error
             && let Some(fault) = self.lexer.take_fault()
         {
-            return refuse(fault, lexeme.span);
+            return fault;
         }
         let text = lexeme.span.of(self.text);
         let found = match lexeme.token {
@@ -572,6 +577,6 @@ impl<'t> Parser<'t> {
                     .collect_small::<alloc::string::String>()
             ),
         };
-        refuse(Fault::UnexpectedToken { found, context }, lexeme.span)
+        Fault::UnexpectedToken { found, context }
     }
 }

@@ -110,7 +110,10 @@ impl Wants {
 
     /// Records that `list` must contain exactly `items`.
     pub(crate) fn only<'a>(&mut self, list: &str, items: impl Iterator<Item = &'a str>) {
-        let mut items: Vec<String> = items.map(Into::into).collect_small();
+        self.only_these(list, items.map(Into::into).collect_small());
+    }
+
+    fn only_these(&mut self, list: &str, mut items: Vec<String>) {
         items.sort_unstable();
         items.dedup();
         items.iter().for_each(|item| self.member(list, item, true));

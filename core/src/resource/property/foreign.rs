@@ -83,7 +83,10 @@ const COUNTERPARTS: &[(&str, &[&str])] = &[
 /// A suggestion to append to an error about an unknown word. Empty if nothing matches.
 #[must_use]
 pub fn suggestion(word: &str, known: impl IntoIterator<Item = &'static str>) -> String {
-    let known: Vec<&str> = known.into_iter().collect_small();
+    suggestion_among(word, &known.into_iter().collect_small::<Vec<_>>())
+}
+
+fn suggestion_among(word: &str, known: &[&str]) -> String {
     let near = hint(word, known.iter().copied());
     if !near.is_empty() {
         return near;

@@ -112,7 +112,8 @@ fn systemctl(arguments: &[&str]) -> String {
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut printed = Vec::new();
     if let Ok(mut child) = command.spawn() {
-        if let Some(mut output) = child.stdout.take() {
+        if let Some(output) = child.stdout.take() {
+            let mut output = std::fs::File::from(std::os::fd::OwnedFd::from(output));
             // Ignore read errors: partial output may be enough.
             let _ = read_up_to(LARGEST, &mut output, &mut printed);
         }

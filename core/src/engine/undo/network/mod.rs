@@ -116,7 +116,11 @@ impl Snapshot {
         }
         self.dump.write(&mut map);
         self.parameters.write(&mut map);
-        let peers = Vec::from_iter(self.peers.iter().map(|it| it.as_str().into()));
+        let peers: Vec<_> = self
+            .peers
+            .iter()
+            .map(|it| it.as_str().into())
+            .collect_small();
         map.insert("peers", texts(&peers));
         self.firewall.write(&mut map);
         let mut entry = Map::new();
@@ -131,12 +135,11 @@ impl Snapshot {
             namespace: stored.text("namespace")?.into(),
             dump: Dump::read(stored),
             parameters: Parameters::read(stored),
-            peers: Vec::from_iter(
-                stored
-                    .texts("peers")
-                    .iter()
-                    .filter_map(|it| Subnet::parse(it)),
-            ),
+            peers: stored
+                .texts("peers")
+                .iter()
+                .filter_map(|it| Subnet::parse(it))
+                .collect_small::<Vec<_>>(),
             firewall: Firewall::read(stored),
             failure: stored.text("failure").map(String::from),
         })

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 
 use super::command;
 use super::optional::{leads_somewhere, list_optional, read_optional, target_optional};
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Disks, FileKind, Host, Output, Special};
 use crate::text::{lines, path};
@@ -113,7 +114,10 @@ pub(crate) fn ask(words: &[&str], host: &dyn Host) -> Option<Output> {
     let (program, arguments) = words.split_first()?;
     let command = Command {
         program: command::locate(program, host)?,
-        arguments: Vec::from_iter(arguments.iter().map(|word| String::from(*word))),
+        arguments: arguments
+            .iter()
+            .map(|word| String::from(*word))
+            .collect_small::<Vec<_>>(),
         environment: command::environment(host),
         ..Command::default()
     };

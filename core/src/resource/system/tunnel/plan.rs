@@ -1,6 +1,7 @@
 //! Computes the commands that take the difference between two versions of the mesh's WireGuard
 //! file to the running interface. A setting that both versions share is left as it is.
 
+use crate::collect::CollectSmall;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -98,7 +99,11 @@ impl Plan {
         }
         let set = format!("{SET} peer {key}");
         if !is_same(&allowed, &now.allowed) {
-            let list = Vec::from_iter(allowed.keys().map(|prefix| &**prefix)).join(",");
+            let list = allowed
+                .keys()
+                .map(|prefix| &**prefix)
+                .collect_small::<Vec<_>>()
+                .join(",");
             self.access.push(format!("{set} allowed-ips {list}"));
         }
         // WireGuard cannot forget an endpoint, and replaces it when the peer sends from elsewhere.

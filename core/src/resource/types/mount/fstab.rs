@@ -78,10 +78,14 @@ impl Fstab {
         let mut children = self.find(&self.below, &wanted.point);
         let latest = children.first().map_or(old_place, |it| old_place.min(*it));
         let device = [&wanted.device, "/"].concat();
-        let needed = parents(&wanted.point).chain(parents(&device));
-        let needed = needed.flat_map(|point| self.find(&self.by_point, point));
-        let needed = needed.filter(|at| children.binary_search(at).is_err());
-        let place = latest.max(needed.max().map_or(0, |at| at + 1));
+        let mut place = latest;
+        for point in parents(&wanted.point).chain(parents(&device)) {
+            for needed in self.find(&self.by_point, point) {
+                if children.binary_search(&needed).is_err() {
+                    place = place.max(needed + 1);
+                }
+            }
+        }
         // If the entry must follow a later line that it depends on, move its nested mounts down
         // with it.
         children.retain(|at| *at < place);

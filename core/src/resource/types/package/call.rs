@@ -85,8 +85,9 @@ pub(super) fn run_after_repair(line: &[String], host: &mut dyn Host) -> Result<O
 pub(super) fn run_command(mut command: Command, host: &mut dyn Host) -> Result<Output> {
     command.uninterruptible = true;
     if let Some(time) = host.journal().and_then(|it| it.trial_time()) {
-        let options = patience(&command.program, time.as_secs());
-        command.arguments.splice(..0, options);
+        let mut options = patience(&command.program, time.as_secs());
+        options.append(&mut command.arguments);
+        command.arguments = options;
     }
     call(&command, Machine::Act(host))
 }

@@ -12,6 +12,7 @@ use super::related::Related;
 use super::state::{State, observe};
 use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
+use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{Context, Done, Occasion};
@@ -85,7 +86,7 @@ impl Action {
         let mask = self
             .mask
             .map(|mask| if mask { "masked" } else { "unmasked" });
-        let parts: Vec<&str> = run.into_iter().chain(enable).chain(mask).collect();
+        let parts: Vec<&str> = run.into_iter().chain(enable).chain(mask).collect_small();
         format!("Would have {}", parts.join(", would have "))
     }
 }

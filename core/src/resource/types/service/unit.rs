@@ -11,6 +11,7 @@ use super::inits::runit;
 use super::log;
 use super::related::Related;
 use super::script::Script;
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output, Timestamp};
 use crate::resource::system::command;
@@ -270,7 +271,7 @@ impl Unit {
         let mut words = line.split(' ').map(ToString::to_string);
         Command {
             program: words.next().unwrap_or_default(),
-            arguments: words.collect(),
+            arguments: words.collect_small(),
             environment: command::environment(host),
             timeout: Some(ACT_TIMEOUT),
             ..Command::default()

@@ -114,7 +114,7 @@ pub(super) fn switch_on(
 ) -> Result<()> {
     let (program, arguments) = (program("swapon", host)?, arguments(path, priority));
     let words = [&program].into_iter().chain(&arguments);
-    let words = Vec::from_iter(words.map(String::as_str));
+    let words: Vec<_> = words.map(String::as_str).collect_small();
     if let Some(policy) = discard {
         let flag = format!("-d{}", policy.trim_start_matches('='));
         // If this fails, retry without `-d`, which some BusyBox builds lack.

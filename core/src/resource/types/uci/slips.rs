@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::naming::Naming;
 use super::{Ensure, Path, Purge, Uci, file_of};
+use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::resource::Context;
 use crate::resource::system::uci::{self, Config, Section, Selector, UciFile, Wanted};
@@ -57,8 +58,9 @@ pub(super) fn warning(
         return Some(missing("type", kind, &near.kind));
     }
     let path = path?;
-    let peers =
-        Vec::from_iter(sections.filter(|section| kind.is_none_or(|kind| section.kind == kind)));
+    let peers: Vec<_> = sections
+        .filter(|section| kind.is_none_or(|kind| section.kind == kind))
+        .collect_small();
     if found.is_none()
         && let Some(near) = peers
             .iter()

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Rules;
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Output};
 use crate::resource::system::optional::list_optional;
@@ -122,7 +123,7 @@ impl Rules for SysV {
         let mut paths: Vec<String> = [true, false]
             .into_iter()
             .filter_map(|enable| renamed(unit, enable))
-            .collect();
+            .collect_small();
         for folder in RUNLEVELS.iter().chain(&OTHER_RUNLEVELS) {
             let names = list_optional(folder, host)?.unwrap_or_default();
             let own = names
