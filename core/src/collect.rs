@@ -1,4 +1,4 @@
-//! `collect` as a plain loop, which keeps the binary within its size ceiling.
+//! `collect` and `extend` as plain loops, which keep the binary within its size ceiling.
 //!
 //! The standard `collect` is made for speed. It compiles the code of each iterator twice, and adds a
 //! sort to each sorted collection: about 150 bytes more for each call.
@@ -24,6 +24,20 @@ pub trait CollectSmall: Iterator + Sized {
 }
 
 impl<I: Iterator> CollectSmall for I {}
+
+/// Adds `extend_small` to vectors.
+pub trait ExtendSmall<T> {
+    /// Gives the same result as [`Extend::extend`], with less code, since it reserves no memory.
+    fn extend_small(&mut self, items: impl IntoIterator<Item = T>);
+}
+
+impl<T> ExtendSmall<T> for Vec<T> {
+    fn extend_small(&mut self, items: impl IntoIterator<Item = T>) {
+        for item in items {
+            self.push(item);
+        }
+    }
+}
 
 /// A collection that [`CollectSmall::collect_small`] can build.
 pub trait Collection<T> {

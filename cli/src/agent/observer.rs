@@ -1,5 +1,6 @@
 //! Logs and measures what a run does.
 
+use ccm_core::collect::ExtendSmall;
 use ccm_core::engine::event::Properties;
 use ccm_core::engine::{Event, Health, Note, Observer, Outcome};
 use ccm_core::resource::{Planned, Ready};
@@ -89,7 +90,7 @@ impl Recorder<'_> {
         if !event.errors.is_empty() {
             pairs.push(("errors", event.errors.join(", ")));
         }
-        pairs.extend(
+        pairs.extend_small(
             event
                 .unmet
                 .iter()

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use ccm_core::collect::CollectSmall;
+use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, misspelt_keys};
 use ccm_core::span::Source;
@@ -252,7 +252,7 @@ pub(crate) fn overlay_sources(
     }))?;
     let mut loaded = Vec::new();
     for data in data {
-        loaded.extend(overlay_source(data, host, console)?);
+        loaded.extend_small(overlay_source(data, host, console)?);
     }
     Ok(loaded)
 }

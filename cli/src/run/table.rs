@@ -9,7 +9,7 @@
 //! Lines are printed as the run progresses, so the width of the name column is computed in advance
 //! from the plan.
 
-use ccm_core::collect::CollectSmall;
+use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
 use ccm_core::resource::Delta;
 use ccm_core::value::NameMap;
@@ -269,7 +269,7 @@ fn details(event: &Event) -> String {
         let (change, condition) = would.split_at(start.unwrap_or(would.len()));
         // Omit "Would have changed", which the first word of the line already says.
         if parts.is_empty() && change != "Would have changed" {
-            parts.extend(change.split(", ").map(present));
+            parts.extend_small(change.split(", ").map(present));
         }
         parts.extend(condition.strip_prefix(", ").map(Into::into));
     }

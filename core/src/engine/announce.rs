@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::control::is_managed;
 use super::session::Names;
 use super::{Event, Loaded, Note, Plan, Run, Stage, limit, nested};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::render::Env;
@@ -157,7 +157,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
             }
             Outlook::Never => false,
         };
-        resources.extend(is_listed.then(|| resource.clone()));
+        resources.extend_small(is_listed.then(|| resource.clone()));
         let is_apply = resource.kind.name == "apply";
         // The `control` of an `apply` is evaluated again when its manifest is read.
         let mut will_run = share.is_applied && (is_apply || outlook == Outlook::MayRun);

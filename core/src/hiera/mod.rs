@@ -40,7 +40,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::names::Fuel;
 use crate::render::{Env, Severity};
@@ -314,7 +314,7 @@ impl Resolved {
 
     /// Adds the rules of another source.
     pub(crate) fn add_rules(&mut self, over: &Self) {
-        self.rules.extend(over.rules.iter().cloned());
+        self.rules.extend_small(over.rules.iter().cloned());
         self.rules.sort_by(|a, b| a.key.cmp(&b.key));
     }
 

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{DATA, Resolved, checks};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::names::Fuel;
 use crate::span::Site;
 use crate::value::{Map, Text, Value, refused_lookup};
@@ -85,7 +85,7 @@ pub(super) fn failures(rules: &[Rule], data: &Map) -> Vec<Failure> {
                     .filter(|reason| !known(reason))
                     .collect_small();
                 last.reasons
-                    .extend(new.into_iter().map(|reason| (reason, rule.site.clone())));
+                    .extend_small(new.into_iter().map(|reason| (reason, rule.site.clone())));
             }
             None if broken.is_empty() => {}
             None => {

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 
 use super::mistakes;
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::span::{Site, Source, Span};
 use crate::value::{Text, Value};
@@ -380,7 +381,7 @@ impl Items {
             .filter(|node| !node.is_null());
         let entries = named.iter().filter_map(|node| node.entries()?.first());
         let entries = entries.filter(|entry| &*entry.key != "defaults");
-        self.list.extend(entries.map(|entry| Item {
+        self.list.extend_small(entries.map(|entry| Item {
             number,
             kind: of.key.clone(),
             span: entry.span,

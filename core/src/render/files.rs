@@ -7,6 +7,7 @@ use core::cell::RefCell;
 
 use super::functions::{Offered, text};
 use super::{Env, sprig};
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::gotmpl;
 use crate::jet::{self, Delimiters};
@@ -58,7 +59,7 @@ impl<'a> FileTemplates<'a> {
             Signature::any("write", 2, 2),
         ]);
         if language == Language::Go {
-            signatures.extend(sprig::signatures());
+            signatures.extend_small(sprig::signatures());
         }
         Self {
             env,

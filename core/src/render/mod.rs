@@ -110,7 +110,7 @@ pub struct Env<'a> {
 impl<'a> Env<'a> {
     /// Creates an environment in which all functions are available.
     #[must_use]
-    #[inline(never)]
+    #[inline(never)] // A call is smaller than this code.
     pub fn new(world: &'a World, host: &'a dyn Host) -> Self {
         Self {
             world,

@@ -14,6 +14,7 @@ use core::panic::RefUnwindSafe;
 use super::ciphertext::Ciphertext;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, Watch};
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
@@ -212,7 +213,7 @@ impl Slips {
         let mut list = self.list.borrow_mut();
         if list.iter().skip(count).any(|slip| slip.is_stand_in) && is_unwritten() {
             let later = list.split_off(count);
-            list.extend(later.into_iter().filter(|slip| !slip.is_stand_in));
+            list.extend_small(later.into_iter().filter(|slip| !slip.is_stand_in));
         }
     }
 

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::TYPES;
 use super::property::Mode;
 use super::system::uci;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::render::whole_expression;
 use crate::span::Site;
 
@@ -245,7 +245,7 @@ fn is_world_readable(line: &str, above: &str, below: &str) -> bool {
     let is_next_resource = |other: &&str| is_item(other) && !other.contains("- mode");
     let next = below.lines().find(|other| !is_beside(other));
     own.extend(next.filter(|next| !is_next_resource(next)));
-    own.extend(defaults(above).chain(defaults(below)));
+    own.extend_small(defaults(above).chain(defaults(below)));
     let is_whole = above.len() + below.len() < NEAR - size_of::<char>();
     is_whole && !own.into_iter().any(is_doubtful)
 }

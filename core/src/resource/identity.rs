@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 
 use super::undo::Stored;
 use super::{Fields, Planned, Purpose, Ready, Type};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::text::secret::Secrets;
 use crate::value::Value;
 use crate::value::json::{self, JsonStyle};
@@ -34,10 +34,10 @@ pub(crate) struct Identity {
 impl Identity {
     pub(crate) fn of(resource: &Ready) -> Self {
         let (kind, common) = (&resource.kind.behaviour, &resource.common);
-        let fields = resource.own.unredacted();
+        let fields = resource.own.shown(Purpose::Render);
         let is_whole_file = kind.is_file && get(&fields, "into").is_none();
         let mut values = Vec::from([(*common.name).into(), (*common.ensure).into()]);
-        values.extend(flatten(fields));
+        values.extend_small(flatten(fields));
         let all = hash(&values);
         Self {
             attempt: all,
@@ -83,7 +83,7 @@ impl Identity {
 
     /// The [`Identity::subscriber`] that a saved event of this resource has.
     pub(crate) fn of_saved_subscriber(resource: &Ready) -> u64 {
-        let fields = resource.own.shown();
+        let fields = resource.own.shown(Purpose::Event);
         hash(&COMMAND.map(|key| get(&fields, key).cloned().unwrap_or(Value::Null)))
     }
 }

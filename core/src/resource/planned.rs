@@ -69,9 +69,8 @@ impl Debug for Ready {
 /// The properties of any type, as they were read.
 pub(super) trait DynPlanned {
     fn is_literal(&self) -> bool;
-    fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn DynReady>>;
-    /// Like `resolve`, but ignores errors from rendering template files.
-    fn preview(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn DynReady>>;
+    /// A preview ignores errors from rendering template files.
+    fn resolve(&self, of: &Common, env: &Env<'_>, is_preview: bool) -> Result<Arc<dyn DynReady>>;
     fn shown(&self, purpose: Purpose) -> Fields;
     fn secrets(&self) -> Secrets;
     fn claims(&self) -> Vec<(&'static str, String)>;
@@ -84,18 +83,16 @@ impl<R: Properties<Resolved: Behaviour<Read = R>>> DynPlanned for R {
         R::Resolved::is_literal(self)
     }
 
-    fn resolve(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn DynReady>> {
+    fn resolve(&self, of: &Common, env: &Env<'_>, is_preview: bool) -> Result<Arc<dyn DynReady>> {
         let mut resolved = Properties::resolve(self, env)?;
-        resolved.excuse_slips(self, common, env);
-        resolved.render(common, env)?;
-        Ok(Arc::new(resolved))
-    }
-
-    fn preview(&self, common: &Common, env: &Env<'_>) -> Result<Arc<dyn DynReady>> {
-        let mut resolved = Properties::resolve(self, env)?;
-        // Ignore the error here. It is reported when the resource runs.
-        let _ = resolved.render(common, env);
-        Ok(Arc::new(resolved))
+        if !is_preview {
+            resolved.excuse_slips(self, of, env);
+        }
+        match resolved.render(of, env) {
+            Err(error) if !is_preview => Err(error),
+            // The error of a preview is reported when the resource runs.
+            _ => Ok(Arc::new(resolved)),
+        }
     }
 
     fn shown(&self, purpose: Purpose) -> Fields {
@@ -141,8 +138,7 @@ pub(super) trait DynReady: Any {
     ) -> Option<Vec<u8>>;
     fn unseen(&self) -> Cow<'static, str>;
     fn creates<'a>(&'a self, of: &'a Common) -> Option<&'a str>;
-    fn shown(&self) -> Fields;
-    fn unredacted(&self) -> Fields;
+    fn shown(&self, purpose: Purpose) -> Fields;
     fn secrets(&self) -> Secrets;
     fn child(&self) -> Option<&apply::Apply>;
 }
@@ -224,12 +220,8 @@ impl<R: Resource> DynReady for R {
         Resource::creates(self, common)
     }
 
-    fn shown(&self) -> Fields {
-        self.show(Purpose::Event)
-    }
-
-    fn unredacted(&self) -> Fields {
-        self.show(Purpose::Render)
+    fn shown(&self, purpose: Purpose) -> Fields {
+        self.show(purpose)
     }
 
     fn secrets(&self) -> Secrets {
@@ -331,7 +323,7 @@ impl Planned {
         let common = self.at_home(env)?;
         Ok(Ready {
             kind: self.kind,
-            own: self.own.resolve(&common, env)?,
+            own: self.own.resolve(&common, env, false)?,
             literal: self.own.is_literal().then(|| self.own.clone()),
             common,
             deltas: Deltas::default(),
@@ -356,7 +348,7 @@ impl Planned {
         let common = self.at_home(env)?;
         Ok(Ready {
             kind: self.kind,
-            own: self.own.preview(&common, env)?,
+            own: self.own.resolve(&common, env, true)?,
             literal: None,
             common,
             deltas: Deltas::default(),

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 
 use super::module::Module;
 use super::record::{Machine, Record};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::value::{NameMap, Text, Value};
 use crate::yaml::{Entry, Node};
 
@@ -129,7 +129,7 @@ fn contested(all: &[Declared<'_>]) -> NameMap<bool> {
     for resource in all {
         for key in REFERRING {
             let references = resource.references(key).iter().filter_map(Node::text);
-            used.extend(references.filter(|alias| {
+            used.extend_small(references.filter(|alias| {
                 owners
                     .get(alias)
                     .is_some_and(|owner| **owner == *resource.module)

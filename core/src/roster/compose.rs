@@ -17,6 +17,7 @@ use super::module::{Fact, Module};
 use super::record::{Machine, Record};
 use super::view::{SHAPE, View};
 use super::wireguard::{self, Network};
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::names::{Fuel, NoFunctions};
 use crate::text::nearest::hint;
@@ -184,7 +185,7 @@ impl Mesh {
             let own = rewritten
                 .and_then(|modules| modules.get(name))
                 .unwrap_or(&module.resources);
-            resources.extend(own.iter().map(Resource::Carried));
+            resources.extend_small(own.iter().map(Resource::Carried));
         }
         resources.extend(self.logins.manifest(node).map(Resource::Carried));
         Ok(Composition {

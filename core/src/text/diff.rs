@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 
 /// The number of unchanged lines shown before and after a change.
 const CONTEXT: usize = 3;
@@ -99,8 +99,8 @@ fn compare<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<Marked<'a>> {
 fn replace<'a>(old: &[&'a str], new: &[&'a str], lines: &mut Vec<Marked<'a>>) {
     let width = new.len() + 1;
     if (old.len() + 1).saturating_mul(width) > TABLE {
-        lines.extend(old.iter().map(|line| ('-', *line)));
-        lines.extend(new.iter().map(|line| ('+', *line)));
+        lines.extend_small(old.iter().map(|line| ('-', *line)));
+        lines.extend_small(new.iter().map(|line| ('+', *line)));
         return;
     }
     // `common[i * width + j]` is the length of the longest common subsequence of `old[i..]` and

@@ -134,13 +134,16 @@ impl From<f64> for Value {
     }
 }
 
+// This conversion and the next have hundreds of callers, and a call is smaller than their code.
 impl From<&str> for Value {
+    #[inline(never)]
     fn from(value: &str) -> Self {
         Self::Text(value.into())
     }
 }
 
 impl From<String> for Value {
+    #[inline(never)]
     fn from(value: String) -> Self {
         Self::Text(value.into())
     }

@@ -17,7 +17,7 @@ mod single;
 
 use std::io::{Read, Write};
 
-use ccm_core::collect::CollectSmall;
+use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::host::{Files, Processes};
 use ccm_core::{Error, Result};
 use sha2::{Digest, Sha256};
@@ -102,7 +102,7 @@ impl Trust {
                 .filter(|name| name.ends_with(".pub"))
             {
                 let text = trusted::text(&directory, name, KEY)?;
-                keys.extend(
+                keys.extend_small(
                     text.map(|text| named(&format!("{directory}/{name}"), &text))
                         .transpose()?,
                 );

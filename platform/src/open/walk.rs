@@ -3,7 +3,7 @@
 use std::os::fd::OwnedFd;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
+use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::error::Cause;
 use ccm_core::host::FileKind;
 use nix::errno::Errno;
@@ -79,7 +79,7 @@ pub(super) fn walk(path: &str) -> Result<End> {
                 if target.starts_with('/') {
                     directory = start(&target).map_err(fail)?;
                 }
-                left.extend(names(&target));
+                left.extend_small(names(&target));
             }
             FileKind::Regular | FileKind::Special(_) if left.is_empty() => {
                 return Ok(End {

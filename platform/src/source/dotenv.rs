@@ -4,6 +4,7 @@
 //! Nothing is expanded. A line that is not `NAME=value` is skipped, as in the reference, with a
 //! warning.
 
+use ccm_core::collect::ExtendSmall;
 use ccm_core::{Error, Result};
 
 use crate::remote::received;
@@ -29,7 +30,9 @@ const LARGEST: u64 = 1 << 20;
 pub fn read_here() -> Result<Dotenv> {
     let mut ignored = Vec::new();
     let mut found = parse(".env", &text_here(&mut ignored)?.unwrap_or_default());
-    found.warnings.extend(ignored.iter().map(Error::to_string));
+    found
+        .warnings
+        .extend_small(ignored.iter().map(Error::to_string));
     Ok(found)
 }
 

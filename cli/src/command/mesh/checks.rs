@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ccm_core::collect::CollectSmall;
+use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::check::Check;
 use ccm_core::engine::{Loaded, Run};
 use ccm_core::manifest::{Document, Unknown};
@@ -122,7 +122,7 @@ impl<'a> Checker<'a> {
                     check.add_mistake(error);
                     Vec::new()
                 });
-            warnings.extend(check.warnings().map(Error::invalid));
+            warnings.extend_small(check.warnings().map(Error::invalid));
             warn_once(&warnings, &mut shown, console);
             for finding in check.findings().filter(|finding| finding.is_mistake) {
                 let text = without_machine(&finding.error, console);
@@ -172,7 +172,7 @@ impl<'a> Checker<'a> {
             .map(|finding| finding.error.copy().doing("not checked"))
             .collect_small();
         let secrets = data.len();
-        data.extend(self.hiera.iter().flatten().cloned());
+        data.extend_small(self.hiera.iter().flatten().cloned());
         let options = Options {
             gathered: Some(self.facts.clone()),
             fact: vec![format!("host.info.hostname={node}")],

@@ -48,8 +48,12 @@ impl Page {
         rows: impl IntoIterator<Item = (impl AsRef<str>, impl AsRef<str>)>,
     ) {
         for (term, about) in rows {
-            self.item(&bold(term.as_ref()), about.as_ref());
+            self.bold_item(term.as_ref(), about.as_ref());
         }
+    }
+
+    fn bold_item(&mut self, term: &str, about: &str) {
+        self.item(&bold(term), about);
     }
 
     /// Adds Markdown paragraphs, which may contain inline code and indented or fenced code blocks.

@@ -44,7 +44,7 @@ use self::store::Store;
 use self::subscribers::{Followed, Subscriber};
 use self::twins::Twin;
 use super::{Event, Note, Observer, Plan, Run, wildcard};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::{Files, Host};
 use crate::resource::{Common, Identity, Planned, Ready, Reference, Type, contents};
@@ -348,7 +348,7 @@ impl Pending {
         {
             scope
                 .patterns
-                .extend(is_real.then(|| (at, to.written.clone(), to.count)));
+                .extend_small(is_real.then(|| (at, to.written.clone(), to.count)));
             for left in self
                 .index
                 .matching(&scope.application, to.written.as_str(), false)

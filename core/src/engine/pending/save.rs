@@ -17,7 +17,7 @@ use alloc::vec::Vec;
 use super::due::{Changes, Due, retain, scoped, split};
 use super::route::{ANYWHERE, is_exact};
 use super::{EVERYTHING, Pending, names};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::Plan;
 use crate::error::Result;
 use crate::host::Files;
@@ -54,7 +54,7 @@ impl Pending {
         let later =
             later.filter(|it| self.is_followed(it) && self.change(&scoped(&route, it)).is_none());
         let later = later.take(self.store.count(&self.manifest));
-        changing.extend(later.map(|name| (name, route.clone())));
+        changing.extend_small(later.map(|name| (name, route.clone())));
         if self.writes == MOST_WRITES {
             changing.push((EVERYTHING.into(), ANYWHERE.into()));
         }

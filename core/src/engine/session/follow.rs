@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Session, scope};
+use crate::collect::ExtendSmall;
 use crate::engine::event::{Outcome, Record};
 use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
@@ -104,7 +105,7 @@ impl Session {
             let names = wildcard::matching(&history.notable, pattern).chain(due);
             let names = names.filter(|name| pattern.ends_with("/*") || !contents::is_name(name));
             let found = names.filter_map(|name| Reference::parse(name.clone()));
-            named.extend(found.filter(|found| history.get(found).is_some()));
+            named.extend_small(found.filter(|found| history.get(found).is_some()));
         }
         named.into()
     }

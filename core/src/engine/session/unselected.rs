@@ -6,6 +6,7 @@
 use alloc::borrow::Cow;
 
 use super::{Names, Session};
+use crate::collect::ExtendSmall;
 use crate::engine::{Event, wildcard};
 use crate::resource::{Common, Identity, Reference, Type, contents};
 use crate::roster::aliases_of;
@@ -79,7 +80,7 @@ impl Session {
             let names = wildcard::matching(&self.history_of(written).unselected, written.as_str());
             named
                 .to_mut()
-                .extend(names.filter_map(|name| Reference::parse(name.clone())));
+                .extend_small(names.filter_map(|name| Reference::parse(name.clone())));
         }
     }
 

@@ -33,7 +33,7 @@ use alloc::vec::Vec;
 
 use self::network::Snapshot;
 use super::wildcard;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
 use crate::resource::access;
@@ -365,7 +365,8 @@ impl Change {
             None => {}
         }
         self.add_mark(entry);
-        self.steps.extend(entry.get("repeat").and_then(read_step));
+        self.steps
+            .extend_small(entry.get("repeat").and_then(read_step));
         if let Some(path) = entry.text("path") {
             self.paths.push((path.into(), Some(at)));
         }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::network::Snapshot;
 use super::{Change, Changes, Etc, Preserve};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
 use crate::resource::access;
@@ -85,7 +85,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
             }
             failed.append(&mut restored.errors);
         }
-        Some(network) => forwards.warnings.extend(left_alone(network, host)),
+        Some(network) => forwards.warnings.extend_small(left_alone(network, host)),
         None => {}
     }
     errors.append(&mut failed);
@@ -106,7 +106,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let needs_reboot = !errors.is_empty();
     let gap = network.filter(|_| changes.acts()).and_then(Snapshot::gap);
     errors.extend(gap.map(Error::invalid));
-    errors.extend(changes.all.iter().filter_map(Change::unsaved));
+    errors.extend_small(changes.all.iter().filter_map(Change::unsaved));
     changes.name_exceptions(&mut errors, &mut forwards.warnings);
     errors.extend(irreversible(&changes.all));
     Undone {

@@ -237,6 +237,7 @@ struct Arguments<'a> {
 }
 
 impl<'a> Arguments<'a> {
+    #[inline(never)] // A call is smaller than this code.
     fn at(&self, index: usize) -> &'a Value {
         const NULL: &Value = &Value::Null;
         self.all.get(index).unwrap_or(NULL)

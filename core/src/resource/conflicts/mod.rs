@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::Ready;
 use super::system::managed::with_parents;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::host::Files;
 use crate::text::path;
 use crate::value::NameMap;
@@ -370,7 +370,7 @@ impl Conflicts {
         let of_directory = of_directory
             .take(MAX_PAIRED)
             .filter(|it| it.edit != later.edit);
-        rivals.extend(of_directory.map(|it| it.at(&path)));
+        rivals.extend_small(of_directory.map(|it| it.at(&path)));
         self.first_undone(&rivals, &later, &path, files)
     }
 
@@ -460,7 +460,7 @@ impl File {
         let mut rivals = self.rivals(&editor.edit);
         if let Edit::Lines(key) = &editor.edit {
             let latest = self.keys.insert(key.as_str().into(), self.parts.len());
-            rivals.extend(latest.and_then(|at| self.parts.get(at)).cloned());
+            rivals.extend_small(latest.and_then(|at| self.parts.get(at)).cloned());
         }
         self.parts.push(editor.clone());
         rivals

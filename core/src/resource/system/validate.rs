@@ -12,7 +12,7 @@ use core::time::Duration;
 
 use super::command::{environment, said};
 use super::words;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Cause, Error, Kind, Result, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
@@ -132,7 +132,7 @@ impl Validate {
         let (variables, words) = own.unwrap_or((&[], &self.0.words));
         let mut words = words.iter().map(|word| with_path(word, new));
         let mut environment = environment(host);
-        environment.extend(variables.iter().map(|word| with_path(word, new)));
+        environment.extend_small(variables.iter().map(|word| with_path(word, new)));
         let program = words.next().unwrap_or_default();
         let command = Command {
             program: own.map_or(program, |_| new.into()),

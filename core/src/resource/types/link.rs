@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::behaviour::Behaviour;
@@ -368,7 +368,7 @@ fn is_mounted_from(target: &str, directory: &str, host: &dyn Host) -> Result<boo
             return Ok(true);
         }
         if !host.is_mount_point(&path)? {
-            waiting.extend(
+            waiting.extend_small(
                 host.list(&path)?
                     .iter()
                     .map(|name| path::join(&[&path, name])),

@@ -146,9 +146,10 @@ impl Records {
         Ok(Self::scan(file, false)?.end)
     }
 
-    fn scan(file: &File, keeps_entries: bool) -> io::Result<Self> {
+    fn scan(mut file: &File, keeps_entries: bool) -> io::Result<Self> {
         let size = file.metadata()?.len();
-        let mut from = io::BufReader::new(file);
+        // Each further type of reader would add a kilobyte of code.
+        let mut from = io::BufReader::new(&mut file as &mut dyn Read);
         let mut bytes = Vec::new();
         read_up_to(MAGIC.len() as u64, &mut from, &mut bytes)?;
         if bytes != MAGIC {

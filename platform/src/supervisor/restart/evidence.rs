@@ -4,7 +4,7 @@ use std::os::unix::fs::MetadataExt;
 use std::process::Stdio;
 
 use ccm_core::agent::restart::{Identity, words};
-use ccm_core::collect::CollectSmall;
+use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::text::path;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -79,7 +79,7 @@ impl Service {
         }
         for key in ["Names=", "PartOf=", "BindsTo=", "Requires="] {
             let names = value(&shown, key).split_whitespace();
-            self.identity.services.extend(names.map(Into::into));
+            self.identity.services.extend_small(names.map(Into::into));
         }
         let job = systemctl(&["list-jobs", "--no-legend", "--", unit]);
         let job = job.split_whitespace().nth(2);

@@ -30,7 +30,7 @@ use self::pair::Pair;
 use self::parameters::Parameters;
 use self::routing::{Dump, List, Routing};
 use self::subnet::Subnet;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::undo::{Stored, texts};
@@ -182,7 +182,7 @@ impl Snapshot {
             && let Ok(now) = Firewall::take(host)
         {
             let lost = self.firewall.lost_extensions(&now);
-            texts.extend(lost.map(|id| {
+            texts.extend_small(lost.map(|id| {
                 format!(
                     "the firewall table {id} was restored, but iptables may no longer be able to \
                      read it"
@@ -246,9 +246,11 @@ impl Snapshot {
         match Firewall::take(host) {
             Ok(now) => {
                 let changed = self.firewall.changed(&now).into_iter();
-                texts.extend(changed.map(|(id, how)| format!("the firewall table {id} {how}")));
+                texts.extend_small(
+                    changed.map(|(id, how)| format!("the firewall table {id} {how}")),
+                );
                 let sets = self.firewall.changed_sets(&now).into_iter();
-                texts.extend(sets.map(|(name, _)| format!("the ipset {name} differs")));
+                texts.extend_small(sets.map(|(name, _)| format!("the ipset {name} differs")));
             }
             Err(error) => texts.push(error.to_string()),
         }
@@ -260,7 +262,7 @@ impl Snapshot {
                     _ => REPAIR_LIMIT,
                 });
                 patience = waits.max().unwrap_or_default();
-                texts.extend(all.into_iter().map(|it| it.text));
+                texts.extend_small(all.into_iter().map(|it| it.text));
             }
             Err(error) => texts.push(error.to_string()),
         }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use base64ct::{Base64, Encoding};
 
 use super::objects::{Address, Link, Route};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::{Host, NetlinkRequest};
 use crate::resource::system::processes;
@@ -133,7 +133,7 @@ fn clients(host: &dyn Host) -> Vec<String> {
             let words = line.split('\0').filter(|word| !word.contains([' ', '/']));
             let words = words.map(|word| word.trim_start_matches("-i"));
             let links = words.filter(|word| !word.is_empty() && word.len() < 16);
-            found.extend(links.map(|link| format!("{link} {process}")));
+            found.extend_small(links.map(|link| format!("{link} {process}")));
         }
     }
     found

@@ -16,7 +16,7 @@ use core::cell::RefCell;
 use core::time::Duration;
 
 use self::hints::{kind, meant_reference};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::render::{
     self, Env, Field, Template, TextKind, has_expression, is_plain, value_mistake,
@@ -100,7 +100,7 @@ impl<'a> Reading<'a> {
         let mut warnings = self.warnings.borrow_mut();
         if warnings.len() > earlier {
             let own = warnings.split_off(earlier);
-            warnings.extend(own.into_iter().map(explain));
+            warnings.extend_small(own.into_iter().map(explain));
         }
         result
     }

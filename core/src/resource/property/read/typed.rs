@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::{Block, find, resolving};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::render::{literals, whole_expression};
 use crate::value::{Int, Map, Value};
@@ -48,7 +48,7 @@ impl Block<'_> {
             };
             let values = self.reading.env.spliced(text);
             let values = values.map_err(|error| self.failed(key, item, error))?;
-            items.extend(values.iter().map(|value| Node::result(value, item.span)));
+            items.extend_small(values.iter().map(|value| Node::result(value, item.span)));
         }
         Ok(items)
     }

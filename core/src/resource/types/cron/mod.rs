@@ -14,7 +14,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
@@ -424,7 +424,7 @@ impl Cron {
         }
         wrong.push(Place::read(name, None, cx.known, host)?);
         wrong.retain(|place| place.path != own.path && place.has_job());
-        wrong.extend((!is_right && !stays).then_some(own));
+        wrong.extend_small((!is_right && !stays).then_some(own));
         Ok(wrong)
     }
 

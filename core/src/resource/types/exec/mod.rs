@@ -9,7 +9,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::render::Env;
@@ -603,7 +603,7 @@ fn command(
     if let Some(path) = wanted.path.as_deref() {
         environment.push(format!("PATH={path}"));
     }
-    environment.extend(wanted.environment.iter().map(|entry| entry.0.to_string()));
+    environment.extend_small(wanted.environment.iter().map(|entry| entry.0.to_string()));
     let (main_line, in_folder) = (wanted.command.or(name), wanted.in_folder);
     Ok(Command {
         program,

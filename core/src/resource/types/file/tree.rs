@@ -13,6 +13,7 @@ use alloc::vec::Vec;
 
 use super::keep::Keep;
 use super::{File, Source};
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
 use crate::resource::system::diff::{Difference, FileChange, Side};
@@ -79,7 +80,7 @@ pub(super) fn compare(
         .filter_map(|(path, ..)| Some(path.strip_prefix(top)?.trim_start_matches('/')));
     let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
     let mut warnings = Vec::new();
-    warnings.extend(ignored::warning(common, source, &mut copied, known, host));
+    warnings.extend_small(ignored::warning(common, source, &mut copied, known, host));
     for (path, step, attributes) in &written {
         if let Step::Copy(source) = step {
             warnings.extend(wanted.stand_in_warning(source, host));

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{fstab, live, options};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Known;
@@ -106,7 +106,7 @@ fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {
         )
     };
     let mut options = Vec::from(["uuid", "label", "device"].map(identity));
-    options.extend(settings(entry));
+    options.extend_small(settings(entry));
     Wanted::Present {
         kind: Some("mount"),
         options,

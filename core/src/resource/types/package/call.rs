@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::MANAGERS;
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command;
@@ -51,7 +52,7 @@ pub(super) fn words(line: &str, names: &[&str], version: &str) -> Vec<String> {
     for word in line.split_whitespace() {
         let word = word.replace("<version>", version);
         if word.contains("<name>") {
-            words.extend(names.iter().map(|name| word.replace("<name>", name)));
+            words.extend_small(names.iter().map(|name| word.replace("<name>", name)));
         } else {
             words.push(word);
         }
@@ -112,7 +113,7 @@ fn patience(program: &str, seconds: u64) -> Vec<String> {
 
 pub(super) fn command(words: &[String], host: &dyn Host) -> Command {
     let mut environment = command::environment(host);
-    environment.extend(UNATTENDED.map(Into::into));
+    environment.extend_small(UNATTENDED.map(Into::into));
     environment.extend(host.proxy_variables());
     Command {
         program: words.first().cloned().unwrap_or_default(),

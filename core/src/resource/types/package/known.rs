@@ -14,7 +14,7 @@ use super::database::Snapshot;
 use super::lists::Fetch;
 use super::steps::Step;
 use super::{ALL, Manager, Package};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Error;
 use crate::host::Host;
 use crate::resource::system::manifests::Manifests;
@@ -111,7 +111,7 @@ impl Known {
                 {
                     // Register the name, since rpm is queried for all names at once.
                     self.update(&resource.common.name, &mut |_| {});
-                    found.extend(Declared::of(&ready, manifest.will_run(resource)));
+                    found.extend_small(Declared::of(&ready, manifest.will_run(resource)));
                 }
             }
         }
@@ -254,7 +254,7 @@ impl Scope<'_> {
         let anywhere = self.known.anywhere.borrow();
         let ours = anywhere.iter().filter(|it| it.may_belong_to(self.manager));
         let mut all = self.declared();
-        all.extend(ours.cloned());
+        all.extend_small(ours.cloned());
         all
     }
 

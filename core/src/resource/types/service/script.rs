@@ -6,7 +6,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::text::path;
 use crate::value::NameMap;
@@ -80,9 +80,9 @@ impl Script {
                 .map(|word| expand(word, &variables))
                 .collect_small();
             let is_pid_file = |word: &&String| word.starts_with('/') && word.ends_with("pid");
-            pid_files.extend(words.iter().filter(is_pid_file).cloned());
+            pid_files.extend_small(words.iter().filter(is_pid_file).cloned());
             all_words.extend(words.iter().flat_map(|word| [word, " "]));
-            statuses.extend(status(&words));
+            statuses.extend_small(status(&words));
             for pair in words.windows(2) {
                 if pair[0] == "." && pair[1].starts_with("/etc/") {
                     let settings = sourced(&pair[1])?;

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use super::header::Header;
 use super::space::Space;
 use super::{ALL, live};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Known;
@@ -103,7 +103,7 @@ pub(super) fn plan<'a>(
     let mut names = Vec::from([wanted.name.into()]);
     names.extend(space.path().map(String::from));
     if wanted.name == ALL {
-        names.extend(table.by_device.iter().map(|(name, _)| name.to_string()));
+        names.extend_small(table.by_device.iter().map(|(name, _)| name.to_string()));
     }
     for other in table.aliases.iter().chain(&in_sections) {
         if wanted.name == ALL || is_alias(other, space, header, host)? {
@@ -249,7 +249,7 @@ fn plan_openwrt<'a>(
         boot.priority = wanted.priority.or(old).or(boot.priority);
         let mut options = Vec::from([("enabled", Setting::Option("1".into()))]);
         let priority = boot.priority.map(|it| Setting::Option(it.to_string()));
-        options.extend(priority.map(|it| ("priority", it)));
+        options.extend_small(priority.map(|it| ("priority", it)));
         let change = Change {
             section: match found {
                 Some(at) => Selector::Numbered("swap", at as i32),

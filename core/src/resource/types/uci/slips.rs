@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::naming::Naming;
 use super::{Ensure, Path, Purge, Uci, file_of};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::host::Host;
 use crate::resource::Context;
 use crate::resource::system::uci::{self, Config, Section, Selector, UciFile, Wanted};
@@ -83,7 +83,7 @@ pub(super) fn warning(
     }
     let mut known = Vec::new();
     for section in found.iter().chain(&peers).take(MOST_PEERS) {
-        known.extend(section.option_names().take(MOST_OPTIONS));
+        known.extend_small(section.option_names().take(MOST_OPTIONS));
     }
     options
         .iter()

@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
@@ -364,8 +364,8 @@ impl Resource for User {
     ) -> Option<Difference> {
         let state = self.observe(cx, host).ok()?;
         let mut all = Vec::from([state.wanted.difference(&state.found, host)]);
-        all.extend(state.key_files.iter().map(|file| file.difference(host)));
-        all.extend(
+        all.extend_small(state.key_files.iter().map(|file| file.difference(host)));
+        all.extend_small(
             state
                 .leftover
                 .map(|home| Difference::of_path("remove", &home)),

@@ -69,7 +69,8 @@ pub(super) struct Difference {
 impl EtcCopy {
     /// Reads the index of a copy. The file of a new copy is empty.
     pub(super) fn open(file: File, keys: &[String]) -> io::Result<Self> {
-        let (size, mut from) = (file.metadata()?.len(), BufReader::new(file.try_clone()?));
+        let (size, mut reader) = (file.metadata()?.len(), file.try_clone()?);
+        let mut from = BufReader::new(&mut reader as &mut dyn Read);
         let mut copy = Self {
             file,
             length: 0,

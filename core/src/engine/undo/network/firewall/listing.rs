@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::collect::ExtendSmall;
 use crate::value::NameMap;
 
 /// Splits `nft` output into tables, keyed by `FAMILY NAME`.
@@ -87,7 +88,7 @@ pub(super) fn settings(table: &str) -> Vec<&str> {
         };
         is_in_elements = !line.ends_with('}');
         let elements = elements.trim_end_matches('}').split(',').map(str::trim);
-        parts.extend(
+        parts.extend_small(
             elements.filter(|it| !is_dynamic && !it.is_empty() && !it.contains(" timeout ")),
         );
     }

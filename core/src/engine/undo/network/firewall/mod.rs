@@ -20,7 +20,7 @@ use alloc::vec::Vec;
 
 use self::kernel::{FAMILIES, remove};
 use self::programs::{Listing, list_iptables, list_nft};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::command;
@@ -328,7 +328,7 @@ impl Firewall {
                 errors.extend(loaded.filter_map(Result::err));
             }
         }
-        errors.extend(new.into_iter().filter_map(|id| remove(id, host).err()));
+        errors.extend_small(new.into_iter().filter_map(|id| remove(id, host).err()));
         self.restore_sets(now, true, &mut errors, host);
         errors
     }

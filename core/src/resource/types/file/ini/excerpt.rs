@@ -17,7 +17,7 @@ use super::read::{self, Item, Kind, Parts, exported, header, separator, uncommen
 use super::style::Style;
 use super::wanted::{self, Key, Section, adds_up, subject};
 use super::{Editor, key_ends};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::resource::types::file::index::{Index, Places, Splice};
 use crate::resource::types::file::settings::{Edit, line_end};
@@ -221,7 +221,7 @@ impl<'a> Picker<'a> {
     }
 
     fn pick(&mut self, places: Places<'_>, range: &Range<usize>) {
-        self.picked.extend(places.within(range).iter());
+        self.picked.extend_small(places.within(range).iter());
     }
 
     fn pick_section(&mut self, name: &str, section: &Section<'_>) {

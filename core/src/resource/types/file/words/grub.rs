@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use super::holder::Holder;
 use super::{Edit, VARIABLES, line, parameters, put};
+use crate::collect::ExtendSmall;
 use crate::host::Files;
 
 /// Returns a warning if another GRUB setting overrides the edit. `own` is the content of the edited
@@ -26,7 +27,7 @@ pub(in crate::resource::types::file) fn warning(
     let names = files.list(&format!("{main}.d")).unwrap_or_default();
     let names = names.iter().filter(|name| name.ends_with(".cfg"));
     let mut paths = Vec::from([main.into(), edit.path.into()]);
-    paths.extend(names.map(|name| format!("{main}.d/{name}")));
+    paths.extend_small(names.map(|name| format!("{main}.d/{name}")));
     paths.sort_unstable();
     paths.dedup();
     let (mut script, mut overriding) = (Vec::new(), None);

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Rules;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Output};
 use crate::resource::system::optional::list_optional;
@@ -129,7 +129,7 @@ impl Rules for SysV {
             let own = names
                 .iter()
                 .filter(|name| order(name, &unit.name).is_some());
-            paths.extend(own.map(|name| format!("{folder}/{name}")));
+            paths.extend_small(own.map(|name| format!("{folder}/{name}")));
         }
         Ok(paths)
     }

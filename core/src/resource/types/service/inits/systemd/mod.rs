@@ -14,7 +14,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Rules;
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::types::service::action::Verb;
@@ -174,7 +174,7 @@ impl Rules for Systemd {
         let others = others.iter().flat_map(|it| it.split_whitespace());
         let mut command = unit.question("systemctl is-active --system --", host);
         let words = command.arguments.len();
-        command.arguments.extend(others.map(String::from));
+        command.arguments.extend_small(others.map(String::from));
         Ok(command.arguments.len() == words || host.ask(&command)?.code != 0)
     }
 
