@@ -3,7 +3,8 @@
 # Tier: system
 . "$LIB/ssh.sh"
 need sshd ssh busybox strip
-target gate 2201; installed
+# With its log on another mount, sshd lets the root become read-only.
+SETUP="mount --bind /opt/log /opt/log" target gate 2201; installed
 mkdir site; head -c 200M /dev/urandom >site/large
 manifest site/manifest.yaml <<<'- file: [/srv/large: {ensure: present, source: large}]'
 ccm apply --host gate site >out.txt 2>&1 &
@@ -13,5 +14,5 @@ on gate cmp /srv/large - <site/large || fail "the file differs"
 peak=$(sort -n memory.txt | tail -1); [ "$peak" -lt 8000 ] || fail "a ccm has needed $peak KiB"
 
 on gate mount -o remount,size=50m /tmp; on gate mount -o remount,size=50m /run
-on gate mount -t tmpfs -o size=50m none /var/tmp; on gate mount -o remount,bind,ro /
+on gate mount -t tmpfs -o size=50m none /var/tmp; quietly on gate mount -o remount,bind,ro /
 one_line 1 'has room for the manifest' --host gate site

@@ -46,6 +46,10 @@ pub(crate) struct Mesh {
 
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand)]
+#[allow(
+    clippy::large_enum_variant,
+    reason = "a process has one command, and argh cannot box it"
+)]
 enum Command {
     Check(Check),
     Compose(Compose),
