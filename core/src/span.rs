@@ -367,7 +367,7 @@ pub struct Position {
 impl Position {
     /// The position reached by starting at `self` and advancing over `text`.
     fn after(self, text: &str) -> Self {
-        let lines = text.bytes().filter(|&byte| byte == b'\n').count() as u32;
+        let lines = text.matches('\n').count() as u32;
         match text.rsplit_once('\n') {
             Some((_, last)) => Self {
                 line: self.line + lines,

@@ -78,6 +78,18 @@ impl<V> NameMap<V> {
         &mut self.values[index]
     }
 
+    /// As [`NameMap::or_default`], but quicker for a name that is probably new.
+    pub(crate) fn entry(&mut self, name: Text) -> &mut V
+    where
+        V: Default,
+    {
+        let index = index_or_next(&mut self.indices, name);
+        if index == self.values.len() {
+            self.values.push(V::default());
+        }
+        &mut self.values[index]
+    }
+
     /// The number of names.
     #[must_use]
     pub fn len(&self) -> usize {

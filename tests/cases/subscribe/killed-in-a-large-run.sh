@@ -27,3 +27,11 @@ applies
 [ "$(sort -n /srv/ran | xargs)" = "$(seq 42 | xargs)" ] || fail "refreshed: $(xargs </srv/ran)"
 [ -z "$(ls /var/lib/ccm/pending)" ] || fail "a record stays"
 stable
+
+# If all roles subscribe to one alias, a few refreshes may be repeated, but none is lost.
+rm -r /srv/{[0-9]*,killed,ran}
+sed -i 's/each: \[a, b\]/each: [a, b], alias: config/; s/file#\*/file#config/' role/manifest.yaml
+ends 137 ccm apply m.yaml
+applies
+[ "$(sort -nu /srv/ran | xargs)" = "$(seq 42 | xargs)" ] && [ "$(wc -l </srv/ran)" -le 46 ] || fail "refreshed: $(xargs </srv/ran)"
+[ -z "$(ls /var/lib/ccm/pending)" ] || fail "a record stays"

@@ -116,6 +116,8 @@ pub(super) struct Pending {
     unsaved: BTreeSet<Text>,
     /// How many refreshes were saved to disk.
     refreshes: usize,
+    /// How many refreshes were done since one was saved.
+    waiting_refreshes: usize,
     /// The number of times the state file was written ahead of a change.
     writes: usize,
 }

@@ -81,14 +81,26 @@ impl Pending {
         if self.refreshes == FEW || self.writes > MOST_WRITES {
             return Ok(());
         }
-        self.refreshes += 1;
         if self.changed.len() <= SMALL {
             self.save(&|_| true, files)?;
+        } else if self.may_wait() {
+            self.waiting_refreshes += 1;
+            return Ok(());
         } else {
             self.save_unsaved(files)?;
         }
+        (self.refreshes, self.waiting_refreshes) = (self.refreshes + 1, 0);
         self.unsaved.clear();
         Ok(())
+    }
+
+    /// Whether a refresh may be saved with a later one. A record lists all subscribers of its name,
+    /// so where many roles use one alias, saving each refresh would take quadratic time. After a
+    /// kill, up to an eighth of that many subscribers are refreshed again.
+    fn may_wait(&self) -> bool {
+        let subscribers = |name: &Text| self.by_name.get(name).map_or(0, Vec::len);
+        let most = self.unsaved.iter().map(subscribers).max().unwrap_or(0);
+        most > MANY_SUBSCRIBERS && self.waiting_refreshes < most / 8
     }
 
     /// Like [`Pending::save`], for the records that have changed since they were saved.
@@ -268,6 +280,9 @@ const FEW: usize = 100;
 
 /// Up to this many changes, each refresh saves all records.
 const SMALL: usize = 32;
+
+/// Up to this many subscribers of one name, each refresh is saved at once.
+const MANY_SUBSCRIBERS: usize = 16;
 
 /// After this many writes ahead of changes, the file records that everything may have changed. A
 /// single manifest never reaches the limit: after the first [`FEW`] refreshes, each write doubles

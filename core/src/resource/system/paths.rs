@@ -32,8 +32,8 @@ pub(crate) fn require_path(common: &Common) -> Result<()> {
 
 /// Warns of a `*` in a path that must be absent: no file has that name, so the resource is stable.
 pub(crate) fn warn_of_wildcard(common: &Common, reading: &Reading<'_>) {
-    let has_star = common.name.contains('*') && is_anchored(&common.name);
-    if has_star && &*common.ensure == "absent" && common.control.is_none() {
+    let is_removed = &*common.ensure == "absent" && common.control.is_none();
+    if is_removed && common.name.contains('*') && is_anchored(&common.name) {
         let text = "the * in this path is not a wildcard, so no other file is affected: list the \
             paths with `each`, or use `exec`. If the name really has a *, add a `control`";
         reading.warn(common.name_fault(text).into_plain());

@@ -188,7 +188,7 @@ impl Things {
     }
 
     fn marks_mut(&mut self, key: &str, added: &[Mark]) -> &mut Marks {
-        let marks = self.marks.or_default(key);
+        let marks = self.marks.entry(key.into());
         for mark in added {
             marks.bits |= 1 << *mark as u16;
         }

@@ -80,7 +80,14 @@ pub fn to_string_bounded(
 pub fn quote(out: &mut String, text: &str, escape_html: bool) {
     out.push('"');
     let mut plain = 0;
-    for (at, found) in text.char_indices() {
+    for (at, &byte) in text.as_bytes().iter().enumerate() {
+        // 0xE2 starts the two separators below.
+        if byte > b'"' && !matches!(byte, b'\\' | b'<' | b'>' | b'&' | 0xE2) {
+            continue;
+        }
+        let Some(found) = text.get(at..).and_then(|rest| rest.chars().next()) else {
+            continue;
+        };
         let escaped = match found {
             '"' => "\\\"",
             '\\' => "\\\\",
