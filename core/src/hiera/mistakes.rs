@@ -61,7 +61,7 @@ impl Resolved {
                 slip.severity = slip.severity.max(Severity::Plain)
             });
         }
-        // Without a manifest, as in `ccm hiera parse`, nobody else reports the slips.
+        // `ccm hiera parse` has no manifest that would report the slips, so report them here.
         if slips.manifest.is_none() {
             for slip in slips.split_off(earlier) {
                 if slip.severity != Severity::Silent {

@@ -40,8 +40,8 @@ pub(super) struct Application {
 
 impl Application {
     /// Creates an [`Application`] for each `apply` resource in the plan, paired with the resource's
-    /// index. A digest depends on the `hidden` secrets only if nothing else tells two applications
-    /// apart.
+    /// index. A digest includes the `hidden` secrets only if two applications differ in nothing
+    /// else.
     pub(super) fn children(
         self: &Rc<Self>,
         plan: &Plan,

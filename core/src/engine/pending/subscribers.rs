@@ -123,8 +123,8 @@ impl Subscriber {
     }
 
     /// The subscriber's entries in [`Due::only`]. They include its manifest's route, so that the
-    /// refresh stays pending while that manifest is skipped. A name with a secret is left out,
-    /// since it changes with the secret, so there may be no entry.
+    /// refresh stays pending while that manifest is skipped. The result may be empty: a name with
+    /// a secret is left out, because that name changes with the secret.
     pub(super) fn waiting_names(&self, due: &Due) -> impl Iterator<Item = Text> {
         let (own, route) = if due.is_old() {
             (&self.old_name, None)

@@ -1,7 +1,7 @@
 //! Recognises a git submodule that is not checked out.
 //!
 //! `git archive`, and a clone without `--recursive`, leave such a submodule as an empty directory.
-//! Only a `.gitmodules` above that directory tells it from a source that is empty on purpose.
+//! A source can also be empty on purpose, so ccm looks for a `.gitmodules` that lists it.
 
 use alloc::format;
 use alloc::string::String;

@@ -119,7 +119,7 @@ impl Tunnel {
         Ok(has_changed)
     }
 
-    /// The interface; `None` if there is none, or if it cannot be read and nothing is due.
+    /// The running interface. `None` if it does not exist, or is unreadable and needs no update.
     fn look(&mut self, host: &dyn Host) -> Result<Option<Live>> {
         let has_wg = CAN_FOLLOW && command::locate("wg", host).is_some();
         let asked = has_wg.then(|| ask("wg showconf mesh0", host));

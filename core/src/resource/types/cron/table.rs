@@ -39,7 +39,7 @@ pub(super) struct Job<'a> {
     pub(super) line: Option<String>,
     /// The key of the unmarked lines that are adopted.
     pub(super) key: Option<String>,
-    /// The digest of the command that ccm wrote last. It tells the job from lines added since.
+    /// The digest of the command that ccm wrote last, to find the job among lines added later.
     pub(super) digest: Option<String>,
 }
 
