@@ -7,8 +7,8 @@
 //! record [`EVERYTHING`]. If a run dies after such a write, some services are restarted
 //! unnecessarily. A run without changes writes nothing.
 //!
-//! In a large run, a write updates only the records that have changed since the last one. An outdated
-//! record can repeat a refresh, but never loses one. The end of the run saves all records.
+//! In a large run, a write updates only the records that have changed since the last one. An
+//! outdated record can repeat a refresh, but never loses one. The end of the run saves all records.
 
 use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
