@@ -68,7 +68,7 @@ fn a_change_of_a_shared_file_refreshes_its_subscribers_in_all_roles() {
     let has_all = ["line", "file", "exec"]
         .iter()
         .all(|kind| seen.contains(*kind));
-    assert!(has_all || chosen_seeds().is_some(), "only {seen:?} changed");
+    assert!(has_all || !tries_all(100), "only {seen:?} changed");
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn no_format_crashes_or_loses_an_event_with_a_slow_reader() {
 /// Tries a law on the first `count` seeds. Together they must have used every type.
 fn holds<M>(machine: &mut M, law: fn(&mut M, &Site) -> Verdict, count: u64) {
     let seen = holds_for(generate::site, machine, law, count);
-    if chosen_seeds().is_none_or(|seeds| seeds.end - seeds.start >= count) {
+    if tries_all(count) {
         let unseen = TYPES.iter().filter(|kind| !seen.contains(kind.name));
         let unseen: Vec<&str> = unseen.map(|kind| kind.name).collect();
         assert!(unseen.is_empty(), "never tried: {unseen:?}");
@@ -132,7 +132,7 @@ fn holds_for<M>(
     law: fn(&mut M, &Site) -> Verdict,
     count: u64,
 ) -> BTreeSet<String> {
-    let seeds = chosen_seeds().unwrap_or(0..count);
+    let seeds = seeds(count);
     let (mut seen, mut failures) = (BTreeSet::new(), Vec::new());
     for seed in seeds.clone() {
         let site = generator(seed);
@@ -156,6 +156,18 @@ fn holds_for<M>(
 
 /// After this many failures a law is not tried further.
 const MOST_FAILURES: usize = 5;
+
+/// The seeds of a law that asks for `count` seeds. The quick tier tries a fifth of them.
+fn seeds(count: u64) -> Range<u64> {
+    let share = if support::is_quick() { 5 } else { 1 };
+    chosen_seeds().unwrap_or(0..count.div_ceil(share))
+}
+
+/// Whether enough seeds are tried to demand that they use every type.
+fn tries_all(count: u64) -> bool {
+    let seeds = seeds(count);
+    seeds.end - seeds.start >= count
+}
 
 fn chosen_seeds() -> Option<Range<u64>> {
     let text = std::env::var("CCM_SEEDS").ok()?;

@@ -13,7 +13,7 @@ use super::machine::{Machine, Mode, State, same};
 use super::memory::InMemory;
 use super::retire_table::{Left, OLD_ZONE, ROWS, retired, row};
 use super::site::{Entry, Resource, Site};
-use super::{Verdict, chosen_seeds, generate, holds_for, real};
+use super::{Verdict, generate, holds_for, real, tries_all};
 
 #[test]
 fn the_manual_says_how_to_retire_each_type() {
@@ -35,7 +35,7 @@ fn the_manual_says_how_to_retire_each_type() {
 #[test]
 fn a_retired_site_leaves_only_what_the_manual_says_in_memory() {
     let seen = holds_for(generate::site, &mut InMemory::default(), retires, SEEDS);
-    if chosen_seeds().is_none_or(|seeds| seeds.end - seeds.start >= SEEDS) {
+    if tries_all(SEEDS) {
         // The table must not name anything that never stays, either.
         let rests = ROWS.iter().flat_map(|row| row.stays).map(|rest| rest.text);
         let all = TYPES.iter().map(|kind| kind.name).chain(rests);

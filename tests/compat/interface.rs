@@ -5,7 +5,7 @@ use std::fs;
 
 use serde_json::{Deserializer, Value};
 
-use super::{HERE, RELEASES, bash, ccm, on, recorded};
+use super::{HERE, RELEASES, bash, ccm, on, recorded, tried};
 
 #[test]
 fn commands_flags_properties_and_keys_stay() {
@@ -21,7 +21,7 @@ fn commands_flags_properties_and_keys_stay() {
 #[test]
 #[ignore = "needs mounts, netns, ip, nats-server"]
 fn metrics_and_json_fields_stay() {
-    for release in RELEASES {
+    for release in tried(&RELEASES) {
         let root = on(&recorded(release, "machine"), ". /compat/print.sh");
         assert_all_stay(
             &printed(&recorded(release, "printed")),

@@ -26,6 +26,14 @@ const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 /// The folders of the releases.
 const RELEASES: [&str; 5] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"];
 
+/// Those of some releases that need a machine each. The quick tier tries only the latest.
+fn tried<'a>(releases: &'a [&'a str]) -> &'a [&'a str] {
+    match support::is_quick() {
+        true => &releases[releases.len() - 1..],
+        false => releases,
+    }
+}
+
 /// The path of a file that was recorded.
 fn recorded(release: &str, name: &str) -> String {
     format!("{HERE}/{release}/{name}")
@@ -70,7 +78,7 @@ fn on(machine: &str, script: &str) -> Folder {
 /// As [`on`], on the machine of each release.
 #[track_caller]
 fn on_machine(script: &str) {
-    for release in RELEASES {
+    for release in tried(&RELEASES) {
         on(&recorded(release, "machine"), script);
     }
 }

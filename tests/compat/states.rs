@@ -1,7 +1,7 @@
 //! Today's ccm goes on from the states in which a release has left a machine: journals, trials and
 //! their hooks, the agent, a router and a fleet. `states.sh` shows how each came about.
 
-use super::{RELEASES, on, recorded};
+use super::{RELEASES, on, recorded, tried};
 
 /// The init systems that have a hook for the boot.
 const INITS: [&str; 6] = ["systemd", "openrc", "procd", "sysv", "busybox", "runit"];
@@ -20,7 +20,7 @@ pub(super) fn in_state_of(releases: &[&str], name: &str, script: &str) {
         holds() { test "$(cat "$1")" = "$2"; }
         has_no_hook() { test -z "$(find /etc /var -name '*ccm-undo*'; grep -r 'undo --boot' /etc)"; }
     "#;
-    for release in releases {
+    for release in tried(releases) {
         let machine = recorded(release, &format!("states/{name}"));
         on(&machine, &format!("{start}\n{script}"));
     }

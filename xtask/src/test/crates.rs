@@ -15,25 +15,50 @@ use crate::support::{isolation, left_out, needs, passed, shell, tools};
 /// Compares our NATS client with another one. It is not a member of the workspace, and says why.
 const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";
 
+/// Only with valgrind are the instructions of `tests/bounds` judged.
+const COUNTER: &str = "valgrind";
+
+/// How much of the tests runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Tier {
+    /// Fewer seeds and releases: see `is_quick` in `tests/support`.
+    Quick,
+    Slow,
+    /// Also the tests that need rare programs.
+    System,
+}
+
 pub fn build() -> Outcome {
     shell::run(shell::cargo_for_tests("test").arg("--no-run"))
 }
 
-/// Runs the tests of the program; with `system` also those that need rare programs.
-pub fn run(system: bool) -> Outcome {
+/// Gets the programs of the usual tests, as far as that is possible.
+pub fn get_needs() -> Outcome {
+    let source = sources()?;
+    let named = ignored(&source)?.into_iter().flat_map(|test| test.needs);
+    for need in named.chain([COUNTER]) {
+        if !needs::is_for_system(need) {
+            needs::get(need);
+        }
+    }
+    Ok(())
+}
+
+/// Runs the tests of the program.
+pub fn run(tier: Tier) -> Outcome {
     let mut cargo = shell::cargo_for_tests("test");
+    cargo.envs((tier == Tier::Quick).then_some(("CCM_TEST_QUICK", "1")));
     if !left_out::can_run("the tests of cli and platform", &[isolation::NEED]) {
         cargo.args(["--exclude", "ccm", "--exclude", "ccm-platform"]);
     }
-    // Without valgrind, the attacks still run, and only their work is not judged.
-    left_out::can_run("the instruction counts of tests/bounds", &["valgrind"]);
+    left_out::can_run("the instruction counts of tests/bounds", &[COUNTER]);
     cargo.args(["--tests", "--no-fail-fast", "--", "--quiet"]);
     if std::env::var_os("RUST_TEST_THREADS").is_none() {
         // Many tests wait for a timer or a server.
         let threads = std::thread::available_parallelism()?.get().max(4);
         cargo.env("RUST_TEST_THREADS", threads.to_string());
     }
-    cargo.args(selection(system)?);
+    cargo.args(selection(tier == Tier::System)?);
     if needs::get("nats-server") {
         cargo.env("NATS_SERVER", tools::NATS_SERVER.get()?);
     }

@@ -11,10 +11,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow, ensure};
 
+use self::crates::Tier;
 use crate::bench::linear;
 use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
-use crate::support::{left_out, passed};
+use crate::support::{left_out, needs, passed};
 use crate::system::{
     flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
 };
@@ -37,11 +38,11 @@ type Part = (&'static str, &'static [&'static str], fn() -> Outcome);
 #[rustfmt::skip]
 const USUAL: &[Part] = &[
     ("build", &[], crates::build),
-    ("crates", &[], || crates::run(false)),
+    ("crates", &[], || crates::run(Tier::Quick)),
     ("doc-tests", &[isolation::NEED], crates::documentation),
     ("xtask", &[], crates::xtask),
     ("scenarios", &[], || scenarios::run(read(&["--jobs", "6"])?)),
-    ("cases", cases::NEEDS, || cases::run(read(&[])?)),
+    ("cases", cases::NEEDS, quick_cases),
     ("powercut", REPLAY, || powercut::run(read(&["--quick"])?)),
 ];
 
@@ -49,6 +50,7 @@ const USUAL: &[Part] = &[
 #[rustfmt::skip]
 const SLOW: &[Part] = &[
     ("linear", &["valgrind"], linear::run),
+    ("crates", &[], || crates::run(Tier::Slow)),
     ("cases", cases::NEEDS, || cases::run(read(&["--slow"])?)),
     ("slips", slips::NEEDS, || slips::run(read(&[])?)),
     ("slips-strict", slips::NEEDS, || slips::run(read(&["--strict"])?)),
@@ -57,7 +59,7 @@ const SLOW: &[Part] = &[
 /// The parts of `--system`. They replace usual and slow parts of the same name.
 #[rustfmt::skip]
 const SYSTEM: &[Part] = &[
-    ("crates", &[], || crates::run(true)),
+    ("crates", &[], || crates::run(Tier::System)),
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("cases-trixie", cases::NEEDS, || cases::run(read(&["--on", "trixie"])?)),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
@@ -82,13 +84,23 @@ const SYSTEM: &[Part] = &[
 const REPLAY: &[&str] = &["root", "mounts", "overlay", "strace"];
 const ZIG: &str = "cargo-zigbuild";
 
-/// The part that runs beside the later parts, in the time that they spend waiting. `linear` suits
-/// best, since load does not change its counts.
+/// Runs the quick cases, after installing what the parts beside them need: the copies of the cases
+/// must not see this machine in the middle of an installation.
+fn quick_cases() -> Outcome {
+    for need in REPLAY {
+        needs::get(need);
+    }
+    crates::get_needs()?;
+    cases::run(read(&[])?)
+}
+
+/// The part that runs beside the later parts. The quick cases mostly wait. In the other tiers,
+/// `linear` suits best, since load does not change its counts.
 fn background_part(flags: &Flags) -> &'static str {
     if flags.slow || flags.system {
         "linear"
     } else {
-        "scenarios"
+        "cases"
     }
 }
 
