@@ -8,7 +8,7 @@ use anyhow::{Context, Result};
 
 use super::archive::{Entry, Style, gzip, tar};
 use super::package::installed;
-use super::{EDITIONS, Edition, Release, Target, build, debian, targets, version, write};
+use super::{EDITIONS, Edition, Release, Target, WHOLE, build, debian, targets, version, write};
 use crate::Outcome;
 
 const NAME: &str = "ccm-binaries";
@@ -60,11 +60,14 @@ pub fn pack(release: &Release, from: &Path, out: &Path) -> Outcome {
     };
     let mut entries = read(release, from, &top)?;
     entries.extend(licence(&format!("{top}/LICENSE")));
+    // The whole edition has all libraries of the small one.
+    entries.push(release.notices(&WHOLE, &top));
     let tarball = gzip(&tar(&entries, release.time, Style::Plain)?);
     write(&out.join(format!("{top}.tar.gz")), &tarball, 0o644)?;
 
     let mut entries = read(release, from, FOLDER)?;
     entries.extend(licence("usr/share/doc/ccm/copyright"));
+    entries.push(release.notices(&WHOLE, "usr/share/doc/ccm"));
     let path = out.join(format!("{NAME}_{version}_all.deb"));
     write(&path, &deb(release, entries)?, 0o644)
 }

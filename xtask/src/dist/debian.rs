@@ -6,7 +6,7 @@ use anyhow::Result;
 use md5::{Digest, Md5};
 
 use super::archive::{Entry, Style, ar, gzip, tar};
-use super::{AUTHORS, Release, hex, release};
+use super::{AUTHORS, Release, hex, notices, release};
 use crate::support::shell;
 
 /// What lintian reports about a package of ccm itself, although it is intended.
@@ -31,7 +31,7 @@ pub fn files(
     let documents = format!("usr/share/doc/{name}/");
     for entry in &mut entries {
         if entry.path.ends_with("/copyright") {
-            entry.data = copyright(&date(release, "+%Y")?).into();
+            entry.data = copyright(&date(release, "+%Y")?, &documents).into();
         }
         entry.path = entry.path.replace("usr/share/doc/ccm/", &documents);
     }
@@ -63,13 +63,14 @@ pub fn md5sums<'a>(entries: impl Iterator<Item = &'a Entry>) -> String {
 }
 
 /// Debian has the text of the licence, and forbids a copy.
-fn copyright(year: &str) -> String {
+fn copyright(year: &str, documents: &str) -> String {
     format!(
         "Copyright {year} {AUTHORS}\n\n\
          Licensed under the Apache License, Version 2.0. On Debian systems its text is in\n\
          /usr/share/common-licenses/Apache-2.0.\n\n\
-         The binary contains libraries by others. The bill of materials of the release,\n\
-         ccm-VERSION.cdx.json, names them with their licences.\n"
+         The binary contains libraries by others. Their copyright notices and licences\n\
+         are in /{documents}{}.\n",
+        notices::FILE
     )
 }
 

@@ -1,6 +1,6 @@
 //! `cargo xtask dist [--target T]… [--edition E]… [--record]`: static binaries, packages,
-//! checksums, a bill of materials and notes, in `dist/VERSION/`. With `--install`, only the
-//! binaries, in the folder where `--host` looks. With `--for`, see [`site`].
+//! checksums, licences, bills of materials and notes, in `dist/VERSION/`. With `--install`, only
+//! the binaries, in the folder where `--host` looks. With `--for`, see [`site`].
 //!
 //! Two builds of one commit give the same bytes: no path of this machine is in a binary, and
 //! archives have the time of the commit and no owner.
@@ -9,13 +9,16 @@ pub mod archive;
 pub mod binaries;
 mod build;
 mod debian;
+mod linked;
+mod materials;
+mod notices;
 mod package;
 pub mod release;
 mod sbom;
 mod service;
 pub mod site;
 pub mod sizes;
-mod smoke;
+pub mod smoke;
 mod targets;
 mod zig;
 
@@ -30,6 +33,7 @@ pub use build::{build, cargo};
 pub use package::Package;
 pub use targets::{Target, target, targets};
 
+use self::materials::{Contents, Materials};
 use crate::Outcome;
 use crate::docs::reference;
 use crate::support::flags::choose;
@@ -70,6 +74,7 @@ const AUTHORS: &str = "the ccm developers";
 const MAINTAINER: &str = "CCM_MAINTAINER";
 
 /// What all packages of a release have in common.
+#[derive(Clone)]
 pub struct Release {
     pub version: String,
     /// The time of the commit in seconds since 1970. It is the time of every file.
@@ -78,12 +83,27 @@ pub struct Release {
     pub maintainer: String,
     /// The files besides the binary: manual pages, completions, licence and README.
     pub extras: Vec<archive::Entry>,
+    contents: Contents,
 }
 
 impl Release {
     /// The name of a binary.
     pub fn file_name(&self, edition: &Edition, target: &Target) -> String {
         binaries::file_name(edition, &self.version, target)
+    }
+
+    fn materials(&self, edition: &Edition) -> Materials<'_> {
+        Materials {
+            program: edition.name,
+            version: &self.version,
+            components: &self.contents[edition.name],
+        }
+    }
+
+    /// The licences of the libraries in an edition, as a file of this folder.
+    fn notices(&self, edition: &Edition, folder: &str) -> archive::Entry {
+        let path = format!("{folder}/{}", notices::FILE);
+        archive::Entry::new(&path, 0o644, self.materials(edition).notices())
     }
 }
 
@@ -137,8 +157,10 @@ pub fn run(flags: Flags) -> Outcome {
     if let Some(site) = &flags.site {
         return site::run(site, &flags.with, &targets);
     }
+    // A missing licence is reported before the long builds.
+    let contents = materials::of_editions()?;
     let binaries = build_all(&targets, &editions)?;
-    pack_all(&binaries, flags.record)
+    pack_all(&binaries, contents, flags.record)
 }
 
 /// A binary in the folder of the release.
@@ -172,8 +194,8 @@ fn build_all(targets: &[&'static Target], editions: &[&'static Edition]) -> Resu
 }
 
 /// Writes the other files of the release, and checks the sizes.
-fn pack_all(built: &[Binary], record: bool) -> Outcome {
-    let (release, out) = (release_by(&runnable_ccm(built)?)?, folder()?);
+fn pack_all(built: &[Binary], contents: Contents, record: bool) -> Outcome {
+    let (release, out) = (release_by(&runnable_ccm(built)?, contents)?, folder()?);
     if release.maintainer == AUTHORS {
         eprintln!("the packages get no maintainer's address: set {MAINTAINER} to 'NAME <ADDRESS>'");
     }
@@ -201,8 +223,6 @@ fn pack_all(built: &[Binary], record: bool) -> Outcome {
         sizes.insert((edition.name.to_owned(), target.triple.to_owned()), size);
     }
     binaries::pack(&release, &out, &out)?;
-    let materials = out.join(format!("ccm-{}.cdx.json", release.version));
-    write(&materials, sbom::cyclonedx(&release)?.as_bytes(), 0o644)?;
     let notes = release::notes(&release.version)?;
     write(&out.join("NOTES.md"), notes.as_bytes(), 0o644)?;
     checksums(&out)?;
@@ -248,17 +268,18 @@ fn runnable_ccm(built: &[Binary]) -> Result<Vec<OsString>> {
 
 /// The release of this commit. `ccm` is a binary for this machine.
 pub fn release(ccm: &Path) -> Result<Release> {
-    release_by(&[ccm.into()])
+    release_by(&[ccm.into()], materials::of_editions()?)
 }
 
 /// As [`release()`], with the command line that starts ccm.
-fn release_by(ccm: &[OsString]) -> Result<Release> {
+fn release_by(ccm: &[OsString], contents: Contents) -> Result<Release> {
     let time = commit_time();
     Ok(Release {
         version: version()?,
         time,
         maintainer: maintainer(std::env::var(MAINTAINER).unwrap_or_default().trim())?,
         extras: extras(ccm, time)?,
+        contents,
     })
 }
 

@@ -25,7 +25,8 @@ struct Data {
 }
 
 impl Package<'_> {
-    /// Writes a tarball, and the packages of Debian, Alpine and OpenWrt.
+    /// Writes a tarball, and the packages of Debian, Alpine and OpenWrt. Beside them go the
+    /// licences and the bill of materials of the edition, which are the same for all targets.
     pub fn write_all(&self, out: &Path) -> Outcome {
         let (name, version) = (self.edition.name, &self.release.version);
         let Target {
@@ -37,14 +38,17 @@ impl Package<'_> {
         let save = |file: String, bytes: Vec<u8>| write(&out.join(file), &bytes, 0o644);
         save(format!("{name}-{version}-{triple}.tar.gz"), self.tarball()?)?;
         save(format!("{name}_{version}_{debian}.deb"), self.deb()?)?;
-        let data = self.data(self.entries(), &OPENRC, Style::ApkData)?;
+        let entries = self.entries(&format!("usr/share/licenses/{name}"));
+        let data = self.data(entries, &OPENRC, Style::ApkData)?;
         let apk = self.apk(alpine, &OPENRC, &data)?;
         save(format!("{name}-{version}-r0.{alpine}.apk"), apk)?;
-        self.write_for_openwrt(out)
+        self.write_for_openwrt(out)?;
+        let materials = self.release.materials(self.edition);
+        materials.write(out, &format!("{name}-{version}"))
     }
 
     /// Writes an `.ipk` and, for OpenWrt 25.12 and later, an `.apk` under each name of the target.
-    /// They have no documentation, because flash is small.
+    /// They have no documentation and no licences, because flash is small.
     fn write_for_openwrt(&self, out: &Path) -> Outcome {
         let stem = format!("{}_{}", self.edition.name, self.release.version);
         let for_opkg = self.data(vec![self.program()], &PROCD, Style::Dotted)?;
@@ -71,8 +75,10 @@ impl Package<'_> {
         Ok(gzip(&tar(entries, self.release.time, style)?))
     }
 
-    fn entries(&self) -> Vec<Entry> {
+    /// The files of a package, with the licences of the libraries in the folder `licences`.
+    fn entries(&self, licences: &str) -> Vec<Entry> {
         let mut entries = self.release.extras.clone();
+        entries.push(self.release.notices(self.edition, licences));
         entries.push(self.program());
         entries
     }
@@ -95,7 +101,7 @@ impl Package<'_> {
     /// A tarball with one directory, for machines without a package manager.
     fn tarball(&self) -> Result<Vec<u8>> {
         let top = self.release.file_name(self.edition, self.target);
-        let mut entries = self.entries();
+        let mut entries = self.entries(&top);
         for entry in &mut entries {
             let name = match &*entry.path {
                 "usr/bin/ccm" => "ccm",
@@ -117,7 +123,7 @@ impl Package<'_> {
 
     fn deb(&self) -> Result<Vec<u8>> {
         let entries = debian::files(
-            self.entries(),
+            self.entries("usr/share/doc/ccm"),
             self.edition.name,
             debian::OVERRIDES,
             self.release,

@@ -40,10 +40,11 @@ pub fn run(flags: Flags) -> Outcome {
     );
     ensure!(needs::get("xz"), "needs xz: {}", needs::advice("xz"));
     let targets = super::targets(&flags.target)?;
-    // A missing emulator is reported before the long builds.
+    // A missing emulator or licence is reported before the long builds.
     for target in &targets {
         target.find_emulator()?;
     }
+    let contents = super::materials::of_editions()?;
     let built = super::build_all(&targets, &super::editions(&flags.edition)?)?;
     for binary in &built {
         let name = binary.path.display();
@@ -51,7 +52,7 @@ pub fn run(flags: Flags) -> Outcome {
             .with_context(|| name.to_string())?;
         println!("{name} applies examples/first");
     }
-    super::pack_all(&built, flags.record)
+    super::pack_all(&built, contents, flags.record)
 }
 
 /// Checks that this is the version of `Cargo.toml`, and that the changelog describes it.

@@ -8,6 +8,8 @@ use std::process::{Command, Stdio};
 use anyhow::{Context, Result, ensure};
 
 use super::build::{WITHOUT, build_with};
+use super::linked::Sources;
+use super::materials::Materials;
 use super::{MINI, Target, sizes, version, write};
 use crate::Outcome;
 use crate::support::shell;
@@ -26,7 +28,7 @@ pub struct Parts {
     without: String,
 }
 
-pub fn run(site: &Path, added: &[String], targets: &[&Target]) -> Outcome {
+pub fn run(site: &Path, added: &[String], targets: &[&'static Target]) -> Outcome {
     let whole = site
         .canonicalize()
         .with_context(|| site.display().to_string())?;
@@ -34,15 +36,19 @@ pub fn run(site: &Path, added: &[String], targets: &[&Target]) -> Outcome {
     // Not in the folder of the release, whose files are all published.
     let out = shell::root().join("dist/sites");
     fs::create_dir_all(&out).with_context(|| out.display().to_string())?;
+    let (program, version) = (format!("ccm-for-{}", name(&whole)), version()?);
     for target in targets {
+        let components = Sources::open(&[target])?.linked(&MINI, &|cargo| parts.select(cargo))?;
         let binary = fs::read(parts.build(target)?)?;
-        let path = out.join(format!(
-            "ccm-for-{}-{}-{}",
-            name(&whole),
-            version()?,
-            target.triple
-        ));
+        let file = format!("{program}-{version}-{}", target.triple);
+        let path = out.join(&file);
         write(&path, &binary, 0o755)?;
+        let materials = Materials {
+            program: &program,
+            version: &version,
+            components: &components,
+        };
+        materials.write(&out, &file)?;
         let (size, packed) = (binary.len(), sizes::after_xz(&path)?);
         println!("{}: {size} bytes, {packed} after xz", path.display());
     }

@@ -10,7 +10,18 @@ use crate::support::{compilers, shell};
 
 /// The command `cargo-zigbuild`. It is installed first if it or zig is missing.
 pub fn zigbuild() -> Result<Command> {
-    let mut command = Command::new("cargo-zigbuild");
+    command("cargo-zigbuild")
+}
+
+/// Runs the zig that `cargo-zigbuild` uses, and returns its output.
+pub fn output(arguments: &[&str]) -> Result<String> {
+    let run = |zig: &mut Command| shell::output(zig.args(arguments).current_dir(shell::root()));
+    run(command("python3")?.args(["-m", "ziglang"])).or_else(|_| run(&mut command("zig")?))
+}
+
+/// A command whose search path has zig and `cargo-zigbuild`.
+fn command(program: &str) -> Result<Command> {
+    let mut command = Command::new(program);
     let has_zig = works("python3", &["-m", "ziglang", "version"]) || works("zig", &["version"]);
     if !has_zig || !works("cargo-zigbuild", &["--version"]) {
         let folder = shell::target().join("zig");

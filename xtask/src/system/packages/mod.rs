@@ -72,7 +72,8 @@ pub fn run(flags: Flags) -> Outcome {
 fn write_releases(ccm: &Path, folder: &Path) -> Result<[Release; 2]> {
     // The directory may not exist.
     let _ = fs::remove_dir_all(folder);
-    let (now, mut later) = (dist::release(ccm)?, dist::release(ccm)?);
+    let now = dist::release(ccm)?;
+    let mut later = now.clone();
     later.version += ".1";
     for (release, link) in [(&now, "old"), (&later, "new")] {
         let out = folder.join(&release.version);
