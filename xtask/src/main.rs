@@ -52,7 +52,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   compare [--ccm BIN] [--reference BIN]
                            the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
   dist [--target T]… [--edition E]… [--record | --install]
-                           static binaries, packages, checksums, notes and sizes in dist/VERSION;
+                           static binaries, packages, licences, checksums, notes and sizes in dist/VERSION;
                            or only the binaries, in the folder where --host looks
   dist --for SITE --target T… [--with PART]…
                            a static ccm with only the parts that this site uses, in dist/sites
@@ -87,6 +87,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            builds a ccm for each example, and tests its size, its results and its refusals
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
+  packaging                follows docs/project/packaging.md: a vendored release build without a network
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
                            damaged input, a million of each kind; 2,000 seeds of the target `combinations`
   pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`
@@ -141,6 +142,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         bench::MEASURE => bench::measure_child(rest),
         bench::ssh::DELAY => bench::ssh::delay(rest),
         "packages" => system::packages::run(flags::read(rest)?),
+        "packaging" => flags::none(rest).and_then(|()| system::packaging::run()),
         "powercut" => powercut::run(flags::read(rest)?),
         "pictures" => docs::pictures::run(flags::read(rest)?),
         "reboot" => system::reboot::run(flags::read(rest)?),

@@ -13,7 +13,7 @@ use anyhow::{Context, Result, ensure};
 use crate::Outcome;
 use crate::support::{shell, tools};
 
-const LIBRARIES: [&str; 4] = ["ccm-core", "ccm-parser", "ccm-platform", "ccm-nats"];
+pub const LIBRARIES: [&str; 4] = ["ccm-core", "ccm-parser", "ccm-platform", "ccm-nats"];
 
 const TOOL: &str = "cargo-semver-checks";
 /// It must know the JSON of the installed rustdoc, so a new Rust may need a new version.

@@ -8,6 +8,7 @@ pub mod inits;
 pub mod lan;
 pub mod lockouts;
 pub mod packages;
+pub mod packaging;
 pub mod reboot;
 pub mod reduced;
 pub mod rescue;

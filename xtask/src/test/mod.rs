@@ -68,6 +68,7 @@ const SYSTEM: &[Part] = &[
     ("nats-clients", &["nats-server"], crates::nats_clients),
     ("fleet", &["mounts", "nats-server", "nats"], || isolation::task("fleet", &["--faults"])),
     ("packages", &["root", isolation::NEED, ZIG], || packages::run(read(&[])?)),
+    ("packaging", crate::system::packaging::NEEDS, crate::system::packaging::run),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
