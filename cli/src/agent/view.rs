@@ -117,6 +117,8 @@ pub(super) struct View {
     /// Whether the newest version is waiting for its server to respond before it is applied on
     /// trial.
     pub(super) awaits_server: bool,
+    /// The work that has held this manifest up for three intervals, and since when.
+    pub(super) overdue: Option<String>,
     /// The resources that failed in the last run.
     pub(super) failures: Vec<Value>,
     /// The failures in the latest round of health checks. Each run clears this list.
@@ -199,7 +201,7 @@ impl View {
             "critical"
         } else if !self.failed_checks.is_empty() {
             "unhealthy"
-        } else if self.last.is_some() && !self.awaits_server {
+        } else if self.last.is_some() && self.waiting().is_none() {
             "good"
         } else {
             "waiting"
@@ -216,10 +218,11 @@ impl View {
         self.not_stored().or(self.refused.as_deref())
     }
 
-    /// Why the newest version has not had its trial.
-    fn waiting(&self) -> Option<&'static str> {
+    /// Why the manifest does not run, or its newest version has not had its trial.
+    fn waiting(&self) -> Option<&str> {
         let reason = "the new revision will be tried when its server answers";
-        self.awaits_server.then_some(reason)
+        let overdue = self.overdue.as_deref();
+        overdue.or(self.awaits_server.then_some(reason))
     }
 
     /// The digest of the newest version that this machine has seen.

@@ -54,7 +54,10 @@ impl Service<'_> {
     pub(super) fn report(&mut self) {
         let now = Instant::now();
         let is_due = self.reporting.next().is_some_and(|due| due <= now);
-        if cfg!(feature = "nats") && is_due && self.ending.is_none() {
+        // A reload waits for the current run, so it must not hide that this run is overdue.
+        let is_overdue = self.workers.iter().any(|worker| worker.overdue.is_some());
+        let may_send = self.ending.is_none() || (is_overdue && !self.is_stopping());
+        if cfg!(feature = "nats") && is_due && may_send {
             self.reporting.is_sending = true;
             self.reporting.due = None;
             self.start(Work::Report, Job::Report, self.status().encode());
@@ -63,6 +66,7 @@ impl Service<'_> {
 
     /// Records the result of sending a status report, and schedules the next one.
     pub(super) fn reported(&mut self, error: Option<String>) {
+        self.reporting.is_sending = false;
         if !cfg!(feature = "nats") || self.ending.is_some() {
             return;
         }
@@ -77,7 +81,6 @@ impl Service<'_> {
             // triggers a report first.
             self.config.interval + self.config.interval / 4
         };
-        reporting.is_sending = false;
         reporting.due = reporting.due.or(Instant::now().checked_add(wait));
         if let Some(error) = error.as_ref().filter(|_| reporting.error.is_none()) {
             let pairs = [("error", error.clone())];

@@ -1,6 +1,7 @@
 //! The agent's long-running process, which starts workers as `ccm_core::agent` directs. [`reports`]
 //! handles their results, [`requests`] answers clients, and [`fleet`] reports the status.
-//! [`restart`] waits for a restart that a run has requested.
+//! [`restart`] waits for a restart that a run has requested, and [`overdue`] notices work that
+//! does not end.
 
 use std::time::{Duration, Instant};
 
@@ -26,6 +27,7 @@ use super::{control, is_remote, prepare, problem_line, run_file, socket};
 use crate::console::logger::{Console, Level, Pairs};
 
 mod fleet;
+mod overdue;
 mod reports;
 mod requests;
 mod restart;
@@ -78,6 +80,8 @@ struct Worker {
     id: WorkerId,
     work: Work,
     began: Instant,
+    /// The reason to show, once the worker has run for too long.
+    overdue: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -206,6 +210,7 @@ impl<'a> Service<'a> {
                 alive = watchdog.map(|time| Instant::now() + time);
             }
             self.watch_objects();
+            self.find_overdue();
             self.report();
             let occurrence = self.supervisor.next(self.next_time(alive))?;
             self.occurred(occurrence);
@@ -309,7 +314,7 @@ impl<'a> Service<'a> {
                 self.restart_by,
             ],
         };
-        times.into_iter().flatten().min()
+        times.into_iter().flatten().chain(self.next_overdue()).min()
     }
 
     fn occurred(&mut self, occurrence: Occurrence) {
@@ -415,7 +420,12 @@ impl<'a> Service<'a> {
         });
         let began = Instant::now();
         match started {
-            Ok(id) => self.workers.push(Worker { id, work, began }),
+            Ok(id) => self.workers.push(Worker {
+                id,
+                work,
+                began,
+                overdue: None,
+            }),
             Err(error) => self.finished(work, began, Err(error)),
         }
     }
