@@ -66,9 +66,19 @@ const METRICS: &[(&str, Kind, &str)] = {
             "Failed attempts to fetch a manifest",
         ),
         (
+            "agent_manifest_fetch_failing",
+            Gauge,
+            "1 if the last fetch of a manifest or of the external data has failed",
+        ),
+        (
             "agent_manifest_fetch_total",
             Counter,
             "Attempts to fetch a manifest",
+        ),
+        (
+            "agent_manifest_interval_seconds",
+            Gauge,
+            "The time between two scheduled runs",
         ),
         (
             "agent_manifest_last_success_timestamp_seconds",

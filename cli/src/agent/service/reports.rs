@@ -23,6 +23,9 @@ impl Service<'_> {
             return;
         };
         let worker = self.workers.swap_remove(index);
+        if worker.overdue.is_some() {
+            self.show_overdue();
+        }
         let report = if ended.success {
             Report::decode(&ended.output)
         } else {
@@ -95,6 +98,13 @@ impl Service<'_> {
             let metric = "agent_data_resolve_duration_seconds";
             self.metrics.time(metric, &[], began.elapsed());
         }
+        if matches!(outcome, Fetched::Gone | Fetched::Failed) {
+            let (metric, label) = match target {
+                Target::Data => ("agent_data_resolve_error_total", "url"),
+                Target::Manifest(_) => ("agent_manifest_fetch_error_total", "manifest"),
+            };
+            self.metrics.count(metric, &[(label, &name)]);
+        }
         let error = match outcome {
             Fetched::New => {
                 self.log(Level::Info, "Fetched a new version", &[("source", name)]);
@@ -107,11 +117,6 @@ impl Service<'_> {
                 Some("the server does not have it".to_owned())
             }
             Fetched::Failed => {
-                let (metric, label) = match target {
-                    Target::Data => ("agent_data_resolve_error_total", "url"),
-                    Target::Manifest(_) => ("agent_manifest_fetch_error_total", "manifest"),
-                };
-                self.metrics.count(metric, &[(label, &name)]);
                 let error = report.error.as_deref().unwrap_or("no result").to_owned();
                 let pairs = [("source", name), ("error", error.clone())];
                 self.log(Level::Error, "Could not fetch", &pairs);

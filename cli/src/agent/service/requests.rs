@@ -76,6 +76,14 @@ impl Service<'_> {
                 let labels = [manifest, ("revision", digest)];
                 gauges.gauge("agent_manifest_revision_info", &labels, 1);
             }
+            let is_failing = view.fetch_error.is_some() || self.data_error.is_some();
+            gauges.gauge(
+                "agent_manifest_fetch_failing",
+                &[manifest],
+                u64::from(is_failing),
+            );
+            let interval = self.config.interval.as_secs();
+            gauges.gauge("agent_manifest_interval_seconds", &[manifest], interval);
             let seconds = view.succeeded.map_or(0, |time| time.seconds);
             let name = "agent_manifest_last_success_timestamp_seconds";
             gauges.gauge(name, &[manifest], u64::try_from(seconds).unwrap_or(0));
