@@ -167,6 +167,8 @@ const NEEDS: &[(&str, Source)] = &[
         "postfix",
         ForSlowCases("postfix libsasl2-modules ca-certificates"),
     ),
+    ("prometheus", ForSlowCases("prometheus")),
+    ("promtool", ForSlowCases("prometheus")),
     ("qemu-arm-static", ForSlowCases("qemu-user-static")),
     ("sfdisk", ForSlowCases("fdisk")),
     ("tcsh", ForSlowCases("tcsh")),
