@@ -11,6 +11,7 @@ mod network;
 mod scripted;
 mod storage;
 mod support;
+mod swap;
 mod tls;
 #[path = "../../../tests/support/waiting.rs"]
 #[allow(unreachable_pub)]

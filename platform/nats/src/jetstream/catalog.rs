@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
 
-use super::ObjectInfo;
 use super::object::{UNKNOWN_TIME, chunks_of, description, stream_of};
+use super::{ObjectInfo, StreamMessage};
 use crate::client::Client;
 use crate::deadline::Deadline;
 use crate::error::{Error, Result};
@@ -22,10 +22,31 @@ pub struct ListedObject {
     pub subject: String,
     /// The number of chunks, according to the object's metadata.
     pub chunks: u64,
+    /// The sequence number of the object's metadata.
+    #[doc(hidden)]
+    pub sequence: u64,
 }
 
 /// The timeout for notifying subscribers that an object was removed.
-const ANNOUNCEMENT: Duration = Duration::from_secs(2);
+pub(super) const ANNOUNCEMENT: Duration = Duration::from_secs(2);
+
+impl ListedObject {
+    /// Reads an object's metadata message; `None` if the object was deleted.
+    pub(super) fn from_message(message: &StreamMessage) -> Option<Self> {
+        let info = ObjectInfo::from_message(message).unwrap_or_default();
+        let name = message.subject.rsplit('.').next().unwrap_or_default();
+        let name = Base64Url::decode_vec(name).ok().filter(|_| !info.deleted)?;
+        let digest = info.digest.trim_start_matches("SHA-256=");
+        let digest = Base64UrlUnpadded::decode_vec(digest.trim_end_matches('='));
+        Some(Self {
+            name: String::from_utf8(name).ok()?,
+            digest: digest.unwrap_or_default(),
+            subject: chunks_of(&info),
+            chunks: info.chunks,
+            sequence: message.sequence,
+        })
+    }
+}
 
 impl Client {
     /// The objects of a bucket, without those that were deleted.
@@ -34,24 +55,11 @@ impl Client {
     /// As [`Client::last_messages`].
     pub fn list_objects(&mut self, bucket: &str, deadline: Deadline) -> Result<Vec<ListedObject>> {
         let filter = format!("$O.{bucket}.M.>");
-        let mut objects = Vec::new();
-        for message in self.last_messages(&stream_of(bucket), &filter, deadline)? {
-            let info = ObjectInfo::from_message(&message).unwrap_or_default();
-            let name = message.subject.rsplit('.').next().unwrap_or_default();
-            let name = Base64Url::decode_vec(name).ok().filter(|_| !info.deleted);
-            let Some(Ok(name)) = name.map(String::from_utf8) else {
-                continue;
-            };
-            let digest = info.digest.trim_start_matches("SHA-256=");
-            let digest = Base64UrlUnpadded::decode_vec(digest.trim_end_matches('='));
-            objects.push(ListedObject {
-                name,
-                digest: digest.unwrap_or_default(),
-                subject: chunks_of(&info),
-                chunks: info.chunks,
-            });
-        }
-        Ok(objects)
+        let messages = self.last_messages(&stream_of(bucket), &filter, deadline)?;
+        Ok(messages
+            .iter()
+            .filter_map(ListedObject::from_message)
+            .collect())
     }
 
     /// Removes an object with its chunks, even if its metadata cannot be read. Its subscribers are

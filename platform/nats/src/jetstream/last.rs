@@ -108,7 +108,7 @@ impl Client {
         }
     }
 
-    fn last_message_by_api(
+    pub(super) fn last_message_by_api(
         &mut self,
         stream: &str,
         subject: &str,
