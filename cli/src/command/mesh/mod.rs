@@ -3,6 +3,8 @@
 mod checks;
 #[cfg(any(feature = "nats", feature = "ssh"))]
 mod choice;
+#[cfg(feature = "nats")]
+mod conflicts;
 mod files;
 #[cfg(feature = "nats")]
 mod plan;

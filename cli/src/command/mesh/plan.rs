@@ -13,6 +13,8 @@
 //! the server could trick us into signing the maximum version, and no update would ever be accepted
 //! again.
 
+use std::cell::{Cell, RefCell};
+
 use ccm_core::agent::fleet::{self, Status, revision};
 use ccm_core::collect::CollectSmall;
 use ccm_core::span::Source;
@@ -21,7 +23,9 @@ use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{self, Contents, SecretKey};
-use ccm_platform::fleet::{Buckets, Object};
+use ccm_platform::fleet::{Buckets, Object, Replaced};
+
+use super::conflicts::Marks;
 
 /// Publishes manifests to a bucket. It holds the list of existing objects and the signing key.
 pub(super) struct Publisher<'a> {
@@ -29,9 +33,10 @@ pub(super) struct Publisher<'a> {
     pub(super) bucket: &'a str,
     pub(super) buckets: Buckets<'a>,
     pub(super) objects: NameMap<Object>,
-    key: Option<SecretKey>,
+    pub(super) marks: Marks,
+    pub(super) key: Option<SecretKey>,
     /// The minimum bundle version. Bundles with a lower version are signed again.
-    counter: u64,
+    pub(super) counter: u64,
     /// The time when the publisher was opened, in milliseconds since the Unix epoch.
     now: u64,
     /// The content of [`VERSIONS`], by revision.
@@ -46,16 +51,27 @@ pub(super) struct Publication {
     pub(super) warnings: Vec<Error>,
 }
 
-/// The manifest or bundle that is to be published for a machine.
+/// Reads what is to be published for a machine.
+pub(super) type Read<'a> = dyn Fn(&str) -> Result<Publication> + 'a;
+
+/// The manifest or bundle that is to be published for a machine. [`Publisher::join`] may change its
+/// revision and version.
 pub(super) struct Item<'a> {
     pub(super) node: &'a str,
     /// `NODE.ccm` or `NODE.yaml`.
     pub(super) name: String,
-    pub(super) revision: String,
+    pub(super) revision: RefCell<String>,
     /// Whether either of the machine's two objects must be updated to this revision.
     pub(super) is_new: bool,
     /// The version of the bundle; 0 if the manifest is not signed.
-    pub(super) version: u64,
+    pub(super) version: Cell<u64>,
+}
+
+impl Item<'_> {
+    /// Whether `object` has this item's revision.
+    pub(super) fn is_in(&self, object: Option<&Object>) -> bool {
+        object.is_some_and(|object| object.revision == *self.revision.borrow())
+    }
 }
 
 /// The name of the object that lists `REVISION VERSION` for each bundle. The list only serves to
@@ -81,8 +97,11 @@ impl<'a> Publisher<'a> {
     ) -> Result<Self> {
         let buckets = host.buckets(bucket);
         let millis = ccm_platform::now().nanos_since_epoch() / 1_000_000;
+        let began = buckets.sequence()?;
+        let objects = buckets.objects(true)?.unwrap_or_default();
         let mut publisher = Self {
-            objects: buckets.objects(true)?.unwrap_or_default(),
+            marks: Marks::new(began, &objects),
+            objects,
             now: u64::try_from(millis).unwrap_or(0),
             versions: NameMap::default(),
             host,
@@ -116,8 +135,8 @@ impl<'a> Publisher<'a> {
             is_new: !is_stored,
             node,
             name,
-            revision,
-            version,
+            revision: revision.into(),
+            version: version.into(),
         })
     }
 
@@ -151,7 +170,15 @@ impl<'a> Publisher<'a> {
         if listed.is_some_and(|version| version < self.now) {
             return Ok(listed);
         }
-        let content = self.read(name)?.unwrap_or_default();
+        if object.is_damaged {
+            return Ok(None);
+        }
+        self.verified_version(name, key)
+    }
+
+    /// Downloads a bundle, and returns its version if `key` has signed it.
+    pub(super) fn verified_version(&self, name: &str, key: &SecretKey) -> Result<Option<u64>> {
+        let content = self.buckets.read(name)?.unwrap_or_default();
         let seal = bundle::verify(self.host, name, &mut &*content, &[key.public()]);
         Ok(seal.ok().map(|seal| seal.version))
     }
@@ -168,7 +195,7 @@ impl<'a> Publisher<'a> {
 
     fn object(&self, item: &Item<'_>, new: &Publication) -> Result<Vec<u8>> {
         match &self.key {
-            Some(key) => new.contents.for_machine(item.node, item.version, key),
+            Some(key) => new.contents.for_machine(item.node, item.version.get(), key),
             None => Ok(new.manifest.text().into()),
         }
     }
@@ -179,7 +206,7 @@ impl<'a> Publisher<'a> {
     pub(super) fn returning(&self, items: &[Item<'_>]) -> Result<NameMap<()>> {
         let is_replaced = |item: &&Item<'_>| {
             let stored = self.objects.get(&item.name);
-            self.key.is_none() && stored.is_some_and(|object| object.revision != item.revision)
+            self.key.is_none() && stored.is_some() && !item.is_in(stored)
         };
         let mut replaced = items.iter().filter(is_replaced).peekable();
         let mut returning = NameMap::default();
@@ -190,7 +217,7 @@ impl<'a> Publisher<'a> {
         for item in replaced {
             let report = reports.get(&fleet::key(item.node));
             let status = report.and_then(|report| Status::decode(&report.content).ok());
-            if status.is_some_and(|status| status.seen.as_ref() == Some(&item.revision)) {
+            if status.is_some_and(|status| status.seen.as_ref() == Some(&*item.revision.borrow())) {
                 returning.insert(item.node.into(), ());
             }
         }
@@ -199,14 +226,16 @@ impl<'a> Publisher<'a> {
 
     /// Uploads a machine's objects if they are out of date. `new` must be what was planned.
     pub(super) fn store(&self, item: &Item<'_>, new: &Publication) -> Result<()> {
-        let content = self.object(item, new)?;
-        if revision(&content) != item.revision {
+        let mut content = self.object(item, new)?;
+        if revision(&content) != *item.revision.borrow() {
             let text = format!("{} has changed since the roll-out was planned", item.name);
             return Err(Error::invalid(text));
         }
         for name in [&item.name, item.node] {
-            if !self.has(name, &item.revision) {
-                self.replace(name, &content)?;
+            let is_stored = self.has(name, &item.revision.borrow());
+            if !is_stored && let Replaced::Found(found) = self.replace(name, &content)? {
+                self.join(item, name, found.as_ref(), new)?;
+                content = self.object(item, new)?;
             }
         }
         Ok(())
@@ -214,13 +243,13 @@ impl<'a> Publisher<'a> {
 
     /// Stores the list of known bundle versions, for the next `ccm mesh publish`.
     pub(super) fn store_versions(&self, items: &[Item<'_>]) -> Result<()> {
-        let is_listed = |item: &Item<'_>| self.versions.get(&item.revision).is_some();
+        let is_listed = |item: &Item<'_>| self.versions.get(&item.revision.borrow()).is_some();
         if self.key.is_none() || items.iter().all(is_listed) {
             return Ok(());
         }
         let mut planned = NameMap::default();
         for item in items {
-            planned.insert(item.revision.as_str().into(), item.version);
+            planned.insert(item.revision.borrow().as_str().into(), item.version.get());
         }
         // Keep listing the bundles already in the bucket, since a roll-out may stop early and
         // `--only` skips machines.
@@ -233,15 +262,8 @@ impl<'a> Publisher<'a> {
         for (revision, version) in planned.iter() {
             text += &format!("{revision} {version}\n");
         }
-        self.replace(VERSIONS, text.as_bytes())
-    }
-
-    fn replace(&self, name: &str, content: &[u8]) -> Result<()> {
-        // Remove an object with an unreadable description first: it cannot be replaced in one step.
-        if (self.objects.get(name)).is_some_and(|object| object.revision.is_empty()) {
-            self.buckets.remove(name)?;
-        }
-        self.host.store_object(self.bucket, name, content)
+        // The list of another publish may stay: a missing entry only costs a download.
+        self.replace(VERSIONS, text.as_bytes()).map(drop)
     }
 
     fn has(&self, name: &str, revision: &str) -> bool {

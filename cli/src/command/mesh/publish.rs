@@ -11,7 +11,7 @@ use ccm_platform::bundle::{Contents, SecretKey, key_text};
 use super::checks::{Checker, Manifests, warn_once};
 use super::choice::selected;
 use super::files::MeshFiles;
-use super::plan::{self, Item, Publication, Publisher};
+use super::plan::{self, Item, Publication, Publisher, Read};
 use super::sites::Sites;
 use super::stages::Stages;
 use crate::console::logger::{Console, Level};
@@ -81,9 +81,6 @@ pub(super) struct Publish {
     #[argh(positional, from_str_fn(bucket_name))]
     bucket: String,
 }
-
-/// Reads what is to be published for a machine.
-type Read<'a> = dyn Fn(&str) -> Result<Publication> + 'a;
 
 impl Publish {
     pub(super) fn run(self, console: &Console) -> Result<u8> {
@@ -269,7 +266,7 @@ impl Publish {
             Ok(())
         };
         match stages {
-            Some(stages) => stages.roll_out(publisher, items, &publish, console),
+            Some(stages) => stages.roll_out(publisher, items, read, &publish, console),
             None => items.iter().try_for_each(publish),
         }
     }
@@ -344,7 +341,7 @@ impl Publish {
         if self.noop {
             self.say(name, "would be removed", console);
         } else {
-            publisher.buckets.remove(name)?;
+            publisher.remove(name)?;
             self.say(name, "removed", console);
         }
         Ok(())

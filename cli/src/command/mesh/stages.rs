@@ -14,7 +14,7 @@ use ccm_core::{Error, Result};
 use ccm_platform::fleet::Reports;
 
 use super::choice::Size;
-use super::plan::{Item, Publisher};
+use super::plan::{Item, Publisher, Read};
 use super::status::{duration_of, no_reports};
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
@@ -30,11 +30,15 @@ pub(super) struct Stages {
 /// The machines whose outcome is known.
 #[derive(Default)]
 struct Tally<'a> {
+    /// Fails if another publish has come between; `None` once that cannot stop the roll-out.
+    guard: Option<&'a dyn Fn() -> Result<()>>,
     current: Vec<&'a Item<'a>>,
     /// The number of failed machines. They are not checked again.
     failed: usize,
     /// The highest [`Item::version`] that a machine has undone.
     undone: Option<u64>,
+    /// Whether a machine has refused its bundle because it has applied a later version.
+    is_behind: bool,
     reports: Reports,
 }
 
@@ -69,17 +73,19 @@ impl Stages {
     }
 
     /// Calls `publish` for each item, batch by batch, and waits for the machines' reports after
-    /// each batch. Stops with an error if too many machines fail.
+    /// each batch. Stops with an error if too many machines fail, or another publish changes one.
     pub(super) fn roll_out(
         &self,
         publisher: &Publisher<'_>,
         items: &[Item<'_>],
+        read: &Read<'_>,
         publish: &dyn Fn(&Item<'_>) -> Result<()>,
         console: &Console,
     ) -> Result<()> {
         let (new, unchanged): (Vec<_>, Vec<_>) = items.iter().partition(|item| item.is_new);
         let batches = new.chunks(self.size.of(items.len()));
         let count = batches.len();
+        let guard = || publisher.require_no_conflict(items, read);
         let mut tally = Tally::default();
         let mut left = items.len();
         for (number, batch) in std::iter::once(&*unchanged).chain(batches).enumerate() {
@@ -88,6 +94,8 @@ impl Stages {
             }
             batch.iter().try_for_each(|item| publish(item))?;
             left = left.saturating_sub(batch.len());
+            // Once all is published, a machine that another publish has changed is only a failure.
+            tally.guard = (left > 0 || self.max_failed == 0).then_some(&guard);
             let stage = match number {
                 0 => "unchanged machines".to_owned(),
                 _ => format!("batch {number} of {count}"),
@@ -105,6 +113,8 @@ impl Stages {
             let text = format!("{stage}: {current} of {all} current, {failed} failed");
             console.user(Level::Info, &text, &[]);
             if failed > self.max_failed {
+                // Do not advise a second attempt if it would overwrite another publish.
+                guard()?;
                 return Err(Error::invalid(format!(
                     "the roll-out has stopped: {failed} failed, {left} not published; {}",
                     tally.advice()
@@ -130,6 +140,7 @@ impl Stages {
             if !doubtful.is_empty() {
                 self.wait_for(publisher, &doubtful, stage, tally, console)?;
             }
+            tally.require_no_conflict()?;
             if left.is_zero() {
                 break;
             }
@@ -180,6 +191,9 @@ impl Stages {
             if open.is_empty() || tally.failed > self.max_failed {
                 return Ok(());
             }
+            if !was_lost {
+                tally.require_no_conflict()?;
+            }
             sleep(if open.len() > FEW { POLL * 4 } else { POLL });
         }
     }
@@ -196,19 +210,24 @@ fn verdicts(publisher: &Publisher<'_>, items: &[&Item<'_>]) -> Result<Vec<Verdic
     let reports = reports.ok_or_else(|| no_reports(publisher.bucket))?;
     let judge = |(item, key): (&&Item<'_>, &String)| {
         let report = reports.get(key).map(|it| (&*it.content, it.age));
-        Verdict::of(&item.revision, report, None)
+        Verdict::of(&item.revision.borrow(), report, None)
     };
     Ok(items.iter().zip(&keys).map(judge).collect_small())
 }
 
 impl<'a> Tally<'a> {
+    fn require_no_conflict(&self) -> Result<()> {
+        self.guard.map_or(Ok(()), |guard| guard())
+    }
+
     /// Removes and returns the machines that may no longer be up to date. If the reports cannot be
     /// read, that is all of them.
     fn take_doubtful(&mut self, publisher: &Publisher<'_>) -> Vec<&'a Item<'a>> {
         let is_known = publisher.buckets.update(&mut self.reports).is_ok();
         let is_current = |item: &&Item<'_>| {
             let report = self.reports.get(&fleet::key(item.node));
-            is_known && Verdict::of(&item.revision, report, None).standing == Standing::Current
+            is_known
+                && Verdict::of(&item.revision.borrow(), report, None).standing == Standing::Current
         };
         let doubtful;
         (self.current, doubtful) = self.current.iter().copied().partition(is_current);
@@ -222,8 +241,10 @@ impl<'a> Tally<'a> {
         }
         self.failed += 1;
         if verdict.standing == Standing::Undone && verdict.is_final {
-            self.undone = self.undone.max(Some(item.version));
+            self.undone = self.undone.max(Some(item.version.get()));
         }
+        self.is_behind |=
+            verdict.standing == Standing::Refused && verdict.reason.contains("--counter");
         let late = if verdict.is_final {
             ""
         } else {
@@ -241,6 +262,11 @@ impl<'a> Tally<'a> {
     /// Returns advice on how to continue a stopped roll-out.
     fn advice(&self) -> String {
         let retry = match self.undone {
+            None if self.is_behind => {
+                return "the bucket is older than a machine, as after a restored backup: resume \
+                        with the highest --counter that a machine names"
+                    .to_owned();
+            }
             None => return "run the same command again to resume".to_owned(),
             Some(0) => "run `ccm agent run --retry` on that machine and resume".to_owned(),
             Some(version) => format!("resume with --counter {}", version.saturating_add(1)),

@@ -1,22 +1,28 @@
 //! The buckets of a fleet, as its operator uses them: manifests, and the reports of the machines.
 
+use std::time::Duration;
+
 use ccm_core::Result;
 use ccm_core::agent::fleet;
 use ccm_core::text::{Timestamp, hex};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, NameMap, Value};
-use ccm_nats::jetstream::{Entry, StreamConfig, StreamMessage, key_value_stream, object_stream};
+use ccm_nats::jetstream::{
+    Entry, ListedObject, StreamConfig, StreamMessage, key_value_stream, object_stream,
+};
 use ccm_nats::{Client, Deadline, Error as NatsError};
 
 use super::objects::is_missing;
 use super::stream::{self, count, member, with_replicas};
+#[doc(hidden)]
+pub use super::swap::Replaced;
 use super::{PART, answer_deadline, explain};
 use crate::Linux;
 
 /// An object bucket with manifests, and the key-value bucket for reports that belongs to it.
 pub struct Buckets<'a> {
-    machine: &'a Linux,
-    manifests: &'a str,
+    pub(super) machine: &'a Linux,
+    pub(super) manifests: &'a str,
     reports: String,
 }
 
@@ -28,6 +34,24 @@ pub struct Object {
     pub revision: String,
     /// Whether the object has no digest, or chunks of it are known to be missing on the server.
     pub is_damaged: bool,
+    pub(super) listed: ListedObject,
+}
+
+impl Object {
+    pub(super) fn from_listed(listed: ListedObject) -> Self {
+        Self {
+            revision: hex(&listed.digest),
+            is_damaged: listed.digest.is_empty(),
+            listed,
+        }
+    }
+
+    /// The position of the object's metadata in the bucket's stream.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn sequence(&self) -> u64 {
+        self.listed.sequence
+    }
 }
 
 /// The status report that a machine has stored under its key.
@@ -54,6 +78,8 @@ pub struct Reports {
 
 /// Up to this many new reports are read one by one. For more, the whole bucket is read.
 const FEW_REPORTS: u64 = 32;
+/// The wait for an object's first chunk, before checking that the object is still there.
+const FIRST_PART: Duration = Duration::from_secs(2);
 
 impl Reports {
     /// The report with this key, and its age in seconds.
@@ -174,24 +200,33 @@ impl Buckets<'_> {
             let mut objects = NameMap::default();
             for object in listed {
                 let is_short = |counts: &Map| count(counts, &object.subject) != object.chunks;
-                let known = Object {
-                    revision: hex(&object.digest),
-                    is_damaged: object.digest.is_empty() || counts.as_ref().is_some_and(is_short),
-                };
-                objects.insert(object.name.into(), known);
+                let is_short = counts.as_ref().is_some_and(is_short);
+                let mut known = Object::from_listed(object);
+                known.is_damaged |= is_short;
+                objects.insert(known.listed.name.as_str().into(), known);
             }
             Ok(Some(objects))
         })
     }
 
-    /// The content of an object; `None` if it is missing or damaged.
+    /// The content of an object; `None` if it is missing or damaged, or is replaced meanwhile.
     ///
     /// # Errors
     /// If no server answers, or it refuses.
     pub fn read(&self, name: &str) -> Result<Option<Vec<u8>>> {
         let read = |client: &mut Client, deadline| {
             let mut object = client.get_object(self.manifests, name, deadline)?;
-            let mut content = Vec::new();
+            // The chunks never arrive if another publish has just replaced the object.
+            let mut content = match object.next(client, Deadline::after(FIRST_PART)) {
+                Err(NatsError::Timeout(_)) => {
+                    let info = client.object_info(self.manifests, name, Deadline::after(PART))?;
+                    if info.is_none_or(|info| info.nuid != object.info().nuid) {
+                        return Ok(None);
+                    }
+                    Vec::new()
+                }
+                first => first?.unwrap_or_default(),
+            };
             while let Some(part) = object.next(client, Deadline::after(PART))? {
                 content.extend_from_slice(&part);
                 if content.len() as u64 > crate::source::LARGEST {
@@ -302,7 +337,7 @@ impl Buckets<'_> {
         })
     }
 
-    fn ask<T>(
+    pub(super) fn ask<T>(
         &self,
         bucket: &str,
         operation: impl FnOnce(&mut Client, Deadline) -> ccm_nats::Result<T>,

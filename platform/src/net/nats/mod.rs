@@ -22,6 +22,7 @@ pub mod fleet;
 mod objects;
 pub mod registry;
 mod stream;
+mod swap;
 mod version;
 mod watch;
 

@@ -10,7 +10,7 @@ use super::{PART, explain, stream};
 use crate::Linux;
 
 /// The pause before an object is sent again.
-const PAUSE: Duration = Duration::from_millis(250);
+pub(super) const PAUSE: Duration = Duration::from_millis(250);
 
 impl Linux {
     /// The content of an object; `None` if it or its bucket does not exist.
