@@ -177,8 +177,8 @@ impl Guard {
         match last_version(name)? {
             Some(last) if last > version => Err(Error::invalid(format!(
                 "version {version} of bundle {name} is older than version {last}, which was \
-                 applied. If this bundle is the newest, create it again with --counter {}. To \
-                 downgrade, use --allow-rollback",
+                 applied. If this bundle is the right one, create or publish it again with \
+                 --counter {}. To downgrade, use --allow-rollback",
                 last.saturating_add(1)
             ))),
             _ => Ok(()),
