@@ -5,6 +5,8 @@
 record() { local n=0; { echo machines:; for name; do echo "  $name: {address: 10.20.0.$((++n)), modules: [m]}"; done; } >mesh.yaml; }
 # module <<EOF: the resources of the module m.
 module() { { echo resources:; sed 's/^/  /'; } >modules/m/module.yaml; }
+# offer TEXT [RESOURCE...]: the module writes TEXT into /srv/revision, and has these further resources.
+offer() { printf -- '- %s\n' "file: {name: /srv/revision, ensure: present, content: $1}" "${@:2}" | module; }
 current() { ccm mesh status FLEET >status.txt 2>&1; }
 # machine NAME [LINE...]: an agent under runit, with these further lines in its configuration. It has its own host name,
 # state and /opt/m, which is /case/NAME from outside. Its program is /opt/m/ccm, its configuration /opt/m/agent.yaml.

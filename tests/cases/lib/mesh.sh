@@ -1,8 +1,7 @@
 # A server, and a mesh whose machines run one module.
-need nats-server nats
-mkdir -p ~/.config/nats/context modules/m /etc/choria/ccm/keys
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-server() { nats-server -a 127.0.0.1 -js -sd store 2>/dev/null & listens 4222; }
+. "$LIB/nats-server.sh"
+need nats
+mkdir -p modules/m /etc/choria/ccm/keys
 nats() { command nats --context CCM "$@"; }
 # machines NAME...: writes the record.
 machines() { { echo machines:; printf '  %s: {modules: [m]}\n' "$@"; } >mesh.yaml; }

@@ -4,14 +4,6 @@ CONF=/etc/choria/ccm
 hostname a; record a
 quietly ccm bundle keygen -s fleet.key -p $CONF/keys/fleet.pub
 
-# server_on PORT [FLAG...]: as `server`. Its process is $server, and its log is PORT.log.
-server_on() {
-    : >"$1.log"
-    nats-server -a 127.0.0.1 -p "$1" -js -sd "store$1" "${@:2}" 2>>"$1.log" & server=$!
-    within 60 grep -q 'Server is ready' "$1.log" || fail "setup: $(tail -1 "$1.log")"
-}
-# offer TEXT [RESOURCE...]: the module writes TEXT into /srv/revision, and has these further resources.
-offer() { printf -- '- %s\n' "file: {name: /srv/revision, ensure: present, content: $1}" "${@:2}" | module; }
 # publishes [FLAG...]: signs and publishes the record, which must succeed.
 publishes() { ends 0 ccm mesh publish FLEET --key /case/fleet.key "$@"; }
 is_current() { current; grep -q '^a  *current' status.txt; }
