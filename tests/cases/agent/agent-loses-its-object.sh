@@ -1,8 +1,7 @@
 # An agent follows a.ccm, and the fleet stops signing, which removes that object.
 # Right: the agent reports that at once, and not only at its next interval. Nothing of the object stays in the bucket.
-. "$LIB/mesh.sh"; server
-hostname a; machines a; runs true
-ccm bundle keygen -s fleet.key -p /etc/choria/ccm/keys/fleet.pub >/dev/null
+. "$LIB/signed-fleet.sh"; server
+runs true
 echo '{manifests: [obj://FLEET/a.ccm], report: kv://FLEET_STATUS, interval: 1h}' >/etc/choria/ccm/agent.yaml
 ends 0 ccm mesh publish FLEET --key fleet.key
 ccm agent 2>agent.log &

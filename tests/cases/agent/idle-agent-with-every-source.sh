@@ -1,11 +1,7 @@
 # An agent asks for a value, an object, and small and large tarballs whose server has no stable ETag.
 # Right: while nothing changes, nothing in the state directory is created, even for a moment.
-need nats nats-server
-mkdir -p ~/.config/nats/context /etc/choria/ccm
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-export NATS_CONTEXT=CCM
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null & server=$!
-within 5 bash -c "exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/4222" || fail "set-up: no server"
+. "$LIB/mesh.sh"
+server
 need python3
 mkdir -p www site
 says() { echo "- file: {name: /srv/$1, ensure: present, content: $2}" | manifest site/manifest.yaml; }
@@ -25,7 +21,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 http.server.ThreadingHTTPServer(("127.0.0.1", 8000), Handler).serve_forever()
 EOF
-within 5 bash -c "exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/8000" || fail "set-up: no web server"
+listens 8000
 web=http://127.0.0.1:8000
 cat >/etc/choria/ccm/agent.yaml <<EOF
 manifests: [kv://CFG/m, obj://SITE/m, $web/small.tgz, $web/large.tgz, $web/tagged.tgz]

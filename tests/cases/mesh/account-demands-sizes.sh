@@ -10,7 +10,7 @@ accounts: {
   free: {jetstream: enabled, users: [{user: free, password: x}]}
 }
 CONF
-nats-server -a 127.0.0.1 -c nats.conf 2>/dev/null & listens 4222
+start_server server -a 127.0.0.1 -c nats.conf
 has_size() { nats stream info "$1" --json >out.txt; shows "\"max_bytes\": $2,"; }
 machines a; runs true
 for account in small:2097152 capped:1048576 large:67108864 free:-1; do

@@ -1,11 +1,7 @@
 # An agent and a run from cron report to a bucket, while revisions are good, broken and failing.
 # Right: each report has the state of the newest revision and no secret; a lost server fails no run.
-need nats nats-server
-mkdir -p ~/.config/nats/context /etc/choria/ccm
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-export NATS_CONTEXT=CCM
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null & server=$!
-within 5 bash -c "exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/4222" || fail "set-up: no server"
+. "$LIB/mesh.sh"
+server
 need curl
 hostname gw.example.net
 { nats object add FLEET; nats kv add FLEET_STATUS; } >/dev/null

@@ -1,10 +1,8 @@
 # A mesh is published from a small machine. Each manifest names all machines, and together they have 50 MB.
 # Right: publishing needs memory for a few manifests, and not for all of them: at most 40 MiB.
-need nats-server /usr/bin/time
-nats-server -js -a 127.0.0.1 -sd store >server.log 2>&1 &
-within 30 grep -q 'Server is ready' server.log || fail "no server"
-mkdir -p ~/.config/nats/context modules/peers
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
+need /usr/bin/time
+. "$LIB/nats-server.sh"
+server; mkdir -p modules/peers
 cat >modules/peers/module.yaml <<EOT
 facts:
   peers:

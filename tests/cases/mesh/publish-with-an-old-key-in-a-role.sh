@@ -1,10 +1,7 @@
 # Old keys that sign bundles lie in a role of two machines.
 # Right: each key gets one warning, also with --no-check. Without keys, or with the keys in .ccmignore, there is no warning.
-need nats-server
-mkdir -p ~/.config/nats/context base
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-listens 4222
+. "$LIB/nats-server.sh"
+server; mkdir base
 echo 'machines: {gw: {address: 10.20.0.1, manifest: all.yaml}, nas: {address: 10.20.0.2, manifest: all.yaml}}' >mesh.yaml
 manifest all.yaml <<<'- apply: [base: {}]'
 manifest base/manifest.yaml <<<'- file: [/srv/motd: {ensure: present, content: hello}]'

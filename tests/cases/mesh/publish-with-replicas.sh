@@ -3,9 +3,9 @@
 . "$LIB/mesh.sh"
 echo '{"url": "nats://127.0.0.1:4221,nats://127.0.0.1:4222,nats://127.0.0.1:4223"}' >~/.config/nats/context/CCM.json
 for n in 1 2 3; do
-    nats-server -a 127.0.0.1 -p 422$n -n s$n -js -sd store$n --cluster_name c --cluster nats://127.0.0.1:622$n \
-        --routes nats://127.0.0.1:6221,nats://127.0.0.1:6222,nats://127.0.0.1:6223 2>/dev/null &
-    pids[n]=$!
+    server_on 422$n -n s$n --cluster_name c --cluster nats://127.0.0.1:622$n \
+        --routes nats://127.0.0.1:6221,nats://127.0.0.1:6222,nats://127.0.0.1:6223
+    pids[n]=$server
 done
 within 40 nats object add FLEET --max-bucket-size 50MB --timeout 2s >/dev/null 2>&1 || fail "set-up: no cluster"
 ccm bundle keygen -s fleet.key -p fleet.pub >/dev/null

@@ -1,9 +1,8 @@
 # The agent fails to change a resource whose health check is OK. Another resource only becomes healthy late.
 # Right: rounds of checks register the second one, and the first one only after a run that works.
-need nats-server
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-echo '{"url": "nats://127.0.0.1:4222"}' >context.json; export NATS_CONTEXT=$PWD/context.json
-within 30 ccm registration init || fail "set-up"
+. "$LIB/nats-server.sh"
+server
+quietly ccm registration init
 resource() {
     echo "- exec: {name: $1, command: $2, health_checks: [command: $3],"
     echo "    register_when_stable: [{cluster: c, protocol: http, service: $1, address: 127.0.0.1, port: 80, priority: 1}]}"

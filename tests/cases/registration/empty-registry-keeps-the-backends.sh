@@ -1,10 +1,7 @@
 # All entries have expired during an outage. A proxy's file is guarded as docs/fleet/nats.md shows.
 # Right: the file keeps its backends.
-need nats-server
-mkdir -p ~/.config/nats/context
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-listens 4222
+. "$LIB/nats-server.sh"
+server
 ccm registration init --max-age 1h >/dev/null
 manifest <<'EOF'
 - file:

@@ -1,9 +1,8 @@
 # The user removes a registration by another spelling of its address, or sets a client certificate without its key.
 # Right: ccm says that this has no effect.
-need nats-server
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-echo '{"url": "nats://127.0.0.1:4222"}' >context.json; export NATS_CONTEXT=$PWD/context.json
-within 30 ccm registration init || fail "set-up"
+. "$LIB/nats-server.sh"
+server
+quietly ccm registration init
 entry="--cluster c --protocol http --service web --port 80 --address"
 ccm registration create $entry ::1
 ccm registration rm --force $entry 0::1 2>&1 | grep -q 'no such entry' || fail "the entry stays without a warning"

@@ -1,10 +1,8 @@
 # The operator has given the stream of the registry a size limit and a description, and then shortens the age.
 # Right: only the age changes.
-need nats-server nats jq
-mkdir -p ~/.config/nats/context
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-listens 4222
+. "$LIB/nats-server.sh"
+need nats jq
+server
 ccm registration init --max-age 1d >/dev/null
 nats --context CCM stream edit REGISTRATION --max-bytes 5000000 --description 'all "web" servers' -f >/dev/null || fail "setup: no change"
 ccm registration init --max-age 30s >out.txt 2>&1 || fail "$(cat out.txt)"

@@ -1,8 +1,7 @@
 # A run fails for a reason that passes, and the agent undoes it.
 # Right: the error of the roll-out says how to try again, with a key and without, and that works.
-. "$LIB/mesh.sh"; server
-hostname a; machines a; runs true
-ccm bundle keygen -s fleet.key -p /etc/choria/ccm/keys/fleet.pub >/dev/null
+. "$LIB/signed-fleet.sh"; server
+runs true
 echo '{manifests: [obj://FLEET/a], report: kv://FLEET_STATUS, undo_on_failure: true}' >/etc/choria/ccm/agent.yaml
 ends 0 ccm mesh publish FLEET
 ccm agent 2>agent.log &

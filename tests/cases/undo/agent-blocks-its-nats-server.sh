@@ -2,13 +2,10 @@
 # Right: the agent goes back, says so, keeps applying the older bundle, and takes the next revision.
 # Tier: slow
 . "$LIB/timer.sh"
-need nats nats-server nft curl
+. "$LIB/mesh.sh"
+need nft curl
 nft list ruleset >/dev/null 2>&1 || { echo "needs a kernel with nftables"; exit 77; }
-mkdir -p ~/.config/nats/context /etc/choria/ccm/keys site
-echo '{"url": "nats://127.0.0.1:4222"}' >~/.config/nats/context/CCM.json
-export NATS_CONTEXT=CCM
-nats-server -a 127.0.0.1 -js -sd store 2>/dev/null &
-within 5 bash -c "exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/4222" || fail "set-up: no server"
+server; mkdir site
 hostname gw
 { nats object add FLEET; nats kv add FLEET_STATUS; ccm bundle keygen -s fleet.key -p /etc/choria/ccm/keys/fleet.pub; } >/dev/null
 bundle() { manifest site/manifest.yaml <<EOF
