@@ -56,9 +56,9 @@ prepare_systemd() {
         exec /lib/systemd/systemd --unit=multi-user.target --log-target=null --default-standard-output=null'
 }
 prepare_runit() {
-    need sv runsvdir
+    need sv runsvdir svlogd
     rm -rf /usr/bin/systemctl /etc/service /etc/sv
-    install -D /checkout/examples/agent/runit/run /etc/sv/ccm-agent/run
+    mkdir /etc/sv; cp -r /checkout/examples/agent/runit /etc/sv/ccm-agent
     mkdir /etc/service; ln -s /etc/sv/ccm-agent /etc/service/
     first='runsvdir /etc/service & wait'
 }

@@ -102,7 +102,7 @@ const INITS: &[Init] = &[
         system: &["--variant=apt", "--include=sysvinit-core"],
         ready: "runlevel | grep 2 && ! pidof -x rc",
         install: DEB,
-        start: "echo 'ccm:2345:respawn:/usr/bin/ccm agent 2>>/var/log/ccm-agent.log' >>/etc/inittab; telinit q",
+        start: "echo 'ccm:2345:respawn:/usr/bin/env CCM_SYSLOG=1 /usr/bin/ccm agent 2>>/var/log/ccm-agent.log' >>/etc/inittab; telinit q",
         reload: HANGUP,
         stop: "sed -i /^ccm:/d /etc/inittab; telinit q",
         // The other scripts of rcS.d prepare hardware, and only their order is needed.
