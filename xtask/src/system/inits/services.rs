@@ -156,9 +156,9 @@ impl Services<'_> {
         if wait_until(self.limit(START_LIMIT), is_there) {
             Ok(process)
         } else {
-            let log = self.shell.run(
-                "ccm agent status 2>&1; cat /var/log/ccm-agent.log /var/log/ccm-agent/current",
-            );
+            let log = self
+                .shell
+                .run("ccm agent status 2>&1; cat /var/log/ccm-agent.log /var/log/*/current; true");
             bail!("no agent has written {file}: {log:?}")
         }
     }
