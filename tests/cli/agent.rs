@@ -286,7 +286,7 @@ fn the_permissions_of_the_page_about_a_fleet_are_enough_for_the_agent() {
     let folder = user_folder();
     let (_, login) = page.iter().find(|(info, _)| *info == "json fleet").unwrap();
     std::fs::create_dir_all(folder.path("config/nats/context")).unwrap();
-    let login = login.replace("nats://nats.example.net", &server.url());
+    let login = super::network::for_one_server(login, &server.url());
     folder.file("config/nats/context/CCM.json", login);
     let mut publish = |revision: &str| {
         let line = format!("echo >@{revision}");

@@ -1,4 +1,5 @@
-//! `docs/fleet/setup.md` word for word: a server, somebody who publishes, and the machines.
+//! `docs/fleet/setup.md` with a single server and without TLS: somebody who publishes, and the
+//! machines. `tests/cases/mesh/cluster-of-the-page.sh` follows the whole page word for word.
 
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
@@ -11,6 +12,17 @@ use super::support::Folder;
 
 const SETUP: &str = include_str!("../../docs/fleet/setup.md");
 
+/// The servers and their certificate, as the contexts of the page name them.
+const SERVERS: &str = concat!(
+    "tls://n1.nats.example.net,tls://n2.nats.example.net,tls://n3.nats.example.net",
+    r#"", "ca": "/etc/nats/nats.pem"#
+);
+
+/// A text of the page, for a single server without TLS.
+pub(super) fn for_one_server(text: &str, url: &str) -> String {
+    text.replace(SERVERS, url).replace(" --replicas 3", "")
+}
+
 /// What the page has made so far.
 struct Page {
     folder: Folder,
@@ -22,10 +34,10 @@ impl Page {
     fn here(&self, text: &str) -> String {
         let owner = std::fs::metadata(self.folder.path("")).unwrap();
         let address = self.server.as_ref().map(|server| server.url());
-        text.replace("/etc/", &self.folder.path("etc/"))
+        for_one_server(text, &address.unwrap_or_default())
+            .replace("/etc/", &self.folder.path("etc/"))
             .replace("owner: root", &format!("owner: {}", owner.uid()))
             .replace("group: root", &format!("group: {}", owner.gid()))
-            .replace("nats://nats.example.net", &address.unwrap_or_default())
     }
 
     fn write(&self, name: &str, text: &str) {
@@ -163,7 +175,11 @@ fn states(output: &str) -> Vec<&str> {
 #[test]
 #[ignore = "needs nats-server, nats"]
 fn the_page_about_a_fleet_does_what_it_says() {
-    follow(blocks(SETUP));
+    let (start, _) = SETUP.split_once("## Give one machine a manifest").unwrap();
+    let cluster = ["console certificate", "text server.conf", "console server"];
+    let mut steps = blocks(start);
+    steps.retain(|(info, _)| !cluster.contains(info));
+    follow(steps);
 }
 
 #[test]

@@ -1,9 +1,10 @@
-# The server, the contexts, the policy and the agents are set up with the very files of docs/fleet/setup.md.
+# A single server, the contexts, the policy and the agents are set up with the very files of docs/fleet/setup.md.
 # Right: the agents follow a roll-out and report, and each user can do what the page says, and no more.
-. "$LIB/mesh.sh"
-block() { sed -n "\\|^\`\`\`$1\$|,\\|^\`\`\`\$|{/^\`\`\`/d;p}" /checkout/docs/fleet/setup.md | sed s/nats.example.net/127.0.0.1/; }
-block 'text nats.conf' >nats.conf; nats-server -a 127.0.0.1 -c nats.conf 2>server.log & listens 4222
-for user in admin fleet nas; do block "json $user" >~/.config/nats/context/$user.json; done
+. "$LIB/fleet-page.sh"
+certificate
+block 'text nats.conf' >nats.conf; block 'text server.conf' | sed '/^cluster/,$d' >server.conf
+start_server server -a 127.0.0.1 -c server.conf
+for user in admin fleet nas; do block "json $user" | sed 's|,tls://[^"]*||' >~/.config/nats/context/$user.json; done
 cp ~/.config/nats/context/{admin,CCM}.json
 for file in /etc/choria/ccm/{agent,policy}.yaml; do block "yaml $file" >$file; done
 ccm bundle keygen -s fleet.key -p /etc/choria/ccm/keys/fleet.pub >/dev/null
