@@ -269,6 +269,24 @@ fn the_schema_accepts_the_examples() {
 }
 
 #[test]
+fn the_schema_accepts_any_scalar_as_text_and_as_provider() {
+    let checker = Checker::new();
+    for value in [
+        "shell",
+        "other",
+        "\"\"",
+        "\"{{ Data.x }}\"",
+        "true",
+        "1.5",
+        "null",
+    ] {
+        let exec = format!("{{name: a, provider: {value}, cwd: {value}, each: [a]}}");
+        let manifest = format!("ccm: {{pre_message: {value}, resources: [exec: {exec}]}}");
+        assert_eq!(checker.mistakes(&manifest), [""; 0], "{manifest}");
+    }
+}
+
+#[test]
 fn the_schema_reports_a_mistake_at_its_place() {
     let checker = Checker::new();
     let list = "- file: [{/a: {ensure: present, owner: root, group: root, PROPERTY}}]";

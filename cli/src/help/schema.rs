@@ -4,6 +4,10 @@
 //! `manifest.schema.json` and `event.schema.json` have the parts that do not depend on the resource
 //! types. The definitions of the types are generated from their tables. All are draft 7, because
 //! editors support that best.
+//!
+//! An editor also writes what the schema suggests. With `ccm`, yaml-language-server inserts every
+//! key that has a `default`, so an inherited key must have none. With a property, it inserts a
+//! value of the first `type`, and it offers `true` and `false` wherever a `type` allows them.
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::api;
@@ -173,7 +177,15 @@ fn of_type(kind: &Type) -> Value {
     let mut properties = Map::new();
     for property in COMMON {
         let reference = format!(r##"{{"$ref": "#/definitions/{}"}}"##, common(property.name));
-        properties.insert(property.name, object(&reference));
+        let mut schema = object(&reference);
+        if property.name == "provider" {
+            let offers = (kind.offers)();
+            let names: Vec<&str> = offers.iter().map(|offer| offer.name).collect_small();
+            // Other names stay valid: a resource that is skipped may have any provider.
+            schema = words_or(&names, SCALAR);
+            schema.insert("description", property.about.trim());
+        }
+        properties.insert(property.name, schema);
     }
     for property in kind.own() {
         properties.insert(property.name, of_property(property));
@@ -201,9 +213,11 @@ fn styles(kind: &Type) -> Value {
     } else {
         r#""name", "#
     };
+    let summary = kind.summary();
     let kind = format!(r##"{{"$ref": "#/definitions/{}"}}"##, kind.name);
-    Value::Map(object(&format!(
+    let mut schema = object(&format!(
         r#"{{
+            "type": ["array", "object"],
             "if": {{"type": "array"}},
             "then": {{
                 "minItems": 1,
@@ -211,17 +225,18 @@ fn styles(kind: &Type) -> Value {
                 "if": {{"contains": {{"required": ["defaults"]}}}},
                 "else": {{"items": {{"additionalProperties": {{"required": [{required}]}}}}}}
             }},
-            "else": {{"type": "object", "required": [{name}{required}], "allOf": [{kind}]}}
+            "else": {{"required": [{name}{required}], "allOf": [{kind}]}}
         }}"#
-    )))
+    ));
+    schema.insert("description", summary);
+    Value::Map(schema)
 }
 
 fn of_property(property: &Property) -> Value {
-    let mut schema = of(property.schema);
-    if property.name == "each" {
-        let types = ["array", "object", "string", "null"].map(Value::from);
-        schema.insert("type", types.to_vec());
-    }
+    let mut schema = match property.name {
+        "each" => object(r#"{"type": ["array", "object", "string", "null"]}"#),
+        _ => of(property.schema),
+    };
     schema.insert("description", property.about.trim());
     if let Some(default) = (property.default)() {
         schema.insert("default", default);
@@ -233,33 +248,34 @@ fn of_property(property: &Property) -> Value {
 /// as text.
 fn of(schema: Schema) -> Map {
     match schema {
-        Schema::Text | Schema::Form(_) => {
-            object(r#"{"type": ["string", "number", "boolean", "null"]}"#)
+        Schema::Text | Schema::Form(_) => object(&format!(r#"{{"anyOf": [{SCALAR}]}}"#)),
+        Schema::Words(words, Some(_)) => {
+            words_or(words, r#"{"type": ["string", "number", "null"]}"#)
         }
-        Schema::Words(words, other) => {
-            let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect_small();
-            let words = words.join(", ");
-            let other = match other {
-                Some(_) => r#"{"type": ["string", "number"]}"#,
-                // Apart from the keywords, accept only a template.
-                None => r#"{"type": "string", "pattern": "\\{\\{|\\$\\{"}"#,
-            };
-            object(&format!(
-                r#"{{"anyOf": [{{"enum": [{words}]}}, {other}, {{"type": "null"}}]}}"#
-            ))
-        }
-        Schema::Flag => or_expression("boolean"),
-        Schema::Integer => object(
-            r#"{"type": ["integer", "string", "null"], "pattern": "^-?[0-9]+$|\\{\\{|\\$\\{"}"#,
+        // Apart from the keywords, accept only a template.
+        Schema::Words(words, None) => words_or(
+            words,
+            r#"{"type": "string", "pattern": "\\{\\{|\\$\\{"}, {"type": "null"}"#,
         ),
+        Schema::Flag => or_expression("boolean", "true or false"),
+        // With `integer` first, an editor would complete `uid` to `uid: 0`.
+        Schema::Integer => {
+            let mut integer = or_expression("integer", "an integer");
+            integer.insert(
+                "type",
+                ["string", "integer", "null"].map(Value::from).to_vec(),
+            );
+            integer.insert("pattern", r"^-?[0-9]+$|\{\{|\$\{");
+            integer
+        }
         Schema::List(item) => {
-            let mut list = or_expression("array");
+            let mut list = or_expression("array", "a list, such as [a, b]");
             list.insert("items", of(*item));
             list
         }
-        Schema::Map => or_expression("object"),
+        Schema::Map => or_expression("object", "a map"),
         Schema::Block(rows) => {
-            let mut block = or_expression("object");
+            let mut block = or_expression("object", "a map");
             block.insert("additionalProperties", false);
             let rows = rows.iter();
             let rows = rows.map(|row| (row.name.into(), of_property(row)));
@@ -270,12 +286,26 @@ fn of(schema: Schema) -> Map {
 }
 
 /// Builds a schema that accepts either the JSON type `kind` or a string that is a single
-/// expression. The pattern applies only to strings.
-fn or_expression(kind: &str) -> Map {
+/// expression. The pattern applies only to strings, and an editor names `expected` in its place.
+fn or_expression(kind: &str, expected: &str) -> Map {
     let mut schema = object(&format!(r#"{{"type": ["{kind}", "string", "null"]}}"#));
     schema.insert("pattern", r"^\s*(\{\{|\$\{)[\s\S]*\}\s*$");
+    let message = format!("Expected {expected}, or one expression.");
+    schema.insert("patternErrorMessage", message);
     schema
 }
+
+/// Builds a schema that accepts the `words`, and the alternatives in `others`.
+fn words_or(words: &[&str], others: &str) -> Map {
+    let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect_small();
+    let words = words.join(", ");
+    object(&format!(
+        r#"{{"anyOf": [{{"enum": [{words}]}}, {others}]}}"#
+    ))
+}
+
+/// The alternatives for any scalar. They name no `boolean`, which editors would offer.
+const SCALAR: &str = r#"{"type": "string"}, {"not": {"type": ["array", "object"]}}"#;
 
 /// Parses a part of the schema. A test checks that all parts are valid.
 fn object(text: &str) -> Map {
