@@ -281,17 +281,29 @@ fn commands(position: &Position) -> Vec<(&'static str, &'static str)> {
     commands
 }
 
-/// The flags that take a value, as patterns: `*' --facts'|*' -D'`.
-fn valued(positions: &[Position], before: &str, between: &str) -> String {
-    let flags = positions.iter().flat_map(|position| &position.flags);
-    let flags = flags.filter(|flag| syntax::value(flag).is_some());
-    let mut flags: Vec<String> = flags.copied().flat_map(spellings).collect_small();
-    flags.sort_unstable();
-    flags.dedup();
-    let patterns: Vec<String> = flags
-        .iter()
-        .map(|flag| format!("{before}{flag}'"))
-        .collect_small();
+/// The flags that take a value, as patterns: `*' --facts'|*' -D'`. A flag that takes none in
+/// another command comes with its commands: `' undo --watch'`.
+fn valued(positions: &[Position], any_command: &str, between: &str) -> String {
+    let spelled = |position: &Position, has_value: bool| -> Vec<String> {
+        let flags = position.flags.iter().copied();
+        let flags = flags.filter(|flag| syntax::value(flag).is_some() == has_value);
+        flags.flat_map(spellings).collect_small()
+    };
+    let (mut switches, mut patterns) = (Vec::new(), Vec::new());
+    for position in positions {
+        switches.append(&mut spelled(position, false));
+    }
+    for position in positions {
+        for flag in spelled(position, true) {
+            patterns.push(if switches.contains(&flag) {
+                format!("'{} {flag}'", position.path)
+            } else {
+                format!("{any_command}{flag}'")
+            });
+        }
+    }
+    patterns.sort_unstable();
+    patterns.dedup();
     patterns.join(between)
 }
 

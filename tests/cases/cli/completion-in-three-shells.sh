@@ -1,5 +1,5 @@
 # A user presses the tab key in bash, fish and zsh.
-# Right: each shell offers the same words, also after an alias, after `help`, and for arguments that are not commands.
+# Right: each shell offers the same words, also after an alias, after `help`, for arguments that are not commands, and after a flag that takes a value only in some commands.
 need fish zsh
 for shell in bash fish zsh; do ccm --completion-script-$shell >ccm.$shell || fail "no script for $shell"; done
 in_bash() (
@@ -33,6 +33,11 @@ ccm agent st:status
 ccm agent --config a.yaml pa:pause
 ccm agent --json ru:run
 ccm agent res:resume
+ccm agent --check --conf:--config
+ccm agent --check st:status
+ccm ensure --check true pack:package
+ccm ensure pkg --check true htop lat:latest
+ccm mesh status --watch --cont:--context
 ccm ensure api pi:piped
 ccm he:help
 ccm help expr:expressions
