@@ -33,7 +33,7 @@ use crate::run;
 /// Brings this machine to the state that a manifest describes.
 #[derive(FromArgs, ArgsInfo)]
 pub(crate) struct Ccm {
-    /// log also what is only looked at, on standard error
+    /// as --info, and also log queries, such as reading a file or asking whether a service runs
     #[argh(switch)]
     debug: bool,
     /// log what is read, chosen, run and changed, on standard error

@@ -79,6 +79,7 @@ const NOTE: &str = "
 `ccm help COMMAND` describes a command. `ccm help TYPE` describes a type of resource.
 `ccm help manifest`, `expressions` and `facts` teach by example.
 `ccm help schema` prints the JSON Schema of manifests, for editors.
+`ccm --completion-script-bash` prints the completion for bash; likewise for zsh and fish.
 ";
 
 /// Formats a flag for the usage text: `-o, --output FILE`.

@@ -30,7 +30,7 @@ use flags::GivenFlags;
 pub(crate) use flags::{common_flags, states, types, values};
 
 run_command! {
-    /// Brings one resource to a state. These flags may also come after the type and its arguments.
+    /// Brings one resource to a state. Takes flags before or after the type and its arguments.
     #[argh(subcommand, name = "ensure")]
     pub(crate) struct Ensure {
         /// the directory that records events (CCM_SESSION_STORE)
