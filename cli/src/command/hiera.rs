@@ -19,7 +19,7 @@ use crate::console::logger::Console;
 use crate::console::problem;
 use crate::exit;
 use crate::run::environment::absolute;
-use crate::run::options::Data;
+use crate::run::options::{self, Data};
 use crate::run::report::describe_levels;
 use crate::run::{inputs, load, secrets};
 
@@ -57,7 +57,8 @@ struct Parse {
     /// a fact, as after the document; may be repeated
     #[argh(option, arg_name = "K=V")]
     fact: Vec<String>,
-    /// a YAML or JSON file of facts
+    /// a YAML or JSON file of facts; it replaces top-level facts, but --explain merges it as a run
+    /// does
     #[argh(option, arg_name = "FILE")]
     facts: Option<String>,
     /// use the environment's variables as facts
@@ -124,7 +125,7 @@ impl Parse {
         let host = Linux::new().with_nats_context(self.context.clone());
         console.follow(&host);
         let (input, facts) = (input(&self.input)?, self.input.get(1..).unwrap_or_default());
-        let facts = &[facts, &self.fact].concat();
+        let facts = [facts, &self.fact].concat();
         let mut hiera = self.hiera.clone();
         // Read CCM_HIERA_DATA only with `--explain`. Scripts that set it for `ccm ensure` expect
         // this command to print only the document's data.
@@ -138,8 +139,8 @@ impl Parse {
         let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect_small();
         let secrets = sources.len();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);
-        let facts = gathered(self.env_facts, self.facts.as_deref(), facts, console)?;
-        let (facts, environ) = (Value::Map(facts), inputs::environ(true, console)?);
+        let facts = self.facts(facts, &host, console)?;
+        let environ = inputs::environ(true, console)?;
         let overlay = inputs::resolve_overlay(&sources, secrets, &facts, &environ, &host, console)?;
         let world = World::sandbox(facts.clone()).with_environ(environ.clone());
         let env = Env::timed(&world, &host);
@@ -206,6 +207,22 @@ impl Parse {
         } else {
             json(&data)
         }
+    }
+
+    /// Returns the facts, with `pairs` over them. With `--explain` they are those of a run. Without
+    /// it, the file of `--facts` replaces whole top-level facts, which scripts may depend on.
+    fn facts(&self, pairs: Vec<String>, host: &Linux, console: &Console) -> Result<Value> {
+        if !self.explain {
+            return gathered(self.env_facts, self.facts.as_deref(), &pairs, console)
+                .map(Value::Map);
+        }
+        let run = options::Options {
+            gathered: Some(gathered(self.env_facts, None, &[], console)?),
+            facts: self.facts.clone(),
+            fact: pairs,
+            ..options::Options::default()
+        };
+        inputs::facts(&run, host, console)
     }
 
     /// Reads `--data-file` and merges each `-D` over it. The keys of `-D` are used literally, and
