@@ -155,10 +155,11 @@ impl Parse {
             directory: "",
             unpacked: false,
             given: None,
-            overlay: None,
+            overlay: overlay.as_ref(),
             host: &host,
         };
-        shared.merge_below(&mut resolved, &machine, &mut |source, env| {
+        let manifest = document.source();
+        shared.merge_layers(manifest, &mut resolved, &machine, &mut |source, env| {
             if self.explain {
                 explained.replace(Origins::of_document(
                     source,
@@ -169,7 +170,6 @@ impl Parse {
             Ok(())
         })?;
         if let Some(overlay) = overlay {
-            resolved.merge(&overlay);
             resolved.levels.extend(overlay.levels);
             resolved.warnings.extend(overlay.warnings);
         }
@@ -186,7 +186,7 @@ impl Parse {
             for source in &sources {
                 external = external.overlay(of(source)?);
             }
-            explained.replace(of(document.source())?);
+            explained.replace(of(manifest)?);
             let all = explained.overlay(external).overlay(origins);
             return all.lines(self.query.as_deref());
         }

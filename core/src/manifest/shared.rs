@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use super::reads::Reads;
 use super::unused_keys::layers;
-use super::{Inputs, SecretFile, overlay, slips, suspects};
+use super::{Inputs, SecretFile, merge_sources, overlay, slips, suspects};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::hiera::Resolved;
@@ -99,18 +99,20 @@ impl SharedFiles {
         self.0.iter().map(yaml::Document::source)
     }
 
-    /// Puts the data of the files below `own`, the data of a top manifest.
+    /// Merges all layers of a top manifest as a run does: the files, then `own`, which is the data
+    /// of `manifest`, then `inputs.overlay`.
     ///
     /// # Errors
     /// If a file cannot be resolved, or `visit` fails.
-    pub fn merge_below(
+    pub fn merge_layers(
         &self,
+        manifest: &Source,
         own: &mut Resolved,
         inputs: &Inputs<'_>,
         visit: &mut Visit<'_>,
     ) -> Result<()> {
         let (shared, _) = self.resolve(&Shared::default(), own, inputs, visit)?;
-        own.data = merge::shallow(own.data.clone(), shared.data);
+        merge_sources(own, Some(&shared), manifest, inputs, None);
         Ok(())
     }
 
