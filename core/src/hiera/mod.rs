@@ -20,10 +20,12 @@
 //! use ccm_core::span::Source;
 //! use ccm_core::value::json;
 //!
-//! let text = "hierarchy:\n  order: ['env:{{ Facts.env }}']\ndata:\n  port: 80\noverrides:\n  env:prod: {port: 443}\n";
+//! let text = "hierarchy:\n  order: ['env:{{ Facts.env }}']\ndata:\n  # @validate int(value) > 0\n  port: 80\noverrides:\n  env:prod: {port: 443}\n";
 //! let world = World::sandbox(json::parse(r#"{"env": "prod"}"#)?);
 //! let document = hiera::Document::read(&Source::new("h.yaml", text))?;
 //! let resolved = document.resolve(&Env::confined(&world), &Options::default())?;
+//! // Without this call, `@require` and `@validate` have no effect.
+//! resolved.enforce()?;
 //! assert_eq!(resolved.data.get("port"), Some(&443_i64.into()));
 //! # Ok::<(), ccm_core::Error>(())
 //! ```

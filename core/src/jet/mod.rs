@@ -2,17 +2,19 @@
 //!
 //! ```
 //! use ccm_core::jet::{Delimiters, Template};
-//! use ccm_core::names::{Fuel, NoFunctions, Scope};
+//! use ccm_core::names::{Fuel, Scope};
+//! use ccm_core::render::{Env, World};
 //! use ccm_core::span::Source;
-//! use ccm_core::value::{Map, Value};
+//! use ccm_core::value::{Map, Value, json};
 //!
-//! let source = Source::anonymous("[[ range i, name := Data.users ]][[ i ]]=[[ name | upper ]] [[ end ]]");
-//! let template = Template::parse(&source, &Delimiters::default())?;
-//! let mut data = Map::new();
-//! data.insert("users", vec![Value::from("ann"), Value::from("bob")]);
-//! let variables = [("Data", Value::from(data))];
-//! let scope = Scope { variables: &variables, functions: &NoFunctions, fuel: &Fuel::new() };
-//! assert_eq!(template.render(&scope)?, "0=ANN 1=BOB ");
+//! let text = r#"[[ if "ann" in Data.users ]][[ join(Data.users, ",") | upper ]][[ end ]]"#;
+//! let template = Template::parse(&Source::anonymous(text), &Delimiters::default())?;
+//! let data = json::parse(r#"{"users": ["ann", "bob"]}"#)?;
+//! let world = World::new(Value::Null, data, Map::new());
+//! // `Env::new` would also let the template read the files of a machine.
+//! let (env, fuel) = (Env::confined(&world), Fuel::new());
+//! let scope = Scope { functions: &env.for_jet(), ..env.scope(&fuel) };
+//! assert_eq!(template.render(&scope)?, "ANN,BOB");
 //! # Ok::<(), ccm_core::Error>(())
 //! ```
 //!
@@ -26,7 +28,8 @@
 //! the original implementation crashes, there is an error here. Maps are iterated in the order of
 //! their keys. And text is UTF-8, so a slice that splits a character is an error.
 //!
-//! `??`, `in` and the functions of expressions are additions of ccm: see `shared`.
+//! `??`, `in` and the functions of expressions are additions of ccm. `in` and functions such as
+//! `join` and `printf` need the functions of `Env::for_jet` in the scope, as above.
 
 mod absent;
 mod ast;
