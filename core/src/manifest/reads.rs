@@ -15,6 +15,7 @@ use crate::collect::CollectSmall;
 use crate::host::{FileKind, Files};
 use crate::render::variable_of;
 use crate::text::folder::Folder;
+use crate::text::functions::{Argument, Function};
 use crate::text::path;
 use crate::value::NameMap;
 use crate::yaml::{Entry, Node};
@@ -317,23 +318,26 @@ impl<'a> Search<'a> {
         let mut rest = code;
         while let Some(start) = rest.find(is_of_name) {
             let (word, after) = split_name(rest.get(start..).unwrap_or(""));
-            if self.paths.is_some() && FILE_FUNCTIONS.contains(&word) {
+            let function = Function::named(word);
+            if self.paths.is_some()
+                && let Some(function) = function.filter(|function| function.takes_path())
+            {
                 let before = code
                     .get(..code.len() - word.len() - after.len())
                     .unwrap_or("");
-                self.path(word, before.trim(), after);
+                self.path(function, before.trim(), after);
             }
-            rest = match word {
-                "Data" | "data" => self.members(after),
-                "lookup" => self.lookup(after),
-                "template" | "jet" => self.call(word, after),
+            rest = match function.map(|function| function.argument) {
+                Some(Argument::Key) => self.lookup(after),
+                Some(Argument::Template) => self.call(word, after),
+                None if matches!(word, "Data" | "data") => self.members(after),
                 _ => after,
             };
         }
     }
 
     /// Notes the path in the first argument of a function. `before` is the code before its name.
-    fn path(&mut self, function: &str, before: &str, arguments: &str) {
+    fn path(&mut self, function: &Function, before: &str, arguments: &str) {
         let is_call = arguments.starts_with('(');
         let piped = before.strip_suffix('|').filter(|rest| !rest.ends_with('|'));
         let arguments = match piped {
@@ -351,11 +355,11 @@ impl<'a> Search<'a> {
             Some((path, _)) => path.into(),
             None if is_call || piped.is_some() => COMPUTED.into(),
             // Go calls a function without parentheses. No variable is likely to have this name.
-            None if function == "fileExists" && !before.ends_with('.') => COMPUTED.into(),
+            None if function.name == "fileExists" && !before.ends_with('.') => COMPUTED.into(),
             None => return,
         };
         let mut is_required = is_call && before.is_empty();
-        if matches!(function, "template" | "jet") {
+        if function.argument == Argument::Template {
             // Ignore an argument that is an inline template rather than a path.
             if path.contains(['{', '[', '<', '\n']) {
                 return;
@@ -364,8 +368,8 @@ impl<'a> Search<'a> {
                 || path.contains(['/', '.']) && !path.contains([' ', COMPUTED]);
             self.templates(&path);
         }
-        let usage = match function {
-            "fileExists" => Use::Tested,
+        let usage = match function.argument {
+            Argument::TestedFile => Use::Tested,
             _ if is_required => Use::Read,
             _ => Use::MaybeRead,
         };
@@ -554,9 +558,6 @@ fn quoted(text: &str) -> Option<(&str, &str)> {
 
 /// The delimiters of expressions, and then those of jet.
 const PAIRS: [(&str, &str); 3] = [("{{", "}}"), ("${", "}"), ("[[", "]]")];
-
-/// The functions whose first argument can be a path.
-const FILE_FUNCTIONS: [&str; 5] = ["file", "readFile", "fileExists", "template", "jet"];
 
 /// The type whose `source` is a directory of templates.
 const SCAFFOLD: &str = "scaffold";

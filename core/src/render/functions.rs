@@ -1,5 +1,5 @@
 //! The functions that read data and files: `lookup`, `file`, `template` and others. All three
-//! languages call them through [`Functions`].
+//! languages call them through [`Functions`]. `text::functions` has their table.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -14,42 +14,42 @@ use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Site, Source, Span};
 use crate::text::address::{PARTLY_SENT, SENT};
+use crate::text::functions::{Access, FUNCTIONS, Function, Languages};
 use crate::text::secret::ENV_PLUGINS;
 use crate::text::shell;
 use crate::value::{Value, lookup, refused_lookup, show};
 
-/// A function with any number of arguments. As in the reference, their number is checked when it is
-/// called.
-const fn any(name: &'static str) -> Signature {
-    Signature::any(name, 0, u8::MAX)
-}
+/// The signatures of all functions. As in the reference, the number of arguments is checked when a
+/// function is called.
+static ALL: [Signature; FUNCTIONS.len()] = {
+    let mut all = [Signature::any("", 0, u8::MAX); FUNCTIONS.len()];
+    let mut at = 0;
+    while at < all.len() {
+        all[at].name = FUNCTIONS[at].name;
+        at += 1;
+    }
+    all
+};
 
-/// The signatures of all functions. The first three need no file access, so expressions in data can
-/// call them too.
-const ALL: &[Signature] = &[
-    any("lookup"),
-    any("shellQuote"),
-    any("printf"),
-    any("file"),
-    any("readFile"),
-    any("fileExists"),
-    any("template"),
-    any("jet"),
-    any("kvGet"),
-    any("registrations"),
-    any("rebootRequired"),
-];
+/// The number of functions that need no machine, so that expressions in data can call them too.
+const WITHOUT_MACHINE: usize = {
+    let mut count = 0;
+    while matches!(FUNCTIONS[count].access, Access::Nothing) {
+        count += 1;
+    }
+    count
+};
 
 /// Whether resources can call a function of this module by that name.
 pub(crate) fn is_function(name: &str) -> bool {
-    ALL.iter().any(|function| function.name == name)
+    Function::named(name).is_some()
 }
 
 impl Functions for Env<'_> {
     fn signatures(&self) -> &[Signature] {
         match self.files {
-            Some(_) => ALL,
-            None => ALL.get(..3).unwrap_or(ALL),
+            Some(_) => &ALL,
+            None => &ALL[..WITHOUT_MACHINE],
         }
     }
 
@@ -377,7 +377,7 @@ fn shell_quote(arguments: &[Value], fuel: &Fuel) -> Result<Value> {
 /// The functions of an environment that a template language can call.
 pub struct Offered<'e> {
     env: Env<'e>,
-    names: &'static [&'static str],
+    language: Languages,
     signatures: Vec<Signature>,
 }
 
@@ -385,45 +385,25 @@ impl<'e> Env<'e> {
     /// The functions for jet templates: all but `jet`.
     #[must_use]
     pub fn for_jet(&self) -> Offered<'e> {
-        self.offered(&[
-            "lookup",
-            "shellQuote",
-            "file",
-            "readFile",
-            "fileExists",
-            "template",
-            "kvGet",
-            "registrations",
-            "rebootRequired",
-        ])
+        self.offered(Languages::Jet)
     }
 
     /// The functions for Go templates: all but `template`, which is an action there.
     #[must_use]
     pub fn for_go(&self) -> Offered<'e> {
-        self.offered(&[
-            "lookup",
-            "shellQuote",
-            "file",
-            "readFile",
-            "fileExists",
-            "jet",
-            "kvGet",
-            "registrations",
-            "rebootRequired",
-        ])
+        self.offered(Languages::Go)
     }
 
-    fn offered(&self, names: &'static [&'static str]) -> Offered<'e> {
+    fn offered(&self, language: Languages) -> Offered<'e> {
         let signatures = self
             .signatures()
             .iter()
-            .filter(|signature| names.contains(&signature.name))
-            .copied()
+            .zip(FUNCTIONS)
+            .filter_map(|(signature, function)| function.is_in(language).then_some(*signature))
             .collect_small();
         Offered {
             env: *self,
-            names,
+            language,
             signatures,
         }
     }
@@ -435,7 +415,8 @@ impl Functions for Offered<'_> {
     }
 
     fn call(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
-        if self.names.contains(&name) || registrations::METHODS.contains(&name) {
+        let is_own = Function::named(name).is_some_and(|function| function.is_in(self.language));
+        if is_own || registrations::METHODS.contains(&name) {
             return self.env.call(name, arguments, fuel);
         }
         self.env.call_shared(name, arguments, fuel)
@@ -527,6 +508,25 @@ mod tests {
         Env::new(&world, &machine)
             .text(template)
             .unwrap_or_else(|fault| fault.to_string())
+    }
+
+    #[test]
+    fn each_row_of_the_table_has_a_match_arm_and_is_offered_as_it_says() {
+        let (world, machine) = (world(), machine());
+        let (env, confined) = (Env::new(&world, &machine), Env::confined(&world));
+        for Function { name, access, .. } in FUNCTIONS {
+            let fault = env.call(name, &[], &Fuel::new()).err();
+            let unknown = format!("function {name} is not available here");
+            assert!(
+                fault.is_none_or(|fault| !fault.to_string().contains(&unknown)),
+                "{name}"
+            );
+            let is_in_data = confined
+                .signatures()
+                .iter()
+                .any(|known| known.name == *name);
+            assert_eq!(is_in_data, *access == Access::Nothing, "{name}");
+        }
     }
 
     #[test]

@@ -12,6 +12,7 @@ use super::system::uci;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::render::whole_expression;
 use crate::span::Site;
+use crate::text::functions::{Argument, Function};
 
 /// A data key that contains one of these words is assumed to hold a secret.
 const WORDS: [&str; 8] = [
@@ -197,10 +198,8 @@ fn is_only_reference(text: &str) -> bool {
         return is_path(expression) && matches!(root, Some("Data" | "Facts" | "Environ" | "Item"));
     };
     let name = argument.trim_matches(['\'', '"', '\\', ' ', ')']);
-    let reads = matches!(
-        function,
-        "jet" | "template" | "file" | "readFile" | "lookup"
-    );
+    let reads = Function::named(function)
+        .is_some_and(|function| function.reads_file() || function.argument == Argument::Key);
     // Require a dot or a slash, since otherwise the argument may be inline template text.
     reads && is_path(name) && name.contains(['.', '/'])
 }

@@ -7,6 +7,7 @@
 //! - [`bytes`] searches and compares a word at a time
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
 //! - [`mount_table`], `netlink`, [`os_release`] and [`shell`]: formats of the system, without I/O
+//! - `functions` is the table of ccm's own functions
 //! - [`passwd`] reads the files of users and groups
 //! - [`path`] cleans and joins paths; [`address`] distinguishes paths from URLs; `folder` keeps a
 //!   manifest's relative paths inside its archive
@@ -36,6 +37,7 @@ pub mod escape;
 pub(crate) mod escaping;
 pub mod float;
 pub(crate) mod folder;
+pub(crate) mod functions;
 pub mod glob;
 pub(crate) mod kernel_parameter;
 pub(crate) mod lines;

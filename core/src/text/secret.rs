@@ -11,6 +11,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
+use super::functions::{FUNCTIONS, Function};
 use super::shell;
 
 /// Shown in place of a secret.
@@ -38,8 +39,10 @@ impl Secrets {
         let mut texts = alloc::vec![text];
         if text.contains("{{") || text.contains("${") {
             let mut parts = text.split(['"', '\'', '`']);
-            let (reads_file, mut is_in_path) =
-                (FILE_CALLS.iter().any(|call| text.contains(call)), false);
+            let reads_file = text
+                .split_inclusive('(')
+                .any(|code| opens_call(code, Function::reads_file));
+            let mut is_in_path = false;
             let mut is_after_env = false;
             while let (Some(before), Some(literal)) = (parts.next(), parts.next()) {
                 // The error for `lookup('env', 'NAME')` must name the variable.
@@ -277,16 +280,19 @@ impl<'a> Filter<'a> {
     }
 }
 
-const FILE_CALLS: [&str; 4] = ["file(", "readFile(", "template(", "jet("];
+/// Whether `code` ends with the name of a function that `is_wanted`, and its opening parenthesis.
+fn opens_call(code: &str, is_wanted: fn(&Function) -> bool) -> bool {
+    code.strip_suffix('(').is_some_and(|code| {
+        let mut functions = FUNCTIONS.iter();
+        functions.any(|function| is_wanted(function) && code.ends_with(function.name))
+    })
+}
 
 /// Whether a literal is a `lookup` path or a file name. These are not redacted, because errors need
 /// to show them.
 fn is_path(before: &str, literal: &str, is_in_path: bool) -> bool {
     let scopes = ["data.", "facts.", "environ."];
-    let is_argument = is_in_path
-        || FILE_CALLS
-            .iter()
-            .any(|call| before.trim_end().ends_with(call));
+    let is_argument = is_in_path || opens_call(before.trim_end(), Function::reads_file);
     scopes.iter().any(|scope| literal.starts_with(scope))
         || is_argument && !literal.contains(['{', '[', '<', '='])
 }

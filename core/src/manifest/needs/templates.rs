@@ -10,6 +10,7 @@ use crate::manifest::paths::{COMPUTED, folder_of, is_relative, literal_start, ma
 use crate::manifest::reads::{first_argument, is_of_name, next_code, split_name};
 use crate::manifest::{Item, Items};
 use crate::span::Source;
+use crate::text::functions::{Access, Function};
 use crate::yaml::{self, Limits, Node};
 
 /// How code is written in a text.
@@ -83,8 +84,10 @@ impl Finder<'_> {
             // In a pipeline the template name is piped in, so treat it as unknown.
             let is_piped = before.trim_end().ends_with('|') && !before.contains("||");
             let arguments = if is_piped { "" } else { after };
+            if Function::named(word).is_some_and(|function| function.access == Access::Nats) {
+                self.need("nats");
+            }
             match word {
-                "kvGet" | "registrations" => self.need("nats"),
                 "jet" => {
                     self.need("jet");
                     self.call(arguments, Language::Jet);
