@@ -292,7 +292,7 @@ fn opens_call(code: &str, is_wanted: fn(&Function) -> bool) -> bool {
 /// to show them.
 fn is_path(before: &str, literal: &str, is_in_path: bool) -> bool {
     let scopes = ["data.", "facts.", "environ."];
-    let is_argument = is_in_path || opens_call(before.trim_end(), Function::reads_file);
+    let is_argument = is_in_path || opens_call(before.trim_end(), Function::takes_path);
     scopes.iter().any(|scope| literal.starts_with(scope))
         || is_argument && !literal.contains(['{', '[', '<', '='])
 }
