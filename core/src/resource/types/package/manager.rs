@@ -1,8 +1,8 @@
 //! The package managers: their commands, how to read their answers, and the order of their
 //! versions.
 //!
-//! A package manager is a row of [`MANAGERS`]. In its command lines `<name>` and `<version>` stand
-//! for those of the package.
+//! A package manager is a row of [`ALL_MANAGERS`]. In its command lines `<name>` and `<version>`
+//! stand for those of the package.
 
 use alloc::vec::Vec;
 use core::cmp::Ordering;
@@ -114,330 +114,337 @@ pub(super) struct Query {
 
 /// The supported package managers. If several are installed, the distribution's own is used, or
 /// else the first in this list.
-pub static MANAGERS: [Manager; 4] = [
-    Manager {
-        offer: Offer {
-            name: "apt",
-            needs: &["apt-get", "apt-cache", "dpkg-query"],
-            home: &["debian", "ubuntu"],
-        },
-        installed: Query {
-            line: r"dpkg-query -W -f=${Package}\t${Version}\t${Architecture}\t${db:Status-Status}\t${db:Status-Want}\n <name>",
-            none: 1,
-            read: dpkg_query,
-        },
-        database: Database::File {
-            paths: &["/var/lib/dpkg/status"],
-            keys: &database::WORDS,
-            journal: Some("/var/lib/dpkg/updates"),
-        },
-        lists: Some(Lists {
-            folders: &["/var/lib/apt/lists"],
-            name: "_Packages",
-            sources: &[
-                "/etc/apt/sources.list",
-                "/etc/apt/sources.list.d",
-                "/etc/apt/keyrings",
-                "/etc/apt/trusted.gpg.d",
-                database::ARCHITECTURES,
-            ],
-            stamps: &[
-                "/var/lib/apt/lists/partial",
-                "/var/lib/apt/periodic/update-success-stamp",
-            ],
-        }),
-        available: Query {
-            line: "apt-cache policy <name>",
-            none: 0,
-            read: fields,
-        },
-        // Without the last option, apt reads an unknown name as a pattern and installs all matches.
-        options: "-y -q -o DPkg::Options::=--force-confold -o DPkg::Lock::Timeout=60 -o APT::Cmd::Pattern-Only=true",
+pub(super) static ALL_MANAGERS: &[Manager] = &[APT, DNF, APK, OPKG];
+
+/// The package managers apt, dnf, apk and opkg. The length is part of this public type, so later
+/// managers are only in [`Resource::PROVIDERS`](crate::resource::Resource::PROVIDERS).
+pub static MANAGERS: [Manager; 4] = [APT, DNF, APK, OPKG];
+
+const APT: Manager = Manager {
+    offer: Offer {
+        name: "apt",
+        needs: &["apt-get", "apt-cache", "dpkg-query"],
+        home: &["debian", "ubuntu"],
+    },
+    installed: Query {
+        line: r"dpkg-query -W -f=${Package}\t${Version}\t${Architecture}\t${db:Status-Status}\t${db:Status-Want}\n <name>",
+        none: 1,
+        read: dpkg_query,
+    },
+    database: Database::File {
+        paths: &["/var/lib/dpkg/status"],
+        keys: &database::WORDS,
+        journal: Some("/var/lib/dpkg/updates"),
+    },
+    lists: Some(Lists {
+        folders: &["/var/lib/apt/lists"],
+        name: "_Packages",
+        sources: &[
+            "/etc/apt/sources.list",
+            "/etc/apt/sources.list.d",
+            "/etc/apt/keyrings",
+            "/etc/apt/trusted.gpg.d",
+            database::ARCHITECTURES,
+        ],
+        stamps: &[
+            "/var/lib/apt/lists/partial",
+            "/var/lib/apt/periodic/update-success-stamp",
+        ],
+    }),
+    available: Query {
+        line: "apt-cache policy <name>",
+        none: 0,
+        read: fields,
+    },
+    // Without the last option, apt reads an unknown name as a pattern and installs all matches.
+    options: "-y -q -o DPkg::Options::=--force-confold -o DPkg::Lock::Timeout=60 -o APT::Cmd::Pattern-Only=true",
+    install: "install <name>",
+    install_version: Some("install --allow-downgrades <name>=<version>"),
+    downgrade: "install --allow-downgrades <name>=<version>",
+    upgrade: "install <name>=<version>",
+    remove: "remove <name>",
+    purge: Some(Purge::AfterRemove("purge <name>")),
+    repair: None,
+    update: "apt-get update",
+    search: None,
+    recommends: Some("-oAPT::Install-Recommends="),
+    simulate: Some("apt-get -s remove -q=1 -o APT::Cmd::Pattern-Only=true <name>"),
+    no_remove: Some("--no-remove"),
+    keep: Some("<name>=<version>"),
+    removed: answers::apt_removed,
+    marks: Some(Marks::Apt),
+    holds: Holds {
+        record: Record::Database,
+        hold: "apt-mark hold <name>",
+        release: "apt-mark unhold <name>",
+    },
+    files: Files {
+        ending: ".deb",
+        describe: &["dpkg-deb -f <name> Package Version"],
+        install: "install --allow-downgrades <name>",
+        reinstall: "install --allow-downgrades --reinstall <name>",
+        installed: |text| answers::names_after(text, "Unpacking "),
+        method: Method::Archives,
+    },
+    cache: None,
+    // Allow downgrades, since an apt preference (pin) may require one.
+    upgrades: Ok(Upgrades {
+        all: "dist-upgrade --allow-downgrades",
+        careful: Some("upgrade --with-new-pkgs --allow-downgrades"),
+        autoremove: Some("autoremove"),
+        with_autoremove: Some("--autoremove"),
+        simulate: "-s -q=1 -o APT::Cmd::Pattern-Only=true",
+        read: steps::of_apt,
+        is_unreached: unreached::by_apt,
+        keep: "<name>=<version>",
+        reject: "<name>-",
+        spare: "-oAPT::NeverAutoRemove::=^<pattern>$",
+    }),
+    has_debconf: true,
+    patience: Some(Patience {
+        options: "-o Acquire::http::Timeout=<seconds> -o Acquire::Retries=<attempts>",
+        usual_attempts: 4,
+        uncounted: 1,
+    }),
+    compare: version::dpkg,
+    splits_version: false,
+};
+
+const DNF: Manager = Manager {
+    offer: Offer {
+        name: "dnf",
+        needs: &["dnf", "rpm"],
+        home: &["fedora", "rhel", "centos"],
+    },
+    installed: Query {
+        line: r"rpm -q <name> --queryformat %{NAME}\t%|EPOCH?{%{EPOCH}}:{0}|\t%{VERSION}\t%{RELEASE}\t%{ARCH}\n",
+        none: 1,
+        read: rpm_query,
+    },
+    database: Database::Rpm,
+    lists: None,
+    available: Query {
+        line: r"dnf -q repoquery --upgrades --queryformat %{name}.%{arch}\n%{evr}\n <name>",
+        none: 0,
+        read: repoquery,
+    },
+    options: "-y",
+    install: "install <name>",
+    install_version: Some("install <name>-<version>"),
+    downgrade: "downgrade <name>-<version>",
+    upgrade: "upgrade <name>",
+    remove: "remove <name>",
+    purge: None,
+    repair: None,
+    update: "dnf makecache -y --setopt=*.metadata_expire=<version>",
+    search: Some(
+        r"dnf -q repoquery --setopt=*.skip_if_unavailable=0 --queryformat %{name}.%{arch}\n%{evr}\n <name>",
+    ),
+    recommends: Some("--setopt=install_weak_deps="),
+    simulate: Some("dnf --assumeno remove --setopt=clean_requirements_on_remove=0 <name>"),
+    no_remove: None,
+    keep: Some("--exclude=<name>"),
+    removed: answers::dnf_removed,
+    marks: Some(Marks::Dnf),
+    holds: Holds {
+        record: Record::VersionLock,
+        hold: "dnf --disablerepo=* versionlock add <name>",
+        release: "dnf --disablerepo=* versionlock delete <name>",
+    },
+    files: Files {
+        ending: ".rpm",
+        describe: &[
+            r"rpm -qp <name> --nosignature --queryformat Package:%{NAME}\nVersion:%{EPOCHNUM}:%{VERSION}-%{RELEASE}\n",
+        ],
         install: "install <name>",
-        install_version: Some("install --allow-downgrades <name>=<version>"),
-        downgrade: "install --allow-downgrades <name>=<version>",
-        upgrade: "install <name>=<version>",
-        remove: "remove <name>",
-        purge: Some(Purge::AfterRemove("purge <name>")),
-        repair: None,
-        update: "apt-get update",
-        search: None,
-        recommends: Some("-oAPT::Install-Recommends="),
-        simulate: Some("apt-get -s remove -q=1 -o APT::Cmd::Pattern-Only=true <name>"),
-        no_remove: Some("--no-remove"),
-        keep: Some("<name>=<version>"),
-        removed: answers::apt_removed,
-        marks: Some(Marks::Apt),
-        holds: Holds {
-            record: Record::Database,
-            hold: "apt-mark hold <name>",
-            release: "apt-mark unhold <name>",
+        reinstall: "reinstall <name>",
+        installed: |text| steps::arriving(&steps::of_dnf(text)),
+        method: Method::Offline {
+            options: "--disablerepo=*",
+            recommended: Some("rpm -qp <name> --nosignature --recommends"),
         },
-        files: Files {
-            ending: ".deb",
-            describe: &["dpkg-deb -f <name> Package Version"],
-            install: "install --allow-downgrades <name>",
-            reinstall: "install --allow-downgrades --reinstall <name>",
-            installed: |text| answers::names_after(text, "Unpacking "),
-            method: Method::Archives,
-        },
-        cache: None,
-        // Allow downgrades, since an apt preference (pin) may require one.
-        upgrades: Ok(Upgrades {
-            all: "dist-upgrade --allow-downgrades",
-            careful: Some("upgrade --with-new-pkgs --allow-downgrades"),
-            autoremove: Some("autoremove"),
-            with_autoremove: Some("--autoremove"),
-            simulate: "-s -q=1 -o APT::Cmd::Pattern-Only=true",
-            read: steps::of_apt,
-            is_unreached: unreached::by_apt,
-            keep: "<name>=<version>",
-            reject: "<name>-",
-            spare: "-oAPT::NeverAutoRemove::=^<pattern>$",
-        }),
-        has_debconf: true,
-        patience: Some(Patience {
-            options: "-o Acquire::http::Timeout=<seconds> -o Acquire::Retries=<attempts>",
-            usual_attempts: 4,
-            uncounted: 1,
-        }),
-        compare: version::dpkg,
-        splits_version: false,
     },
-    Manager {
-        offer: Offer {
-            name: "dnf",
-            needs: &["dnf", "rpm"],
-            home: &["fedora", "rhel", "centos"],
-        },
-        installed: Query {
-            line: r"rpm -q <name> --queryformat %{NAME}\t%|EPOCH?{%{EPOCH}}:{0}|\t%{VERSION}\t%{RELEASE}\t%{ARCH}\n",
-            none: 1,
-            read: rpm_query,
-        },
-        database: Database::Rpm,
-        lists: None,
-        available: Query {
-            line: r"dnf -q repoquery --upgrades --queryformat %{name}.%{arch}\n%{evr}\n <name>",
-            none: 0,
-            read: repoquery,
-        },
-        options: "-y",
-        install: "install <name>",
-        install_version: Some("install <name>-<version>"),
-        downgrade: "downgrade <name>-<version>",
-        upgrade: "upgrade <name>",
-        remove: "remove <name>",
-        purge: None,
-        repair: None,
-        update: "dnf makecache -y --setopt=*.metadata_expire=<version>",
-        search: Some(
-            r"dnf -q repoquery --setopt=*.skip_if_unavailable=0 --queryformat %{name}.%{arch}\n%{evr}\n <name>",
-        ),
-        recommends: Some("--setopt=install_weak_deps="),
-        simulate: Some("dnf --assumeno remove --setopt=clean_requirements_on_remove=0 <name>"),
-        no_remove: None,
-        keep: Some("--exclude=<name>"),
-        removed: answers::dnf_removed,
-        marks: Some(Marks::Dnf),
-        holds: Holds {
-            record: Record::VersionLock,
-            hold: "dnf --disablerepo=* versionlock add <name>",
-            release: "dnf --disablerepo=* versionlock delete <name>",
-        },
-        files: Files {
-            ending: ".rpm",
-            describe: &[
-                r"rpm -qp <name> --nosignature --queryformat Package:%{NAME}\nVersion:%{EPOCHNUM}:%{VERSION}-%{RELEASE}\n",
-            ],
-            install: "install <name>",
-            reinstall: "reinstall <name>",
-            installed: |text| steps::arriving(&steps::of_dnf(text)),
-            method: Method::Offline {
-                options: "--disablerepo=*",
-                recommended: Some("rpm -qp <name> --nosignature --recommends"),
-            },
-        },
-        cache: None,
-        // Disable `best`, which would let one package that cannot be upgraded block all others.
-        upgrades: Ok(Upgrades {
-            all: "upgrade --setopt=best=0",
-            careful: None,
-            autoremove: Some("autoremove"),
-            with_autoremove: None,
-            simulate: "--assumeno",
-            read: steps::of_dnf,
-            is_unreached: unreached::by_dnf,
-            keep: "--exclude=<name>",
-            reject: "--exclude=<name>",
-            spare: "--exclude=<name>",
-        }),
-        has_debconf: false,
-        patience: Some(Patience {
-            options: "--setopt=timeout=<seconds> --setopt=retries=<attempts>",
-            usual_attempts: 10,
-            uncounted: 0,
-        }),
-        compare: version::rpm,
-        splits_version: true,
+    cache: None,
+    // Disable `best`, which would let one package that cannot be upgraded block all others.
+    upgrades: Ok(Upgrades {
+        all: "upgrade --setopt=best=0",
+        careful: None,
+        autoremove: Some("autoremove"),
+        with_autoremove: None,
+        simulate: "--assumeno",
+        read: steps::of_dnf,
+        is_unreached: unreached::by_dnf,
+        keep: "--exclude=<name>",
+        reject: "--exclude=<name>",
+        spare: "--exclude=<name>",
+    }),
+    has_debconf: false,
+    patience: Some(Patience {
+        options: "--setopt=timeout=<seconds> --setopt=retries=<attempts>",
+        usual_attempts: 10,
+        uncounted: 0,
+    }),
+    compare: version::rpm,
+    splits_version: true,
+};
+
+const APK: Manager = Manager {
+    offer: Offer {
+        name: "apk",
+        needs: &["apk"],
+        home: &["alpine"],
     },
-    Manager {
-        offer: Offer {
-            name: "apk",
-            needs: &["apk"],
-            home: &["alpine"],
-        },
-        installed: Query {
-            line: "apk list -I <name>",
-            none: 0,
-            read: apk_list,
-        },
-        database: Database::File {
-            paths: &["/lib/apk/db/installed", "/usr/lib/apk/db/installed"],
-            keys: &database::LETTERS,
-            journal: None,
-        },
-        lists: Some(Lists {
-            folders: &["/var/cache/apk"],
-            name: "APKINDEX",
-            sources: &["/etc/apk/repositories", "/etc/apk/repositories.d"],
-            stamps: &[],
-        }),
-        available: Query {
-            line: "apk policy <name>",
-            none: 0,
-            read: apk_policy,
-        },
-        options: "",
-        install: "add <name>",
-        install_version: Some("add <name>=<version>"),
-        downgrade: "add <name>=<version>",
-        upgrade: "add -u <name>",
-        remove: "del <name>",
-        purge: Some(Purge::InsteadOfRemove("del --purge <name>")),
-        repair: Some("fix <name>"),
-        update: "apk update",
-        search: None,
-        recommends: None,
-        simulate: None,
-        no_remove: None,
-        keep: None,
-        removed: |text| answers::words_after(text, ") Purging "),
-        marks: Some(Marks::World),
-        holds: Holds {
-            record: Record::World,
-            hold: "apk add <name>=<version>",
-            release: "apk add <name>",
-        },
-        files: Files {
-            ending: ".apk",
-            describe: &["tar -xzOf <name> .PKGINFO", "apk adbdump <name>"],
-            install: "add --force-non-repository <name>",
-            reinstall: "add --force-non-repository <name>",
-            installed: |text| steps::arriving(&steps::of_apk(text)),
-            method: Method::Offline {
-                // Stay offline, or `--allow-untrusted` would also apply to downloaded packages.
-                options: "--allow-untrusted --no-network",
-                recommended: None,
-            },
-        },
-        // The cache directory has its own package lists, so they are updated first.
-        cache: Some(Cache {
-            option: "--cache-dir",
-            download: &["apk update", "apk cache download <name>"],
-            without: "!<name>",
-        }),
-        upgrades: Ok(Upgrades {
-            all: "upgrade",
-            careful: None,
-            autoremove: None,
-            with_autoremove: None,
-            simulate: "--simulate",
-            read: steps::of_apk,
-            is_unreached: unreached::by_apk,
-            keep: "--ignore <name>",
-            reject: "",
-            spare: "",
-        }),
-        has_debconf: false,
-        patience: None,
-        compare: version::apk,
-        splits_version: false,
+    installed: Query {
+        line: "apk list -I <name>",
+        none: 0,
+        read: apk_list,
     },
-    Manager {
-        offer: Offer {
-            name: "opkg",
-            needs: &["opkg"],
-            home: &["openwrt"],
-        },
-        installed: Query {
-            line: "opkg status <name>",
-            none: 0,
-            read: fields,
-        },
-        database: Database::File {
-            paths: &["/usr/lib/opkg/status", "/var/lib/opkg/status"],
-            keys: &database::WORDS,
-            journal: None,
-        },
-        lists: Some(Lists {
-            folders: &["/var/opkg-lists", "/var/lib/opkg/lists"],
-            name: "",
-            sources: &["/etc/opkg.conf", "/etc/opkg"],
-            stamps: &[],
-        }),
-        available: Query {
-            line: "opkg info <name>",
-            none: 0,
-            read: fields,
-        },
-        options: "",
-        install: "install <name>",
-        install_version: None,
-        downgrade: "install <name>",
-        upgrade: "install <name>",
-        remove: "remove <name>",
-        purge: None,
-        repair: None,
-        update: "opkg update",
-        search: None,
-        recommends: None,
-        simulate: None,
-        no_remove: None,
-        keep: None,
-        removed: |text| answers::words_after(text, "Removing package "),
-        marks: None,
-        holds: Holds {
-            record: Record::Database,
-            hold: "opkg flag hold <name>",
-            release: "opkg flag user <name>",
-        },
-        files: Files {
-            ending: ".ipk",
-            describe: &[
-                "tar -xzOf <name> ./control.tar.gz | tar -xzOf - ./control",
-                "tar -xzOf <name> control.tar.gz | tar -xzOf - ./control",
-                "tar -xzOf <name> control.tar.gz | tar -xzOf - control",
-                "ar p <name> control.tar.gz | tar -xzOf - ./control",
-            ],
-            install: "install --force-downgrade <name>",
-            // The other build is removed first, since `--force-reinstall` keeps its dependencies.
-            reinstall: "install --force-downgrade <name>",
-            installed: |text| answers::names_after(text, "Configuring "),
-            method: Method::Feeds,
-        },
-        cache: Some(Cache {
-            option: "--cache",
-            download: &["opkg install --download-only <name>"],
-            without: "--force-depends",
-        }),
-        upgrades: Err(
-            "opkg supports neither \"*\" nor autoremove: OpenWrt advises against upgrading all \
-             packages, which can fill the flash or break the boot. Name the packages, or use sysupgrade",
-        ),
-        has_debconf: false,
-        patience: None,
-        compare: version::dpkg,
-        splits_version: false,
+    database: Database::File {
+        paths: &["/lib/apk/db/installed", "/usr/lib/apk/db/installed"],
+        keys: &database::LETTERS,
+        journal: None,
     },
-];
+    lists: Some(Lists {
+        folders: &["/var/cache/apk"],
+        name: "APKINDEX",
+        sources: &["/etc/apk/repositories", "/etc/apk/repositories.d"],
+        stamps: &[],
+    }),
+    available: Query {
+        line: "apk policy <name>",
+        none: 0,
+        read: apk_policy,
+    },
+    options: "",
+    install: "add <name>",
+    install_version: Some("add <name>=<version>"),
+    downgrade: "add <name>=<version>",
+    upgrade: "add -u <name>",
+    remove: "del <name>",
+    purge: Some(Purge::InsteadOfRemove("del --purge <name>")),
+    repair: Some("fix <name>"),
+    update: "apk update",
+    search: None,
+    recommends: None,
+    simulate: None,
+    no_remove: None,
+    keep: None,
+    removed: |text| answers::words_after(text, ") Purging "),
+    marks: Some(Marks::World),
+    holds: Holds {
+        record: Record::World,
+        hold: "apk add <name>=<version>",
+        release: "apk add <name>",
+    },
+    files: Files {
+        ending: ".apk",
+        describe: &["tar -xzOf <name> .PKGINFO", "apk adbdump <name>"],
+        install: "add --force-non-repository <name>",
+        reinstall: "add --force-non-repository <name>",
+        installed: |text| steps::arriving(&steps::of_apk(text)),
+        method: Method::Offline {
+            // Stay offline, or `--allow-untrusted` would also apply to downloaded packages.
+            options: "--allow-untrusted --no-network",
+            recommended: None,
+        },
+    },
+    // The cache directory has its own package lists, so they are updated first.
+    cache: Some(Cache {
+        option: "--cache-dir",
+        download: &["apk update", "apk cache download <name>"],
+        without: "!<name>",
+    }),
+    upgrades: Ok(Upgrades {
+        all: "upgrade",
+        careful: None,
+        autoremove: None,
+        with_autoremove: None,
+        simulate: "--simulate",
+        read: steps::of_apk,
+        is_unreached: unreached::by_apk,
+        keep: "--ignore <name>",
+        reject: "",
+        spare: "",
+    }),
+    has_debconf: false,
+    patience: None,
+    compare: version::apk,
+    splits_version: false,
+};
+
+const OPKG: Manager = Manager {
+    offer: Offer {
+        name: "opkg",
+        needs: &["opkg"],
+        home: &["openwrt"],
+    },
+    installed: Query {
+        line: "opkg status <name>",
+        none: 0,
+        read: fields,
+    },
+    database: Database::File {
+        paths: &["/usr/lib/opkg/status", "/var/lib/opkg/status"],
+        keys: &database::WORDS,
+        journal: None,
+    },
+    lists: Some(Lists {
+        folders: &["/var/opkg-lists", "/var/lib/opkg/lists"],
+        name: "",
+        sources: &["/etc/opkg.conf", "/etc/opkg"],
+        stamps: &[],
+    }),
+    available: Query {
+        line: "opkg info <name>",
+        none: 0,
+        read: fields,
+    },
+    options: "",
+    install: "install <name>",
+    install_version: None,
+    downgrade: "install <name>",
+    upgrade: "install <name>",
+    remove: "remove <name>",
+    purge: None,
+    repair: None,
+    update: "opkg update",
+    search: None,
+    recommends: None,
+    simulate: None,
+    no_remove: None,
+    keep: None,
+    removed: |text| answers::words_after(text, "Removing package "),
+    marks: None,
+    holds: Holds {
+        record: Record::Database,
+        hold: "opkg flag hold <name>",
+        release: "opkg flag user <name>",
+    },
+    files: Files {
+        ending: ".ipk",
+        describe: &[
+            "tar -xzOf <name> ./control.tar.gz | tar -xzOf - ./control",
+            "tar -xzOf <name> control.tar.gz | tar -xzOf - ./control",
+            "tar -xzOf <name> control.tar.gz | tar -xzOf - control",
+            "ar p <name> control.tar.gz | tar -xzOf - ./control",
+        ],
+        install: "install --force-downgrade <name>",
+        // The other build is removed first, since `--force-reinstall` keeps its dependencies.
+        reinstall: "install --force-downgrade <name>",
+        installed: |text| answers::names_after(text, "Configuring "),
+        method: Method::Feeds,
+    },
+    cache: Some(Cache {
+        option: "--cache",
+        download: &["opkg install --download-only <name>"],
+        without: "--force-depends",
+    }),
+    upgrades: Err(
+        "opkg supports neither \"*\" nor autoremove: OpenWrt advises against upgrading all \
+         packages, which can fill the flash or break the boot. Name the packages, or use sysupgrade",
+    ),
+    has_debconf: false,
+    patience: None,
+    compare: version::dpkg,
+    splits_version: false,
+};

@@ -225,7 +225,7 @@ impl Behaviour for Package {
 impl Resource for Package {
     const NAME: &'static str = "package";
     type Provider = Manager;
-    const PROVIDERS: &'static [Manager] = &MANAGERS;
+    const PROVIDERS: &'static [Manager] = manager::ALL_MANAGERS;
     const DONE: &'static str = "is installed";
     const TOGETHER: bool = true;
     const OF_THE_SYSTEM: bool = true;

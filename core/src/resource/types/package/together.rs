@@ -10,7 +10,8 @@ use alloc::vec::Vec;
 use super::answers::Found;
 use super::change::Change;
 use super::known::Scope;
-use super::{MANAGERS, Package, State, transaction};
+use super::manager::ALL_MANAGERS;
+use super::{Package, State, transaction};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::{Common, Ready, Resource, Undo};
@@ -47,7 +48,7 @@ pub(super) fn change(
         known
             .choice
             .of(
-                &MANAGERS,
+                ALL_MANAGERS,
                 it.common.provider.as_deref(),
                 Package::NAME,
                 host,

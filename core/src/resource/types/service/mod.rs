@@ -185,7 +185,7 @@ impl Behaviour for Service {
 impl Resource for Service {
     const NAME: &'static str = "service";
     type Provider = Init;
-    const PROVIDERS: &'static [Init] = &INITS;
+    const PROVIDERS: &'static [Init] = inits::ALL_INITS;
     const TRIGGERED: bool = true;
     const OF_THE_SYSTEM: bool = true;
     type State = State;

@@ -1,4 +1,4 @@
-//! The init systems. Each has a module with its row of [`INITS`] and its [`Rules`].
+//! The init systems. Each has a module with its row of [`ALL_INITS`] and its [`Rules`].
 //!
 //! With `--root`, the target's `/sbin/init` determines the provider. ccm creates the links itself,
 //! so the target may have a different architecture. The target's programs are run only for a SysV
@@ -28,6 +28,16 @@ mod sysv;
 
 /// The init systems. If several are installed, ccm uses the running one, or else the first. For a
 /// system that is not running, `/sbin/init` decides.
+pub(super) static ALL_INITS: &[Init] = &[
+    systemd::INIT,
+    openrc::INIT,
+    procd::INIT,
+    sysv::INIT,
+    runit::INIT,
+];
+
+/// The init systems systemd, OpenRC, procd, SysV and runit. The length is part of this public type,
+/// so later init systems are only in [`Resource::PROVIDERS`](crate::resource::Resource::PROVIDERS).
 pub static INITS: [Init; 5] = [
     systemd::INIT,
     openrc::INIT,

@@ -21,7 +21,7 @@ use crate::resource::types::service::unit::{POLL_INTERVAL, Unit, has_passed, tex
 use crate::resource::types::service::{Service, links, own, process};
 use crate::resource::{Done, Offer};
 
-pub(super) const INIT: Init = Init {
+pub(in crate::resource::types::service) const INIT: Init = Init {
     offer: Offer {
         name: "runit",
         needs: &["sv"],

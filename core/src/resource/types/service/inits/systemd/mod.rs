@@ -42,7 +42,7 @@ use file::UnitFile;
 pub(in crate::resource::types::service) use file::{has_units, is_template, is_unit_path};
 pub(in crate::resource::types::service) use links::mask;
 
-pub(super) const INIT: Init = Init {
+pub(in crate::resource::types::service) const INIT: Init = Init {
     offer: Offer {
         name: "systemd",
         needs: &["systemctl"],
