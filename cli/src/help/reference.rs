@@ -73,6 +73,9 @@ pub(super) fn pages() -> Vec<(String, String)> {
         pages.push((format!("{name}.md"), format!("# {title}\n\n{text}")));
     }
     pages.push(("README.md".into(), index()));
+    for (_, text) in &mut pages {
+        text.insert_str(0, "<!--Generated: see CONTRIBUTING.md-->\n");
+    }
     pages
 }
 
