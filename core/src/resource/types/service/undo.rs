@@ -417,8 +417,8 @@ pub(crate) fn load_units<'a>(
     known: &Known,
     host: &mut dyn Host,
 ) -> Result<()> {
-    let homes = systemd::INIT.offer.home;
-    if !any(homes, |home| leads_somewhere(home, host))? || host.is_in_chroot() {
+    let init = &systemd::INIT;
+    if !any(init.offer.home, |home| leads_somewhere(home, host))? || host.is_in_chroot() {
         return Ok(());
     }
     let mut later = later::of(known);
