@@ -15,7 +15,8 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 7] = [
+const WRITTEN_BY_HAND: [&str; 8] = [
+    "README.md",
     "checks.md",
     "differences.md",
     "editing.md",

@@ -62,7 +62,7 @@ fn remark(property: &Property) -> String {
     format!(" (default: {text})")
 }
 
-/// The pages of `docs/reference`: file names and texts.
+/// The generated pages of `docs/reference`: file names and texts.
 pub(super) fn pages() -> Vec<(String, String)> {
     let types = TYPES
         .iter()
@@ -72,42 +72,8 @@ pub(super) fn pages() -> Vec<(String, String)> {
     for (name, title, text) in lists::pages() {
         pages.push((format!("{name}.md"), format!("# {title}\n\n{text}")));
     }
-    pages.push(("README.md".into(), index()));
-    for (_, text) in &mut pages {
-        text.insert_str(0, "<!--Generated: see CONTRIBUTING.md-->\n");
-    }
     pages
 }
-
-fn index() -> String {
-    let types = TYPES.iter();
-    let types: String = types
-        .map(|kind| format!("- [`{0}`]({0}.md)\n", kind.name))
-        .collect_small();
-    let others = lists::pages();
-    let others: String = others
-        .iter()
-        .map(|(name, title, _)| format!("- [{title}]({name}.md)\n"))
-        .collect_small();
-    format!(
-        "# Reference\n\n{others}- [Functions](functions.md) of expressions, jet and Go templates\n\
-         - [How ccm changes files](editing.md)\n\
-         - Details of [checks](checks.md), [roles](roles.md), [ssh](ssh.md) and [undo](undo.md)\n\
-         - [Differences from choria-io/ccm](differences.md)\n\n\
-         ## Resource types\n\nAll types have the [common properties](common.md).\n\n{types}{EDITORS}"
-    )
-}
-
-const EDITORS: &str = "
-## In an editor
-
-A YAML language server can complete and check manifests. Write the [JSON Schema](../schemas/manifest.json) with
-`ccm help schema >manifest.json`, and name it in the manifest's first line:
-
-```text
-# yaml-language-server: $schema=manifest.json
-```
-";
 
 fn page(kind: &Type) -> String {
     // Turn page paths into links. The source text uses plain paths, since it is also shown in a
