@@ -302,6 +302,10 @@ fn is_zombie(process: i32) -> bool {
     Stat::of(process).is_some_and(|stat| stat.state == 'Z')
 }
 
+#[allow(
+    clippy::disallowed_methods,
+    reason = "32 bits count 68 years of uptime"
+)]
 fn uptime() -> Duration {
     let now = clock_gettime(ClockId::CLOCK_BOOTTIME);
     let now = now.or_else(|_| clock_gettime(ClockId::CLOCK_MONOTONIC));

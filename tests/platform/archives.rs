@@ -41,7 +41,7 @@ fn shell(folder: &Folder, script: &str) {
 }
 
 /// Unpacks an archive into `out`.
-fn unpack(folder: &Folder, archive: &[u8]) -> ccm_core::Result<()> {
+pub(crate) fn unpack(folder: &Folder, archive: &[u8]) -> ccm_core::Result<()> {
     let into = &folder.path("out");
     // The directory may not exist.
     let _ = fs::remove_dir_all(into);

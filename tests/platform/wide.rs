@@ -1,11 +1,12 @@
 //! What a machine of 32 bits, or one that starts numbers at the other end, gets wrong first. Every
-//! target's emulation runs these (`cargo xtask emulate`).
+//! target's emulation runs these (`cargo xtask emulate`), and `test --system` runs them for 32-bit
+//! glibc. `tests/cases/wide` has whole runs.
 
 use std::fs::{File, FileTimes};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{FileExt, MetadataExt};
 use std::time::{Duration, UNIX_EPOCH};
 
-use ccm_core::host::{Attributes, Content, Files};
+use ccm_core::host::{Attributes, Content, Disks, Files};
 use ccm_platform::Linux;
 
 use crate::support::Folder;
@@ -13,7 +14,9 @@ use crate::support::Folder;
 /// A second of the year 2100, past what 32 bits count.
 const YEAR_2100: i64 = 4_102_444_800;
 
+/// With musl, ccm relies on a flag of `cross/config.toml` for this.
 #[test]
+#[cfg(target_env = "musl")]
 fn seconds_have_64_bits() {
     assert_eq!(size_of::<nix::libc::time_t>(), 8);
 }
@@ -31,6 +34,38 @@ fn a_file_of_the_year_2100_keeps_its_time() {
     assert!(touched.success());
     let stat = Linux::new().stat(&path).unwrap().unwrap();
     assert_eq!(stat.modified.seconds, YEAR_2100);
+}
+
+#[test]
+fn a_member_of_the_year_2100_keeps_its_time() {
+    let folder = Folder::new();
+    let mut header = tar::Header::new_gnu();
+    header.set_size(0);
+    header.set_mode(0o644);
+    header.set_mtime(YEAR_2100 as u64);
+    let mut tarball = tar::Builder::new(Vec::new());
+    tarball.append_data(&mut header, "later", &[][..]).unwrap();
+    crate::archives::unpack(&folder, &tarball.into_inner().unwrap()).unwrap();
+    let stat = Linux::new().stat(&folder.path("out/later")).unwrap();
+    assert_eq!(stat.unwrap().modified.seconds, YEAR_2100);
+}
+
+#[test]
+fn a_file_over_4_gib_is_read_at_its_end_and_removed_with_its_tree() {
+    let folder = Folder::new();
+    std::fs::create_dir(folder.path("tree")).unwrap();
+    let path = folder.path("tree/sparse");
+    let file = File::create(&path).unwrap();
+    file.write_all_at(b"end", 5 << 30).unwrap();
+    let (mut machine, mut end) = (Linux::new().without_sync(), [0; 3]);
+    assert_eq!(machine.examine(&path).unwrap().size, (5 << 30) + 3);
+    machine.read_at(&path, 5 << 30, &mut end).unwrap();
+    assert_eq!(&end, b"end");
+    let _lock = crate::run_lock();
+    machine
+        .remove_directory(&folder.path("tree"), true)
+        .unwrap();
+    assert!(!folder.has("tree"));
 }
 
 #[test]
@@ -106,4 +141,24 @@ fn times_before_1970_stay_before_it() {
         Linux::new().stat(&path).unwrap().unwrap().modified.seconds,
         -86_400
     );
+}
+
+/// MIPS has its own order of the fields of `statfs`.
+#[test]
+fn a_file_system_is_described_as_stat_does() {
+    let folder = Folder::new();
+    let path = folder.path("");
+    let printed = std::process::Command::new("stat")
+        .args(["-f", "-c", "%t %a %S", &path])
+        .output()
+        .unwrap();
+    let printed = String::from_utf8(printed.stdout).unwrap();
+    let words: Vec<&str> = printed.split_whitespace().collect();
+    let machine = Linux::new();
+    let volume = machine.volume(&path).unwrap();
+    assert_eq!(format!("{:x}", volume.magic), words[0]);
+    assert!(!volume.is_read_only);
+    let free = words[1].parse::<u64>().unwrap() * words[2].parse::<u64>().unwrap();
+    // Other programs may write meanwhile.
+    assert!((free / 2..=free * 2).contains(&machine.free(&path).unwrap()));
 }

@@ -13,14 +13,15 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::span::Source;
 use ccm_core::value::{Map, json};
 use ccm_core::{Error, Result, Value, yaml};
-use nix::dir::{Dir, Type};
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, openat};
+use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
+use rustix::fs::FileType;
 
 use super::Lazy;
 use crate::open::open_directory;
 use crate::os::errno::{fault, is_missing};
+use crate::os::wide::{Listing, openat};
 use crate::{environment, root, trusted};
 
 /// Maximum size of a file of facts in bytes.
@@ -174,10 +175,10 @@ fn entries(directory: &OwnedFd) -> nix::Result<(OwnedFd, Vec<String>)> {
     let flags = OFlag::O_RDONLY | OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
     let inner = openat(directory, "facts.d", flags, Mode::empty())?;
     let mut names = Vec::new();
-    for entry in Dir::from_fd(inner.try_clone().map_err(|_| Errno::EMFILE)?)?.iter() {
+    for entry in Listing::from_fd(inner.try_clone().map_err(|_| Errno::EMFILE)?)? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
-        let is_other = entry.file_type() == Some(Type::Directory)
+        let is_other = entry.file_type() == FileType::Directory
             || name.starts_with('.')
             || name.ends_with('~')
             || name.starts_with("README");

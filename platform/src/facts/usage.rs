@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use ccm_core::collect::CollectSmall;
 use ccm_core::text::mount_table::is_remote;
 use ccm_core::value::{Member, Value};
-use nix::sys::statfs::{Statfs, statfs};
 
 use super::partition::Mount;
 use super::{int, percent, record};
+use crate::os::wide::{FileSystem, statfs};
 
 pub(super) const USAGE: &[Member] = &[
     Member::new("Path", "path"),
@@ -30,7 +30,7 @@ const PATIENCE: Duration = Duration::from_millis(300);
 
 /// The `statfs` results by mount index: `None` while pending, `Some(None)` if the call failed.
 struct Answers {
-    given: Mutex<Vec<Option<Option<Statfs>>>>,
+    given: Mutex<Vec<Option<Option<FileSystem>>>>,
     news: Condvar,
 }
 
@@ -59,7 +59,7 @@ pub(super) fn of(mounts: &[Mount], root: &str, until: Instant) -> Vec<Value> {
     }
     let given = answers.lock();
     let shown =
-        |(mount, answer): (&&Mount, &Option<Option<Statfs>>)| Some(usage(mount, &(*answer)??));
+        |(mount, answer): (&&Mount, &Option<Option<FileSystem>>)| Some(usage(mount, &(*answer)??));
     asked
         .iter()
         .zip(given.iter())
@@ -82,11 +82,11 @@ fn ask(paths: Arc<[String]>, from: usize, answers: Arc<Answers>) -> bool {
 }
 
 impl Answers {
-    fn lock(&self) -> MutexGuard<'_, Vec<Option<Option<Statfs>>>> {
+    fn lock(&self) -> MutexGuard<'_, Vec<Option<Option<FileSystem>>>> {
         self.given.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn give(&self, number: usize, answer: Option<Statfs>) {
+    fn give(&self, number: usize, answer: Option<FileSystem>) {
         let mut given = self.lock();
         if let Some(place) = given.get_mut(number) {
             *place = Some(answer);
@@ -119,12 +119,12 @@ impl Answers {
     }
 }
 
-fn usage(mount: &Mount, answer: &Statfs) -> Value {
-    let unit = answer.block_size() as u64;
+fn usage(mount: &Mount, answer: &FileSystem) -> Value {
+    let unit = answer.block_size;
     let bytes = |blocks: u64| blocks.saturating_mul(unit);
-    let (total, free) = (answer.blocks(), answer.blocks_available());
-    let used = total.saturating_sub(answer.blocks_free());
-    let (inodes, inodes_free) = (answer.files(), answer.files_free());
+    let (total, free) = (answer.blocks, answer.blocks_available);
+    let used = total.saturating_sub(answer.blocks_free);
+    let (inodes, inodes_free) = (answer.files, answer.files_free);
     let inodes_used = inodes.saturating_sub(inodes_free);
     record(
         USAGE,
@@ -144,15 +144,14 @@ fn usage(mount: &Mount, answer: &Statfs) -> Value {
 }
 
 /// The name of a file system by its magic number, as in the reference.
-fn kind_of(answer: &Statfs) -> Option<&'static str> {
-    let magic = answer.filesystem_type().0 as u64 & 0xffff_ffff;
+fn kind_of(answer: &FileSystem) -> Option<&'static str> {
     KINDS
         .iter()
-        .find(|(known, _)| *known == magic)
+        .find(|(known, _)| *known == answer.magic)
         .map(|(_, name)| *name)
 }
 
-const KINDS: [(u64, &str); 24] = [
+const KINDS: [(u32, &str); 24] = [
     (0xef53, "ext2/ext3"),
     (0xef51, "ext2"),
     (0x5846_5342, "xfs"),

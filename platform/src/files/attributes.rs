@@ -9,8 +9,7 @@ use ccm_core::host::{Attributes, FileKind};
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, AtFlags, OFlag};
-use nix::sys::stat::{FchmodatFlags, FileStat, Mode, fchmod, fchmodat, fstat};
-use nix::sys::statfs::{Statfs, fstatfs, statfs};
+use nix::sys::stat::{FchmodatFlags, Mode, fchmod, fchmodat};
 use nix::unistd::{Gid, Uid, fchownat};
 use rustix::io::Errno as XattrErrno;
 
@@ -19,6 +18,7 @@ use super::temporary::Temporary;
 use super::{kind, mode};
 use crate::open::refuse_foreign_hard_link;
 use crate::os::errno::{fault, refusal};
+use crate::os::wide::{FileStat, FileSystem, fstat, fstatfs, statfs};
 
 /// Owner, group and mode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -307,7 +307,7 @@ impl<'a> Inode<'a> {
 const ACCESS_LISTS: [&str; 2] = ["system.posix_acl_access", "system.posix_acl_default"];
 
 /// File systems that store no owners or modes, or only with some servers and options.
-const FILE_SYSTEMS: [(u64, &str); 7] = [
+const FILE_SYSTEMS: [(u32, &str); 7] = [
     (0x4d44, "vfat"),
     (0x2011_bab0, "exfat"),
     (0x6573_5546, "fuse"),
@@ -318,8 +318,8 @@ const FILE_SYSTEMS: [(u64, &str); 7] = [
 ];
 
 /// The type of a file system, if it is one of [`FILE_SYSTEMS`].
-fn file_system(answer: nix::Result<Statfs>) -> Option<&'static str> {
-    let magic = answer.ok()?.filesystem_type().0 as u64 & 0xffff_ffff;
+fn file_system(answer: nix::Result<FileSystem>) -> Option<&'static str> {
+    let magic = answer.ok()?.magic;
     FILE_SYSTEMS
         .iter()
         .find(|(known, _)| *known == magic)
@@ -336,7 +336,7 @@ pub(super) fn modeless_file_system(path: &str) -> Option<&'static str> {
 /// written with its parent.
 pub(super) fn may_be_fat(directory: impl AsFd) -> bool {
     matches!(
-        file_system(fstatfs(directory)),
+        file_system(fstatfs(directory.as_fd())),
         Some("vfat" | "exfat" | "fuse")
     )
 }

@@ -2,6 +2,7 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::{Seek, SeekFrom};
+use std::os::fd::AsFd;
 use std::os::unix::fs::{FileExt, FileTypeExt, MetadataExt, OpenOptionsExt};
 
 use ccm_core::Result;
@@ -9,13 +10,12 @@ use ccm_core::host::{Disk, Disks, Processes, Volume};
 use nix::errno::Errno;
 use nix::fcntl::renameat;
 use nix::libc::{EBUSY, O_EXCL, O_NOFOLLOW, O_NONBLOCK};
-use nix::sys::statfs::{Statfs, fstatfs, statfs};
-use nix::sys::statvfs::{FsFlags, statvfs};
 use nix::unistd::{SysconfVar, sysconf};
 use rustix::fs::{FallocateFlags, IFlags, fallocate, ioctl_getflags, ioctl_setflags};
 
 use super::temporary::{Temporary, is_temporary};
 use crate::os::errno::{fault, io_fault};
+use crate::os::wide::{fstatfs, statfs};
 use crate::{Linux, open};
 
 impl Disks for Linux {
@@ -52,9 +52,8 @@ impl Disks for Linux {
         self.reach(directory)?;
         let found = statfs(directory).map_err(|errno| fault("examine", directory, errno))?;
         let mut volume = Volume::default();
-        volume.magic = magic(&found);
-        volume.is_read_only =
-            statvfs(directory).is_ok_and(|it| it.flags().contains(FsFlags::ST_RDONLY));
+        volume.magic = found.magic;
+        volume.is_read_only = found.is_read_only;
         for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
             if entry.file_name().to_str().is_some_and(is_temporary) {
                 volume.leftovers += entry.metadata().map_or(0, |status| stored(&status));
@@ -137,13 +136,8 @@ fn stored(status: &std::fs::Metadata) -> u64 {
     status.blocks().saturating_mul(512)
 }
 
-/// The number that identifies the type of a file system.
-pub(crate) fn magic(found: &Statfs) -> u32 {
-    (found.filesystem_type().0 as u64 & 0xffff_ffff) as u32
-}
-
 fn is_on_btrfs(file: &File) -> bool {
-    fstatfs(file).is_ok_and(|found| magic(&found) == 0x9123_683e)
+    fstatfs(file.as_fd()).is_ok_and(|found| found.magic == 0x9123_683e)
 }
 
 const CHUNK: usize = 256 << 10;

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use ccm_core::Result;
 use ccm_core::error::Cause;
 use ccm_core::host::FileLock;
-use nix::sys::stat::stat;
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
 
@@ -15,6 +14,7 @@ use super::attributes::may_be_fat;
 use super::flush_renames;
 use crate::os::errno::refusal;
 use crate::os::signals::{Signals, Woken};
+use crate::os::wide::stat;
 use crate::{Linux, open};
 
 struct Lock {

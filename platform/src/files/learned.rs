@@ -7,12 +7,11 @@ use std::os::fd::OwnedFd;
 use ccm_core::Result;
 use ccm_core::host::{Attributes, Modeless};
 use ccm_core::value::NameMap;
-use nix::libc::dev_t;
-use nix::sys::stat::{fstat, stat};
 
 use super::attributes::{self, Inode, Rights};
 use super::remove;
 use super::target::Target;
+use crate::os::wide::{fstat, stat};
 
 #[derive(Default)]
 pub(crate) struct Learned {
@@ -62,7 +61,7 @@ impl Learned {
         Ok(is_stored)
     }
 
-    fn remember(&self, device: dev_t) {
+    fn remember(&self, device: u64) {
         self.modeless.borrow_mut().or_default(&device.to_string());
     }
 

@@ -29,18 +29,18 @@ use std::sync::OnceLock;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
-    Modeless, Owners, Stat, Survey, Timestamp, Unpack, UnpackOptions, Written,
+    Modeless, Owners, Stat, Survey, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
-use nix::sys::stat::{FileStat, Mode, lstat, stat, umask};
-use nix::sys::statvfs::statvfs;
-use rustix::fs::OFlags;
+use nix::fcntl::OFlag;
+use nix::sys::stat::{Mode, umask};
 use sha2::{Digest, Sha256};
 
 use crate::os::errno::{fault, io_fault};
+use crate::os::wide::{self, FileStat, lstat, stat, statvfs};
 use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
@@ -66,7 +66,6 @@ mod unfinished;
 use replace::NewContent;
 use target::Target;
 
-pub(crate) use disks::magic;
 pub(crate) use labels::Labels;
 pub(crate) use learned::Learned;
 pub(crate) use remove::{directory as remove_directory, empty as empty_directory};
@@ -391,9 +390,9 @@ impl Files for Linux {
     /// neither free nor used.
     fn usage(&self, path: &str) -> Result<u8> {
         self.reach(path)?;
-        let found = statvfs(path).map_err(|errno| fault("examine", path, errno))?;
-        let used = u128::from(found.blocks() - found.blocks_free());
-        let all = used + u128::from(found.blocks_available());
+        let found = statvfs(path.as_ref()).map_err(|errno| fault("examine", path, errno))?;
+        let used = u128::from(found.blocks - found.blocks_free);
+        let all = used + u128::from(found.blocks_available);
         let percent = (used * 100).div_ceil(all.max(1));
         Ok(u8::try_from(percent).unwrap_or(100))
     }
@@ -440,31 +439,23 @@ impl Linux {
 }
 
 /// The free space in bytes. It is unlimited if the file system reports no size, as ramfs does.
-#[allow(
-    clippy::useless_conversion,
-    reason = "32-bit targets have narrower fields"
-)]
 pub(crate) fn free(path: &std::path::Path) -> nix::Result<u64> {
     let found = statvfs(path)?;
-    if found.blocks() == 0 {
+    if found.blocks == 0 {
         return Ok(u64::MAX);
     }
-    let blocks = u64::from(found.blocks_available());
-    Ok(blocks.saturating_mul(u64::from(found.fragment_size())))
+    Ok(found.blocks_available.saturating_mul(found.fragment_size))
 }
 
 /// Opens a file to compare it. A symlink is refused, a FIFO does not block.
 fn open_to_compare(path: &str) -> Result<OwnedFd> {
-    // Avoid `nix` here: the C library may add a system call after each open, to set close-on-exec.
-    let flags =
-        OFlags::RDONLY | OFlags::NOCTTY | OFlags::NONBLOCK | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-    rustix::fs::open(path, flags, rustix::fs::Mode::empty())
-        .map_err(|error| fault("open", path, Errno::from_raw(error.raw_os_error())))
+    let flags = OFlag::O_NOCTTY | OFlag::O_NONBLOCK | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
+    wide::open(path, flags).map_err(|errno| fault("open", path, errno))
 }
 
 /// Reads an open file. Fails if it is larger than `limit` bytes.
 fn contents((mut file, status): (File, FileStat), path: &str, limit: u64) -> Result<Vec<u8>> {
-    if status.st_size as u64 > limit {
+    if status.st_size > limit {
         return Err(too_large(path, limit));
     }
     let mut bytes = Vec::new();
@@ -496,15 +487,8 @@ fn shown(stat: &FileStat) -> Stat {
         mode: mode(stat),
         uid: stat.st_uid,
         gid: stat.st_gid,
-        size: stat.st_size as u64,
-        #[allow(
-            clippy::useless_conversion,
-            reason = "32-bit targets have narrower fields"
-        )]
-        modified: Timestamp {
-            seconds: i64::from(stat.st_mtime),
-            nanos: stat.st_mtime_nsec as u32,
-        },
+        size: stat.st_size,
+        modified: stat.modified,
     }
 }
 

@@ -19,11 +19,11 @@ use ccm_core::error::Cause;
 use ccm_core::text::mount_table::{Entry, is_remote};
 use ccm_core::text::walk::Walk;
 use nix::poll::{PollFd, PollFlags};
-use nix::sys::statfs::statfs;
 
 use crate::Linux;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::signals::Woken;
+use crate::os::wide::statfs;
 
 /// Tracks the mounts that can hang, and the results of probing them.
 #[derive(Default)]

@@ -3,10 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use ccm_core::text::mount_table::Entry;
-use nix::sys::statfs::statfs;
 
-use super::magic;
 use super::remove::mount_point_of;
+use crate::os::wide::statfs;
 
 /// The writable side of an overlay.
 pub(crate) struct Upper {
@@ -21,7 +20,7 @@ pub(crate) struct Upper {
 /// The upper layer of a path without symlinks. `None` if the path is not on an overlay, or if the
 /// layer is out of reach, as in a container.
 pub(crate) fn upper(real: &Path) -> Option<Upper> {
-    let overlay = statfs(real).ok().filter(|it| magic(it) == OVERLAY)?;
+    let overlay = statfs(real).ok().filter(|it| it.magic == OVERLAY)?;
     let point = mount_point_of(real.to_str()?);
     let table = std::fs::read_to_string("/proc/self/mounts").ok()?;
     let mut mounts = table.lines().rev().filter_map(Entry::parse);
@@ -31,10 +30,10 @@ pub(crate) fn upper(real: &Path) -> Option<Upper> {
     // The options date from the mount, and may lead elsewhere by now. An overlay reports the size
     // of its upper layer, so compare that.
     let found = statfs(work).ok()?;
-    (magic(&found) != OVERLAY && found.blocks() == overlay.blocks()).then_some(Upper {
+    (found.magic != OVERLAY && found.blocks == overlay.blocks).then_some(Upper {
         path: Path::new(option("upperdir=")?).join(real.strip_prefix(&point).ok()?),
         work: work.to_owned(),
-        magic: magic(&found),
+        magic: found.magic,
     })
 }
 

@@ -10,7 +10,6 @@ use ccm_core::Result;
 use ccm_core::host::{FileKind, Owners, Sample, Survey};
 use ccm_core::value::NameMap;
 use nix::fcntl::{AtFlags, OFlag};
-use nix::sys::stat::FileStat;
 use nix::unistd::{Gid, Uid, fchownat, syncfs};
 
 use super::extended::Holder;
@@ -20,6 +19,7 @@ use super::tree::{Entry, Tree};
 use crate::Linux;
 use crate::open::may_be_planted;
 use crate::os::errno::fault;
+use crate::os::wide::FileStat;
 
 /// A user and a group.
 pub(super) type Ids = (u32, u32);

@@ -12,11 +12,9 @@ use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 use ccm_core::error::{Cause, Kind};
 use ccm_core::host::FileKind;
 use ccm_core::{Error, Result};
-use nix::dir::Dir;
 use nix::errno::Errno;
-use nix::fcntl::{AT_FDCWD, OFlag, openat};
-use nix::libc::dev_t;
-use nix::sys::stat::{Mode, fstat, fstatat};
+use nix::fcntl::{AT_FDCWD, OFlag};
+use nix::sys::stat::Mode;
 use nix::unistd::{UnlinkatFlags, unlinkat};
 use rustix::fs::{AtFlags, FlockOperation, StatxFlags, flock};
 
@@ -25,6 +23,7 @@ use super::{staging, temporary};
 use crate::open::{kind, split};
 use crate::os::errno::{fault, is_missing, refusal};
 use crate::os::newer::statx;
+use crate::os::wide::{Listing, fstat, lstatat, openat};
 
 /// The maximum depth of a tree. Each level keeps a descriptor open, and a process is usually
 /// limited to 1,024.
@@ -129,10 +128,9 @@ pub(super) fn leftovers(directory: &OwnedFd) -> Result<()> {
         Cause::NotFound,
         Cause::Symlink,
     ];
-    let mut listing = Dir::openat(directory, ".", DIRECTORY, Mode::empty())
-        .map_err(|errno| fault("list", ".", errno))?;
+    let listing = Listing::of(directory).map_err(|errno| fault("list", ".", errno))?;
     let mut result = Ok(());
-    for entry in listing.iter().flatten() {
+    for entry in listing.flatten() {
         let name = entry.file_name();
         if name.to_str().is_ok_and(temporary::is_temporary) {
             match leftover(directory, name) {
@@ -178,7 +176,7 @@ pub(super) fn lock(directory: &OwnedFd, name: &str, file: impl AsFd) -> nix::Res
     if flock(file, FlockOperation::NonBlockingLockExclusive) == Err(rustix::io::Errno::WOULDBLOCK) {
         return Ok(false);
     }
-    match fstatat(directory, name, nix::fcntl::AtFlags::AT_SYMLINK_NOFOLLOW) {
+    match lstatat(directory, name) {
         Err(Errno::ENOENT) => Ok(false),
         // A directory that was swapped into place leaves its temporary name to the old symlink.
         found => found.map(|status| kind(status.st_mode) != FileKind::Symlink),
@@ -232,8 +230,8 @@ impl Scope {
             let text = format!("has more than {MAX_DEPTH} levels of directories");
             return Err(refusal("remove", path, Cause::Other, text));
         }
-        let mut listing = Dir::openat(directory, ".", DIRECTORY, Mode::empty()).map_err(fail)?;
-        for entry in listing.iter() {
+        let listing = Listing::of(directory).map_err(fail)?;
+        for entry in listing {
             let entry = entry.map_err(fail)?;
             let name = entry.file_name();
             if matches!(name.to_bytes(), b"." | b"..") {
@@ -277,7 +275,7 @@ impl Scope {
 pub(super) enum Mount {
     Number(u64),
     /// The device number, if the kernel does not report mount ids.
-    Device(dev_t),
+    Device(u64),
 }
 
 /// `AT_STATX_DONT_SYNC`, which `rustix` does not name on MIPS.

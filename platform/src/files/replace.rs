@@ -10,7 +10,6 @@ use ccm_core::error::Cause;
 use ccm_core::host::{Attributes, Check, Content, Download, FileKind, Written};
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, renameat};
-use nix::sys::stat::fstat;
 use nix::unistd::{UnlinkatFlags, unlinkat};
 use rustix::fs::RenameFlags;
 
@@ -22,6 +21,7 @@ use crate::Linux;
 use crate::open::open_regular;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::newer::renameat_with;
+use crate::os::wide::fstat;
 use crate::source::copy;
 
 /// Where the content of a new file comes from.

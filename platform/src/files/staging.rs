@@ -11,10 +11,9 @@ use std::os::fd::{AsFd, OwnedFd};
 use ccm_core::error::Cause;
 use ccm_core::host::{Attributes, Check, FileKind, Files, Unpack};
 use ccm_core::{Error, Result};
-use nix::dir::Dir;
 use nix::errno::Errno;
-use nix::fcntl::{AtFlags, OFlag, openat, renameat};
-use nix::sys::stat::{FileStat, Mode, fstat, fstatat, mkdirat};
+use nix::fcntl::{AtFlags, OFlag, renameat};
+use nix::sys::stat::{Mode, mkdirat};
 use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, geteuid, linkat, symlinkat, unlinkat};
 use rustix::fs::{RenameFlags, renameat_with};
 
@@ -24,6 +23,7 @@ use super::temporary::Temporary;
 use super::{kind, remove, replace, unfinished};
 use crate::Linux;
 use crate::os::errno::{fault, refusal};
+use crate::os::wide::{FileStat, Listing, fstat, lstatat, openat, stat};
 use crate::unpack::member::{Link, Tree, relative_name, require_unprivileged};
 
 /// A tree of files being built in a temporary directory.
@@ -299,7 +299,7 @@ impl Tree for Staging<'_> {
                     .open(parent)?
                     .try_clone()
                     .map_err(|error| crate::os::errno::io_fault("open", &*target, &error))?;
-                let found = fstatat(&parent, target_name, AtFlags::AT_SYMLINK_NOFOLLOW);
+                let found = lstatat(&parent, target_name);
                 if kind(&found.map_err(fail)?) != FileKind::Regular {
                     return Err(fail(Errno::EPERM));
                 }
@@ -338,10 +338,7 @@ fn split(name: &str) -> (&str, &str) {
 /// The longest prefix of `path` that exists.
 fn existing_part(path: &str) -> &str {
     let mut part = path;
-    while matches!(
-        nix::sys::stat::stat(part),
-        Err(Errno::ENOENT | Errno::ENOTDIR)
-    ) {
+    while matches!(stat(part), Err(Errno::ENOENT | Errno::ENOTDIR)) {
         match crate::open::split(part) {
             (parent, _) if parent.len() < part.len() => part = parent,
             _ => break,
@@ -369,9 +366,9 @@ enum Pass<'a> {
 fn merge(from: &OwnedFd, to: &OwnedFd, path: &str, last: &str, pass: Pass<'_>) -> Result<()> {
     let fail = |errno| fault("list", path, errno);
     let (last, last_rest) = last.split_once('/').unwrap_or((last, ""));
-    let mut listing = Dir::openat(from, ".", DIRECTORY, Mode::empty()).map_err(fail)?;
+    let listing = Listing::of(from).map_err(fail)?;
     let mut has_last = false;
-    for entry in listing.iter() {
+    for entry in listing {
         let entry = entry.map_err(fail)?;
         // Names of members are UTF-8.
         let name = entry.file_name().to_str().unwrap_or_default();
@@ -396,11 +393,8 @@ fn merge_entry(
 ) -> Result<()> {
     let path = format!("{path}/{name}");
     let fail = |errno| fault("replace", &*path, errno);
-    let status = |directory: &OwnedFd| -> nix::Result<FileStat> {
-        fstatat(directory, name, AtFlags::AT_SYMLINK_NOFOLLOW)
-    };
-    let new = status(from).map_err(fail)?;
-    let old = match status(to) {
+    let new = lstatat(from, name).map_err(fail)?;
+    let old = match lstatat(to, name) {
         Err(Errno::ENOENT) => None,
         old => Some(old.map_err(fail)?),
     };

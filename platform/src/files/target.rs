@@ -9,14 +9,14 @@ use std::os::fd::{AsFd, OwnedFd};
 use ccm_core::host::FileKind;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
-use nix::fcntl::{AtFlags, OFlag, openat};
-use nix::sys::stat::{FileStat, Mode, fstatat};
-use nix::sys::statfs::fstatfs;
+use nix::fcntl::OFlag;
+use nix::sys::stat::Mode;
 
 use super::attributes::may_be_fat;
 use super::kind;
 use crate::open::{open_directory, open_regular_in, split};
 use crate::os::errno::fault;
+use crate::os::wide::{FileStat, fstatfs, lstatat, openat};
 
 pub(super) struct Target<'a> {
     pub(super) directory: OwnedFd,
@@ -54,7 +54,7 @@ impl<'a> Target<'a> {
 
     /// The status of the file or symlink; `None` if nothing exists.
     pub(super) fn stat(&self) -> Result<Option<FileStat>> {
-        match fstatat(&self.directory, self.name, AtFlags::AT_SYMLINK_NOFOLLOW) {
+        match lstatat(&self.directory, self.name) {
             Ok(status) => Ok(Some(status)),
             Err(Errno::ENOENT) => Ok(None),
             Err(errno) => Err(fault("stat", self.path, errno)),
@@ -83,10 +83,8 @@ impl<'a> Target<'a> {
     /// Whether the directory belongs to the kernel (/proc, /sys), so that no file can be created
     /// in it.
     pub(super) fn is_of_kernel(&self) -> bool {
-        const PROC_AND_SYS: [u64; 2] = [0x9fa0, 0x6265_6572];
-        fstatfs(&self.directory).is_ok_and(|answer| {
-            PROC_AND_SYS.contains(&(answer.filesystem_type().0 as u64 & 0xffff_ffff))
-        })
+        const PROC_AND_SYS: [u32; 2] = [0x9fa0, 0x6265_6572];
+        fstatfs(self.directory.as_fd()).is_ok_and(|answer| PROC_AND_SYS.contains(&answer.magic))
     }
 
     /// Flushes the directory of the target, so that a change of its names survives a power cut.

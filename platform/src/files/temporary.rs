@@ -9,14 +9,15 @@ use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, openat};
-use nix::sys::stat::{FileStat, Mode, fstat, mkdirat};
+use nix::fcntl::OFlag;
+use nix::sys::stat::{Mode, mkdirat};
 use nix::unistd::{UnlinkatFlags, symlinkat, unlinkat};
 use rustix::fs::{FlockOperation, flock};
 
 use super::remove;
 use super::target::Target;
 use crate::os::errno::{fault, io_fault};
+use crate::os::wide::{FileStat, fstat, openat};
 
 /// A temporary file or directory, removed again unless it is kept.
 pub(super) struct Temporary<'a> {

@@ -9,14 +9,14 @@ use std::os::fd::OwnedFd;
 use ccm_core::error::Cause;
 use ccm_core::host::{FileKind, Sample};
 use ccm_core::{Error, Result};
-use nix::dir::Dir;
 use nix::errno::Errno;
-use nix::fcntl::{AtFlags, OFlag, openat};
-use nix::sys::stat::{FileStat, Mode, fstat, fstatat};
+use nix::fcntl::OFlag;
+use nix::sys::stat::Mode;
 
 use super::remove::{self, DIRECTORY};
 use super::target::Target;
 use crate::os::errno::{fault, refusal};
+use crate::os::wide::{FileStat, Listing, fstat, lstatat, openat};
 
 /// A directory that is held open.
 pub(super) struct Tree<'a> {
@@ -95,7 +95,7 @@ impl<'a> Tree<'a> {
                 directory = leave(&directory, above, &|| joined(self.path, &below))?;
                 done.name
             };
-            let found = fstatat(&directory, &*name, AtFlags::AT_SYMLINK_NOFOLLOW);
+            let found = lstatat(&directory, &*name);
             match (found, levels.last()) {
                 (Err(Errno::ENOENT), _) | (_, None) => {}
                 (Err(errno), _) => return Err(fail(&below, errno)),
@@ -117,7 +117,7 @@ impl<'a> Tree<'a> {
 fn enter(parent: &OwnedFd, name: &CStr, length: usize) -> nix::Result<(OwnedFd, Level)> {
     let directory = openat(parent, name, DIRECTORY, Mode::empty())?;
     let mut left = Vec::new();
-    for entry in Dir::openat(&directory, ".", DIRECTORY, Mode::empty())?.iter() {
+    for entry in Listing::of(&directory)? {
         let entry = entry?;
         if !matches!(entry.file_name().to_bytes(), b"." | b"..") {
             left.push(entry.file_name().to_owned());

@@ -11,11 +11,12 @@ use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use ccm_core::Result;
 use ccm_core::error::Cause;
 use nix::errno::Errno;
-use nix::fcntl::{AT_FDCWD, AtFlags, OFlag, openat, readlinkat};
-use nix::sys::stat::{FileStat, Mode, SFlag, fstat, fstatat};
+use nix::fcntl::{AT_FDCWD, OFlag, readlinkat};
+use nix::sys::stat::{Mode, SFlag};
 
 use super::{is_shared, is_trusted};
 use crate::os::errno::{fault, refusal};
+use crate::os::wide::{FileStat, fstat, lstatat, openat};
 
 /// Opens a file that the user named: a regular file, or a FIFO or character device, whose data may
 /// come late.
@@ -115,8 +116,7 @@ impl<'a> Found<'a> {
     /// Whether other users can add names to the directory that the file was found in.
     fn is_in_shared_directory(&self) -> bool {
         !self.name.contains('/')
-            && fstatat(self.directory, ".", AtFlags::empty())
-                .is_ok_and(|directory| is_shared(&directory))
+            && lstatat(self.directory, ".").is_ok_and(|directory| is_shared(&directory))
     }
 
     /// Finds the target of a symlink. Returns `None` if this is not a symlink.

@@ -18,11 +18,12 @@ use ccm_core::Result;
 use ccm_core::error::Cause;
 use ccm_core::host::{FileKind, Special};
 use nix::errno::Errno;
-use nix::fcntl::{AT_FDCWD, OFlag, OpenHow, ResolveFlag, openat, openat2};
-use nix::sys::stat::{FileStat, Mode, SFlag, fstat, stat};
+use nix::fcntl::OFlag;
+use nix::sys::stat::{Mode, SFlag};
 use nix::unistd::geteuid;
 
 use crate::os::errno::{fault, refusal};
+use crate::os::wide::{FileStat, fstat, open_without_symlinks, openat, stat};
 use walk::walk;
 
 mod found;
@@ -150,13 +151,6 @@ const READING: OFlag = OFlag::O_RDONLY
     .union(OFlag::O_CLOEXEC);
 const LISTABLE: OFlag = OFlag::O_DIRECTORY.union(OFlag::O_CLOEXEC);
 const ENTERABLE: OFlag = LISTABLE.union(OFlag::O_PATH);
-
-fn open_without_symlinks(path: &str, flags: OFlag) -> nix::Result<OwnedFd> {
-    let how = OpenHow::new()
-        .flags(flags)
-        .resolve(ResolveFlag::RESOLVE_NO_SYMLINKS);
-    openat2(AT_FDCWD, path, how)
-}
 
 /// Whether the path must be resolved one component at a time: it has a symlink, or the kernel lacks
 /// `openat2` (before 5.6).

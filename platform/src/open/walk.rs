@@ -7,11 +7,12 @@ use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::error::Cause;
 use ccm_core::host::FileKind;
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, open, openat, readlinkat};
-use nix::sys::stat::{FileStat, Mode, fstat};
+use nix::fcntl::{OFlag, readlinkat};
+use nix::sys::stat::Mode;
 
 use super::{ENTERABLE, is_trusted, kind};
 use crate::os::errno::{fault, refusal};
+use crate::os::wide::{FileStat, fstat, open, openat};
 
 /// Where a path leads when its symlinks are followed.
 pub(super) struct End {
@@ -100,7 +101,7 @@ pub(super) fn walk(path: &str) -> Result<End> {
 
 fn start(path: &str) -> nix::Result<OwnedFd> {
     let top = if path.starts_with('/') { "/" } else { "." };
-    open(top, ENTERABLE, Mode::empty())
+    open(top, ENTERABLE)
 }
 
 /// The components of a path in reverse order.

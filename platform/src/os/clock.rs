@@ -8,8 +8,6 @@ use std::time::{Duration, Instant};
 
 use ccm_core::host::{Clock, Timestamp};
 use nix::errno::Errno;
-use nix::sys::time::TimeSpec;
-use nix::time::{ClockId, clock_gettime};
 use rustix::rand::GetRandomFlags;
 
 use super::newer::getrandom;
@@ -118,13 +116,7 @@ pub fn random_number() -> u64 {
 /// 32-bit machines.
 #[must_use]
 pub fn now() -> Timestamp {
-    let time = clock_gettime(ClockId::CLOCK_REALTIME).unwrap_or(TimeSpec::new(0, 0));
-    // `i64::from` is needed on targets with a 32-bit `time_t`. Elsewhere it does nothing.
-    #[allow(clippy::useless_conversion)]
-    Timestamp {
-        seconds: i64::from(time.tv_sec()),
-        nanos: time.tv_nsec() as u32,
-    }
+    super::wide::now()
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! Thin layers over the kernel: error numbers, newer system calls, netlink, signals, streams, clocks
-//! and the system log.
+//! Thin layers over the kernel: error numbers, newer system calls, large files and late dates,
+//! netlink, signals, streams, clocks and the system log.
 
 pub(crate) mod clock;
 pub(crate) mod errno;
@@ -10,3 +10,4 @@ pub mod stream;
 pub(crate) mod syslog;
 #[cfg_attr(not(feature = "ssh"), allow(unreachable_pub))]
 pub(crate) mod terminal;
+pub(crate) mod wide;

@@ -11,11 +11,11 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, open};
+use nix::fcntl::OFlag;
 use nix::poll::{PollFd, PollFlags};
-use nix::sys::stat::Mode;
 
 use super::signals::{Signals, Woken};
+use super::wide::open;
 
 /// A standard stream of this process.
 pub struct Stream {
@@ -39,9 +39,8 @@ const LAST_WORDS: Duration = Duration::from_millis(100);
 /// the Rust runtime starts. The fallback is the root directory, which always exists and cannot be
 /// read or written as a file.
 pub fn open_missing() {
-    let any = |path: &str, flags| open(path, flags, Mode::empty());
-    while let Ok(stream) =
-        any("/dev/null", OFlag::O_RDWR).or_else(|_| any("/", OFlag::O_RDONLY | OFlag::O_DIRECTORY))
+    while let Ok(stream) = open("/dev/null", OFlag::O_RDWR)
+        .or_else(|_| open("/", OFlag::O_RDONLY | OFlag::O_DIRECTORY))
     {
         // `open` returns the lowest free descriptor, so one above 2 means that all three are open.
         if stream.as_raw_fd() > 2 {

@@ -72,7 +72,7 @@ impl Processes for Linux {
     }
 
     fn is_in_chroot(&self) -> bool {
-        let identity = |path| nix::sys::stat::stat(path).map(|stat| (stat.st_dev, stat.st_ino));
+        let identity = |path| crate::os::wide::stat(path).map(|stat| (stat.st_dev, stat.st_ino));
         self.is_offline()
             || matches!(["/", "/proc/1/root"].map(identity), [Ok(own), Ok(init)] if own != init)
     }

@@ -14,16 +14,16 @@ use ccm_core::error::Cause;
 use ccm_core::host::Command;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, open};
+use nix::fcntl::OFlag;
 use nix::spawn::{PosixSpawnAttr, PosixSpawnFileActions, PosixSpawnFlags, posix_spawn};
 use nix::sys::signal::{SigSet, Signal};
-use nix::sys::stat::Mode;
 use nix::unistd::{Pid, chdir, fchdir};
 
 use super::family::Family;
 use super::identity::Identity;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::signals::BLOCKED;
+use crate::os::wide::{open, statfs};
 use crate::{facts, read_up_to, root};
 
 /// A running command, with the ends of its pipes that belong to this process.
@@ -98,11 +98,7 @@ pub(super) fn attributes(group: PosixSpawnFlags) -> nix::Result<PosixSpawnAttr> 
 /// Calls `act` with the working directory temporarily set to `directory`. [`Family::start`] makes
 /// sure that only one command starts at a time.
 fn in_directory<T>(directory: &str, act: impl FnOnce() -> nix::Result<T>) -> nix::Result<T> {
-    let here = open(
-        ".",
-        OFlag::O_PATH | OFlag::O_DIRECTORY | OFlag::O_CLOEXEC,
-        Mode::empty(),
-    )?;
+    let here = open(".", OFlag::O_PATH | OFlag::O_DIRECTORY | OFlag::O_CLOEXEC)?;
     chdir(directory)?;
     let done = act();
     fchdir(&here)?;
@@ -160,8 +156,7 @@ fn unstartable(program: &str, directory: &str, errno: Errno) -> Error {
 }
 
 fn is_noexec(path: &std::path::Path) -> bool {
-    rustix::fs::statvfs(path)
-        .is_ok_and(|found| found.f_flag.contains(rustix::fs::StatVfsMountFlags::NOEXEC))
+    statfs(path).is_ok_and(|found| found.is_noexec)
 }
 
 /// Returns a hint for a foreign-architecture program that is "not found" under `--root`. Without

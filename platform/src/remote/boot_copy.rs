@@ -7,12 +7,12 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
 
 use ccm_core::{Error, Result};
-use nix::sys::statfs::statfs;
 use nix::unistd::{AccessFlags, access};
 
-use crate::files::{magic, overlay};
+use crate::files::overlay;
 use crate::journal::boot_script;
 use crate::os::errno::io_fault;
+use crate::os::wide::statfs;
 use crate::state::place::nearest_existing;
 use crate::trusted;
 use crate::unpack::has_room;
@@ -47,7 +47,7 @@ pub fn is_needed_for(program: &str) -> bool {
 #[must_use]
 pub fn is_on_flash() -> bool {
     let real = nearest_existing(&state()).unwrap_or_default();
-    let own = statfs(&real).ok().map(|found| magic(&found));
+    let own = statfs(&*real).ok().map(|found| found.magic);
     let upper = overlay::upper(&real).map(|upper| upper.magic);
     matches!(upper.or(own), Some(JFFS2 | UBIFS))
 }

@@ -13,15 +13,15 @@ use std::sync::OnceLock;
 
 use ccm_core::Result;
 use ccm_core::value::Value;
-use nix::fcntl::{OFlag, open};
+use nix::fcntl::OFlag;
 use nix::sched::{CloneFlags, unshare};
-use nix::sys::stat::Mode;
 use nix::unistd::{chroot, fchdir, sethostname};
 use rustix::thread::{
     CapabilitySet, capabilities, remove_capability_from_bounding_set, set_capabilities,
 };
 
 use crate::os::errno::{fault, io_fault};
+use crate::os::wide::open;
 use crate::{Linux, environment, facts};
 
 mod mounts;
@@ -147,8 +147,8 @@ impl Position {
     fn here() -> nix::Result<Self> {
         let flags = OFlag::O_PATH | OFlag::O_DIRECTORY | OFlag::O_CLOEXEC;
         Ok(Self {
-            root: open("/", flags, Mode::empty())?,
-            directory: open(".", flags, Mode::empty())?,
+            root: open("/", flags)?,
+            directory: open(".", flags)?,
         })
     }
 

@@ -15,13 +15,13 @@ use std::sync::OnceLock;
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Attributes, Content, Files};
-use nix::sys::statfs::statfs;
 use nix::unistd::{AccessFlags, access, geteuid, syncfs};
 use rustix::fs::{FlockOperation, flock};
 
-use crate::files::{magic, overlay, remove_directory};
+use crate::files::{overlay, remove_directory};
 use crate::journal::Run;
 use crate::os::errno::io_fault;
+use crate::os::wide::statfs;
 use crate::writable::remount;
 use crate::{Linux, environment, root};
 
@@ -139,7 +139,7 @@ pub(crate) fn is_in_ram(real: &Path) -> Option<bool> {
     // An overlay stores all changes in its upper layer, but a file of a lower layer stays.
     let magic = match overlay::upper(real) {
         Some(upper) if real.is_dir() || upper.path.exists() => upper.magic,
-        _ => magic(&statfs(real).ok()?),
+        _ => statfs(real).ok()?.magic,
     };
     Some(matches!(magic, TMPFS | RAMFS))
 }

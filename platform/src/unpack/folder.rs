@@ -13,14 +13,14 @@ use ccm_core::error::Cause;
 use ccm_core::span::DEEP;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, open};
-use nix::sys::stat::Mode;
+use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 use rustix::fs::{FlockOperation, flock};
 
 use crate::files::{empty_directory, remove_directory};
 use crate::open::is_trusted;
 use crate::os::errno::{io_fault, refusal};
+use crate::os::wide::open;
 use crate::writable::remount;
 use crate::{environment, root};
 
@@ -153,7 +153,7 @@ fn remove(path: &Path) {
 /// Locks a folder for this process, without waiting.
 fn lock(path: &Path) -> Result<OwnedFd, Errno> {
     let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
-    let folder = open(path, flags, Mode::empty())?;
+    let folder = open(path, flags)?;
     flock(&folder, FlockOperation::NonBlockingLockExclusive)
         .map_err(|errno| Errno::from_raw(errno.raw_os_error()))?;
     Ok(folder)

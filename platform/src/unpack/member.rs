@@ -4,13 +4,12 @@ use std::fs::File;
 use std::io::{ErrorKind, Read, Write};
 
 use ccm_core::collect::CollectSmall;
-use ccm_core::host::Processes;
+use ccm_core::host::{Processes, Timestamp};
 use ccm_core::{Error, Result};
-use nix::sys::stat::futimens;
-use nix::sys::time::TimeSpec;
 
 use crate::Linux;
 use crate::os::errno::io_fault;
+use crate::os::wide::set_modified;
 
 /// How much an archive may hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -181,7 +180,7 @@ pub(super) fn skip(from: &mut dyn Read, count: u64) -> std::io::Result<()> {
 pub(super) fn keep_time(file: &File, seconds: Option<u64>) {
     if let Some(seconds) = seconds.and_then(|time| time.try_into().ok()) {
         // Ignore errors: not every file system can set times.
-        let _ = futimens(file, &TimeSpec::UTIME_OMIT, &TimeSpec::new(seconds, 0));
+        let _ = set_modified(file, Timestamp { seconds, nanos: 0 });
     }
 }
 

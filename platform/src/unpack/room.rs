@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use ccm_core::collect::CollectSmall;
 use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
-use nix::sys::statvfs::{FsFlags, statvfs};
 use nix::unistd::{AccessFlags, access, geteuid};
 
 use super::folder::{PrivateFolder, directories, remove_abandoned_in};
 use crate::os::errno::refusal;
+use crate::os::wide::{statfs, statvfs};
 use crate::state::place::is_in_ram;
 use crate::{environment, facts, root};
 
@@ -41,20 +41,15 @@ impl Room {
     }
 
     /// Measures a directory. `is_first` means that small sites go there too.
-    #[allow(
-        clippy::useless_conversion,
-        reason = "32-bit targets have narrower fields"
-    )]
     fn of(directory: &Path, is_first: bool) -> Option<Self> {
         let disk = statvfs(directory).ok()?;
         let mut free = crate::files::free(directory).ok()?;
         if is_first && geteuid().is_root() {
             // Root can use the reserved blocks, and may be repairing a full disk.
-            let blocks = u64::from(disk.blocks_free());
-            free = free.max(blocks.saturating_mul(u64::from(disk.fragment_size())));
+            free = free.max(disk.blocks_free.saturating_mul(disk.fragment_size));
         }
         // The site's scripts could not run there. `/run` is often mounted in this way.
-        let is_unfit = !is_first && disk.flags().contains(FsFlags::ST_NOEXEC);
+        let is_unfit = !is_first && statfs(directory).ok()?.is_noexec;
         if !is_in_ram(directory)? {
             // The run may copy the files to the same disk.
             let easy = if is_first { free } else { free / 2 };

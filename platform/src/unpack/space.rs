@@ -8,10 +8,12 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use ccm_core::Result;
+use nix::fcntl::AT_FDCWD;
 
 use super::folder::{PrivateFolder, prepare_chosen};
 use super::room::{FITS, Room, find, no_room};
 use crate::os::errno::io_fault;
+use crate::os::wide::{lstatat, set_modified};
 
 /// A private folder that moves when it outgrows its directory. Dropping it removes its files.
 #[derive(Debug)]
@@ -108,8 +110,9 @@ fn copy_entries(source: &Path, target: &Path) -> io::Result<()> {
             copy_entries(&from, &to)?;
         } else {
             fs::copy(&from, &to)?;
+            let modified = lstatat(AT_FDCWD, &*from)?.modified;
             // Ignore errors: not every file system can set times.
-            let _ = File::open(&to)?.set_modified(meta.modified()?);
+            let _ = set_modified(&File::open(&to)?, modified);
         }
     }
     Ok(())

@@ -5,17 +5,19 @@
 
 use std::fs::{self, File};
 use std::io::{self, Write};
+use std::os::fd::AsFd;
 use std::os::unix::fs::OpenOptionsExt;
 
 use ccm_core::Result;
 use nix::unistd::geteuid;
-use rustix::fs::{FallocateFlags, fallocate, fstatvfs};
+use rustix::fs::{FallocateFlags, fallocate};
 use rustix::io::Errno;
 
 use super::runs::{Run, State, directory};
 use crate::files::overlay;
 use crate::os::clock::random;
 use crate::os::errno::io_fault;
+use crate::os::wide::fstatfs;
 
 /// Writes the reserve of a run that has just begun, unless its journal can reserve space itself. The
 /// boot script cannot free the space of a journal, so a trial that `has_script` always gets a reserve.
@@ -56,7 +58,7 @@ pub fn release() {
 
 fn fill(mut file: &File, journal: u64) -> io::Result<()> {
     // JFFS2 collects garbage only once there is an erase block of it, plus 1 % of the flash.
-    let size = fstatvfs(file).map(|it| it.f_blocks.saturating_mul(it.f_frsize))?;
+    let size = fstatfs(file.as_fd()).map(|it| it.blocks.saturating_mul(it.block_size))?;
     let share = if size <= LARGEST_JFFS2 { size / 100 } else { 0 };
     let wanted = LEAST.max(LEAST / 4 * 3 + share) + journal;
     let mut bytes = vec![0; CHUNK as usize];

@@ -13,7 +13,6 @@ use ccm_core::text::path;
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use nix::fcntl::{OFlag, readlinkat};
-use nix::sys::stat::FileStat;
 
 use super::format::{Fingerprint, Record};
 use crate::files::extended::Holder;
@@ -21,6 +20,7 @@ use crate::files::target::Target;
 use crate::files::{kind, mode, remove};
 use crate::open::split;
 use crate::os::errno::{fault, io_fault, is_missing};
+use crate::os::wide::FileStat;
 use crate::read_up_to;
 
 /// How much of a regular file a change can affect.
@@ -87,7 +87,7 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
             let (file, status) = target.open_regular()?;
             entry.insert("extended", extended(&Holder::Open(file.as_fd()), path)?);
             entry.insert("kind", "file");
-            let length = status.st_size as u64;
+            let length = status.st_size;
             Ok((
                 Record::with_content(&entry.into(), Box::new(file), length),
                 "file",
@@ -126,10 +126,9 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
 }
 
 /// The file type and device number of a special file.
-#[allow(clippy::useless_conversion, reason = "MIPS has a narrower field")]
 fn node(status: &FileStat) -> [(&'static str, u64); 2] {
     let kind = u64::from(status.st_mode & !0o7777);
-    [("type", kind), ("device", u64::from(status.st_rdev))]
+    [("type", kind), ("device", status.st_rdev)]
 }
 
 /// Whether an entry describes this special file.

@@ -30,6 +30,7 @@ use nix::unistd::{Pid, getppid};
 use self::evidence::{Service, Stamp};
 use crate::Linux;
 use crate::lock::{self, RunLock};
+use crate::os::wide::stat;
 
 mod evidence;
 
@@ -344,8 +345,7 @@ impl Watch {
 /// Whether this note was written to the memo a short time ago. If so, clears the memo. Otherwise
 /// writes the note.
 fn swap_memo(path: &str, note: &str) -> bool {
-    let age = std::fs::metadata(path).and_then(|file| file.modified());
-    let is_recent = age.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < LOOP));
+    let is_recent = stat(path).is_ok_and(|file| file.age().is_some_and(|age| age < LOOP));
     let is_same = is_recent && evidence::small_text(path) == note;
     // If the memo cannot be written, the next call only repeats this answer.
     let _ = std::fs::write(path, if is_same { "" } else { note });

@@ -15,18 +15,17 @@ use std::os::fd::AsFd;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 use ccm_core::engine::undo::is_for_login;
 use ccm_core::value::NameMap;
 use ccm_core::value::json::{self, JsonStyle};
 use nix::libc::{O_NOFOLLOW, O_NONBLOCK};
-use nix::sys::statfs::{FUSE_SUPER_MAGIC, NFS_SUPER_MAGIC, statfs};
 use nix::unistd::geteuid;
 
 use super::super::{version, writer};
 use crate::files::extended::Holder;
 use crate::files::remove;
+use crate::os::wide::{set_modified, statfs};
 use crate::read_up_to;
 
 /// The copy, and an index of it.
@@ -164,7 +163,7 @@ impl EtcCopy {
             self.items[at].stamp = Some(stamp(status.as_ref())).filter(|it| it.2.abs_diff(now) > 2);
         }
         to.flush()?;
-        self.file.set_modified(SystemTime::now())
+        Ok(set_modified(&self.file, crate::now())?)
     }
 
     /// Lists the paths that have changed since [`EtcCopy::update`]. A directory comes before its
@@ -387,9 +386,11 @@ fn is_left_alone(path: &str) -> bool {
 
 /// Whether other machines write to a directory too, as to `/etc/pve` of Proxmox.
 fn is_shared(directory: &Path) -> bool {
-    let kind = |path: &Path| statfs(path).map(|it| it.filesystem_type());
+    const FUSE: u32 = 0x6573_5546;
+    const NFS: u32 = 0x6969;
+    let kind = |path: &Path| statfs(path).map(|it| it.magic);
     let own = kind(directory);
-    matches!(own, Ok(FUSE_SUPER_MAGIC | NFS_SUPER_MAGIC)) && own != kind(Path::new("/etc"))
+    matches!(own, Ok(FUSE | NFS)) && own != kind(Path::new("/etc"))
 }
 
 fn read_part(from: &mut dyn Read) -> io::Result<Vec<u8>> {

@@ -28,6 +28,7 @@ use super::{Contents, Run, Writer, owners};
 use crate::files::remove;
 use crate::open::split;
 use crate::os::errno::io_fault;
+use crate::os::wide::fstat;
 use crate::{Linux, login, watcher};
 
 /// The state with which a [`Writer`] tracks changes made by commands.
@@ -115,8 +116,8 @@ impl Writer {
 /// When the copy is missing or too old, or the files can be neither saved nor restored.
 pub fn finish(run: Run, contents: &Contents, max_age: Duration) -> Result<()> {
     let file = File::open(path()).map_err(fault)?;
-    let updated = file.metadata().and_then(|it| it.modified());
-    if updated.map_err(fault)?.elapsed().unwrap_or_default() > max_age {
+    let status = fstat(&file).map_err(|errno| fault(errno.into()))?;
+    if status.age().unwrap_or_default() > max_age {
         return Err(Error::invalid("the copy of /etc is out of date"));
     }
     let journaled = Changes::read(contents.entries());
