@@ -4,11 +4,13 @@
 //! cases after `need`. To add one, add a row to [`NEEDS`].
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, Once, PoisonError};
 
 use self::Source::{
     Attributes, ByHand, ForCases, ForSlowCases, Go, History, Isolation, Package, Permission,
+    RustTarget,
 };
 use super::tools::{self, Release, Tool};
 use super::{isolation, shell};
@@ -31,6 +33,8 @@ enum Source {
     /// The file system of temporary files has extended attributes.
     Attributes,
     Go(&'static Tool),
+    /// The standard library for the target of this name, from rustup.
+    RustTarget,
     /// A release, built from the git history.
     History(&'static Release),
     /// The developer gets it in this way. Only `test --system` asks for it.
@@ -61,6 +65,13 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::THIRD.program, History(&tools::THIRD)),
     (tools::FOURTH.program, History(&tools::FOURTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
+    ("i686-unknown-linux-gnu", RustTarget),
+    ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),
+    (
+        "/usr/i686-linux-gnu/lib/libc.so",
+        Package("libc6-dev-i386-cross"),
+    ),
+    ("/usr/lib32/libgcc_s.so.1", Package("lib32gcc-s1")),
     ("age", Package("age")),
     ("busybox", Package("busybox-static")),
     // Only this build has crond. No program has its name, so cases that name it always get it.
@@ -244,6 +255,7 @@ fn attempt(need: &str) -> bool {
         Some(History(release)) => release.get(),
         Some(Attributes) => set_attribute(),
         Some(Go(tool)) => tool.get().map(drop),
+        Some(RustTarget) => add_target(need),
         _ if shell::have(need) => Ok(()),
         Some(Package(package)) if is_root && shell::have("apt-get") && !isolation::is_active() => {
             install(package)
@@ -261,6 +273,15 @@ fn set_attribute() -> Outcome {
     let outcome = xattr::set(&path, "user.probe", b"1");
     std::fs::remove_file(path)?;
     Ok(outcome?)
+}
+
+fn add_target(target: &str) -> Outcome {
+    let mut rustc = Command::new("rustc");
+    let folder = shell::output(rustc.args(["--print", "target-libdir", "--target", target]))?;
+    if Path::new(folder.trim_end()).exists() {
+        return Ok(());
+    }
+    shell::run(Command::new("rustup").args(["target", "add", target]))
 }
 
 fn install(package: &str) -> Outcome {
@@ -289,7 +310,9 @@ pub fn missing_packages(text: &str, has: &dyn Fn(&str) -> bool) -> Vec<&'static 
         Package(package) => text.contains(name).then_some(*package),
         ForCases(package) => Some(*package),
         ForSlowCases(package) => is_needed(text, name).then_some(*package),
-        Isolation | Permission(_) | Attributes | Go(_) | History(_) | ByHand(_) => None,
+        Isolation | Permission(_) | Attributes | Go(_) | RustTarget | History(_) | ByHand(_) => {
+            None
+        }
     });
     packages.collect()
 }
@@ -309,6 +332,7 @@ pub fn advice(need: &str) -> String {
         }
         Some(Attributes) => "set TMPDIR to a disk with extended attributes".to_owned(),
         Some(Go(tool)) => tool.advice(),
+        Some(RustTarget) => format!("rustup target add {need}"),
         Some(History(_)) => "it is built from the history: git fetch --unshallow".to_owned(),
         Some(ByHand(how)) => how.to_owned(),
         None => "install it, or use a machine that has it".to_owned(),

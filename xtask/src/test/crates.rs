@@ -9,8 +9,8 @@ use std::process::Command;
 use anyhow::{Result, ensure};
 use regex::Regex;
 
-use crate::Outcome;
-use crate::support::{isolation, left_out, needs, passed, shell, tools};
+use crate::support::{flags, isolation, left_out, needs, passed, shell, tools};
+use crate::{Outcome, cases};
 
 /// Compares our NATS client with another one. It is not a member of the workspace, and says why.
 const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";
@@ -27,6 +27,18 @@ pub enum Tier {
     /// Also the tests that need rare programs.
     System,
 }
+
+/// A target whose C library has offsets, inode numbers and times of 32 bits. It needs no emulator.
+const GLIBC_32: &str = "i686-unknown-linux-gnu";
+const GLIBC_32_LINKER: &str = "i686-linux-gnu-gcc";
+
+pub const GLIBC_32_NEEDS: &[&str] = &[
+    isolation::NEED,
+    "/usr/lib32/libgcc_s.so.1",
+    "/usr/i686-linux-gnu/lib/libc.so",
+    GLIBC_32_LINKER,
+    GLIBC_32,
+];
 
 pub fn build() -> Outcome {
     shell::run(shell::cargo_for_tests("test").arg("--no-run"))
@@ -81,8 +93,13 @@ fn run_and_count(cargo: &mut Command) -> Outcome {
 
 /// The flags that make a test binary run all tests that can run here.
 pub fn selection(system: bool) -> Result<Vec<String>> {
+    selection_in(&["core", "platform", "cli", "tests"], system)
+}
+
+/// As [`selection`], for the tests of some folders.
+fn selection_in(folders: &[&str], system: bool) -> Result<Vec<String>> {
     let mut flags = vec!["--include-ignored".to_owned()];
-    for test in ignored(&sources()?)? {
+    for test in ignored(&sources(folders)?)? {
         if !test.can_run(system) {
             // One word, or tests with their own `main` would take the name for a filter.
             flags.push(format!("--skip={}", test.name));
@@ -110,6 +127,30 @@ pub fn nats_clients() -> Outcome {
     run_and_count(cargo.env("NATS_SERVER", tools::NATS_SERVER.get()?))
 }
 
+/// Runs `tests/platform`, and the cases of large files and late dates, built for 32-bit glibc.
+pub fn glibc_32() -> Outcome {
+    let cargo = |task| {
+        let mut cargo = shell::cargo();
+        // This profile is the quickest to build, and still optimises checksums.
+        cargo.args([task, "--quiet", "--profile=tasks", "--target", GLIBC_32]);
+        cargo.env(
+            "CARGO_TARGET_I686_UNKNOWN_LINUX_GNU_LINKER",
+            GLIBC_32_LINKER,
+        );
+        cargo
+    };
+    let mut test = cargo("test");
+    test.args(["--test=platform", "--"]);
+    test.args(selection_in(&["tests/platform"], true)?);
+    run_and_count(test.env("PATH", std::env::join_paths(shell::search_path())?))?;
+    // With the examples, cargo chooses the features that it chose for the tests.
+    shell::run(cargo("build").args(["--bin=ccm", "--examples"]))?;
+    let ccm = shell::target().join(GLIBC_32).join("tasks/ccm");
+    let folder = shell::root().join("tests/cases/wide");
+    let (ccm, folder) = (ccm.to_string_lossy(), folder.to_string_lossy());
+    cases::run(flags::read(&["--ccm", &ccm, &folder])?)
+}
+
 /// A test that plain `cargo test` does not run.
 #[derive(Debug)]
 struct Ignored<'a> {
@@ -127,10 +168,10 @@ impl Ignored<'_> {
     }
 }
 
-/// All Rust source of the program and its tests.
-fn sources() -> Result<String> {
+/// All Rust source in these folders.
+fn sources(folders: &[&str]) -> Result<String> {
     let mut text = String::new();
-    for folder in ["core", "platform", "cli", "tests"] {
+    for folder in folders {
         for path in shell::files(&shell::root().join(folder), "rs")? {
             text += &std::fs::read_to_string(path)?;
         }

@@ -66,6 +66,7 @@ const SYSTEM: &[Part] = &[
     ("compat", &[], compat::run),
     ("regressions", regressions::NEEDS, || regressions::run(read(&[])?)),
     ("nats-clients", &["nats-server"], crates::nats_clients),
+    ("glibc-32", crates::GLIBC_32_NEEDS, crates::glibc_32),
     ("fleet", &["mounts", "nats-server", "nats"], || isolation::task("fleet", &["--faults"])),
     ("packages", &["root", isolation::NEED, ZIG], || packages::run(read(&[])?)),
     ("packaging", crate::system::packaging::NEEDS, crate::system::packaging::run),
