@@ -4,9 +4,9 @@
 //! file of 2 GiB, a large inode number, or a date after 2038. The standard library opens, lists,
 //! examines, seeks and truncates correctly. So do `fallocate` and the locks of `rustix`.
 //!
-//! `rustix` cannot replace `nix` everywhere. On MIPS, it misreads the result of `statfs`, or has the
-//! wrong number for `openat2`, and its `stat` crashes for the reason in [`super::newer`]. It also
-//! bypasses fakeroot, so ccm would not see the owners that it has set.
+//! `rustix` cannot replace `nix` everywhere. On MIPS, it misreads the result of `statfs`, or has
+//! the wrong number for `openat2`, and its `stat` crashes for the reason in [`super::newer`]. It
+//! also bypasses fakeroot, so ccm would not see the owners that it has set.
 //!
 //! `platform/clippy.toml` refuses these calls of both crates outside this file. The generic
 //! functions only convert their arguments, to keep the binary small.
@@ -159,8 +159,8 @@ pub(crate) fn open_without_symlinks(path: &str, flags: OFlag) -> Result<OwnedFd>
     fcntl::openat2(AT_FDCWD, path, how)
 }
 
-/// Adds `O_LARGEFILE`, without which a kernel of 32 bits refuses a file of 2 GiB. Even musl does not
-/// add it to `openat2`. That call refuses the flag beside `O_PATH`.
+/// Adds `O_LARGEFILE`, without which a kernel of 32 bits refuses a file of 2 GiB. Even musl does
+/// not add it to `openat2`. That call refuses the flag beside `O_PATH`.
 fn for_any_size(flags: OFlag) -> OFlag {
     if cfg!(target_pointer_width = "64") || flags.contains(OFlag::O_PATH) {
         return flags;
@@ -288,8 +288,8 @@ mod calls {
     }
 }
 
-/// Where the C library has only 32 bits. On a kernel without `statx` (before 4.11) or without 64-bit
-/// times (before 5.1), `rustix` falls back to the older calls.
+/// Where the C library has only 32 bits. On a kernel without `statx` (before 4.11) or without
+/// 64-bit times (before 5.1), `rustix` falls back to the older calls.
 #[cfg(not(any(target_pointer_width = "64", target_env = "musl")))]
 mod calls {
     use rustix::fs::{self, Timespec, Timestamps, UTIME_OMIT};
