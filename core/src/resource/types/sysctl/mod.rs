@@ -72,6 +72,7 @@ impl Resource for Sysctl {
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
     const DONE: &'static str = "is set";
+    /// The value in the running kernel, and what must change.
     type State = (Option<String>, Wrong);
     type Action = Wrong;
 
@@ -158,8 +159,8 @@ impl Resource for Sysctl {
         ))
     }
 
-    fn decide(&self, _: &Context<'_, Self>, seen: &Self::State) -> Option<Wrong> {
-        (seen.1.live || seen.1.file).then_some(seen.1)
+    fn decide(&self, _: &Context<'_, Self>, (_, wrong): &Self::State) -> Option<Wrong> {
+        (wrong.live || wrong.file).then_some(*wrong)
     }
 
     fn carry_out(
@@ -193,13 +194,13 @@ impl Resource for Sysctl {
     }
 
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<Self::State> {
-        let seen = self.observe(cx, host)?;
-        if seen.1.file {
+        let (live, wrong) = self.observe(cx, host)?;
+        if wrong.file {
             let text =
                 "failed to reach desired state: the sysctl files read at boot still need changes";
             return Err(Error::invalid(text));
         }
-        Ok(seen)
+        Ok((live, wrong))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &Self::State, host: &dyn Host) -> Vec<String> {
@@ -224,7 +225,7 @@ impl Resource for Sysctl {
     fn deltas(
         &self,
         cx: &Context<'_, Self>,
-        seen: &Self::State,
+        (live, _): &Self::State,
         wrong: &Wrong,
         _: &dyn Host,
         deltas: &mut Deltas,
@@ -232,7 +233,7 @@ impl Resource for Sysctl {
         // Some values are secret, such as net.ipv4.tcp_fastopen_key and
         // net.ipv6.conf.all.stable_secret.
         let is_secret = cx.common.name.ends_with("_key") || cx.common.name.ends_with("secret");
-        match &seen.0 {
+        match live {
             _ if !wrong.live => {}
             Some(old) if !is_secret => deltas.value("value", old, &self.spaced_value()),
             _ => deltas.name("value"),
@@ -256,10 +257,10 @@ impl Resource for Sysctl {
         false
     }
 
-    fn details(&self, cx: &Context<'_, Self>, seen: &Self::State, _: &dyn Host) -> Details {
+    fn details(&self, cx: &Context<'_, Self>, (live, _): &Self::State, _: &dyn Host) -> Details {
         let fields = [
             member("name", Some(&*cx.common.name)),
-            member("value", seen.0.as_deref()),
+            member("value", live.as_deref()),
         ];
         Details::of(&fields)
     }
