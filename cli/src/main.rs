@@ -62,7 +62,7 @@ fn main() -> ExitCode {
         received::read();
     }
     let mut console = Console::new(Verbosity::default());
-    let code = serve(&mut console);
+    let code = run_command_line(&mut console);
     run::remount::end(&console);
     ExitCode::from(if console.finish() {
         code
@@ -72,7 +72,7 @@ fn main() -> ExitCode {
 }
 
 /// Parses and runs the command line, and returns the exit code.
-fn serve(console: &mut Console) -> u8 {
+fn run_command_line(console: &mut Console) -> u8 {
     let words: Vec<OsString> = match received::request() {
         Some(request) => match request.question {
             Some(question) => {

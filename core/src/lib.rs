@@ -46,9 +46,10 @@
 //!    variables and functions of the languages
 //! 6. [`expr`], [`jet`], [`gotmpl`]: expressions, and two template languages
 //! 7. [`render`]: finds `{{ }}` and `${ }` in fields
-//! 8. [`hiera`], [`roster`], [`registration`]: layered data and its rules; the mesh view; entries
+//! 8. [`hiera`], [`roster`], [`registration`]: layered data and its rules; the mesh; the entries of
+//!    the service registry
 //! 9. [`manifest`]: a document as ordered, still untyped resources
-//! 10. [`resource`]: one module a type: properties, decide, providers
+//! 10. [`resource`]: one module for each resource type, with its properties, decisions and providers
 //! 11. [`engine`]: plan, steps, session, events, summary
 //! 12. [`agent`], `remote`: when the agent applies which manifest; the messages of `--host`
 //!
