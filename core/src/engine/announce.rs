@@ -208,7 +208,7 @@ pub(super) enum Outlook {
 }
 
 pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
-    env.world().take_has_looked();
+    env.world().clear_has_looked();
     match is_managed(&resource.common, env) {
         Ok(false) if env.world().take_has_looked() => Outlook::NotNow,
         Ok(false) => Outlook::Never,

@@ -260,7 +260,7 @@ impl<'a> Batch<'a> {
             observer: stage.observer,
             messages: Vec::new(),
         };
-        stage.session.pending.take_latest();
+        stage.session.pending.clear_latest();
         let mut preview = Stage {
             host: &mut Preview {
                 host: stage.host,

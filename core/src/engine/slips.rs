@@ -58,7 +58,7 @@ pub(super) fn excuse_if_skipped(resource: &mut Planned, earlier: usize, env: &En
     if world.slips.len() == earlier {
         return;
     }
-    world.take_has_looked();
+    world.clear_has_looked();
     if !control::is_skipped_now(&resource.common, env) {
         return;
     }

@@ -263,7 +263,7 @@ impl Document {
                     .warnings
                     .extend(warning.map(|it| it.with_missing(&fact)));
                 // Discard the other warnings about the missing fact, which was just reported.
-                env.world().take_nils();
+                env.world().clear_nils();
                 env.world().slips.truncate(slips);
             } else if !counts && !lacks_default.get() {
                 resolved.warn_of_optional_fact(level, env, slips);

@@ -55,6 +55,11 @@ impl Target {
         self.is_unknown.take()
     }
 
+    /// Makes [`Target::take_unknown`] ignore the earlier errors.
+    pub(crate) fn clear_unknown(&self) {
+        self.is_unknown.set(false);
+    }
+
     pub(crate) fn set_unknown(&self, is_unknown: bool) {
         self.is_unknown.set(is_unknown);
     }
@@ -164,7 +169,7 @@ impl Env<'_> {
     /// not excuse the next error.
     pub(crate) fn forget_error(&self) {
         if let Some(target) = &self.world.target {
-            target.take_unknown();
+            target.clear_unknown();
         }
     }
 

@@ -201,6 +201,11 @@ impl World {
         self.has_looked.take()
     }
 
+    /// Makes [`World::take_has_looked`] ignore the earlier expressions.
+    pub(crate) fn clear_has_looked(&self) {
+        self.has_looked.set(false);
+    }
+
     /// Returns a copy that evaluates content too. See [`World::for_paths`].
     pub(crate) fn for_content(&self) -> Self {
         Self {
@@ -260,6 +265,11 @@ impl World {
         self.located.take()
     }
 
+    /// Forgets the path that [`World::take_located`] would return.
+    pub(crate) fn clear_located(&self) {
+        self.take_located();
+    }
+
     /// The manifest's directory, if it was unpacked from a tarball or bundle. It is then the
     /// working directory for commands.
     #[must_use]
@@ -281,9 +291,19 @@ impl World {
         }
     }
 
+    /// Forgets the expressions that printed `<nil>`.
+    pub(crate) fn clear_nils(&self) {
+        self.take_nils();
+    }
+
     /// The warnings about template files since the last call.
     pub(crate) fn take_warnings(&self) -> Vec<String> {
         self.warnings.take()
+    }
+
+    /// Discards the warnings about template files.
+    pub(crate) fn clear_warnings(&self) {
+        self.take_warnings();
     }
 
     /// The values that a `lookup` path can start from: `facts`, `data` and `environ`. A value that

@@ -205,7 +205,7 @@ impl Context<'_> {
         let (world, mut previews) = (self.env.world().for_paths(), Vec::new());
         for resource in all {
             if !matches!(control::is_managed(&resource.common, &self.env), Ok(false)) {
-                self.target.take_unknown();
+                self.target.clear_unknown();
                 previews.push(resource.preview(&world, self.host).ok()?);
             }
         }
@@ -214,7 +214,7 @@ impl Context<'_> {
 
     /// Whether a template fails, and names data that only the target has.
     fn is_unknown(&self, template: &str) -> bool {
-        self.target.take_unknown();
+        self.target.clear_unknown();
         self.env.excuse_unknown_data(template);
         self.target.take_unknown()
             && match self.env.whole(template) {
@@ -232,7 +232,7 @@ impl Context<'_> {
     /// the evaluation needed something that only the target knows.
     fn forget_errors(&self) -> bool {
         self.env.world().slips.clear();
-        self.env.world().take_warnings();
+        self.env.world().clear_warnings();
         self.target.take_unknown()
     }
 }

@@ -624,7 +624,7 @@ impl<'a> Walk<'a> {
                 preview.map_or(Vec::new(), |it| self.conflicts.add(&it, self.host, false))
             }
         };
-        self.target.take_unknown();
+        self.target.clear_unknown();
         if let Some(conflict) = found.first() {
             self.blame(resource, Error::invalid(self.conflicts.message(conflict)));
         }

@@ -472,6 +472,11 @@ impl Pending {
         core::mem::take(&mut self.latest)
     }
 
+    /// Makes [`Pending::take_latest`] ignore the earlier changes.
+    pub(super) fn clear_latest(&mut self) {
+        self.take_latest();
+    }
+
     /// Forgets a change that was never applied, unless another change is pending under the same
     /// name.
     pub(super) fn undo_earlier_change(&mut self, mut before: Before) {
