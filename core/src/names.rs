@@ -121,7 +121,7 @@ pub enum Notice<'a> {
     /// Code that `strict` does not refuse, with the text of the warning.
     Plain(&'static str),
     /// Code that right templates have too, with the text of the warning.
-    Doubt(&'static str),
+    Warning(&'static str),
     /// Code with evidence of a slip, with the text of the warning.
     Mistake(&'static str),
 }

@@ -42,8 +42,8 @@ struct Inner {
     property: Option<&'static str>,
     /// The output of the command that failed, or a hint. It is printed at the end of the message.
     output: String,
-    /// Whether this is a warning about something that right manifests do too.
-    is_doubt: bool,
+    /// Whether this slip is only a warning, and not a mistake. `strict` still refuses it.
+    is_warning: bool,
     /// Whether this is a warning that changes no exit code, also with `strict`.
     is_plain: bool,
     /// The other properties that the wrong property does not go with.
@@ -146,7 +146,7 @@ impl Error {
             missing: None,
             property: None,
             output: String::new(),
-            is_doubt: false,
+            is_warning: false,
             is_plain: false,
             clashes: &[],
             brief: None,
@@ -259,17 +259,17 @@ impl Error {
         }
     }
 
-    /// Lowers a warning about a manifest from a mistake to a doubt: right manifests do this too, so
-    /// `ccm check` only warns.
+    /// Lowers a slip from a mistake to a warning: right manifests do this too, so `ccm check` only
+    /// warns. `strict` still refuses it, unlike a [plain warning](Error::into_plain).
     #[must_use]
-    pub(crate) fn into_doubt(mut self) -> Self {
-        self.0.is_doubt = true;
+    pub(crate) fn into_warning(mut self) -> Self {
+        self.0.is_warning = true;
         self
     }
 
-    /// See [`Error::into_doubt`].
-    pub(crate) fn is_doubt(&self) -> bool {
-        self.0.is_doubt
+    /// See [`Error::into_warning`].
+    pub(crate) fn is_warning(&self) -> bool {
+        self.0.is_warning
     }
 
     /// Makes a warning about a manifest a plain warning: a run and `ccm check` show it and go on,

@@ -103,7 +103,8 @@ impl Resolved {
             // Without a similar level, the level may be commented out on purpose.
             if !levels().any(|level| is_one_edit(label(level.text), label(name))) {
                 let warning = self.warnings.pop();
-                self.warnings.extend(warning.map(crate::Error::into_doubt));
+                self.warnings
+                    .extend(warning.map(crate::Error::into_warning));
             }
         }
     }

@@ -98,7 +98,7 @@ impl Braces {
             > 1;
         Some((
             if is_read {
-                Notice::Doubt(text)
+                Notice::Warning(text)
             } else {
                 Notice::Mistake(text)
             },
@@ -183,7 +183,7 @@ impl Runtime<'_> {
         }
         let text = "the only variable of a range is the index 0, 1, …: for the entries write \
             range _, x := list; for the index write range i, _ := list";
-        self.notice(Notice::Doubt(text), span)
+        self.notice(Notice::Warning(text), span)
     }
 
     /// Warns if `expr`, which is in a place for text, is a character such as `'y'`.

@@ -177,7 +177,7 @@ impl SecretFile {
         } else {
             "YAML drops a part of this value: quote a password that has # or &, or start a comment with \"# \""
         };
-        Some(Error::invalid(text).at(data.at(entry.span)).into_doubt())
+        Some(Error::invalid(text).at(data.at(entry.span)).into_warning())
     }
 }
 

@@ -252,7 +252,7 @@ fn stale_read(
                     entry.key,
                     path.join(".")
                 );
-                return Some(Error::invalid(text).at(entry.site(file)).into_doubt());
+                return Some(Error::invalid(text).at(entry.site(file)).into_warning());
             }
         }
     }

@@ -67,7 +67,7 @@ pub(crate) fn take(slips: &Slips, site: &Site, files: &dyn Files) -> Vec<Slip> {
         slip.error = placed(slip.error.copy(), site);
         match slip.severity {
             Severity::Plain => slip.error = slip.error.copy().into_plain(),
-            Severity::Doubt => slip.error = slip.error.copy().into_doubt(),
+            Severity::Warning => slip.error = slip.error.copy().into_warning(),
             Severity::Silent | Severity::Mistake | Severity::Error => {}
         }
     }

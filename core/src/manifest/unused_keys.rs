@@ -106,7 +106,7 @@ fn warning(
     entry: &Entry,
     near: Option<&str>,
     source: &Source,
-    is_doubt: bool,
+    may_be_read: bool,
     home: &str,
 ) -> Error {
     let hint = near.map_or_else(String::new, |near| format!(" (did you mean {near}?)"));
@@ -114,11 +114,11 @@ fn warning(
         "nothing declares or reads {}{hint}: to keep it, declare it in {home}",
         entry.shown_key(source)
     );
-    let warning = Error::invalid(text).at(source.at(entry.span));
-    if is_doubt {
-        warning.into_doubt()
+    let slip = Error::invalid(text).at(source.at(entry.span));
+    if may_be_read {
+        slip.into_warning()
     } else {
-        warning
+        slip
     }
 }
 

@@ -110,7 +110,7 @@ impl Env<'_> {
                 if similar.is_some_and(|key| has_same_letters(name, key))
                     && variable_of(root) != Some("environ")
                 {
-                    Severity::Doubt
+                    Severity::Warning
                 } else {
                     Severity::Silent
                 },
@@ -120,7 +120,7 @@ impl Env<'_> {
                 let mut names = keys().map(|key| &**key);
                 similar = similar.or_else(|| names.find(|key| is_one_edit(name, key)));
                 (
-                    Severity::Doubt,
+                    Severity::Warning,
                     "give a default with ?? or lookup(key, default)",
                 )
             }
@@ -133,7 +133,7 @@ impl Env<'_> {
                     if is_mistake {
                         Severity::Mistake
                     } else {
-                        Severity::Doubt
+                        Severity::Warning
                     },
                     "put it inside of an if",
                 )

@@ -29,7 +29,7 @@ pub(crate) enum Severity {
     /// A run and `ccm check` warn, also with `strict`.
     Plain,
     /// Right manifests do this too. A run and `ccm check` warn, unless `strict` refuses.
-    Doubt,
+    Warning,
     /// There is evidence of a slip. A run warns, and `ccm check` fails.
     Mistake,
     /// The result is certainly wrong, so the resource fails.
@@ -103,7 +103,7 @@ pub(crate) struct Slips {
     /// The names in the code of the manifest, its templates and its children.
     pub(crate) words: OnceCell<NameMap<()>>,
     pub(crate) caller: Option<Rc<Self>>,
-    /// Whether mistakes and doubts are errors.
+    /// Whether mistakes and warnings are errors. Plain warnings never are.
     pub(crate) is_strict: bool,
     /// A strict top manifest, until the check before its run takes it.
     pub(crate) parsed: RefCell<Option<crate::yaml::Document>>,
@@ -275,9 +275,9 @@ impl Env<'_> {
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
             Notice::Needed => return Err(self.needed(site)),
-            Notice::Doubt(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
+            Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
             Notice::Plain(text) => self.slip(Severity::Plain, Error::invalid(text).at(site)),
-            Notice::Doubt(text) => self.slip(Severity::Doubt, Error::invalid(text).at(site)),
+            Notice::Warning(text) => self.slip(Severity::Warning, Error::invalid(text).at(site)),
             Notice::Mistake(text) => self.slip(Severity::Mistake, Error::invalid(text).at(site)),
         }
         Ok(())
@@ -296,9 +296,9 @@ impl Env<'_> {
         let after = nearby(all, site.span.end as usize);
         let body = find_word(after, " end").map_or(after, |end| &after[..end]);
         let is_also_printed = find_word(body, site.span.of(all).trim()).is_some();
-        let is_doubt = text.eq_ignore_ascii_case("false") && is_also_printed;
-        let severity = if is_doubt {
-            Severity::Doubt
+        let may_be_meant = text.eq_ignore_ascii_case("false") && is_also_printed;
+        let severity = if may_be_meant {
+            Severity::Warning
         } else {
             Severity::Mistake
         };

@@ -65,7 +65,7 @@ impl<'a> Env<'a> {
                 return Ok(true);
             }
             (
-                Severity::Doubt,
+                Severity::Warning,
                 "if it is meant as text, add + '' after the call",
             )
         } else {

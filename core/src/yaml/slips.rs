@@ -220,9 +220,9 @@ impl Document {
                 | Slip::Apostrophe
                 | Slip::LoneText
                 | Slip::Comma
-                | Slip::LoneKey => error.into_doubt(),
+                | Slip::LoneKey => error.into_warning(),
                 // A random password can end with any character.
-                Slip::Unpaired if self.source.is_private() => error.into_doubt(),
+                Slip::Unpaired if self.source.is_private() => error.into_warning(),
                 Slip::JoinedItem | Slip::Unpaired | Slip::LostColon | Slip::Conflict => error,
             });
         }

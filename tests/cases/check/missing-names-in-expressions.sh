@@ -1,5 +1,5 @@
 # An expression reads a name that is missing or null.
-# Right: that is a mistake if nothing reads a similar name, silent if the expression allows for it, and else a doubt.
+# Right: that is a mistake if nothing reads a similar name, silent if the expression allows for it, and else a warning.
 . "$LIB/levels.sh"
 data='live: v2, lan: eth0, eth0: 1, unset: null, port: "80", users: [{admin: true}]'
 when() { writes "content: '{{ Data.lan }}', control: {if: \"$1\"}"; }
@@ -8,13 +8,13 @@ for condition in "'v1' != Data.liev" 'Data.Live == nil' "(Data.liev ?? '') == ''
     when "$condition"; is mistake 'did you mean'
 done
 for condition in Data.maintenance Data.unset 'Data.wan == true' "string(Data.other) != ''"; do
-    when "$condition"; is doubt 'give a default'
+    when "$condition"; is warning 'give a default'
 done
 for condition in 'Data.wan != nil' 'Data.unset ?? Data.other ?? true' 'Data.other?.on' 'Data.eth1 ?? true' "Data['liev'] ?? true" \
     "Environ.NO_SUCH != ''" "Data.port == 80 || Data.port == '80'" 'Data.live != false'; do
     when "$condition"; is silent ''
 done
-when 'Data.lna ?? true'; is doubt Data.lan
+when 'Data.lna ?? true'; is warning Data.lan
 when 'Data.port == 80'; is mistake 'never equal'
 when 'Facts.keep == true'; is mistake 'never equal' --fact keep=true
 
@@ -24,7 +24,7 @@ echo "data: {$data}" >>m.yaml
 is mistake Data.liev; grep -q m.yaml:3:98 out.txt || fail "no position: $(head -n1 out.txt)"
 
 writes "content: \"{{ Environ.NO_SUCH ?? 'a' }}\""; is silent ''; wrote a
-writes 'content: "password={{ Environ.DB_PASSWROD }}"'; DB_PASSWORD=s3cret is doubt DB_PASSWROD
+writes 'content: "password={{ Environ.DB_PASSWROD }}"'; DB_PASSWORD=s3cret is warning DB_PASSWROD
 
 data="stage: \"{{ lookup('facts.staeg') }}\""
 writes 'content: "{{ Data.stage }}"'; is mistake facts.staeg --fact stage=test

@@ -11,7 +11,7 @@ go() { echo "$1" >go/t; rm -rf /srv/go; manifest <<<'- scaffold: [/srv/go: {ensu
 reads "lookup('facts.gpu', 'none') + (Facts.networks ?? '') + (Facts.gpu?.model ?? '')"; is silent ''; wrote none
 jet '[[ all := Facts ]][[ if Facts.gpu || all.hosts ]]on[[ end ]]'; is silent ''
 go '{{ if .facts.gpu }}on{{ end }}'; is silent ''
-writes "control: {if: Facts.gpu == 'a'}"; is doubt Facts.gpu
+writes "control: {if: Facts.gpu == 'a'}"; is warning Facts.gpu
 reads "Facts.cpuu ?? 1"; is mistake Facts.cpu
 reads "Facts.stge ?? 1"; is mistake Facts.stage --fact stage=prod
 

@@ -37,7 +37,7 @@ END
 refuses 4 'provider: shell'
 [ -d /srv/data ] || fail "the command has run"
 
-# So does a doubt that only the check finds, also in a role.
+# So does a warning that only the check finds, also in a role.
 echo 'port={{ Data.port }}' >port.templ
 manifest port.yaml <<<'- file: [/srv/port: {ensure: present, source: port.templ}]'
 for resource in 'file: [/srv/port: {ensure: present, source: port.templ,' 'apply: [port.yaml: {'; do

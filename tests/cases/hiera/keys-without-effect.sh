@@ -16,7 +16,7 @@ with 'data: {lan_adress: a}' mistake 'did you mean lan_address'
 with '{"data": {"lan_adress": "a"}}' mistake 'did you mean lan_address'
 with 'hierarchy: {order: ["stage:{ Facts.stage }}"]}' mistake 'plain text'
 with 'hierarchy: {order: [common]}\noverrides: {comon: {a: 1}}' mistake 'matches no level'
-with 'hierarchy: {order: [common]}\noverrides: {spare: {a: 1}}' doubt 'matches no level'
+with 'hierarchy: {order: [common]}\noverrides: {spare: {a: 1}}' warning 'matches no level'
 with 'data: {wan_address: a, lan_address2: b, other: c}' silent
 with 'anchors: {a: &a b}\nx-note: c\ndata: {lan_address: *a, vlan_address: d}' silent
 chmod 600 vars.yaml

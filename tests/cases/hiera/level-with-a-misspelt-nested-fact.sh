@@ -18,7 +18,7 @@ slip mistake Facts.stie.name Facts.site
 slip mistake "Facts['site']['nmae']" Facts.site.name
 slip mistake 'Facts.disks[0].modle' Facts.disks.0.model
 slip mistake Facts.os.family Facts.host.info.platformFamily
-slip doubt "Facts.stie.name ?? ''" Facts.site
+slip warning "Facts.stie.name ?? ''" Facts.site
 slip plain "lookup('facts.site.contri', '')" facts.site.country
 slip plain "lookup('facts.host.hostname', '')" facts.host.info.hostname
 slip plain "lookup('facts.disks.0.modle', '')" facts.disks.0.model

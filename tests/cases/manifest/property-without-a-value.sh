@@ -12,7 +12,7 @@ sed -i 's/creates:/& ""/' m.yaml; mistake creates
 sed -i 's/""/null/' m.yaml; silent
 manifest <<<'- exec: [/bin/true: {control: {if: }}]'; mistake 'if has no value'
 manifest <<<'- exec: [/bin/true: {control: {unless: ""}}]'; mistake 'unless has no value'
-manifest <<<'- exec: [/bin/true: {environment: }]'; doubt 'environment has no value'
+manifest <<<'- exec: [/bin/true: {environment: }]'; warning 'environment has no value'
 manifest <<<'- exec: [defaults: {creates: /srv/db}, /bin/true: {creates: ""}]'; silent
 manifest <<<'- file: [/srv/empty: {ensure: present, content: ""}]'; silent
 printf 'machines:\n  gate:\n    address:\n  nas:\n' >mesh.yaml

@@ -6,7 +6,7 @@ for slip in 'v2"' 'a, b]' '{tls:true}' '{tls true}' '"{ upper(Facts.x) }}"' '"{%
     data "$slip"; mistake m.yaml:5
 done
 data '|\n    <<<<<<< HEAD'; mistake m.yaml:6
-for slip in '\n    room:east' '\n    - one\n      two'; do data "$slip"; doubt m.yaml:6; done
+for slip in '\n    room:east' '\n    - one\n      two'; do data "$slip"; warning m.yaml:6; done
 for right in "'v2\"'" 'echo "a"' '{a, b}' '\n    https://example.org' '\n    - "one\n      two"' '"{{ `{% if Facts.x %}` }}"'; do
     data "$right"; silent
 done

@@ -3,5 +3,5 @@
 . "$LIB/locked.sh"
 locked keystore 70000
 manifest <<<'- file: [/srv/keystore: {ensure: present, source: keystore}]'
-doubt git-crypt
+warning git-crypt
 rm /srv/keystore; echo '  strict: true' >>m.yaml; refuses 1 git-crypt

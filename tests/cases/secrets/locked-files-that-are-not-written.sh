@@ -32,4 +32,4 @@ silent; cmp wg.key /srv/copy || fail "not copied"
 # A control node of Ansible needs its vaults as they are.
 echo '$ANSIBLE_VAULT;1.1;AES256' >tree/vault
 strict_site 'file: [/srv/tree: {ensure: directory, source: tree, recurse: true}]'
-doubt ansible-vault; cmp tree/vault /srv/tree/vault || fail "not copied"
+warning ansible-vault; cmp tree/vault /srv/tree/vault || fail "not copied"

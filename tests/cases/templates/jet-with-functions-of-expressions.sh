@@ -34,9 +34,9 @@ fails "[[ Data.user ?? 'www' ]]" 'double quotes'
 jet "[[ Data.zero ? '1' : '0' ]]"; mistake 'double quotes'
 gives "[[ Data.address[0] == 'x' ]]" true
 
-jet '[[ range s := Data.names ]]server=[[ s ]][[ end ]]'; doubt 'range _, x :='
+jet '[[ range s := Data.names ]]server=[[ s ]][[ end ]]'; warning 'range _, x :='
 gives '[[ range i := Data.names ]][[ i ]][[ . ]][[ end ]] [[ range i := Data.names ]][[ i ]][[ Data.names[i] ]][[ end ]]' '0b1a 0b1a'
 gives '[[ range i, _ := Data.names ]][[ i ]][[ end ]] [[ range k := Data.web ]][[ k ]][[ end ]] [[ range i := ints(0, 2) ]][[ i ]][[ end ]]' '01 root 01'
 jet '[[ range _, s := Data.names ]]server={{ s }}[[ end ]]'; mistake 'plain text'
-jet '[[ s := Data.web ]][[ s.root ]] {{ s.root }}'; doubt 'plain text'
+jet '[[ s := Data.web ]][[ s.root ]] {{ s.root }}'; warning 'plain text'
 gives '[[ range s, _ := Data.web ]][[ s ]] {{ .s }} {{ state }} [[ "{{ s }}" ]][[ end ]] {{ s }}' 'root {{ .s }} {{ state }} {{ s }} {{ s }}'

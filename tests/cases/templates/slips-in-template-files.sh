@@ -16,13 +16,13 @@ jet '[[ Data.other ]]'; is mistake 'prints nothing'
 jet '[[ if Data.realy ]]on[[ end ]]'; is mistake Data.relay
 jet '[[ if isset(Data.realy) ]]on[[ end ]]'; is mistake Data.relay
 go '{{ range .data.rulse }}x{{ end }}'; is mistake .data.rules
-jet '[[ range _, rule := Data.rules ]][[ rule.extra ]][[ end ]]'; is doubt rule.extra
+jet '[[ range _, rule := Data.rules ]][[ rule.extra ]][[ end ]]'; is warning rule.extra
 jet '[[ if Data.other || Data.unset || Data["realy"] ]]on[[ end ]]'; is silent ''
 go '{{ if .data.other }}on{{ end }}{{ .data.unset | default 1 }}'; is silent ''
 
 jet '[[ if Data.listing ]]autoindex on;[[ end ]]'; is mistake t.jet:1
 go '{{ if .data.dns }}on{{ end }}'; is mistake 'are strings'
-jet '[[ if Data.listing ]]listing [[ Data.listing ]][[ end ]]'; is doubt t.jet:1
+jet '[[ if Data.listing ]]listing [[ Data.listing ]][[ end ]]'; is warning t.jet:1
 jet '[[ if Data.dns != "" ]]UseDNS [[ Data.dns ]][[ end ]]'; is silent ''
 
 templ 'listen {{ Data.relay };'; is mistake t.templ:1

@@ -2,7 +2,7 @@
 //!
 //! The check follows the same steps as a run, up to the point where a resource would inspect the
 //! machine: the data and its rules, properties, `control`, templates, sources and child manifests.
-//! It continues after a mistake, and treats a run's warnings as mistakes too, except for doubts.
+//! It continues after a mistake, and what a run warns of is a mistake unless it has a lower level.
 //! A manifest with `strict` gets the same check before it runs: see the module `strict`.
 
 mod listing;
@@ -47,7 +47,7 @@ pub struct Check {
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
     lacks_secrets: bool,
-    /// Whether the current manifest is strict, so that doubts are mistakes.
+    /// Whether the current manifest is strict, so that warnings are mistakes, unless they are plain.
     is_strict: bool,
     /// The top manifest, if the run has parsed it already.
     parsed: Option<yaml::Document>,
@@ -168,7 +168,7 @@ impl Check {
 
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
-        if is_mistake && (error.is_plain() || error.is_doubt() && !self.is_strict) {
+        if is_mistake && (error.is_plain() || error.is_warning() && !self.is_strict) {
             self.warnings.insert(error.to_string().into(), ());
             return;
         }
@@ -558,7 +558,7 @@ impl<'a> Walk<'a> {
         for text in env.world().take_warnings() {
             let text = format!("in {}: {text} ({})", resource.id(), common.site);
             self.check
-                .add(Error::invalid(text).into_doubt(), true, false);
+                .add(Error::invalid(text).into_warning(), true, false);
         }
         let is_certain = self.is_certain && is_sure;
         if is_certain && !run.mode.health_only && !self.is_lenient() {

@@ -25,12 +25,13 @@ impl Block<'_> {
             return;
         }
         // Items may be commented out, and a template may print an optional value.
-        let is_doubt = matches!(schema, Some(Schema::List(_) | Schema::Map)) || source.is_printed();
-        let warning = entry.without_value(source);
-        self.reading.warn(if is_doubt {
-            warning.into_doubt()
+        let may_be_meant =
+            matches!(schema, Some(Schema::List(_) | Schema::Map)) || source.is_printed();
+        let slip = entry.without_value(source);
+        self.reading.warn(if may_be_meant {
+            slip.into_warning()
         } else {
-            warning
+            slip
         });
     }
 
@@ -50,13 +51,13 @@ impl Block<'_> {
 
     /// Warns of half an expression, and of typographic quotes.
     pub(super) fn warn_of_mistake(&self, key: &str, node: &Node) {
-        let doubt =
-            || Some(Error::invalid(undelimited(node.text()?, &self.reading.env)?).into_doubt());
+        let warning =
+            || Some(Error::invalid(undelimited(node.text()?, &self.reading.env)?).into_warning());
         let plain = || Some(unclosed(node.text()?, self.reading.source.is_private())?.1);
         if !self.reading.is_repeated
             && let Some(slip) = mistake_in(node, self.reading.source)
                 .map(Error::invalid)
-                .or_else(doubt)
+                .or_else(warning)
                 .or_else(plain)
             && !(matches!(key, "content" | "values")
                 && matches!(self.flag("template"), Ok(Some(false))))

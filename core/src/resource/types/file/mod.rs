@@ -287,7 +287,7 @@ impl Resource for File {
                 .and_then(|files| slips::unevaluated(self, &common.name, files))
         {
             env.slip(
-                crate::render::Severity::Doubt,
+                crate::render::Severity::Warning,
                 crate::Error::invalid(text).at(common.place("source")),
             );
         }

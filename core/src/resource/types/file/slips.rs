@@ -63,6 +63,6 @@ pub(super) fn warn_of_file_name(text: &str, block: &Block<'_>) {
             file's content, or else add `template: false`";
         block
             .reading()
-            .warn(block.fault("content", text).into_doubt());
+            .warn(block.fault("content", text).into_warning());
     }
 }
