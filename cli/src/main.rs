@@ -4,7 +4,7 @@
 //! and returns an exit code. [`syntax`] describes all commands, and [`help`] generates usage text,
 //! manual pages and completions from it. [`run`] loads and applies a manifest, for commands and the
 //! [`agent`]. [`remote`] runs a command on other machines. [`console`] writes the output, and
-//! [`fault`] reports panics. All decisions about what to change on a machine are made in
+//! [`mod@panic`] reports panics. All decisions about what to change on a machine are made in
 //! `ccm_core`.
 //!
 //! The static binaries allocate with `dlmalloc`. It has one lock, so nothing may allocate between
@@ -18,9 +18,9 @@ mod args;
 mod command;
 mod console;
 mod exit;
-mod fault;
 mod flag;
 mod help;
+mod panic;
 mod remote;
 mod run;
 mod syntax;
@@ -49,7 +49,7 @@ fn open_streams() {
 }
 
 fn main() -> ExitCode {
-    fault::explain_panics();
+    panic::explain_panics();
     // Run as a helper process if ccm was started as one. A reduced build omits the `--host` server:
     // its `--remote-version` differs, so no sender would start it.
     if ccm_platform::root::serve_as_first_process()

@@ -22,7 +22,7 @@ use super::recover::lock_while_open;
 use super::{is_full, reject, remove_hook};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
-use crate::fault::{self, Outlook};
+use crate::panic::{self, Outlook};
 use crate::run::boot::{hand_over, log};
 use crate::run::parts::require_for_undo;
 
@@ -76,7 +76,7 @@ pub(super) fn roll_back_claimed(
     console: &Console,
 ) -> Result<bool> {
     let mut run = find(number)?;
-    fault::set_outlook(Outlook::Undoing(number));
+    panic::set_outlook(Outlook::Undoing(number));
     let record = Record::read(run).and_then(|it| complete(it, cause, console));
     let open = record.as_ref().ok().filter(|_| run.state == State::Undoing);
     let mut disks = open.map(|it| Disks::for_undo(it, true, console));
@@ -99,7 +99,7 @@ pub(super) fn roll_back_claimed(
         remove_hook(console);
     }
     drop(disks);
-    fault::set_outlook(Outlook::NoJournal);
+    panic::set_outlook(Outlook::NoJournal);
     for failure in &failures {
         console.diagnose(Level::Error, failure, &[]);
     }
@@ -181,7 +181,7 @@ fn carry_out(
         let _ = record.run.note(&record::end(&[], &failures, &[], false));
         return Ok((failures.into(), false));
     }
-    fault::panic_for_tests("undo");
+    panic::panic_for_tests("undo");
     let has_rebooted = has_rebooted(record, cause);
     let (mut files, mut host, displaced) = prepare(record, cause, console);
     let (mut has_failed, mut warnings) = (false, Vec::new());

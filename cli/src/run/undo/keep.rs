@@ -21,7 +21,7 @@ use super::trial::{PlannedHook, Trial, plan_hook};
 use super::{Memo, is_full, reject, remove_hook, unread};
 use crate::console::logger::{Level, shown};
 use crate::console::problem;
-use crate::fault::{self, Outlook};
+use crate::panic::{self, Outlook};
 use crate::run::load::Loader;
 use crate::run::{Setup, lock};
 
@@ -250,7 +250,7 @@ impl Setup<'_> {
         {
             etc::forget();
         }
-        fault::panic_for_tests("run");
+        panic::panic_for_tests("run");
         let mut ended = EndedRun::default();
         ended.has_changed = record.as_ref().is_some_and(|it| !it.is_empty());
         ended.has_failed = summary.exit_code(false, stop) != 0;
@@ -312,7 +312,7 @@ impl Setup<'_> {
         let Some(run) = run else {
             return Ok(());
         };
-        fault::set_outlook(Outlook::NoJournal);
+        panic::set_outlook(Outlook::NoJournal);
         // Remove the hook first: without a journal, no later run would look for the hook.
         remove_hook(self.console);
         run.remove()?;
@@ -333,7 +333,7 @@ impl Setup<'_> {
         }
         let Some(time) = time else {
             run.turn(State::Kept)?;
-            fault::set_outlook(Outlook::Stays(run.number));
+            panic::set_outlook(Outlook::Stays(run.number));
             return Ok(());
         };
         if let Some(text) = record.changes.untried() {
@@ -341,7 +341,7 @@ impl Setup<'_> {
         }
         record.changes.forget_neighbours(&mut self.host);
         run.turn(State::Trial)?;
-        fault::set_outlook(Outlook::Unconfirmed(run.number));
+        panic::set_outlook(Outlook::Unconfirmed(run.number));
         self.trial = Some(run.number);
         if self.console.out.send(Message::Open(run.number)) {
             return Ok(());
@@ -369,7 +369,7 @@ fn guard(number: u64, policy: Policy, trial: Option<&Trial>) -> Result<Option<Pr
             Watcher::start(&["undo", "--watch", &number.to_string()], false, &mut host).is_ok()
         }),
     };
-    fault::set_outlook(match progress {
+    panic::set_outlook(match progress {
         Some(_) => Outlook::Watched(number),
         None if policy == Policy::Record => Outlook::Stays(number),
         None => Outlook::Unwatched(number),

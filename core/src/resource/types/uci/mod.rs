@@ -28,7 +28,6 @@ use crate::resource::{
 use crate::value::{NameMap, Text};
 use crate::yaml::Node;
 
-mod cautions;
 mod declared;
 mod delta;
 mod naming;
@@ -39,6 +38,7 @@ mod purge;
 mod slips;
 mod status;
 pub(crate) mod things;
+mod warnings;
 
 pub(crate) use declared::{Declared, Progress};
 pub use options::Options;
@@ -350,7 +350,7 @@ impl Resource for Uci {
         let (name, declared) = (&cx.common.name, &cx.known.run.sections);
         let (file, path) = (file_of(cx.common), Path::parse(name));
         let section = path.as_ref().map(|path| path.section);
-        let staged = cautions::staged(file, section, seen.is_wrong, cx.known, host);
+        let staged = warnings::staged(file, section, seen.is_wrong, cx.known, host);
         let mut warnings = Vec::from_iter(staged);
         warnings.extend(slips::warning(self, cx, seen.is_wrong, host));
         let Some(path) = path else {

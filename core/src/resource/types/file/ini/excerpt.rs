@@ -10,12 +10,12 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::dialect::{Dialect, Program};
-use super::doubts::{is_php_ini, is_php_special, require_lines, spaced_key};
 use super::empty::is_empty_map;
 use super::quoting::Evidence;
 use super::read::{self, Item, Kind, Parts, exported, header, separator, uncommented};
 use super::style::Style;
 use super::wanted::{self, Key, Section, adds_up, subject};
+use super::warnings::{is_php_ini, is_php_special, require_lines, spaced_key};
 use super::{Editor, key_ends};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;

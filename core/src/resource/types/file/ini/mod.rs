@@ -2,7 +2,7 @@
 //!
 //! `read` splits the file into items, and `wanted` has the keys to set. This module finds the items
 //! of each key, and notes for each item what replaces it and what is inserted before it.
-//! `quoting` spells the values, and `doubts` and `records` refuse what would have no effect.
+//! `quoting` spells the values, and `warnings` and `records` refuse what would have no effect.
 //! `excerpt` chooses the items that matter in a file that many resources share.
 
 use alloc::borrow::Cow;
@@ -25,7 +25,6 @@ use crate::text::region;
 use crate::value::NameMap;
 
 mod dialect;
-mod doubts;
 mod empty;
 pub(super) mod excerpt;
 mod quoting;
@@ -33,16 +32,17 @@ mod read;
 mod records;
 mod style;
 mod wanted;
+mod warnings;
 
-pub(super) use doubts::claims;
 pub(super) use wanted::check;
+pub(super) use warnings::claims;
 
 /// Applies `edit` to an INI file and returns the new content.
 ///
 /// # Errors
 /// The file cannot be parsed, or it is not clear which of its lines is meant.
 pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
-    doubts::require_lines(edit.path)?;
+    warnings::require_lines(edit.path)?;
     let dialect = Dialect::of(edit.path);
     let items = read::items(edit.path, file, dialect)?;
     let editor = Editor::of(&items, edit, dialect)?;
@@ -162,7 +162,7 @@ impl<'a> Editor<'a> {
         let line = self.items[at].line;
         if let Some((key, separator)) = self.key_of(line, section) {
             section.keys[key].found.push((at, separator));
-        } else if let Some(word) = doubts::spaced_key(line, section.name.is_empty())
+        } else if let Some(word) = warnings::spaced_key(line, section.name.is_empty())
             && let Some(key) = section.indices.get(&self.dialect.key(word))
         {
             section.keys[*key].spaced.get_or_insert(at);
@@ -304,7 +304,7 @@ impl<'a> Editor<'a> {
     fn spell<'v>(&mut self, key: &Key<'_>, value: &'v str, example: &[u8]) -> Cow<'v, str> {
         let spelled = quoting::spell(key.syntax, (&key.name, value), example, &self.evidence);
         let is_cut = !key.syntax.handles_comments() && self.dialect.has_comment(&spelled.text);
-        if let Some(doubt) = is_cut.then_some(doubts::COMMENT).or(spelled.doubt) {
+        if let Some(doubt) = is_cut.then_some(warnings::COMMENT).or(spelled.doubt) {
             let warning = format!("the value of {} {doubt}", key.name);
             if self.warnings.last() != Some(&warning) {
                 self.warnings.push(warning);

@@ -119,14 +119,14 @@ mod tests {
             panic!("{secret}");
         }
         let this = std::env::current_exe().unwrap();
-        let name = "fault::tests::a_panic_says_where_it_happened_and_how_to_report_it";
+        let name = "panic::tests::a_panic_says_where_it_happened_and_how_to_report_it";
         let mut child = Command::new(this);
         child.args(["--exact", name, "--nocapture"]).env(CHILD, "1");
         let output = child.output().unwrap();
         let text = String::from_utf8(output.stderr).unwrap();
         assert_eq!(output.status.code(), Some(exit::FAULT.into()), "{text}");
         assert!(
-            text.contains("ccm has a fault at cli/src/fault.rs:"),
+            text.contains("ccm has a fault at cli/src/panic.rs:"),
             "{text}"
         );
         assert!(text.contains("Please report this"), "{text}");
