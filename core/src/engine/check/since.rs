@@ -86,8 +86,8 @@ impl Since {
     pub fn add_unlisted(&mut self, manifest: &str) {
         self.is_incomplete = true;
         let text = format!(
-            "what stays: not all resources of {manifest} can be listed; the check of that manifest \
-             tells why"
+            "what stays: not all resources of {manifest} can be listed; run `ccm check` on it \
+             to see why"
         );
         self.unchecked.add(Error::invalid(text), false, false);
     }

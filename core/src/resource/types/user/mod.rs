@@ -62,7 +62,8 @@ properties! {
     ///
     /// Without `uid`, a new user gets the free number that owns its home in /home. Otherwise it
     /// skips numbers that own entries of /home, and that of a user whom this run has removed while
-    /// processes run. A removed user's other files pass to whoever gets the number.
+    /// processes run. A removed user's files elsewhere keep the old number, so a new user who gets
+    /// that number owns them.
     ///
     /// ## Keys
     ///
