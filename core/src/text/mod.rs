@@ -1,22 +1,48 @@
 //! Reading and writing text: building blocks that several languages and formats share.
 //!
-//! - [`Cursor`] walks over text; [`literal`] reads quoted strings and numbers
+//! For the languages:
+//!
+//! - [`cursor`] walks over text; [`literal`] reads quoted strings and numbers
 //! - [`float`] and [`pow`] format, parse and raise floats as Go does, since results must match the
 //!   reference
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
-//! - [`bytes`] searches and compares a word at a time
 //! - [`case`] and [`unicode`]: upper and lower case, categories and scripts
-//! - [`mount_table`], `netlink`, [`os_release`] and [`shell`]: formats of the system, without I/O
-//! - `functions` is the table of ccm's own functions
-//! - [`passwd`] reads the files of users and groups
-//! - [`path`] cleans and joins paths; [`address`] distinguishes paths from URLs; `folder` keeps a
-//!   manifest's relative paths inside its archive
-//! - [`printed`] makes the output of a program readable
-//! - [`region`] edits a marked region of a file
-//! - [`secret`] removes secrets from text before it is shown
 //! - [`time`]: timestamps, durations, layouts and time zones
+//! - `functions` is the table of ccm's own functions
+//!
+//! Searching:
+//!
 //! - [`pattern`]: regular expressions
+//! - [`glob`] matches file names, so its `*` stops at a `/`; the `*` of `wildcard` matches any text
+//! - [`bytes`] searches and compares a word at a time
 //! - [`mod@nearest`] finds the known name closest to a misspelt one
+//!
+//! Paths:
+//!
+//! - [`path`] cleans and joins paths; [`address`] distinguishes paths from URLs
+//! - `folder` keeps a manifest's relative paths inside its archive
+//! - `walk` resolves a path one component at a time, while the caller reads the symlinks
+//!
+//! Editing files:
+//!
+//! - `lines` splits a file of any encoding into lines; `pieces` changes a line without copying
+//!   the rest
+//! - [`region`] edits a marked region of a file
+//! - `escaping` has the escaping rules for values in configuration files
+//!
+//! Formats of the system, without I/O:
+//!
+//! - [`passwd`], [`mount_table`] and [`os_release`] read the files of accounts, mounts and releases
+//! - `kernel_parameter` has the notation of `sysctl`; `netlink` has the kernel's network messages
+//! - `ssh_config` finds the blocks of OpenSSH's configuration; `ssh_key` reads public keys
+//! - [`shell`] quotes for the shell; `operators` finds shell syntax in a command without a shell
+//! - `stand_in` recognises placeholder files, such as a pointer of Git LFS
+//!
+//! Output:
+//!
+//! - [`diff`] writes unified diffs
+//! - [`printed`] makes the output of a program readable
+//! - [`secret`] removes secrets from text before it is shown
 //!
 //! These modules know nothing of [`crate::Value`]. Each has a small error type of its own. The
 //! caller turns it into a [`crate::error::Kind`] and adds the position.

@@ -1,4 +1,42 @@
 //! System helpers shared by several resource types: files, accounts, commands and processes.
+//!
+//! The state of a run, which lasts from one resource to the next:
+//!
+//! - `manifests` lists the manifests of the run, and `managed` the paths of their resources
+//! - `drafts` keeps edits in memory, so that a file is written once; `parsed` caches parsed files
+//! - `boot` tracks how far the boot has come
+//!
+//! Paths and files:
+//!
+//! - `paths` has the rules for a resource's path; `real_path` resolves its symlinks
+//! - `optional` reads files that need not exist
+//! - `owner` finds the owner and group of a new file
+//! - `validate` lets a command judge new content; `backup` keeps the old content
+//! - [`diff`] describes a change for `--diff`
+//! - `sweep` decides whether a resource may change what no other names; `purge` has the safety
+//!   checks before such a removal
+//!
+//! Sources of content:
+//!
+//! - `sources` validates them for `ccm check`; `download` has the settings of all downloads
+//! - `ignored` warns of copying what `.ccmignore` lists; [`submodule`] recognises a git submodule
+//!   that is not checked out
+//!
+//! Files that other programs edit too:
+//!
+//! - `text_file` is the shared editor; `document` changes a parsed file in place; `entries` edits
+//!   files with one entry on each line
+//! - `accounts`, `crontabs`, `fstab`, `inittab`, `sysupgrade` and `uci` each know one kind of file
+//! - `layout` says where each kind of system reads its settings at boot; `next_boot` prepares an
+//!   offline system for that boot
+//! - `settings` names the settings that several types can change, so that conflicts are found
+//!
+//! The running machine:
+//!
+//! - `command` helps to run commands; [`words`] splits a command line
+//! - `processes` lists processes
+//! - `disk` finds block devices, and decides whether they may be formatted
+//! - `tunnel` makes the WireGuard interface of a mesh follow its file
 
 pub(crate) mod accounts;
 pub(crate) mod backup;
