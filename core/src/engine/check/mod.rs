@@ -2,7 +2,9 @@
 //!
 //! The check follows the same steps as a run, up to the point where a resource would inspect the
 //! machine: the data and its rules, properties, `control`, templates, sources and child manifests.
-//! It continues after a mistake, and what a run warns of is a mistake unless it has a lower level.
+//! It continues after a mistake. Whatever a run warns of is a mistake here, unless its level is
+//! *warning* or *plain warning*.
+//!
 //! A manifest with `strict` gets the same check before it runs: see the module `strict`.
 
 mod listing;
@@ -47,7 +49,7 @@ pub struct Check {
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
     lacks_secrets: bool,
-    /// Whether the current manifest is strict, so that warnings are mistakes, unless they are plain.
+    /// Whether the current manifest is strict, so that all but plain warnings are mistakes.
     is_strict: bool,
     /// The top manifest, if the run has parsed it already.
     parsed: Option<yaml::Document>,
