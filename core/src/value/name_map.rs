@@ -72,10 +72,7 @@ impl<V> NameMap<V> {
         V: Default,
     {
         let index = index_or_copy(&mut self.indices, name);
-        if index == self.values.len() {
-            self.values.push(V::default());
-        }
-        &mut self.values[index]
+        at_or_default(&mut self.values, index)
     }
 
     /// As [`NameMap::or_default`], but quicker for a name that is probably new.
@@ -84,10 +81,7 @@ impl<V> NameMap<V> {
         V: Default,
     {
         let index = index_or_next(&mut self.indices, name);
-        if index == self.values.len() {
-            self.values.push(V::default());
-        }
-        &mut self.values[index]
+        at_or_default(&mut self.values, index)
     }
 
     /// The number of names.
@@ -132,6 +126,15 @@ fn index_or_next(indices: &mut BTreeMap<Text, usize>, name: Text) -> usize {
 fn index_or_copy(indices: &mut BTreeMap<Text, usize>, name: &str) -> usize {
     let known = indices.get(name).copied();
     known.unwrap_or_else(|| index_or_next(indices, name.into()))
+}
+
+/// The value at an index. The index of a new name is just past the end, and gets the default value.
+#[inline]
+fn at_or_default<V: Default>(values: &mut Vec<V>, index: usize) -> &mut V {
+    if index == values.len() {
+        values.push(V::default());
+    }
+    &mut values[index]
 }
 
 impl<V> FromIterator<(Text, V)> for NameMap<V> {
