@@ -73,13 +73,13 @@ impl Call {
             let flag = given.next().map_or("", |flag| flag.long);
             return Err(Error::invalid(format!("{flag} needs --host")));
         }
-        let mut known = ccm_core::value::NameMap::default();
+        let mut known = ccm_core::value::NameSet::default();
         let mut destinations = Vec::new();
         for host in hosts {
-            if known.get(&host).is_some() {
+            if known.contains(&host) {
                 return Err(Error::invalid(format!("--host {host} is given twice")));
             }
-            known.insert(host.as_str().into(), ());
+            known.insert(host.as_str().into());
             destinations.push(ssh::Destination::new("--host", host)?);
         }
         let mut settings = machines::Settings::take(&mut self, destinations.len() > 1, console)?;

@@ -31,7 +31,7 @@ use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
 use ccm_core::remote::MAY_CHANGE;
 use ccm_core::span::Source;
-use ccm_core::value::NameMap;
+use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{RunLock, run_directory};
 use ccm_platform::remote::received;
@@ -196,13 +196,13 @@ impl<'a> Setup<'a> {
             problem::warn(self.console, warning);
         }
         let plan = plan?;
-        let mut shown = NameMap::default();
+        let mut shown = NameSet::default();
         for warning in &plan.warnings {
             // The check does not see what depends on the files of the machine.
             if loader.is_some() && plan.is_strict() && !warning.is_plain() {
                 return Err(warning.copy().doing("strict"));
             }
-            if shown.insert(warning.to_string().into(), ()).is_none() {
+            if shown.insert(warning.to_string().into()) {
                 problem::warn(self.console, warning);
             }
         }

@@ -90,7 +90,7 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         stage.session.begin_run();
         // The caller has shown these warnings, and a role can meet the same ones.
         for warning in &plan.warnings {
-            stage.session.warned.or_default(&warning.to_string());
+            stage.session.warned.add(&warning.to_string());
         }
     }
     announce::begin(plan, run, stage);

@@ -14,7 +14,7 @@ use crate::resource::property::common::Condition;
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
 use crate::resource::{Planned, Type};
-use crate::value::{NameMap, Value};
+use crate::value::{NameSet, Value};
 use crate::yaml::Node;
 
 /// Above this many resources, all later items are counted before more are read. Counting evaluates
@@ -249,13 +249,13 @@ pub(super) fn context_of(entry: &Entry) -> String {
 #[derive(Default)]
 struct Warnings {
     list: Vec<Error>,
-    texts: NameMap<()>,
+    texts: NameSet,
 }
 
 impl Warnings {
     fn add(&mut self, warnings: impl IntoIterator<Item = Error>) {
         for warning in warnings {
-            if self.texts.insert(warning.to_string().into(), ()).is_none() {
+            if self.texts.insert(warning.to_string().into()) {
                 self.list.push(warning);
             }
         }

@@ -22,7 +22,7 @@ use super::key::Key;
 use crate::resource::{Identity, Reference};
 use crate::roster::aliases_of;
 use crate::text::secret::{hide_credentials, hide_user_info};
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// The results of the resources so far.
 #[derive(Clone, Debug, Default)]
@@ -31,9 +31,9 @@ pub(super) struct History {
     names: BTreeMap<Key, Past>,
     /// The `type#name` and `type#alias` of the resources that have changed, failed or had an unmet
     /// requirement. Wildcard references only need to search these.
-    pub(super) notable: NameMap<()>,
+    pub(super) notable: NameSet,
     /// The `type#name` and `type#alias` of the resources that were not selected.
-    pub(super) unselected: NameMap<()>,
+    pub(super) unselected: NameSet,
     /// For each subscription, the latest event of its subscriber.
     turns: NameMap<EventId>,
     /// The last event of the earlier runs of the session.
@@ -132,7 +132,7 @@ impl History {
         let earlier = core::mem::replace(&mut past.latest, record.id);
         if record.outcome.changed || !record.is_met() {
             past.marks.get_or_insert_default();
-            self.notable.or_default(&[&record.kind, "#", name].concat());
+            self.notable.add(&[&record.kind, "#", name].concat());
         }
         if let Some(marks) = &mut past.marks {
             if self.before_run.is_some_and(|last| earlier <= last) {

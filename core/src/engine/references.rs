@@ -11,17 +11,17 @@ use crate::error::Error;
 use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
 use crate::text::nearest::hint;
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// The earlier resources that a `require` or `subscribe` can refer to.
 #[derive(Default)]
 pub(super) struct Earlier {
     /// The `type#name` and `type#alias` of each earlier resource.
-    names: NameMap<()>,
+    names: NameSet,
     /// Further names, which are sorted in only when a reference needs them.
     unsorted: Vec<String>,
     /// The [`contents::name`] of each earlier `file` that copies a directory.
-    copies: NameMap<()>,
+    copies: NameSet,
     /// The resource types with an empty `each`. A wildcard reference to such a type is allowed to
     /// match nothing.
     emptied: Vec<Text>,
@@ -48,7 +48,7 @@ impl Earlier {
         if resource.kind.behaviour.is_file
             && let Some(name) = contents::name(resource.kind, common)
         {
-            self.copies.insert(name, ());
+            self.copies.insert(name);
         }
     }
 
@@ -79,10 +79,10 @@ impl Earlier {
         ] {
             for reference in references {
                 while let Some(name) = self.unsorted.pop() {
-                    self.names.insert(name.into(), ());
+                    self.names.insert(name.into());
                 }
                 let copy = reference.as_str().strip_suffix('*');
-                if word == "subscribe" && copy.is_some_and(|name| self.copies.get(name).is_some()) {
+                if word == "subscribe" && copy.is_some_and(|name| self.copies.contains(name)) {
                     continue;
                 }
                 let is_complete = !self.is_incomplete && !self.has_unknown_name;
@@ -98,9 +98,7 @@ impl Earlier {
     fn has(&self, reference: &Reference, session: &Session) -> bool {
         let text = reference.as_str();
         if !wildcard::is_in(text) {
-            return self.is_after_apply
-                || self.names.get(text).is_some()
-                || session.knows(reference);
+            return self.is_after_apply || self.names.contains(text) || session.knows(reference);
         }
         if self.has_skipped_child
             || self.emptied.iter().any(|kind| **kind == *reference.kind())
@@ -118,7 +116,7 @@ impl Earlier {
     /// Tells the session of the types with an empty `each`, for the wildcards of other manifests.
     pub(super) fn share_emptied(&self, session: &Session) {
         for kind in &self.emptied {
-            session.unresolved.borrow_mut().emptied.or_default(kind);
+            session.unresolved.borrow_mut().emptied.add(kind);
         }
     }
 }
@@ -130,7 +128,7 @@ pub(super) struct Unresolved {
     wildcards: NameMap<bool>,
     searches: usize,
     /// See [`Earlier::emptied`].
-    emptied: NameMap<()>,
+    emptied: NameSet,
     /// Whether a child manifest was skipped or has failed, so that its resources are not known.
     is_incomplete: bool,
     /// Whether a dry run could not read a child manifest, because a file does not exist yet.
@@ -163,7 +161,7 @@ pub(super) fn warn_of_wildcards(resource: &Planned, event: &Event, stage: &mut S
             {
                 *open.wildcards.or_default(reference.as_str()) = true;
                 open.searches += 1;
-                if open.emptied.get(reference.kind()).is_none() && !session.has_match(reference) {
+                if !open.emptied.contains(reference.kind()) && !session.has_match(reference) {
                     stage
                         .observer
                         .note(&Note::Fault(&unmet(word, reference, resource, &[])));

@@ -38,12 +38,7 @@ impl Stage<'_> {
             if is_strict && !warning.is_plain() {
                 return Err(warning.copy().doing("strict"));
             }
-            if self
-                .session
-                .warned
-                .insert(warning.to_string().into(), ())
-                .is_none()
-            {
+            if self.session.warned.insert(warning.to_string().into()) {
                 self.observer.note(&Note::Fault(warning));
             }
         }

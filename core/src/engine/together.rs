@@ -10,14 +10,14 @@ use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::resource::{Common, Planned, Ready, Reference, Undo};
 use crate::roster::aliases_of;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// Resources that were prepared in one transaction, and have not run yet.
 #[derive(Default)]
 pub(super) struct Group {
     left: usize,
     /// The names of the resources that were changed.
-    changed: NameMap<()>,
+    changed: NameSet,
     /// The share of the transaction's time that each changed resource reports.
     share: Duration,
     /// The part of the transaction's time that no event has reported yet.
@@ -38,7 +38,7 @@ impl Group {
         }
         let earlier = i64::try_from(self.unreported.as_nanos()).unwrap_or_default();
         event.timestamp = event.timestamp.plus(-earlier);
-        if self.changed.is_empty() || self.changed.get(&resource.common.name).is_some() {
+        if self.changed.is_empty() || self.changed.contains(&resource.common.name) {
             let share = self.share.min(self.unreported);
             event.duration += share;
             self.unreported -= share;
@@ -71,7 +71,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     let (mut saved, mut later) = (Ok(()), ready.iter());
     let session = &mut *stage.session;
     let mut before = |common: &Common, host: &mut dyn Host| {
-        prepared.changed.insert(common.name.clone(), ());
+        prepared.changed.insert(common.name.clone());
         if let Some(resource) = later.find(|ready| core::ptr::eq(&*ready.common, common)) {
             if session.recorder.policy.is_some() {
                 session.recorder.names = Names::of(resource, session);
@@ -98,7 +98,7 @@ fn group<'a>(rest: &'a [Planned], session: &Session, checks_health: bool) -> &'a
     let Some(first) = rest.first() else {
         return rest;
     };
-    let mut members = NameMap::default();
+    let mut members = NameSet::default();
     let is_certain = |resource: &&Planned| {
         let Common {
             control,
@@ -108,14 +108,14 @@ fn group<'a>(rest: &'a [Planned], session: &Session, checks_health: bool) -> &'a
             ..
         } = &*resource.common;
         for name in aliases_of(alias.as_deref()).chain([&**name]) {
-            members.insert(name.into(), ());
+            members.insert(name.into());
         }
         let is_met = |reference: &Reference| session.is_met(reference).unwrap_or(false);
         // Whether a requirement may refer to a member of this group, by name or by wildcard. The
         // result of such a member is not known yet.
         let is_open = |it: &Reference| {
             it.kind() == first.kind.name
-                && (wildcard::is_in(it.as_str()) || members.get(it.name()).is_some())
+                && (wildcard::is_in(it.as_str()) || members.contains(it.name()))
         };
         resource.kind.name == first.kind.name
             && control.is_none()

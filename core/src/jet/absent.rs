@@ -8,7 +8,7 @@ use super::value::Val;
 use crate::error::Result;
 use crate::names::{Notice, Usage};
 use crate::span::Span;
-use crate::value::{Map, NameMap, Text, Value};
+use crate::value::{Map, NameMap, NameSet, Text, Value};
 
 /// A failed lookup: the map, the name of the missing field, and the span of the expression.
 type Field = (Map, Text, Span);
@@ -21,7 +21,7 @@ pub(super) struct Absent {
     variables: NameMap<Option<Field>>,
     /// The offsets of the expressions already checked, so that one inside a loop is checked only
     /// once.
-    checked: NameMap<()>,
+    checked: NameSet,
 }
 
 impl Absent {
@@ -75,7 +75,7 @@ impl Runtime<'_> {
             return Ok(());
         };
         let place = alloc::format!("{}", span.end);
-        if self.absent.checked.insert(place.into(), ()).is_some() {
+        if !self.absent.checked.insert(place.into()) {
             return Ok(());
         }
         self.notice(Notice::Absent(&map, &name, Usage::Printed), span)

@@ -19,7 +19,7 @@ use crate::span::{Site, Source};
 use crate::text::address::has_scheme;
 use crate::text::folder::Folder;
 use crate::text::path;
-use crate::value::{NameMap, Value};
+use crate::value::{NameMap, NameSet, Value};
 use crate::yaml::{self, Limits, Node};
 
 /// A callback that adds a file or folder, by absolute path, to the upload. The error says why it
@@ -45,10 +45,10 @@ pub fn add_named_files(
 }
 
 /// The names in the code of a file of data, or of a manifest with its templates and children.
-pub(super) fn words(source: &Source, directory: &str, files: &dyn Files) -> NameMap<()> {
+pub(super) fn words(source: &Source, directory: &str, files: &dyn Files) -> NameSet {
     let add: &mut Add<'_> = &mut |_| Ok(());
     let mut walk = Walk::new(directory, files, add);
-    walk.words = Some(NameMap::default());
+    walk.words = Some(NameSet::default());
     // Only a file that every run needs can cause an error.
     let _ = walk.all(source, false);
     walk.words.unwrap_or_default()
@@ -83,10 +83,10 @@ struct Walk<'a, 'b> {
     /// All child manifests found so far, and whether every run applies them.
     seen: NameMap<bool>,
     /// The files and folders that were added whole.
-    added: NameMap<()>,
+    added: NameSet,
     unsent: Unsent,
     /// See [`Search::words`].
-    words: Option<NameMap<()>>,
+    words: Option<NameSet>,
 }
 
 /// The context in which a manifest mentions a path.
@@ -110,7 +110,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             add,
             waiting: Vec::new(),
             seen: NameMap::default(),
-            added: NameMap::default(),
+            added: NameSet::default(),
             unsent: Unsent::default(),
             words: None,
         }
@@ -394,7 +394,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             return Ok(self.has_all_of(&full));
         }
         let Err(error) = (self.add)(&full) else {
-            self.added.insert(full.into(), ());
+            self.added.insert(full.into());
             self.add_highest(written, at);
             return Ok(true);
         };
@@ -417,7 +417,7 @@ impl<'a, 'b> Walk<'a, 'b> {
     /// Whether `folder` is sent with all its files.
     fn has_all_of(&self, folder: &str) -> bool {
         let mut folders = core::iter::successors(Some(folder), |it| Some(it.rsplit_once('/')?.0));
-        self.is_in_top_folder(folder) || folders.any(|it| self.added.get(it).is_some())
+        self.is_in_top_folder(folder) || folders.any(|it| self.added.contains(it))
     }
 
     fn is_in_top_folder(&self, path: &str) -> bool {

@@ -17,7 +17,7 @@ use crate::render::variable_of;
 use crate::text::folder::Folder;
 use crate::text::functions::{Argument, Function};
 use crate::text::path;
-use crate::value::NameMap;
+use crate::value::NameSet;
 use crate::yaml::{Entry, Node};
 
 /// The paths in `Data` that a manifest can read. Each includes everything below it, so the empty
@@ -108,14 +108,14 @@ pub(super) struct Search<'a> {
     reads: Reads,
     folder: &'a Folder,
     files: &'a dyn Files,
-    seen: NameMap<()>,
+    seen: NameSet,
     /// Files and directories of templates that are yet to be searched.
     waiting: Vec<(String, Code)>,
     /// The file paths found so far, such as arguments of file functions. `None` if this search does
     /// not collect paths.
     paths: Option<Vec<(String, Use)>>,
     /// The names in all code so far, if they are collected: see [`add_words`].
-    pub(super) words: Option<NameMap<()>>,
+    pub(super) words: Option<NameSet>,
 }
 
 impl<'a> Search<'a> {
@@ -124,7 +124,7 @@ impl<'a> Search<'a> {
             reads: Reads::default(),
             folder,
             files,
-            seen: NameMap::default(),
+            seen: NameSet::default(),
             waiting: Vec::new(),
             paths: None,
             words: None,
@@ -250,11 +250,7 @@ impl<'a> Search<'a> {
     fn follow(&mut self, path: String, code: Code) {
         if self.seen.len() == MOST_FILES {
             self.reads.add_all();
-        } else if self
-            .seen
-            .insert(format!("{} {path}", code as u8).into(), ())
-            .is_none()
-        {
+        } else if self.seen.insert(format!("{} {path}", code as u8).into()) {
             self.waiting.push((path, code));
         }
     }
@@ -445,7 +441,7 @@ impl<'a> Search<'a> {
 
 /// Adds the names in `code`. A member of a variable is added only with that variable, as in
 /// `facts.rack`, and then so is its whole path.
-pub(super) fn add_words(code: &str, words: &mut NameMap<()>) {
+pub(super) fn add_words(code: &str, words: &mut NameSet) {
     // A `-` is a part of a name in `lookup`, and an operator elsewhere.
     for marks in [".?", ".?-"] {
         for path in code.split(|letter| !is_of_name(letter) && !marks.contains(letter)) {
@@ -456,13 +452,13 @@ pub(super) fn add_words(code: &str, words: &mut NameMap<()>) {
             if let [first, member, ..] = names[..]
                 && let Some(root) = variable_of(first)
             {
-                words.or_default(&[root, member].join("."));
+                words.add(&[root, member].join("."));
                 names[0] = root;
-                words.or_default(&names.join("."));
+                words.add(&names.join("."));
                 names.drain(..2);
             }
             for name in names {
-                words.or_default(name);
+                words.add(name);
             }
         }
     }

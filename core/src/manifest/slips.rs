@@ -143,8 +143,7 @@ fn is_read(slips: &Slips, name: &str, files: &dyn Files) -> bool {
         slips
             .words
             .get_or_init(|| paths::words(source, directory, files))
-            .get(name)
-            .is_some()
+            .contains(name)
     };
     slips
         .caller

@@ -18,7 +18,7 @@ use crate::error::Error;
 use crate::render::{Env, Severity, Shared, Slips, Suspect, Watch};
 use crate::span::Source;
 use crate::text::path;
-use crate::value::{Map, NameMap, Text, Value, merge};
+use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 use crate::yaml::{self, Entry, Node};
 
 /// Returns a manifest's final data, which reports to `slips` whenever a suspect is read. `given` is
@@ -122,16 +122,16 @@ impl<'a> Search<'a> {
                 (reads.into_iter()).find(|path| differ_at(&step.seen, &again.seen, path))
             };
             let of_levels = step.file.root().get("hierarchy").and_then(changed);
-            let mut done = NameMap::default();
+            let mut done = NameSet::default();
             for entry in entries(step.file) {
                 // Many overrides can have one key.
-                if done.get(&entry.key).is_some() {
+                if done.contains(&entry.key) {
                     continue;
                 }
                 let Some(cause) = changed(&entry.value).or_else(|| of_levels.clone()) else {
                     continue;
                 };
-                done.insert(entry.key.clone(), ());
+                done.insert(entry.key.clone());
                 let first = cause.first().and_then(|key| causes.get(key));
                 let cause = first.cloned().unwrap_or(cause);
                 for path in differences(&step.data, &again.data, &entry.key) {
@@ -220,9 +220,8 @@ impl<'a> Search<'a> {
         let files = self.steps.iter().rev();
         let files = files.map(|step| (step.file, &step.data, &*step.reads));
         for (file, data, reads) in [(self.manifest, self.own, &none)].into_iter().chain(files) {
-            let mut done = NameMap::default();
-            for entry in entries(file).filter(|entry| done.insert(entry.key.clone(), ()).is_none())
-            {
+            let mut done = NameSet::default();
+            for entry in entries(file).filter(|entry| done.insert(entry.key.clone())) {
                 for path in differences(theirs, data, &entry.key) {
                     let (meant, value) = (find(theirs, &path), find(data, &path));
                     // A file that reads the value extends it.

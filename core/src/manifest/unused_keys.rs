@@ -16,7 +16,7 @@ use crate::span::Source;
 use crate::text::folder::Folder;
 use crate::text::nearest::is_one_edit;
 use crate::text::path;
-use crate::value::{Map, NameMap, Value};
+use crate::value::{Map, NameSet, Value};
 use crate::yaml::{self, Entry, Limits, Node};
 
 /// Warns of the keys in a manifest and in its `files` that have no effect. `shared` has the keys that
@@ -254,9 +254,9 @@ impl KnownKeys {
 
     /// Adds some local manifests and all that they can apply, whatever their conditions are.
     fn add_roles(&mut self, mut waiting: Vec<String>, files: &dyn Files) {
-        let mut seen = NameMap::default();
+        let mut seen = NameSet::default();
         while let Some(path) = waiting.pop() {
-            if seen.len() == MOST || seen.insert(path::clean(&path).into(), ()).is_some() {
+            if seen.len() == MOST || !seen.insert(path::clean(&path).into()) {
                 continue;
             }
             let kind = files

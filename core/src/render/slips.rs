@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
-use crate::value::{NameMap, Text, Value};
+use crate::value::{NameMap, NameSet, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -101,7 +101,7 @@ pub(crate) struct Slips {
     /// The manifest and its directory.
     pub(crate) manifest: Option<(Source, String)>,
     /// The names in the code of the manifest, its templates and its children.
-    pub(crate) words: OnceCell<NameMap<()>>,
+    pub(crate) words: OnceCell<NameSet>,
     pub(crate) caller: Option<Rc<Self>>,
     /// Whether mistakes and warnings are errors. Plain warnings never are.
     pub(crate) is_strict: bool,

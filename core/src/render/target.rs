@@ -14,7 +14,7 @@ use super::{Env, Known, World};
 use crate::error::{Error, Result};
 use crate::text::path;
 use crate::text::secret::hide_credentials;
-use crate::value::{Map, NameMap, Value};
+use crate::value::{Map, NameSet, Value};
 
 /// What is known of the machine that a manifest is checked for.
 #[derive(Debug, Default)]
@@ -31,9 +31,9 @@ pub(crate) struct Target {
     /// Whether the target is this process, whose environment and files are known: see `strict`.
     pub(crate) is_local: bool,
     /// The names of the keys that a manifest declares without a value.
-    unset: RefCell<NameMap<()>>,
+    unset: RefCell<NameSet>,
     /// The full paths of files that were named relative to a manifest.
-    pub(crate) beside: RefCell<NameMap<()>>,
+    pub(crate) beside: RefCell<NameSet>,
     /// Whether the latest error was caused by information that only the target has.
     is_unknown: Cell<bool>,
 }
@@ -86,13 +86,13 @@ impl Target {
             if let Some(inner) = value.as_map() {
                 self.add_unset(inner);
             } else if matches!(value, Value::Null) || value.as_text() == Some("") {
-                self.unset.borrow_mut().insert(key.clone(), ());
+                self.unset.borrow_mut().insert(key.clone());
             }
         }
     }
 
     pub(super) fn add_beside(&self, full: &str) {
-        self.beside.borrow_mut().insert(full.into(), ());
+        self.beside.borrow_mut().insert(full.into());
     }
 
     /// Guesses a path in a user's home directory, since the local accounts say nothing about the
@@ -120,7 +120,7 @@ impl Target {
 
     /// Whether the target may have `name` even though a similar name exists here.
     pub(super) fn expects(&self, root: &str, name: &str) -> bool {
-        is_environment(root) || self.unset.borrow().get(name).is_some()
+        is_environment(root) || self.unset.borrow().contains(name)
     }
 }
 
@@ -209,7 +209,7 @@ impl Env<'_> {
     pub(crate) fn require_readable(&self, located: &str) -> Result<()> {
         self.world.has_looked.set(true);
         match &self.world.target {
-            Some(target) if target.beside.borrow().get(located).is_none() => {
+            Some(target) if !target.beside.borrow().contains(located) => {
                 self.require_machine(located)
             }
             _ => Ok(()),

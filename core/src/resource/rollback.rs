@@ -9,7 +9,7 @@ use super::undo::{Step, set_module};
 use super::{Known, Ready};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The state of an undo, which runs in two passes: over all steps in reverse order, then in the
 /// original order.
@@ -17,7 +17,7 @@ pub(crate) struct Passes {
     known: Known,
     services: Services,
     /// The kernel modules that the second pass has handled.
-    modules: NameMap<()>,
+    modules: NameSet,
     /// Whether the kernel's network configuration was saved and will be restored afterwards.
     pub(crate) is_network_saved: bool,
     /// The warnings of the steps so far.
@@ -40,7 +40,7 @@ impl Passes {
         Self {
             known: Known::default(),
             services,
-            modules: NameMap::default(),
+            modules: NameSet::default(),
             is_network_saved: false,
             warnings: Vec::new(),
         }
@@ -81,10 +81,14 @@ impl Passes {
             }
             // Use only the first step for each module, since only it recorded the state from before
             // the run.
-            Step::Module(name, was_loaded) => match self.modules.insert(name.as_str().into(), ()) {
-                None if *was_loaded => set_module(name, true, host),
-                _ => Ok(()),
-            },
+            Step::Module(name, was_loaded) => {
+                let is_first = self.modules.insert(name.as_str().into());
+                if is_first && *was_loaded {
+                    set_module(name, true, host)
+                } else {
+                    Ok(())
+                }
+            }
             Step::Service(before) => self
                 .services
                 .start(&before.name, Some(at), &self.known, host),

@@ -22,7 +22,7 @@ use crate::error::{Error, Result};
 use crate::names::{Fuel, NoFunctions};
 use crate::text::nearest::hint;
 use crate::text::region::{self, Position, Region};
-use crate::value::{NameMap, Text, Value};
+use crate::value::{NameMap, NameSet, Text, Value};
 use crate::yaml::{self, Node};
 
 /// A validated mesh record (`mesh.yaml`), with the modules that its machines run.
@@ -321,7 +321,7 @@ impl Mesh {
     /// Finds files that two facts of the same machine would write.
     fn conflicts(&self) -> Vec<Error> {
         let network = self.network();
-        let mut told = NameMap::default();
+        let mut told = NameSet::default();
         let mut faults = Vec::new();
         for machine in &self.record.machines {
             let mut owners: NameMap<(String, bool)> = NameMap::default();
@@ -345,7 +345,7 @@ impl Mesh {
                         "{first} and {id} both write {}: only one fact can own a whole file",
                         fact.path
                     );
-                    if told.insert(text.as_str().into(), ()).is_none() {
+                    if told.insert(text.as_str().into()) {
                         let text = format!("{text} (on {})", machine.name);
                         faults.push(Error::invalid(text).at(fact.site.clone()));
                     }

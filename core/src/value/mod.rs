@@ -13,6 +13,8 @@ pub use extent::Extent;
 pub use lazy::LazyMap;
 pub use list::List;
 pub use name_map::NameMap;
+#[doc(hidden)]
+pub use name_set::NameSet;
 pub use record::{Member, Shown};
 
 use crate::collect::CollectSmall;
@@ -26,6 +28,7 @@ mod list;
 pub mod lookup;
 pub mod merge;
 mod name_map;
+mod name_set;
 mod private;
 mod record;
 #[doc(hidden)]

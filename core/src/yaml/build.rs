@@ -17,7 +17,7 @@ use super::{Comment, Content, Document, Entry, Limits, Node, Placement, Style, T
 use crate::collect::CollectSmall;
 use crate::error::{Error, Kind, Result, YamlFault};
 use crate::span::{Source, Span};
-use crate::value::{NameMap, Text};
+use crate::value::{NameSet, Text};
 
 /// An open list or mapping.
 struct Frame {
@@ -425,14 +425,14 @@ impl<'a> Builder<'a> {
             self.entries.extend(entries.iter().cloned());
             return;
         }
-        let mut seen = NameMap::default();
+        let mut seen = NameSet::default();
         for entry in self.entries.get(base..).unwrap_or(&[]) {
-            seen.insert(entry.key.clone(), ());
+            seen.insert(entry.key.clone());
         }
         let one = core::slice::from_ref(source);
         for map in source.items().unwrap_or(one) {
             for entry in map.entries().unwrap_or(&[]) {
-                if seen.insert(entry.key.clone(), ()).is_none() {
+                if seen.insert(entry.key.clone()) {
                     self.entries.push(entry.clone());
                 }
             }

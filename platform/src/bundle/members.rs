@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use ccm_core::host::Files;
-use ccm_core::value::NameMap;
+use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 
 use super::ignore::{self, Ignored};
@@ -21,7 +21,7 @@ const PATTERNS: u64 = 64 << 10;
 
 /// The files that never belong to a site, under whatever name.
 #[derive(Default)]
-pub struct LeftOut(NameMap<()>);
+pub struct LeftOut(NameSet);
 
 impl LeftOut {
     /// Leaves out those of `paths` that exist.
@@ -38,7 +38,7 @@ impl LeftOut {
             .iter()
             .flatten()
         {
-            self.0.or_default(&Self::key(meta));
+            self.0.add(&Self::key(meta));
         }
     }
 
@@ -201,7 +201,7 @@ impl<'a> Filter<'a> {
 
     fn leaves_out(&self, path: &str, meta: &Metadata) -> bool {
         ignore::leaves_out(&self.ignored, &[&self.top, path].concat(), meta.is_dir())
-            || self.left_out.0.get(&LeftOut::key(meta)).is_some()
+            || self.left_out.0.contains(&LeftOut::key(meta))
     }
 
     /// Adds the paths below a folder that a pattern leaves out to `found`.

@@ -13,7 +13,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::text::address::PARTLY_SENT;
-use ccm_core::value::NameMap;
+use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 
 use super::index::is_path;
@@ -30,7 +30,7 @@ pub(super) struct Modes {
     /// The mode of each folder, and of each file that keeps its mode.
     modes: NameMap<u32>,
     /// The folders that are not empty.
-    filled: NameMap<()>,
+    filled: NameSet,
 }
 
 impl Modes {
@@ -38,7 +38,7 @@ impl Modes {
         Self {
             usual: of_manifest & 0o644,
             modes: NameMap::default(),
-            filled: NameMap::default(),
+            filled: NameSet::default(),
         }
     }
 
@@ -68,7 +68,7 @@ impl Modes {
 
     fn add_parents(&mut self, path: &str) {
         for (end, _) in path.match_indices('/') {
-            self.filled.or_default(&path[..=end]);
+            self.filled.add(&path[..=end]);
             self.add_partial(&path[..=end]);
         }
     }
@@ -83,7 +83,7 @@ impl Modes {
     pub(super) fn text(&self) -> Result<String> {
         let mut lines = Vec::new();
         for (name, mode) in self.modes.iter() {
-            if *mode != 0o755 || self.filled.get(name).is_none() {
+            if *mode != 0o755 || !self.filled.contains(name) {
                 let line = format!("{mode:04o} {name}");
                 parse(&line)?;
                 lines.push(line + "\n");

@@ -6,7 +6,7 @@ use std::os::fd::OwnedFd;
 
 use ccm_core::Result;
 use ccm_core::host::{Attributes, Modeless};
-use ccm_core::value::NameMap;
+use ccm_core::value::{NameMap, NameSet};
 
 use super::attributes::{self, Inode, Rights};
 use super::remove;
@@ -16,7 +16,7 @@ use crate::os::wide::{fstat, stat};
 #[derive(Default)]
 pub(crate) struct Learned {
     /// The directories already cleared of temporary files from killed runs.
-    clean: RefCell<NameMap<()>>,
+    clean: RefCell<NameSet>,
     /// File systems that store neither owners nor modes, and whether that has been reported.
     modeless: RefCell<NameMap<bool>>,
 }
@@ -28,8 +28,7 @@ impl Learned {
         let is_new = self
             .clean
             .borrow_mut()
-            .insert(format!("{} {}", status.st_dev, status.st_ino).into(), ())
-            .is_none();
+            .insert(format!("{} {}", status.st_dev, status.st_ino).into());
         if is_new {
             // If this fails, a later run tries again.
             let _ = remove::leftovers(directory);

@@ -11,7 +11,7 @@ use ccm_core::roster::Mesh;
 use ccm_core::roster::wireguard::Network;
 use ccm_core::span::Source;
 use ccm_core::text::path;
-use ccm_core::value::{Map, NameMap};
+use ccm_core::value::{Map, NameMap, NameSet};
 use ccm_core::{Error, Result};
 use ccm_platform::source::encrypted::load_overlay;
 use ccm_platform::{Linux, facts};
@@ -113,7 +113,7 @@ impl<'a> Checker<'a> {
     pub(super) fn passes(&self, nodes: &[&str], further: &Further<'_>) -> bool {
         let console = self.console;
         let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
-        let mut shown = NameMap::default();
+        let mut shown = NameSet::default();
         for node in nodes.iter().copied() {
             let mut check = Check::with_unknown_data();
             let mut warnings = self
@@ -196,10 +196,10 @@ impl<'a> Checker<'a> {
 }
 
 /// Prints the warnings of a machine, except those that were `shown` for another machine.
-pub(super) fn warn_once(warnings: &[Error], shown: &mut NameMap<()>, console: &Console) {
+pub(super) fn warn_once(warnings: &[Error], shown: &mut NameSet, console: &Console) {
     for warning in warnings {
         let text = without_machine(warning, console);
-        if shown.insert(text.into(), ()).is_none() {
+        if shown.insert(text.into()) {
             problem::warn(console, warning);
         }
     }

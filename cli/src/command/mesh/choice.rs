@@ -3,12 +3,12 @@
 use ccm_core::collect::CollectSmall;
 use ccm_core::roster::Record;
 use ccm_core::text::nearest::hint;
-use ccm_core::value::NameMap;
+use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 
 /// Returns the machines selected by `--only` (by default all), sorted by name.
 pub(super) fn selected<'m>(only: &[String], record: &'m Record) -> Result<Vec<&'m str>> {
-    let mut named = NameMap::default();
+    let mut named = NameSet::default();
     for name in only.iter().flat_map(|names| names.split(',')) {
         let name = name.trim();
         if record.machine(name).is_none() {
@@ -16,9 +16,9 @@ pub(super) fn selected<'m>(only: &[String], record: &'m Record) -> Result<Vec<&'
             let text = format!("--only: the record has no machine {name:?}{near}");
             return Err(Error::invalid(text));
         }
-        named.insert(name.into(), ());
+        named.insert(name.into());
     }
-    let is_selected = |name: &&str| named.is_empty() || named.get(name).is_some();
+    let is_selected = |name: &&str| named.is_empty() || named.contains(name);
     Ok(record.names().filter(is_selected).collect_small())
 }
 

@@ -19,7 +19,7 @@ use ccm_core::agent::fleet::{self, Status, revision};
 use ccm_core::collect::CollectSmall;
 use ccm_core::span::Source;
 use ccm_core::text::diff;
-use ccm_core::value::NameMap;
+use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{self, Contents, SecretKey};
@@ -203,13 +203,13 @@ impl<'a> Publisher<'a> {
     /// Finds the machines that are being reverted to the revision named in their last report. Such
     /// a report is stale: the machine may have applied another revision since, and crashed before
     /// reporting it. Signed manifests never repeat a revision.
-    pub(super) fn returning(&self, items: &[Item<'_>]) -> Result<NameMap<()>> {
+    pub(super) fn returning(&self, items: &[Item<'_>]) -> Result<NameSet> {
         let is_replaced = |item: &&Item<'_>| {
             let stored = self.objects.get(&item.name);
             self.key.is_none() && stored.is_some() && !item.is_in(stored)
         };
         let mut replaced = items.iter().filter(is_replaced).peekable();
-        let mut returning = NameMap::default();
+        let mut returning = NameSet::default();
         if replaced.peek().is_none() {
             return Ok(returning);
         }
@@ -218,7 +218,7 @@ impl<'a> Publisher<'a> {
             let report = reports.get(&fleet::key(item.node));
             let status = report.and_then(|report| Status::decode(&report.content).ok());
             if status.is_some_and(|status| status.seen.as_ref() == Some(&*item.revision.borrow())) {
-                returning.insert(item.node.into(), ());
+                returning.insert(item.node.into());
             }
         }
         Ok(returning)

@@ -3,7 +3,7 @@
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::agent::fleet;
 use ccm_core::roster::Record;
-use ccm_core::value::NameMap;
+use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{Contents, SecretKey, key_text};
@@ -210,7 +210,7 @@ impl Publish {
         console: &Console,
     ) -> Result<Vec<Item<'m>>> {
         let mut items = Vec::with_capacity(nodes.len());
-        let mut shown = NameMap::default();
+        let mut shown = NameSet::default();
         for node in nodes {
             let publication = read(node)?;
             // The check prints these warnings itself.
@@ -248,10 +248,10 @@ impl Publish {
             Some(Err(error)) if stages.is_some() => return Err(error),
             // Ignore unreadable reports if the roll-out is not staged, so that a user without
             // access to them can still publish.
-            Some(Err(_)) | None => NameMap::default(),
+            Some(Err(_)) | None => NameSet::default(),
         };
         let publish = |item: &Item<'_>| {
-            if returning.get(item.node).is_some() {
+            if returning.contains(item.node) {
                 publisher.buckets.remove_report(&fleet::key(item.node))?;
             }
             if item.is_new {

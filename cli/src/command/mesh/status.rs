@@ -9,7 +9,7 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Clock, Processes};
 use ccm_core::text::time::duration;
 use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, NameMap, Value};
+use ccm_core::value::{Map, NameSet, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 
@@ -117,11 +117,11 @@ impl Status {
         }
         let reports = buckets.reports(&[])?.ok_or_else(|| no_reports(bucket))?;
         let mut rows = Vec::with_capacity(machines.len());
-        let mut known = NameMap::default();
+        let mut known = NameSet::default();
         for (node, object) in machines {
             let key = fleet::key(node);
             let report = reports.get(&key);
-            known.insert(key.into(), ());
+            known.insert(key.into());
             let report = report.map(|report| (&*report.content, report.age));
             rows.push(Row {
                 name: printable(node),
@@ -133,7 +133,7 @@ impl Status {
         }
         note_versions(&mut rows);
         let mut unknown = Vec::new();
-        for (key, report) in reports.iter().filter(|(key, _)| known.get(key).is_none()) {
+        for (key, report) in reports.iter().filter(|(key, _)| !known.contains(key)) {
             // Ignore old reports, because the last report of a removed machine stays in the bucket
             // forever.
             let verdict = Verdict::of("", Some((&report.content, report.age)), max_age);

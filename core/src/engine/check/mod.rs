@@ -29,7 +29,7 @@ use crate::resource::property::read::Reading;
 use crate::resource::{Planned, Ready, offer};
 use crate::span::{Site, Span};
 use crate::text::address::has_scheme;
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 use crate::yaml::{self, Limits};
 use listing::{Listener, NoListener};
 #[doc(hidden)]
@@ -44,7 +44,7 @@ pub struct Check {
     /// How many machines were checked.
     machines: usize,
     /// Warnings about things that work, but are probably unintended.
-    warnings: NameMap<()>,
+    warnings: NameSet,
     /// Whether the machines may receive external data that this check cannot see.
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
@@ -54,7 +54,7 @@ pub struct Check {
     /// The top manifest, if the run has parsed it already.
     parsed: Option<yaml::Document>,
     /// The full paths of the files that the latest machine has named by relative paths.
-    beside: NameMap<()>,
+    beside: NameSet,
 }
 
 /// A mistake, or something that could not be checked.
@@ -131,7 +131,7 @@ impl Check {
     /// The files that the latest machine has named by relative paths.
     #[doc(hidden)]
     pub fn files(&self) -> impl Iterator<Item = &str> {
-        self.beside.iter().map(|(path, ())| &**path)
+        self.beside.iter().map(|path| &**path)
     }
 
     /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
@@ -165,13 +165,13 @@ impl Check {
     /// Warnings about things that work, but are probably unintended.
     #[doc(hidden)]
     pub fn warnings(&self) -> impl Iterator<Item = &str> {
-        self.warnings.iter().map(|(text, ())| &**text)
+        self.warnings.iter().map(|text| &**text)
     }
 
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
         if is_mistake && (error.is_plain() || error.is_warning() && !self.is_strict) {
-            self.warnings.insert(error.to_string().into(), ());
+            self.warnings.insert(error.to_string().into());
             return;
         }
         if self.lacks_secrets && !is_mistake {

@@ -73,7 +73,7 @@ impl Pending {
         let others = self
             .others
             .iter()
-            .flat_map(|(_, changes)| wildcard::matching(changes, pattern));
+            .flat_map(|(_, changes)| wildcard::matching_keys(changes, pattern));
         let mut found: BTreeSet<Text> = others.cloned().collect_small();
         if let Some(open) = self.open.get(depth) {
             found.extend(self.index.matching(&open.application, pattern, true));

@@ -51,7 +51,7 @@ use crate::host::{Files, Host};
 use crate::resource::{Common, Identity, Planned, Ready, Reference, Type, contents};
 use crate::roster::aliases_of;
 use crate::text::secret::{Secrets, hide_user_info};
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// The changes that some subscriber has not handled yet. Resources are identified by `type#name` or
 /// `type#alias`.
@@ -63,7 +63,7 @@ pub(super) struct Pending {
     /// Whether this is a run with `--root`.
     is_image: bool,
     /// The texts in all records that start with a route.
-    stored_routes: NameMap<()>,
+    stored_routes: NameSet,
     /// The stored name of each resource that has a secret in its name.
     stored_names: NameMap<Text>,
     /// The stored names whose changes were copied to the real names of resources.
@@ -222,7 +222,7 @@ impl Pending {
                 self.numbered = Some(Numbered::default());
             }
             for route in changes.iter().flat_map(|(_, due)| due.routes()) {
-                self.stored_routes.or_default(route);
+                self.stored_routes.add(route);
             }
         }
         self.index = Index::of(&self.left);

@@ -6,11 +6,11 @@
 use alloc::format;
 
 use crate::resource::Planned;
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// For each `type#name`, the identities of the subscribers so far.
 #[derive(Debug, Default)]
-pub(super) struct Numbered(NameMap<NameMap<()>>);
+pub(super) struct Numbered(NameMap<NameSet>);
 
 impl Numbered {
     /// Registers the subscriber `resource`, and returns its old-style name, such as `exec#name
@@ -18,7 +18,7 @@ impl Numbered {
     pub(super) fn next(&mut self, resource: &Planned) -> Text {
         let (id, identity) = (resource.id(), resource.subscriber_identity());
         let different = self.0.or_default(&id);
-        different.or_default(&identity);
+        different.add(&identity);
         match different.index_of(&identity) {
             Some(index @ 1..) => format!("{id} ({})", index + 1).into(),
             _ => id.into(),

@@ -21,7 +21,7 @@ use crate::collect::CollectSmall;
 use crate::engine::{Plan, wildcard};
 use crate::resource::Planned;
 use crate::text::secret::{Secrets, hide_credentials};
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// The origin of a change that may have happened in any manifest of the run.
 pub(super) const ANYWHERE: &str = "*";
@@ -103,7 +103,7 @@ pub(super) struct Index {
     /// Maps each stored route to the resource names whose records mention that route.
     stored: NameMap<Vec<Text>>,
     /// The changed resource names within each started manifest, keyed by its route or its role.
-    within: NameMap<NameMap<()>>,
+    within: NameMap<NameSet>,
 }
 
 impl Index {
@@ -141,7 +141,7 @@ impl Index {
     }
 
     fn add(&mut self, route: &str, name: &Text) {
-        self.within.or_default(route).insert(name.clone(), ());
+        self.within.or_default(route).insert(name.clone());
     }
 
     /// Checks the stored routes against a manifest that is starting, and widens those that no
@@ -193,7 +193,7 @@ impl Index {
 
     /// Whether the resource `name` may have changed within `scope` in an earlier run.
     pub(super) fn has(&self, scope: &Application, name: &str) -> bool {
-        self.lists(scope, true).any(|it| it.get(name).is_some())
+        self.lists(scope, true).any(|names| names.contains(name))
     }
 
     /// The names that match `pattern` and changed within `scope`. `or_anywhere` also includes
@@ -211,7 +211,7 @@ impl Index {
             .collect_small()
     }
 
-    fn lists(&self, scope: &Application, or_anywhere: bool) -> impl Iterator<Item = &NameMap<()>> {
+    fn lists(&self, scope: &Application, or_anywhere: bool) -> impl Iterator<Item = &NameSet> {
         let mut routes = Vec::from([&*scope.route, EVERYWHERE]);
         routes.extend(or_anywhere.then_some(ANYWHERE));
         routes.extend(scope.with_callers().map(|it| &*it.role));

@@ -17,7 +17,7 @@ use super::route::Application;
 use crate::collect::CollectSmall;
 use crate::resource::Planned;
 use crate::text::secret::Secrets;
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// A resource with `subscribe`.
 #[derive(Debug)]
@@ -167,7 +167,7 @@ pub(super) fn suffixes(all: &[&Planned]) -> Vec<String> {
     for resource in all.iter().filter(|it| it.kind.behaviour.is_command) {
         *counts.or_default(&resource.id()) += 1;
     }
-    let mut alike = NameMap::<NameMap<()>>::default();
+    let mut alike = NameMap::<NameSet>::default();
     let suffix_of = |resource: &&Planned| {
         if counts.get(&resource.id()).is_none_or(|count| *count == 1) {
             return String::new();
@@ -176,7 +176,7 @@ pub(super) fn suffixes(all: &[&Planned]) -> Vec<String> {
         let alike =
             alike.or_default(&(resource.id() + &resource.command_digest(&Secrets::default())));
         let identity = resource.subscriber_identity();
-        alike.or_default(&identity);
+        alike.add(&identity);
         suffix(resource, alike.index_of(&identity).unwrap_or_default())
     };
     all.iter().map(suffix_of).collect_small()

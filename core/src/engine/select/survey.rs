@@ -19,7 +19,7 @@ use crate::resource::Planned;
 use crate::text::nearest::hint;
 use crate::text::path;
 use crate::text::secret::hide_credentials;
-use crate::value::{NameMap, Text};
+use crate::value::{NameSet, Text};
 
 /// What becomes of an `apply` that is not selected itself.
 #[derive(Debug)]
@@ -52,7 +52,7 @@ struct Survey<'a> {
     /// Why the first unreadable manifest cannot be read.
     fault: Option<Error>,
     /// The short names of the roles, for a hint.
-    roles: NameMap<()>,
+    roles: NameSet,
 }
 
 impl Stage<'_> {
@@ -109,7 +109,7 @@ impl<'a> Survey<'a> {
             reads_skipped: false,
             size: 0,
             fault: None,
-            roles: NameMap::default(),
+            roles: NameSet::default(),
         }
     }
 
@@ -153,7 +153,7 @@ impl<'a> Survey<'a> {
         let (name, env) = (&apply.common.name, parent.env(&*stage.host));
         if self.reads_skipped {
             let shown = hide_credentials(name);
-            self.roles.or_default(path::name(pattern::role(&shown)));
+            self.roles.add(path::name(pattern::role(&shown)));
         }
         let outlook = announce::outlook(apply, &env);
         let is_skipped = is_in_skipped || outlook != Outlook::MayRun;
@@ -198,7 +198,7 @@ impl<'a> Survey<'a> {
         if let Some(fault) = self.fault {
             return Err(fault.doing(text + " that can be read"));
         }
-        let near = hint(reference, self.roles.keys().map(|role| &**role));
+        let near = hint(reference, self.roles.iter().map(|role| &**role));
         if near.is_empty() {
             let advice = "name a role by the end of its path, or resources by TYPE#NAME, each \
                           with its own --select";

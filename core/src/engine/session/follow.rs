@@ -17,7 +17,7 @@ use crate::host::Files;
 use crate::resource::{Identity, Planned, Ready, Reference, contents};
 use crate::roster::aliases_of;
 use crate::text::secret::hide_credentials;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// Whether a resource must be refreshed because of its subscriptions.
 #[derive(PartialEq, Eq)]
@@ -99,9 +99,7 @@ impl Session {
                 self.history_at(depth),
                 self.pending.left_matching(pattern, depth),
             );
-            let due = due
-                .iter()
-                .filter(|name| history.notable.get(name).is_none());
+            let due = due.iter().filter(|name| !history.notable.contains(name));
             let names = wildcard::matching(&history.notable, pattern).chain(due);
             let names = names.filter(|name| pattern.ends_with("/*") || !contents::is_name(name));
             let found = names.filter_map(|name| Reference::parse(name.clone()));
@@ -258,7 +256,7 @@ impl Session {
         let mut changed =
             self.unreadable.is_some() && written.iter().any(|it| self.is_wildcard(it));
         let (followed, mut has_failed) = (self.followed(subscriber, is_dry), false);
-        let (mut events, mut causes) = (NameMap::default(), Vec::new());
+        let (mut events, mut causes) = (NameSet::default(), Vec::new());
         for (reference, history, turn) in &followed {
             changed |= self.is_awaited(reference, is_dry)
                 || self.has_changed_since(reference, history, *turn)?;
@@ -266,7 +264,7 @@ impl Session {
             has_failed |= past.is_some_and(|past| !past.is_met());
             // Count each event once: a `*` can match the name and the alias of one resource.
             if let Some(change) = past.and_then(|past| past.change_since(*turn))
-                && events.insert(format!("{change}").into(), ()).is_none()
+                && events.insert(format!("{change}").into())
             {
                 causes.push(hide_credentials(reference.as_str()).into_owned());
             }

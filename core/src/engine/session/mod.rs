@@ -36,7 +36,7 @@ use crate::resource::{Identity, Known, Reference, contents};
 use crate::span::Source;
 use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
-use crate::value::{NameMap, Value};
+use crate::value::{NameSet, Value};
 
 pub(super) use follow::Refresh;
 pub(super) use scope::Names;
@@ -78,7 +78,7 @@ pub struct Session {
     /// Whether the user was told that health checks and registrations are left out.
     pub(super) has_left_out: bool,
     /// The warnings about manifests that were shown.
-    pub(super) warned: NameMap<()>,
+    pub(super) warned: NameSet,
     /// The `apply` resources that enclose the current resource, the outermost first.
     pub(super) callers: Vec<Caller>,
     /// The index of the current resource in its manifest.

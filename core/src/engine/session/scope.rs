@@ -17,7 +17,7 @@ use crate::engine::wildcard;
 use crate::resource::{Common, Identity, Ready, Reference, Type};
 use crate::roster::aliases_of;
 use crate::text::secret::{hide_credentials, hide_user_info};
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, NameSet, Text};
 
 /// A child manifest that is running.
 #[derive(Debug, Default)]
@@ -35,21 +35,21 @@ pub(super) struct Scope {
 /// The `type#name` and `type#alias` of some resources, sorted for wildcard searches.
 #[derive(Debug, Default)]
 pub(in crate::engine) struct Names {
-    names: NameMap<()>,
-    aliases: NameMap<()>,
+    names: NameSet,
+    aliases: NameSet,
 }
 
 impl Names {
     pub(in crate::engine) fn add(&mut self, kind: &str, name: &str, alias: Option<&str>) {
-        self.names.or_default(&[kind, "#", name].concat());
+        self.names.add(&[kind, "#", name].concat());
         for alias in aliases_of(alias) {
-            self.aliases.or_default(&[kind, "#", alias].concat());
+            self.aliases.add(&[kind, "#", alias].concat());
         }
     }
 
     /// Whether a resource has exactly this name or alias.
     pub(super) fn has(&self, name: &str) -> bool {
-        self.names.get(name).or(self.aliases.get(name)).is_some()
+        self.names.contains(name) || self.aliases.contains(name)
     }
 }
 
@@ -67,7 +67,7 @@ impl Session {
         let qualified = |name: &Text| Text::from([&record.kind, "#", name].concat());
         let id = qualified(&record.name);
         let is_repeated = !record.outcome.skipped
-            && self.history.notable.get(&id).is_some()
+            && self.history.notable.contains(&id)
             && identity().whole_file.is_some();
         for scope in &mut self.scopes {
             scope.history.add(record, is_dry, identity);
@@ -179,11 +179,11 @@ impl Session {
             };
             let outside = wildcard::matching(&self.history.notable, to.as_str());
             let outside = outside.take(if is_own { 0 } else { COMPARED });
-            let repeated = wildcard::matching(&scope.repeated, to.as_str()).take(COMPARED);
+            let repeated = wildcard::matching_keys(&scope.repeated, to.as_str()).take(COMPARED);
             let repeated = repeated.filter_map(|name| scope.repeated.get(name));
             let name = outside.chain(repeated).find(|name| {
                 let past = self.history.named(name).filter(|past| past.is_name);
-                scope.history.notable.get(name).is_none()
+                !scope.history.notable.contains(name)
                     && past.and_then(|past| past.change_since(None)) > refreshed()
             })?;
             Some(format!(

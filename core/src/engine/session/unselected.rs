@@ -29,7 +29,7 @@ impl Session {
             let name = Text::from([kind.name, "#", &hide_user_info(name)].concat());
             for depth in 0..=self.depth() {
                 let history = self.history_at_mut(depth);
-                history.unselected.insert(name.clone(), ());
+                history.unselected.insert(name.clone());
             }
         }
     }
@@ -50,9 +50,7 @@ impl Session {
         let name = if self.is_wildcard(written) {
             wildcard::matching(all, &pattern).find(is_missing)
         } else {
-            all.get_full(&pattern)
-                .map(|found| found.0)
-                .filter(is_missing)
+            all.get(&pattern).filter(is_missing)
         };
         Reference::parse(name?.clone())
     }
@@ -89,7 +87,7 @@ impl Session {
     fn has_run_in_role(&self, name: &str) -> bool {
         let mut scopes = self.scopes.iter().rev();
         let nearest = scopes.find(|scope| self.held.has(name) || scope.names.has(name));
-        nearest.is_some_and(|scope| scope.history.unselected.get(name).is_none())
+        nearest.is_some_and(|scope| !scope.history.unselected.contains(name))
     }
 
     /// Whether a resource that `subscriber` subscribes to has changed in this run, or would have.

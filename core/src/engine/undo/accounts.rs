@@ -19,7 +19,7 @@ impl Changes {
     pub fn edited_accounts(&self, host: &dyn Host) -> Vec<&'static str> {
         let mut paths = Vec::new();
         for (path, digest) in self.edited_fields(host) {
-            if self.own_edits.get(&digest).is_none() && !paths.contains(&path) {
+            if !self.own_edits.contains(&digest) && !paths.contains(&path) {
                 paths.push(path);
             }
         }

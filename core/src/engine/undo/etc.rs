@@ -11,7 +11,7 @@ use crate::resource::access;
 use crate::resource::system::accounts::Lines;
 use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::Step;
-use crate::value::{Map, NameMap, Value};
+use crate::value::{Map, NameSet, Value};
 
 /// The effect of a command on `/etc`.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -134,9 +134,9 @@ impl Changes {
     /// their command stays.
     pub(super) fn name_exceptions(&self, errors: &mut Vec<Error>, warnings: &mut Vec<String>) {
         // A file that an earlier change has saved does come back.
-        let mut known = NameMap::default();
+        let mut known = NameSet::default();
         for change in &self.all {
-            let mut is_first = |path: &&String| known.insert(path.as_str().into(), ()).is_none();
+            let mut is_first = |path: &&String| known.insert(path.as_str().into());
             for path in change.in_use.iter().filter(&mut is_first) {
                 warnings.push(LeftOut::InUse.message(path));
             }

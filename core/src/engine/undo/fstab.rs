@@ -11,7 +11,7 @@ use crate::resource::system::fstab::FSTAB;
 use crate::resource::system::{command, disk, real_path};
 use crate::text::lines;
 use crate::text::mount_table::Entry;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 impl Changes {
     /// Why the trial must fail, if the next boot would wait for a device that does not exist.
@@ -28,17 +28,17 @@ impl Changes {
         if old.is_none() && !self.all.iter().any(|change| change.writes_fstab) {
             return None;
         }
-        let mut accepted = NameMap::<()>::default();
+        let mut accepted = NameSet::default();
         for device in awaited(&old.unwrap_or_default()) {
-            accepted.or_default(&device);
+            accepted.add(&device);
         }
         for line in lines::split(&host.read("/etc/crypttab", LARGEST).unwrap_or_default()) {
             if let Some(name) = lines::text(line).split_whitespace().next() {
-                accepted.or_default(&format!("/dev/mapper/{name}"));
+                accepted.add(&format!("/dev/mapper/{name}"));
             }
         }
         let mut devices = awaited(&host.read(&real, LARGEST).ok()?).into_iter();
-        let device = devices.find(|name| accepted.get(name).is_none() && is_missing(name, host))?;
+        let device = devices.find(|name| !accepted.contains(name) && is_missing(name, host))?;
         Some(format!(
             "a new line of {FSTAB} needs the device {device}, which does not exist, so the next \
              boot may stop. Correct the line, or give it the option `nofail`"

@@ -41,7 +41,7 @@ use crate::resource::rollback::Passes;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::undo::Step;
 use crate::roster::wireguard;
-use crate::value::{NameMap, Value};
+use crate::value::{NameMap, NameSet, Value};
 
 #[doc(hidden)]
 pub use crate::resource::access::is_for_login;
@@ -140,7 +140,7 @@ pub struct Changes {
     /// The key files of the login that has started the trial.
     keys: Vec<String>,
     /// The digests of the account fields that the run has edited outside its account resources.
-    own_edits: NameMap<()>,
+    own_edits: NameSet,
     /// Whether the run has changed the WireGuard file of a mesh.
     has_tunnel: bool,
 }
@@ -182,7 +182,7 @@ impl Changes {
             }
             changes.keys.extend(entry.texts("keys"));
             for digest in entry.texts(accounts::OWN_EDITS) {
-                changes.own_edits.or_default(&digest);
+                changes.own_edits.add(&digest);
             }
             if entry.get("servers").is_some() {
                 changes.servers.get_or_insert(entry.texts("servers"));
@@ -223,8 +223,8 @@ impl Changes {
         }
         let has_effect = |at: &usize| changes.all.get(*at).is_some_and(|it| !it.is_cancelled);
         let changed = names.iter().filter(|(_, all)| all.iter().any(has_effect));
-        let changed: NameMap<()> = changed.map(|(name, _)| (name.clone(), ())).collect();
-        changes.has_tunnel = changed.get(wireguard::REFERENCE).is_some();
+        let changed: NameSet = changed.map(|(name, _)| name.clone()).collect();
+        changes.has_tunnel = changed.contains(wireguard::REFERENCE);
         let has_changed = |pattern: &String| wildcard::matching(&changed, pattern).next().is_some();
         for entry in subscribers {
             let latest = entry.text("place").and_then(|it| narrowed.get(it));

@@ -8,7 +8,7 @@ use alloc::string::String;
 use crate::engine::wildcard;
 use crate::host::Host;
 use crate::resource::{Extent, Ready, Writes};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// Tracks which resources manage only files that this run created.
 #[derive(Debug, Default)]
@@ -16,7 +16,7 @@ pub(super) struct NewFiles {
     /// The age of each resource's files, by `type#name` and `type#alias`.
     resources: NameMap<Age>,
     /// The paths that did not exist before a resource that manages them was applied.
-    missing: NameMap<()>,
+    missing: NameSet,
 }
 
 /// Whether the files of some resources existed before the run. Combining two ages gives the
@@ -64,9 +64,9 @@ impl NewFiles {
     fn age(&mut self, resource: &Ready, writes: &Writes, host: &dyn Host) -> Age {
         let mut is_new = |path: &str| {
             if matches!(host.stat(path), Ok(None)) {
-                self.missing.insert(path.into(), ());
+                self.missing.insert(path.into());
             }
-            self.missing.get(path).is_some()
+            self.missing.contains(path)
         };
         // The files in an archive are not known. The file that `creates` names represents them all.
         if writes.iter().any(|(_, extent)| extent == Extent::Unpacked)
@@ -86,7 +86,7 @@ impl NewFiles {
     /// age is `Age::Old`.
     pub(super) fn are_all(&self, references: &[String]) -> bool {
         let age = |pattern: &String| {
-            let names = wildcard::matching(&self.resources, pattern);
+            let names = wildcard::matching_keys(&self.resources, pattern);
             names
                 .filter_map(|name| self.resources.get(name))
                 .max()

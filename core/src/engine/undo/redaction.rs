@@ -10,14 +10,14 @@ use super::{Changes, SavedContent, Stored, files, texts};
 use crate::host::Host;
 use crate::resource::diff::{LARGEST, Side, is_private_file};
 use crate::text::secret::{REDACTED, Secrets};
-use crate::value::{Map, NameMap, Value};
+use crate::value::{Map, NameSet, Value};
 
 /// What the diff of an undo must not show.
 #[derive(Debug, Default)]
 pub struct Redaction {
     secrets: Secrets,
     /// The files and directories that were private before or after the run.
-    private: NameMap<()>,
+    private: NameSet,
     /// Whether the run had secrets, and ended before it could store them.
     hides_all: bool,
 }
@@ -35,7 +35,7 @@ impl Changes {
         if secrets.is_empty() {
             return None;
         }
-        let (mut found, mut seen, mut private) = (Vec::new(), NameMap::default(), Vec::new());
+        let (mut found, mut seen, mut private) = (Vec::new(), NameSet::default(), Vec::new());
         for (path, at) in self.all.iter().flat_map(|change| &change.paths) {
             let Some(at) = *at else { continue };
             let mut bytes = Vec::from(path.as_bytes());
@@ -46,7 +46,7 @@ impl Changes {
             }
             bytes.extend(saved(at, LARGEST).unwrap_or_default());
             for secret in secrets.found_in(&String::from_utf8_lossy(&bytes)) {
-                if seen.insert(secret.into(), ()).is_none() {
+                if seen.insert(secret.into()) {
                     found.push(secret.into());
                 }
             }
@@ -69,13 +69,13 @@ impl Redaction {
             let secrets = entry.list("secrets").iter().filter_map(Value::as_text);
             redaction.secrets.add_all(&Vec::from_iter(secrets));
             for path in entry.texts("private_files") {
-                redaction.private.or_default(&path);
+                redaction.private.add(&path);
             }
             if entry.text("kind") == Some("directory")
                 && entry.number("mode").is_some_and(|mode| mode & 0o001 == 0)
                 && let Some(path) = entry.text("path")
             {
-                redaction.private.or_default(&[path, "/"].concat());
+                redaction.private.add(&[path, "/"].concat());
             }
         }
         redaction
@@ -92,7 +92,7 @@ impl Redaction {
         let is_private = |path: &str| {
             let above = path.match_indices('/').map(|(end, _)| &path[..=end]);
             let mut paths = above.chain([path]);
-            self.hides_all || paths.any(|path| self.private.get(path).is_some())
+            self.hides_all || paths.any(|path| self.private.contains(path))
         };
         let diff = files::compare(entry, content, host).into_text_without(&is_private);
         let hidden = self.secrets.hide(&diff);

@@ -13,7 +13,7 @@ use crate::resource::access;
 use crate::resource::rollback::Passes;
 use crate::resource::system::command;
 use crate::resource::undo::Step;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The result of an undo.
 #[derive(Debug, Default)]
@@ -243,10 +243,10 @@ fn left_alone(network: &Snapshot, host: &dyn Host) -> impl Iterator<Item = Strin
 
 /// An error for each resource whose change cannot be undone.
 fn irreversible(changes: &[Change]) -> Vec<Error> {
-    let (mut errors, mut named) = (Vec::new(), NameMap::default());
+    let (mut errors, mut named) = (Vec::new(), NameSet::default());
     for change in changes {
         if let Some(reason) = &change.irreversible
-            && named.insert(change.resource.as_str().into(), ()).is_none()
+            && named.insert(change.resource.as_str().into())
         {
             let text = format!("{} stays: {reason}", change.resource);
             errors.push(Error::invalid(text));

@@ -62,7 +62,7 @@ impl Uses {
             .retain(|it| access::needs_reading(it, undo.keeps_content));
         let mut follows = Vec::new();
         for reference in subscriptions {
-            for name in wildcard::matching(&self.named, reference) {
+            for name in wildcard::matching_keys(&self.named, reference) {
                 follows.extend_from_slice(self.named.get(name).map_or(&[], Vec::as_slice));
             }
         }

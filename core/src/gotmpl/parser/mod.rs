@@ -15,7 +15,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::Signature;
 use crate::span::{Source, Span};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 mod pipeline;
 
@@ -82,7 +82,7 @@ struct Parser<'t> {
     variables: Vec<Box<str>>,
     scopes: Scopes<()>,
     /// The index of each name in `definitions`.
-    defined: NameMap<()>,
+    defined: NameSet,
     definitions: Vec<Definition>,
     /// The nodes of the body being parsed.
     nodes: Vec<Node>,
@@ -154,7 +154,7 @@ impl<'t> Parser<'t> {
             names: NameMap::default(),
             variables: Vec::new(),
             scopes: Scopes::new(),
-            defined: NameMap::default(),
+            defined: NameSet::default(),
             definitions: Vec::new(),
             nodes: Vec::new(),
             open: Vec::new(),
@@ -509,7 +509,7 @@ impl<'t> Parser<'t> {
             Some(_) if blank(&body) => {}
             Some(_) => return refuse(Fault::Redefinition(name.into()), span),
             None => {
-                self.defined.insert((&*name).into(), ());
+                self.defined.insert((&*name).into());
                 self.definitions.push(Definition { name, body });
             }
         }

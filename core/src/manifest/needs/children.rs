@@ -28,7 +28,7 @@ impl Finder<'_> {
             format!("{doubt}, so its matches and the YAML files below {folder} are searched");
         self.doubt(&[], doubt);
         // Many roles may use the same computed name, so list its folder only once.
-        if self.seen.insert(self.locate(name).into(), ()).is_some() {
+        if !self.seen.insert(self.locate(name).into()) {
             return;
         }
         self.visit_later(self.locate(folder), Content::PossibleChildren);
@@ -79,7 +79,7 @@ impl Finder<'_> {
             return;
         }
         // Search a manifest once, however it was reached.
-        if self.seen.insert(format!("{path}\0").into(), ()).is_none() {
+        if self.seen.insert(format!("{path}\0").into()) {
             self.directory = path::parent(path);
             self.manifest(&source);
         }

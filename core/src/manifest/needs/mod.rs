@@ -25,7 +25,7 @@ use crate::parts;
 use crate::span::{Site, Source, Span};
 use crate::text::address::scheme;
 use crate::text::path;
-use crate::value::NameMap;
+use crate::value::NameSet;
 use crate::yaml::{self, Limits, Node};
 
 /// The parts of ccm that a site's manifests and templates need.
@@ -110,7 +110,7 @@ struct Finder<'a> {
     site: Site,
     /// The files and folders that are yet to be read.
     waiting: Vec<Visit>,
-    seen: NameMap<()>,
+    seen: NameSet,
 }
 
 /// A file or folder to search, and the manifest position that refers to it.
@@ -141,7 +141,7 @@ impl<'a> Finder<'a> {
             directory: directory.into(),
             site: top.at(Span::point(0)),
             waiting: Vec::new(),
-            seen: NameMap::default(),
+            seen: NameSet::default(),
         }
     }
 
@@ -163,7 +163,7 @@ impl<'a> Finder<'a> {
         let is_template = matches!(content, Content::Templates(_));
         let start = if is_template { &*self.directory } else { "" };
         let key = format!("{path}\0{start}\0{content:?}");
-        if self.seen.insert(key.into(), ()).is_none() {
+        if self.seen.insert(key.into()) {
             let (directory, site) = (self.directory.clone(), self.site.clone());
             self.waiting.push(Visit {
                 path,
@@ -331,7 +331,7 @@ impl<'a> Finder<'a> {
     }
 
     fn need(&mut self, part: &'static str) {
-        if self.seen.insert(part.into(), ()).is_none() {
+        if self.seen.insert(part.into()) {
             self.add(&[part], None);
         }
     }

@@ -12,7 +12,7 @@ use crate::host::Host;
 use crate::resource::{Common, Known};
 use crate::text::address::has_scheme;
 use crate::text::{folder, path};
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// One warning for all ignored paths among `copied`, which are relative to the directory `source`.
 pub(crate) fn warning(
@@ -25,16 +25,15 @@ pub(crate) fn warning(
     let mut copied = copied.peekable();
     copied.peek()?;
     let source = &real_path::absolute(source, host);
-    let mut listed = NameMap::default();
+    let mut listed = NameSet::default();
     // Ignore errors: the run itself does not need a `.ccmignore`.
     for name in host
         .list_ignored(&site(common, source, known, host)?, source)
         .ok()?
     {
-        listed.insert(name.into(), ());
+        listed.insert(name.into());
     }
-    let mut ignored =
-        copied.filter(|name| with_parents(name).any(|above| listed.get(above).is_some()));
+    let mut ignored = copied.filter(|name| with_parents(name).any(|above| listed.contains(above)));
     let first = ignored.next()?;
     let more = match ignored.count() {
         0 => String::new(),

@@ -66,7 +66,7 @@ impl Things {
             for (thing, number) in things.iter().zip(&mut numbers) {
                 match comparison.fate(thing, number) {
                     Fate::Handled => {}
-                    Fate::Stays if thing.noun != Noun::Unknown && new.unread.get(id).is_none() => {
+                    Fate::Stays if thing.noun != Noun::Unknown && !new.unread.contains(id) => {
                         staying.push(thing);
                     }
                     Fate::Stays | Fate::Unknown => is_open = true,

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use crate::span::Site;
 use crate::text::path;
 use crate::text::pattern::Pattern;
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 mod compare;
 mod list;
@@ -41,7 +41,7 @@ pub(crate) struct Things {
     /// The file and the template of each line whose text only the target knows.
     templates: Vec<(String, String)>,
     /// The `type#name` of each resource of which nothing else is known.
-    unread: NameMap<()>,
+    unread: NameSet,
 }
 
 type IsKept = dyn Fn(&str) -> bool;
@@ -110,7 +110,7 @@ impl Marks {
 impl Things {
     /// Adds a resource of which only the `type#name` is known.
     pub(crate) fn add_unread(&mut self, id: String, site: Site) {
-        self.unread.insert(id.as_str().into(), ());
+        self.unread.insert(id.as_str().into());
         self.resources.push((id, site));
         self.push(Noun::Unknown, "?".into(), String::new());
     }

@@ -11,7 +11,7 @@ use super::text::{self, Json};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::text::case;
-use crate::value::{NameMap, json};
+use crate::value::{NameSet, json};
 
 /// The names of the modifiers.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -220,7 +220,7 @@ fn join<'a>(budget: &Budget, node: Node<'a>, preserve: bool) -> Result<Node<'a>>
         return Ok(node);
     }
     let mut joined: Vec<Member<'a>> = Vec::new();
-    let mut keys_seen = NameMap::default();
+    let mut keys_seen = NameSet::default();
     for map in node.items().0 {
         budget.spend(map.len())?;
         for (key, value) in map.members() {
@@ -229,7 +229,7 @@ fn join<'a>(budget: &Budget, node: Node<'a>, preserve: bool) -> Result<Node<'a>>
                     member.1 = value;
                     continue;
                 }
-                keys_seen.insert((&*key).into(), ());
+                keys_seen.insert((&*key).into());
             }
             joined.push((key, value));
         }

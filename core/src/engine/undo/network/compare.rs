@@ -19,7 +19,7 @@ use super::subnet::{Subnet, Subnets};
 use crate::collect::CollectSmall;
 use crate::host::NetlinkRequest;
 use crate::text::{hex, netlink};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// A difference between the saved and the current network.
 #[derive(Debug)]
@@ -235,9 +235,9 @@ impl<'a> Comparison<'a> {
     /// Finds links that have lost an automatic address, and have no other in its place.
     fn automatic_addresses(&mut self) {
         let pair = self.pair;
-        let mut with_generated = NameMap::default();
+        let mut with_generated = NameSet::default();
         for (_, link) in pair.addresses(pair.now).filter(|(it, _)| it.is_generated) {
-            with_generated.insert(link.name.as_str().into(), ());
+            with_generated.insert(link.name.as_str().into());
         }
         for (address, link) in pair.addresses(pair.old) {
             let Some(now) = pair.present(link) else {
@@ -247,7 +247,7 @@ impl<'a> Comparison<'a> {
             // minutes to advertise its prefix again.
             let has_other = self.leases.usage(link, &address.subnet).has_any
                 || !address.subnet.is_ipv4() && self.leases.has_address(link);
-            if address.is_generated && now.has_carrier && with_generated.get(&link.name).is_none() {
+            if address.is_generated && now.has_carrier && !with_generated.contains(&link.name) {
                 self.missing_address(address, link);
             } else if address.is_global && self.leases.is_lease(address, link) && !has_other {
                 let text = name(address, link) + " is missing, and no new address was assigned";

@@ -14,14 +14,14 @@ use super::objects::{Address, Link, Route};
 use super::pair::{Pair, name};
 use super::routing::Routing;
 use super::subnet::{Subnet, Subnets};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// The leases of a machine before a trial and now. Links are identified by their names before the
 /// trial.
 #[derive(Default)]
 pub(super) struct Leases {
     /// The links whose addresses look static, but come from a DHCP client that sets no lifetime.
-    of_clients: NameMap<()>,
+    of_clients: NameSet,
     /// The subnets of the leases that were gained or lost since the snapshot.
     changed: Subnets,
     /// The address usage of each link, keyed by `LINK FAMILY`.
@@ -50,7 +50,7 @@ impl Leases {
         for (routing, other, is_old) in [(old, &after, true), (now, &before, false)] {
             for (address, link) in pair.addresses(routing) {
                 let is_lease = leases.is_lease(address, link);
-                let has_changed = is_lease && other.get(&key(address, link)).is_none();
+                let has_changed = is_lease && !other.contains(&key(address, link));
                 if has_changed {
                     leases.changed.add(&address.subnet);
                 }
@@ -68,11 +68,11 @@ impl Leases {
         leases
     }
 
-    fn keys(&self, pair: Pair<'_>, routing: &Routing) -> NameMap<()> {
-        let mut keys = NameMap::default();
+    fn keys(&self, pair: Pair<'_>, routing: &Routing) -> NameSet {
+        let mut keys = NameSet::default();
         for (address, link) in pair.addresses(routing) {
             if self.is_lease(address, link) {
-                keys.insert(key(address, link).into(), ());
+                keys.insert(key(address, link).into());
             }
         }
         keys
@@ -81,7 +81,7 @@ impl Leases {
     pub(super) fn is_lease(&self, address: &Address, link: &Link) -> bool {
         // A /32 address is usually an extra address that was added by hand, not a lease.
         let may_be = address.subnet.is_ipv4() && !address.subnet.is_single();
-        address.is_dynamic || link.is_dialled || may_be && self.of_clients.get(&link.name).is_some()
+        address.is_dynamic || link.is_dialled || may_be && self.of_clients.contains(&link.name)
     }
 
     /// The link's address usage for the address family of `subnet`.
@@ -121,39 +121,39 @@ impl Leases {
 }
 
 /// Finds the links on which a DHCP client may have changed addresses that look static.
-fn links_of_clients(pair: Pair<'_>) -> NameMap<()> {
+fn links_of_clients(pair: Pair<'_>) -> NameSet {
     let [
         mut present,
         mut with_any,
         mut with_lifetime,
         mut with_loss,
         mut found,
-    ] = <[NameMap<()>; 5]>::default();
+    ] = <[NameSet; 5]>::default();
     for (address, link) in pair.addresses(pair.now) {
-        present.insert(name(address, link).into(), ());
+        present.insert(name(address, link).into());
     }
     for (address, link) in pair.addresses(pair.old) {
-        let is_lost = present.get(&name(address, link)).is_none();
+        let is_lost = !present.contains(&name(address, link));
         for (links, is_member) in [
             (&mut with_any, true),
             (&mut with_lifetime, address.is_dynamic),
             (&mut with_loss, is_lost),
         ] {
             if is_member && address.subnet.is_ipv4() {
-                links.insert(link.name.as_str().into(), ());
+                links.insert(link.name.as_str().into());
             }
         }
     }
     for link in &pair.old.links {
         let [before, now] = [pair.old, pair.now].map(|it| it.clients.get(&link.name));
-        let is_in = |links: &NameMap<()>| links.get(&link.name).is_some();
+        let is_in = |links: &NameSet| links.contains(&link.name);
         // Also expect a DHCP client on a link without a carrier, since network managers start the
         // client only once there is one.
         let is_awaited = now.is_some() || pair.present(link).is_some_and(|it| !it.has_carrier);
         let is_restarted = before.is_some() && now != before && is_awaited;
         let has_first_lease = now.is_some() && !is_in(&with_any);
         if has_first_lease || is_restarted && is_in(&with_loss) && !is_in(&with_lifetime) {
-            found.insert(link.name.as_str().into(), ());
+            found.insert(link.name.as_str().into());
         }
     }
     found

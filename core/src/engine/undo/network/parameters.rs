@@ -10,7 +10,7 @@ use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 use crate::resource::undo::{Stored, texts};
-use crate::value::{Map, NameMap};
+use crate::value::{Map, NameSet};
 
 /// The saved parameters, each as `PATH VALUE` with a path relative to [`DIRECTORY`]. `all` comes
 /// first, since it sets the value of every link.
@@ -26,14 +26,14 @@ impl Parameters {
         if is_mounted("/proc/sys") && !is_mounted(DIRECTORY) {
             return Self::default();
         }
-        let mut used = NameMap::default();
+        let mut used = NameSet::default();
         for address in routing.addresses.iter().filter(|it| it.is_global) {
             if let Some(link) = routing.link(address.link) {
-                used.insert(link.name.as_str().into(), ());
+                used.insert(link.name.as_str().into());
             }
         }
         let mut found = Vec::new();
-        for link in ["all"].into_iter().chain(used.iter().map(|it| &**it.0)) {
+        for link in ["all"].into_iter().chain(used.iter().map(|link| &**link)) {
             for (family, name) in NAMES {
                 let path = format!("{family}/conf/{link}/{name}");
                 found.extend(value(&path, host).map(|value| format!("{path} {value}")));

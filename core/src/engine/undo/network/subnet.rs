@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// A subnet as a text: `4` or `6`, and then the bits of its prefix. One subnet contains another if
 /// its text is a prefix of the other's.
@@ -54,18 +54,18 @@ impl Subnet {
 
 /// A set of subnets.
 #[derive(Default)]
-pub(super) struct Subnets(NameMap<()>);
+pub(super) struct Subnets(NameSet);
 
 impl Subnets {
     pub(super) fn add(&mut self, subnet: &Subnet) {
-        self.0.insert(subnet.as_str().into(), ());
+        self.0.insert(subnet.as_str().into());
     }
 
     /// Whether any subnet of the set overlaps with `subnet`.
     pub(super) fn overlap(&self, subnet: &Subnet) -> bool {
         let bits = subnet.as_str();
         self.0.starting_with(bits).next().is_some()
-            || (1..bits.len()).any(|end| self.0.get(&bits[..end]).is_some())
+            || (1..bits.len()).any(|end| self.0.contains(&bits[..end]))
     }
 }
 

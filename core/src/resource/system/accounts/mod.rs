@@ -16,7 +16,7 @@ use crate::host::{Attributes, Content, Host};
 use crate::resource::undo::Step;
 use crate::resource::{Difference, Known, Writes};
 use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
-use crate::value::{Map, NameMap, Text};
+use crate::value::{Map, NameSet, Text};
 
 mod orphans;
 mod rules;
@@ -284,11 +284,11 @@ impl Tables {
             let Some(&at) = self.find(file, NAME, group).first() else {
                 continue;
             };
-            let mut seen = NameMap::default();
+            let mut seen = NameSet::default();
             let mut new = users.to_vec();
             new.retain(|&user| {
                 let is_member = self.find(file, MEMBERS, user).binary_search(&at).is_ok();
-                !is_member && seen.insert(user.into(), ()).is_none()
+                !is_member && seen.insert(user.into())
             });
             if !new.is_empty() {
                 self.edit(file, at, MEMBERS, &|old| edited_list(old, "", &new));

@@ -14,7 +14,7 @@ use crate::resource::Known;
 use crate::resource::undo::{self, Stored};
 use crate::text::passwd::{Entry, ID, MEMBERS, NAME};
 use crate::text::sha256;
-use crate::value::{Map, NameMap, Text, Value};
+use crate::value::{Map, NameSet, Text, Value};
 
 /// The lines of an account file that one write has changed. Each character stands for one byte,
 /// since the files have no encoding.
@@ -42,10 +42,10 @@ impl Lines {
     pub(super) fn between(file: File, old: &Table, new: &Table) -> Self {
         let (table, old, new) = (old, old.lines(), new.lines());
         let only_in = |one: &[Vec<u8>], other: &[Vec<u8>]| {
-            let other = other.iter().map(|line| (Text::from(to_text(line)), ()));
-            let other: NameMap<()> = other.collect();
+            let other = other.iter().map(|line| Text::from(to_text(line)));
+            let other: NameSet = other.collect();
             let lines = (0_u64..).zip(one.iter().map(|line| to_text(line)));
-            let lines = lines.filter(|(_, line)| other.get(line).is_none());
+            let lines = lines.filter(|(_, line)| !other.contains(line));
             lines.map(|(at, line)| (Value::from(at), line)).unzip()
         };
         let ((places, removed), (_, added)): ((Vec<_>, Vec<String>), (Vec<_>, _)) =
@@ -213,7 +213,7 @@ impl Lines {
     /// Finds the fields that the `writes` of a run have set, and that now have neither that value
     /// nor their old one. Returns the file of each field, and a digest of its place and value.
     pub(crate) fn edited(writes: &[&Self], host: &dyn Host) -> Vec<(&'static str, String)> {
-        let (mut fields, mut positions) = (Vec::<SetField<'_>>::new(), NameMap::default());
+        let (mut fields, mut positions) = (Vec::<SetField<'_>>::new(), NameSet::default());
         for lines in writes {
             for new in &lines.added {
                 let (file, name) = (lines.file, field(new, NAME));
@@ -226,7 +226,7 @@ impl Lines {
                         continue;
                     }
                     let key = format!("{}:{name}:{number}", file.path());
-                    positions.insert(key.as_str().into(), ());
+                    positions.insert(key.as_str().into());
                     match positions.index_of(&key).and_then(|at| fields.get_mut(at)) {
                         Some(earlier) => earlier.new = new,
                         None => fields.push(SetField {
@@ -244,7 +244,7 @@ impl Lines {
         if !fields.is_empty()
             && let Ok(tables) = Tables::read(&Known::default(), host)
         {
-            for (set, (key, ())) in fields.iter().zip(positions.iter()) {
+            for (set, key) in fields.iter().zip(positions.iter()) {
                 let entry = tables.entry(set.file, set.name);
                 let now = entry.and_then(|entry| entry.fields().nth(set.number));
                 if let Some(now) = now.map(to_text)

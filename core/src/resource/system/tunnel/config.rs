@@ -4,10 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use core::net::IpAddr;
 
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// A set of networks, each in the canonical form `ADDRESS/LENGTH`.
-pub(super) type Prefixes = NameMap<()>;
+pub(super) type Prefixes = NameSet;
 
 /// The settings that a mesh writes. No value contains white space, and a missing value is empty.
 #[derive(Default)]
@@ -76,7 +76,7 @@ impl Config {
 /// Adds the networks of a list with commas, and skips anything else.
 pub(super) fn add(prefixes: &mut Prefixes, list: &str) {
     for (address, length) in list.split(',').filter_map(split) {
-        prefixes.or_default(&format!("{address}/{length}"));
+        prefixes.add(&format!("{address}/{length}"));
     }
 }
 

@@ -186,8 +186,8 @@ impl Tunnel {
         for (key, peer) in live.peers.iter() {
             if file.peers.get(key).is_none()
                 && !peer.has_preshared_key
-                && let Some(address) = peer.allowed.keys().next()
-                && peer.allowed.keys().all(|prefix| config::is_host(prefix))
+                && let Some(address) = peer.allowed.iter().next()
+                && peer.allowed.iter().all(|prefix| config::is_host(prefix))
             {
                 self.warnings.push(format!(
                     "mesh0 accepts {address} from a peer that the record lacks: if that machine \
@@ -197,8 +197,8 @@ impl Tunnel {
         }
         for (key, peer) in file.peers.iter() {
             let allowed = live.peers.get(key).map(|peer| &peer.allowed);
-            let is_missing = |prefix: &&Text| allowed.and_then(|all| all.get(prefix)).is_none();
-            if let Some(address) = peer.allowed.keys().find(is_missing) {
+            let is_missing = |prefix: &&Text| allowed.is_none_or(|all| !all.contains(prefix));
+            if let Some(address) = peer.allowed.iter().find(is_missing) {
                 let text = format!("mesh0 lacks {address} of the peer {key}: {RESTART}");
                 return self.warnings.push(text);
             }
@@ -214,8 +214,8 @@ impl Tunnel {
         for word in shown.split_whitespace() {
             config::add(&mut addresses, word.split('/').next().unwrap_or_default());
         }
-        for address in file.addresses.keys() {
-            if config::is_host(address) && addresses.get(address).is_none() {
+        for address in file.addresses.iter() {
+            if config::is_host(address) && !addresses.contains(address) {
                 self.warnings
                     .push(format!("mesh0 lacks its new address {address}: {RESTART}"));
             }

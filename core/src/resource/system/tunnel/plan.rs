@@ -35,10 +35,10 @@ impl Plan {
         let mut foreign = Prefixes::default();
         for (key, peer) in live.config.peers.iter() {
             if old.peers.get(key).is_none() {
-                for prefix in peer.allowed.keys() {
-                    foreign.or_default(prefix);
+                for prefix in peer.allowed.iter() {
+                    foreign.add(prefix);
                 }
-            } else if new.peers.get(key).is_none() && !peer.allowed.keys().any(|it| is_held(it)) {
+            } else if new.peers.get(key).is_none() && !peer.allowed.iter().any(|it| is_held(it)) {
                 plan.access.push(format!("{SET} peer {key} remove"));
             }
         }
@@ -53,14 +53,17 @@ impl Plan {
             plan.paths.push([SET_PORT, or_zero(&new.port)].concat());
         }
         for (verb, from, to) in [("add", new, old), ("del", old, new)] {
-            for prefix in from.routes.keys() {
-                let exists = has(&live.routes, prefix);
+            for prefix in from.routes.iter() {
+                let exists = live.routes.contains(prefix);
                 let is_due = match verb {
                     "add" => !exists,
-                    _ => exists && !has(&foreign, prefix),
+                    _ => exists && !foreign.contains(prefix),
                 };
                 // wg-quick gives a default route a table of its own. No mesh has such a route.
-                if is_due && !has(&to.routes, prefix) && !is_held(prefix) && !prefix.ends_with("/0")
+                if is_due
+                    && !to.routes.contains(prefix)
+                    && !is_held(prefix)
+                    && !prefix.ends_with("/0")
                 {
                     let command = format!("ip route {verb} {prefix} dev mesh0");
                     plan.paths.push(command);
@@ -90,17 +93,17 @@ impl Plan {
         let none = Peer::default();
         let (old, now) = live.map_or((&none, &none), |live| (old, live));
         let mut allowed = Prefixes::default();
-        for prefix in now.allowed.keys().chain(new.allowed.keys()) {
-            let is_wanted = has(&new.allowed, prefix);
-            let is_kept = is_held(prefix) || is_wanted == has(&old.allowed, prefix);
-            if is_kept && has(&now.allowed, prefix) || !is_kept && is_wanted {
-                allowed.or_default(prefix);
+        for prefix in now.allowed.iter().chain(new.allowed.iter()) {
+            let is_wanted = new.allowed.contains(prefix);
+            let is_kept = is_held(prefix) || is_wanted == old.allowed.contains(prefix);
+            if is_kept && now.allowed.contains(prefix) || !is_kept && is_wanted {
+                allowed.add(prefix);
             }
         }
         let set = format!("{SET} peer {key}");
         if !is_same(&allowed, &now.allowed) {
             let list = allowed
-                .keys()
+                .iter()
                 .map(|prefix| &**prefix)
                 .collect_small::<Vec<_>>()
                 .join(",");
@@ -119,12 +122,8 @@ impl Plan {
     }
 }
 
-fn has(prefixes: &Prefixes, prefix: &str) -> bool {
-    prefixes.get(prefix).is_some()
-}
-
 fn is_same(a: &Prefixes, b: &Prefixes) -> bool {
-    a.len() == b.len() && a.keys().all(|prefix| has(b, prefix))
+    a.len() == b.len() && a.iter().all(|prefix| b.contains(prefix))
 }
 
 /// wg takes 0 for no keepalive, and for a random port.

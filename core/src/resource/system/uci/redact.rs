@@ -10,7 +10,7 @@ use core::net::IpAddr;
 use super::statement;
 use crate::text::lines;
 use crate::text::secret::REDACTED;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// Returns an option's value if it is known to be harmless, and otherwise the redaction marker.
 pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
@@ -26,17 +26,16 @@ pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
 /// Redacts the secrets in a file. Secrets that are not in `old` are marked as new.
 pub(crate) fn file(text: &[u8], old: &[u8]) -> Vec<u8> {
     let statements = |text| statement::split(text).unwrap_or_default();
-    let mut known = NameMap::default();
+    let mut known = NameSet::default();
     for (statement, _) in statements(old) {
-        known.insert(statement.words.join(" ").into(), 0_usize);
+        known.insert(statement.words.join(" ").into());
     }
     let mut redacted = Vec::new();
     for (statement, text) in statements(text) {
         let (keyword, option, value) = (statement.keyword(), statement.word(1), statement.word(2));
         if statement.is_setting() && shown(option, value) != value {
-            let mark = known
-                .get(&statement.words.join(" "))
-                .map_or(" (new)", |_| "");
+            let is_known = known.contains(&statement.words.join(" "));
+            let mark = if is_known { "" } else { " (new)" };
             lines::push(
                 &mut redacted,
                 &format!("\t{keyword} {option} {REDACTED}{mark}"),

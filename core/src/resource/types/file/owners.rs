@@ -18,15 +18,15 @@ use crate::host::{Attributes, FileKind, Host, Owners, Sample, Survey};
 use crate::resource::diff::Difference;
 use crate::resource::system::managed::{Managed, with_parents};
 use crate::resource::system::real_path;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The paths in the tree to skip because another resource sets their owner or group.
 #[derive(Default)]
 struct Exceptions {
     /// The paths whose owner is left alone; `groups` is the same for the group. A path that ends in
     /// `/` stands for everything below it.
-    owners: NameMap<()>,
-    groups: NameMap<()>,
+    owners: NameSet,
+    groups: NameSet,
 }
 
 /// Compares the owner and group of everything in the directory with the wanted values.
@@ -97,10 +97,10 @@ impl Exceptions {
                 continue;
             };
             if owned.owner.is_some() && owned.owner != wanted.owner {
-                exceptions.owners.or_default(below);
+                exceptions.owners.add(below);
             }
             if owned.group.is_some() && owned.group != wanted.group {
-                exceptions.groups.or_default(below);
+                exceptions.groups.add(below);
             }
         }
         // Skip the state directories: ccm does not trust state that belongs to another user.
@@ -110,8 +110,8 @@ impl Exceptions {
         {
             if let Some(below) = real_path::of(state, host)?.strip_prefix(&start) {
                 for path in [below, &format!("{below}/")] {
-                    exceptions.owners.or_default(path);
-                    exceptions.groups.or_default(path);
+                    exceptions.owners.add(path);
+                    exceptions.groups.add(path);
                 }
             }
         }
@@ -120,9 +120,9 @@ impl Exceptions {
 
     /// Returns whether to preserve an entry's owner, and whether to preserve its group.
     fn keep(&self, below: &str) -> (bool, bool) {
-        let has = |paths: &NameMap<()>| {
+        let has = |paths: &NameSet| {
             let mut above = with_parents(below).map(|it| below.get(..=it.len()).unwrap_or(it));
-            !paths.is_empty() && above.any(|path| paths.get(path).is_some())
+            !paths.is_empty() && above.any(|path| paths.contains(path))
         };
         (has(&self.owners), has(&self.groups))
     }

@@ -22,7 +22,7 @@ use crate::resource::system::{ignored, purge, real_path, submodule};
 use crate::resource::{Common, Known};
 use crate::text::case::lower;
 use crate::text::path;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
@@ -351,7 +351,7 @@ impl Walk<'_> {
         if !self.wanted.purge || !is_there {
             return Ok(());
         }
-        let (mut lowered, before) = (NameMap::default(), self.steps.len());
+        let (mut lowered, before) = (NameSet::default(), self.steps.len());
         for name in self.host.list(&here)? {
             let entry = format!("{below}{name}");
             if names.binary_search(&name).is_ok()
@@ -362,10 +362,10 @@ impl Walk<'_> {
             }
             if lowered.is_empty() {
                 for name in &names {
-                    lowered.insert(lower(name).into(), ());
+                    lowered.insert(lower(name).into());
                 }
             }
-            if (lowered.get(&lower(&name)).is_some() || self.lowered_keep.has(&lower(&entry)))
+            if (lowered.contains(&lower(&name)) || self.lowered_keep.has(&lower(&entry)))
                 && self.others.ignores_case(below, self.host)
             {
                 continue;

@@ -13,7 +13,7 @@ use crate::render::{Env, Field, Template, has_expression, literal};
 use crate::resource::property::read::{Input, resolving};
 use crate::resource::property::{PropertyType, Purpose, Schema, TextValue};
 use crate::text::secret::Secrets;
-use crate::value::{NameMap, Text, Value, json, show};
+use crate::value::{NameSet, Text, Value, json, show};
 
 /// The settings of a resource. Keys and texts are templates until the resource runs.
 #[derive(Clone, Debug)]
@@ -150,10 +150,10 @@ impl Setting {
                 Self::List(items)
             }
             Self::Map(written) => {
-                let (mut members, mut keys) = (Vec::new(), NameMap::default());
+                let (mut members, mut keys) = (Vec::new(), NameSet::default());
                 for (key, value) in written {
                     let key = env.key(key).map_err(|error| error.about("values"))?;
-                    if keys.insert(key.clone(), 0_usize).is_some() {
+                    if !keys.insert(key.clone()) {
                         return Err(fault(&key, "is given twice"));
                     }
                     members.push((key, value.resolve(env)?));

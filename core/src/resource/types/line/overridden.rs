@@ -17,7 +17,7 @@ use crate::resource::system::document::Document;
 use crate::resource::{Known, Planned};
 use crate::text::ssh_config::{self, Setting};
 use crate::text::{lines, path, wildcard};
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// A line that sshd reads before the wanted one, and that has the same keyword.
 pub(super) struct Rival {
@@ -32,7 +32,7 @@ struct Search<'a> {
     path: &'a str,
     known: &'a Known,
     host: &'a dyn Host,
-    visited: NameMap<()>,
+    visited: NameSet,
     rivals: Vec<Rival>,
 }
 
@@ -59,7 +59,7 @@ pub(super) fn rivals(edit: &Edit<'_>, path: &str, known: &Known, host: &dyn Host
         path,
         known,
         host,
-        visited: NameMap::default(),
+        visited: NameSet::default(),
         rivals: Vec::new(),
     };
     search.before(edit);
@@ -123,7 +123,7 @@ impl Search<'_> {
         if path == self.path {
             return Some(Found::File);
         }
-        if self.visited.len() == MOST_FILES || self.visited.insert(path.into(), ()).is_some() {
+        if self.visited.len() == MOST_FILES || !self.visited.insert(path.into()) {
             return None;
         }
         let file = self.known.document::<Lines>(path, self.host).ok()?;
@@ -162,16 +162,16 @@ impl Search<'_> {
     fn included(&self, pattern: &str) -> Vec<String> {
         let pattern = path::resolve("/etc/ssh", pattern);
         let directory = path::parent(&pattern);
-        let mut names = NameMap::default();
+        let mut names = NameSet::default();
         for name in self.host.list(&directory).unwrap_or_default() {
-            names.insert(name.into(), ());
+            names.insert(name.into());
         }
         if path::parent(self.path) == directory {
-            names.insert(path::name(self.path).into(), ());
+            names.insert(path::name(self.path).into());
         }
-        let visible = names.iter().filter(|(name, ())| !name.starts_with('.'));
+        let visible = names.iter().filter(|name| !name.starts_with('.'));
         visible
-            .map(|(name, ())| path::join(&[&directory, name]))
+            .map(|name| path::join(&[&directory, name]))
             .filter(|file| wildcard::matches(&pattern, file))
             .collect_small()
     }

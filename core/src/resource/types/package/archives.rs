@@ -57,7 +57,7 @@ impl Links {
                 ..,
             ]| {
                 path = format!("{folder}{name}_{}_{arch}.deb", version.replace(':', "%3a"));
-                is_offered = offered.get(version).is_some();
+                is_offered = offered.contains(version);
             });
             let is_cached = leads_somewhere(&path, host)?;
             if is_cached {

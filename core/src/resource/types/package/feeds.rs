@@ -139,7 +139,7 @@ impl Installation<'_> {
         let status = database::text(STATUS, host)?.unwrap_or_default();
         let stays = |paragraph: &&str| {
             let names = words_after(paragraph, "Package: ");
-            names.first().is_none_or(|it| replaced.get(it).is_none())
+            names.first().is_none_or(|name| !replaced.contains(name))
         };
         let rest: Vec<&str> = status.split("\n\n").filter(stays).collect_small();
         let root = path::join(&[&self.folder, ROOT]);
@@ -167,7 +167,7 @@ impl Installation<'_> {
         for file in files.iter().filter(|it| *it != SETTINGS && *it != ROOT) {
             let path = path::join(&[&self.folder, file]);
             let (name, _) = source::describe(&path, self.scope.manager, host)?;
-            if given.get(&name).is_none() {
+            if !given.contains(&name) {
                 paths.push(path);
             }
         }

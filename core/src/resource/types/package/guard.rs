@@ -17,7 +17,7 @@ use super::{call, names, source};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The packages that a transaction removes besides its targets.
 pub(super) fn removed(output: &Output, targets: &[String], scope: Scope<'_>) -> Vec<String> {
@@ -25,15 +25,15 @@ pub(super) fn removed(output: &Output, targets: &[String], scope: Scope<'_>) -> 
     let targets = set_of(&mut targets.iter().map(String::as_str));
     let names = (scope.manager.removed)(&text).into_iter();
     names
-        .filter(|name| targets.get(name).is_none())
+        .filter(|name| !targets.contains(name))
         .map(Into::into)
         .collect_small()
 }
 
-pub(super) fn set_of(names: &mut dyn Iterator<Item = &str>) -> NameMap<()> {
-    let mut set = NameMap::default();
+pub(super) fn set_of(names: &mut dyn Iterator<Item = &str>) -> NameSet {
+    let mut set = NameSet::default();
     for name in names {
-        set.insert(name.into(), ());
+        set.insert(name.into());
     }
     set
 }
@@ -72,7 +72,7 @@ pub(super) fn allow(
     let mut lost = Vec::new();
     for other in others.iter().filter(|it| !it.wanted.ensure.removes()) {
         let versions = names::resolve(&other.common.name, false, scope, host)?.versions;
-        if !versions.is_empty() && versions.iter().all(|it| removed.get(&it.name).is_some()) {
+        if !versions.is_empty() && versions.iter().all(|it| removed.contains(&it.name)) {
             lost.push(&*other.common.name);
         }
     }

@@ -12,7 +12,7 @@ use crate::error::Result;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
 use crate::text::secret::Secrets;
-use crate::value::{NameMap, Text, Value};
+use crate::value::{NameSet, Text, Value};
 
 /// Debconf questions and their answers, in debconf's format.
 #[derive(Clone, Debug, Default)]
@@ -53,7 +53,7 @@ impl PropertyType for Answers {
     ready!();
 
     fn read(at: &Input<'_>) -> Result<Self> {
-        let (mut all, mut questions) = (Vec::new(), NameMap::default());
+        let (mut all, mut questions) = (Vec::new(), NameSet::default());
         for layer in at.layers()? {
             for (question, value) in layer.entries()? {
                 let is_plain =
@@ -65,7 +65,7 @@ impl PropertyType for Answers {
                                 quote an answer that has a comma";
                     return Err(value.fault(text).about(at.key));
                 }
-                if questions.insert(question.into(), ()).is_none() {
+                if questions.insert(question.into()) {
                     all.push(Answer {
                         question: question.into(),
                         text: answer(question, &value)?,

@@ -53,10 +53,10 @@ pub(super) fn download(
     let names: Vec<&str> = removals.iter().map(|it| &*it.name).collect_small();
     let without = call::words(cache.without, &names, "");
     let families = guard::set_of(&mut names.iter().map(|it| family(it)));
-    let loses_names = families.get("dnsmasq").is_some();
+    let loses_names = families.contains("dnsmasq");
     for other in others {
         let name = &*other.common.name;
-        let is_variant = families.get(family(name)).is_some();
+        let is_variant = families.contains(family(name));
         if other.wanted.ensure.removes() || other.wanted.file().is_some() {
             continue;
         }

@@ -96,8 +96,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
 impl Transaction<'_> {
     fn add(&mut self, changes: &[Change]) {
         let names = guard::set_of(&mut changes.iter().map(|it| &*it.name));
-        self.others
-            .retain(|it| names.get(&it.common.name).is_none());
+        self.others.retain(|it| !names.contains(&it.common.name));
         self.changes.extend_from_slice(changes);
     }
 
@@ -195,9 +194,8 @@ impl Transaction<'_> {
         let others = self.others.iter();
         let others = others.filter(|it| !needs_file || it.wanted.file().is_some());
         let named = others.filter(|it| {
-            words
-                .get(it.common.name.split(':').next().unwrap_or_default())
-                .is_some()
+            let name = it.common.name.split(':').next().unwrap_or_default();
+            words.contains(name)
         });
         let changes: Vec<Change> = named
             .filter_map(|it| self.early_change(it, host))

@@ -39,7 +39,7 @@ pub(super) fn set_aside(
         }
         missing.push(name);
         kept.push(entry.into());
-        if blamed.get(name).is_some() && own.get(name).is_none() {
+        if blamed.contains(name) && !own.contains(name) {
             blocking.push(name);
         }
     }

@@ -24,7 +24,7 @@ use crate::resource::system::uci::{self, Change, Config, Section, Selector, Sett
 use crate::resource::system::{command, disk, entries, real_path};
 use crate::text::mount_table::{Entry, escaped};
 use crate::text::{lines, path, shell};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// The symlink that enables OpenRC's `swap` service, and its target.
 pub(super) const SERVICE: [&str; 2] = ["/etc/runlevels/boot/swap", "/etc/init.d/swap"];
@@ -55,19 +55,19 @@ struct Table {
     /// The device names that may be aliases, such as `UUID=…` or a symlink in `/dev`.
     aliases: Vec<String>,
     /// The devices whose entry has a field too many.
-    damaged: NameMap<()>,
+    damaged: NameSet,
 }
 
 impl Table {
     fn parse(file: &[u8]) -> Result<Self> {
         let (mut by_device, mut aliases) = (NameMap::<Vec<Entry>>::default(), Vec::new());
-        let mut damaged = NameMap::default();
+        let mut damaged = NameSet::default();
         for line in lines::split(file) {
             let Some(entry) = swap_entry(line) else {
                 continue;
             };
             if fstab::has_extra_field(&lines::text(line)) {
-                damaged.or_default(&entry.device);
+                damaged.add(&entry.device);
             }
             if disk::is_device_name(&entry.device) {
                 aliases.push(entry.device.clone());
@@ -112,7 +112,7 @@ pub(super) fn plan<'a>(
     }
     names.sort_unstable();
     names.dedup();
-    if wanted.is_listed && names.iter().any(|name| table.damaged.get(name).is_some()) {
+    if wanted.is_listed && names.iter().any(|name| table.damaged.contains(name)) {
         return Err(Error::invalid(format!(
             "the entry for {} in {FSTAB} has a blank inside a field: correct it, for example with \
              `line`",

@@ -25,7 +25,7 @@ use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Known, Offer, Planned, Resource, Wants,
     Writes,
 };
-use crate::value::{NameMap, Text};
+use crate::value::{NameSet, Text};
 use crate::yaml::Node;
 
 mod declared;
@@ -486,11 +486,11 @@ impl Uci {
             ),
         };
         let given = self.values.iter().map(|value| &**value);
-        let mut done = NameMap::default();
+        let mut done = NameSet::default();
         if self.ensure == Ensure::Absent {
-            done = given.clone().map(|value| (value.into(), 0_usize)).collect();
+            done = given.clone().map(Text::from).collect();
         }
-        let is_first = |value: &&str| done.insert((*value).into(), 0).is_none();
+        let is_first = |value: &&str| done.insert((*value).into());
         let new: Vec<&str> = old
             .iter()
             .copied()

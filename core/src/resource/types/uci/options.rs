@@ -15,7 +15,7 @@ use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::uci::{Setting, shown};
 use crate::span::Site;
 use crate::text::secret::Secrets;
-use crate::value::{NameMap, Text, Value, show};
+use crate::value::{NameSet, Text, Value, show};
 
 /// Options of a section, in the order written.
 #[derive(Clone, Debug, Default)]
@@ -133,11 +133,11 @@ impl PropertyType for Options {
     type Resolved = Self;
 
     fn read(at: &Input<'_>) -> Result<Self> {
-        let (mut entries, mut names) = (Vec::new(), NameMap::default());
+        let (mut entries, mut names) = (Vec::new(), NameSet::default());
         for layer in at.layers()? {
             layer.require_written_nulls()?;
             for (name, value) in layer.entries()? {
-                if names.insert(name.into(), 0_usize).is_none() {
+                if names.insert(name.into()) {
                     entries.push(Entry::read(name, &value)?);
                 }
             }

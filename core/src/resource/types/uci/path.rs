@@ -4,7 +4,7 @@
 //! that are lists by nature, such as `network`, `device` and `proto`, match by each of their words.
 
 use crate::resource::system::uci::Selector;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The parts of `file.section.option`.
 pub(super) struct Path<'a> {
@@ -40,9 +40,9 @@ fn selector(text: &str) -> Option<Selector<'_>> {
     }
     let several = Selector::ByOptions(kind, inner);
     let conditions = several.conditions();
-    let mut options = NameMap::default();
+    let mut options = NameSet::default();
     let is_valid = |&(option, value): &(&str, &str)| {
-        let is_first = options.insert(option.into(), ()).is_none();
+        let is_first = options.insert(option.into());
         is_first && is_name(option) && !value.is_empty() && is_line(value)
     };
     (is_name(kind) && conditions.iter().all(is_valid)).then_some(match conditions[..] {

@@ -6,7 +6,7 @@ use alloc::string::String;
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::uci::{Selector, UciFile};
-use crate::value::NameMap;
+use crate::value::{NameSet, Text};
 
 /// Returns a warning about uncommitted changes, which override the file for programs that read it.
 ///
@@ -22,9 +22,9 @@ pub(super) fn staged(
     let staged = known.parsed(&path, host, &|text| Ok(sections(text))).ok()?;
     let has_section = || {
         let config = UciFile::read(file, known, host).ok()?.config;
-        staged.get(&config.find(section?)?.name()).copied()
+        Some(staged.contains(&config.find(section?)?.name()))
     };
-    (!staged.is_empty() && (will_write || has_section().is_some())).then(|| {
+    (!staged.is_empty() && (will_write || has_section() == Some(true))).then(|| {
         format!(
             "{path} has changes that were not committed, and they override the file: \
              run `uci commit {file}` or `uci revert {file}`"
@@ -33,10 +33,10 @@ pub(super) fn staged(
 }
 
 /// Collects the section names from lines such as `network.lan.mtu='1400'` and `-network.guest`.
-fn sections(text: &[u8]) -> NameMap<usize> {
+fn sections(text: &[u8]) -> NameSet {
     let text = String::from_utf8_lossy(text);
     let names = text
         .lines()
         .filter_map(|line| line.split(['.', '=']).nth(1));
-    names.map(|name| (name.into(), 0)).collect()
+    names.map(Text::from).collect()
 }

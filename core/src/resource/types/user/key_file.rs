@@ -15,7 +15,7 @@ use crate::host::{Attributes, Content, Host};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Difference, Known};
 use crate::text::{lines, path};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// A planned change to an `authorized_keys` file.
 #[derive(Debug, PartialEq)]
@@ -30,13 +30,13 @@ pub(super) struct KeyFile {
 impl KeyFile {
     /// How many keys are added and removed. The file is private, so its lines are not shown.
     pub(super) fn difference(&self, host: &dyn Host) -> Difference {
-        let keys = |file: &[u8]| -> NameMap<usize> {
-            let key = |line| Some((Key::parse(&lines::text(line))?.encoded.into(), 0));
+        let keys = |file: &[u8]| -> NameSet {
+            let key = |line| Some(Key::parse(&lines::text(line))?.encoded.into());
             lines::split(file).filter_map(key).collect()
         };
         let old = TextFile::at(&self.path, host).and_then(|file| file.read(host));
         let (old, new) = (keys(&old.unwrap_or_default()), keys(&self.content));
-        let kept = old.iter().filter(|(key, _)| new.get(key).is_some()).count();
+        let kept = old.iter().filter(|key| new.contains(key)).count();
         let (added, removed) = (new.len() - kept, old.len() - kept);
         Difference::of_path(
             "write",
@@ -124,11 +124,11 @@ impl User {
 
     /// Returns the file content with the wanted keys. Lines that are kept are copied byte for byte.
     pub(super) fn with_keys(&self, old: &[u8], missing: Missing) -> Result<Vec<u8>> {
-        let (mut is_written, mut wanted_keys) = (NameMap::default(), NameMap::default());
+        let (mut is_written, mut wanted_keys) = (NameMap::default(), NameSet::default());
         for line in self.key_lines() {
             is_written.insert(line.into(), false);
             if let Some(key) = Key::parse(line) {
-                wanted_keys.insert(key.encoded.into(), ());
+                wanted_keys.insert(key.encoded.into());
             }
         }
         let (mut new, mut loses_key) = (Vec::new(), false);
@@ -139,7 +139,7 @@ impl User {
             // would bypass new restrictions.
             let is_replaced = key
                 .as_ref()
-                .is_some_and(|key| wanted_keys.get(key.encoded).is_some());
+                .is_some_and(|key| wanted_keys.contains(key.encoded));
             if let Some(is_written) = is_written.get_mut(line.trim_ascii()) {
                 *is_written = true;
             } else if is_replaced || self.only_keys {

@@ -17,7 +17,7 @@ use ccm_core::collect::ExtendSmall;
 use ccm_core::engine::undo::{Changes, Etc, LeftOut, account_entry, key_paths};
 use ccm_core::host::{Files, Journal, Output};
 use ccm_core::span::Source;
-use ccm_core::value::{Map, NameMap, Value, json};
+use ccm_core::value::{Map, NameSet, Value, json};
 use ccm_core::{Error, Result};
 use nix::unistd::geteuid;
 
@@ -220,7 +220,7 @@ struct Changed {
 fn changes(copy: &mut EtcCopy, stays: bool) -> Result<Changed> {
     let (mut changed, in_use) = (Changed::default(), InUse::default());
     // The paths and sizes of the large files that have changed. They come before all new files.
-    let mut large = NameMap::<()>::default();
+    let mut large = NameSet::default();
     for found in copy.differences().map_err(fault)? {
         if stays && !found.is_for_login {
             continue;
@@ -228,13 +228,13 @@ fn changes(copy: &mut EtcCopy, stays: bool) -> Result<Changed> {
         let path = found.path.to_string_lossy();
         // A large file that was moved or compressed has no other copy than the new file.
         let stem = path.rsplit_once('.').map(|(stem, _)| stem);
-        let is_large = |key: Option<&str>| key.is_some_and(|key| large.get(key).is_some());
+        let is_large = |key: Option<&str>| key.is_some_and(|key| large.contains(key));
         let is_moved = is_large(stem) || is_large(copy::left_out_size(&found.new));
         let reason = if !found.is_for_login && in_use.has(&path) {
             LeftOut::InUse
         } else if let Some(size) = copy::left_out_size(&found.old) {
-            large.or_default(size);
-            large.or_default(&path);
+            large.add(size);
+            large.add(&path);
             LeftOut::Large
         } else if found.old.is_empty() && is_moved {
             LeftOut::Large

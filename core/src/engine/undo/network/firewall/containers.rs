@@ -4,7 +4,7 @@
 use alloc::string::String;
 
 use super::listing::chain;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// Whether an `nft` table, given as `FAMILY NAME`, is entirely owned by a container runtime.
 pub(super) fn is_own_table(id: &str) -> bool {
@@ -20,9 +20,9 @@ pub(super) fn merged(old: &str, now: &str) -> String {
     if !now.lines().any(|line| is_own_rule(&line)) {
         return old.into();
     }
-    let (mut old_lines, mut chains) = (NameMap::default(), NameMap::default());
+    let (mut old_lines, mut chains) = (NameSet::default(), NameSet::default());
     for line in old.lines() {
-        old_lines.insert(line.into(), ());
+        old_lines.insert(line.into());
     }
     let old_chains = old
         .lines()
@@ -32,12 +32,12 @@ pub(super) fn merged(old: &str, now: &str) -> String {
         .filter(|it| it.starts_with(':') && is_own(chain(it)));
     let mut text = String::from_iter(old.lines().take(1).chain(["\n"]));
     for line in old_chains.chain(own_chains) {
-        chains.insert(chain(line).into(), ());
+        chains.insert(chain(line).into());
         text.extend([line, "\n"]);
     }
-    let exists = |name: &str| chains.get(name).is_some();
+    let exists = |name: &str| chains.contains(name);
     // Put new jumps to container chains first, as the runtimes themselves do.
-    let is_new_jump = |line: &&str| is_own(target(line)) && old_lines.get(line).is_none();
+    let is_new_jump = |line: &&str| is_own(target(line)) && !old_lines.contains(line);
     let own_rules = now.lines().filter(|it| is_own_rule(it) || is_new_jump(it));
     let own_rules = own_rules.filter(|it| exists(chain(it)));
     let old_rules = old

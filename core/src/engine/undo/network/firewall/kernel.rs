@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::error::Result;
 use crate::host::{Host, NetlinkRequest};
 use crate::text::netlink::{self, attribute, attributes};
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// A netfilter address family.
 pub(super) struct Family {
@@ -20,7 +20,7 @@ pub(super) struct Family {
 }
 
 /// The tables of nf_tables, except those that belong to a running program.
-pub(super) fn tables(host: &dyn Host) -> Result<NameMap<()>> {
+pub(super) fn tables(host: &dyn Host) -> Result<NameSet> {
     ids(GET_TABLE, host, &|body| {
         // Netfilter integers are big-endian, so the flag is in the last byte.
         let flags = attribute(body, HEAD, TABLE_FLAGS).and_then(<[u8]>::last);
@@ -29,7 +29,7 @@ pub(super) fn tables(host: &dyn Host) -> Result<NameMap<()>> {
 }
 
 /// The tables in which a rule uses an extension of iptables.
-pub(super) fn with_extensions(host: &dyn Host) -> Result<NameMap<()>> {
+pub(super) fn with_extensions(host: &dyn Host) -> Result<NameSet> {
     ids(GET_RULE, host, &|body| {
         let expressions = attribute(body, HEAD, RULE_EXPRESSIONS).unwrap_or_default();
         let mut names = attributes(expressions, 0).filter_map(|(_, it)| attribute(it, 0, 1));
@@ -38,7 +38,7 @@ pub(super) fn with_extensions(host: &dyn Host) -> Result<NameMap<()>> {
 }
 
 /// Dumps a netlink list, and returns the tables of the objects that `is_kept` accepts.
-fn ids(list: u16, host: &dyn Host, is_kept: &dyn Fn(&[u8]) -> bool) -> Result<NameMap<()>> {
+fn ids(list: u16, host: &dyn Host, is_kept: &dyn Fn(&[u8]) -> bool) -> Result<NameSet> {
     let id = |body: &[u8]| {
         let family = FAMILIES
             .iter()
@@ -47,9 +47,9 @@ fn ids(list: u16, host: &dyn Host, is_kept: &dyn Fn(&[u8]) -> bool) -> Result<Na
         is_kept(body).then(|| format!("{} {name}", family.name).into_bytes())
     };
     let found = host.ask_kernel(&request(netlink::dump(list, HEAD)), &id)?;
-    let mut ids = NameMap::default();
+    let mut ids = NameSet::default();
     for id in found.unwrap_or_default() {
-        ids.insert(String::from_utf8_lossy(&id).as_ref().into(), ());
+        ids.insert(String::from_utf8_lossy(&id).as_ref().into());
     }
     Ok(ids)
 }

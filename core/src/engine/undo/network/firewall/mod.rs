@@ -25,7 +25,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::command;
 use crate::resource::undo::{Stored, texts};
-use crate::value::{Map, NameMap, Value};
+use crate::value::{Map, NameMap, NameSet, Value};
 
 /// A snapshot of the firewall. Tables are keyed by `FAMILY NAME`, with the prefix [`LEGACY`] for
 /// legacy iptables.
@@ -95,13 +95,13 @@ impl Firewall {
         let mut firewall = Self::default();
         let all = kernel::tables(host)?;
         let extended = if all.is_empty() {
-            NameMap::default()
+            NameSet::default()
         } else {
             kernel::with_extensions(host)?
         };
         let nft = command::locate("nft", host);
-        let is_for_nft = |id: &str| nft.is_some() && extended.get(id).is_none();
-        let ids = || all.iter().map(|(id, ())| &**id);
+        let is_for_nft = |id: &str| nft.is_some() && !extended.contains(id);
+        let ids = || all.iter().map(|id| &**id);
         let by_nft = || list_nft(nft.as_deref().unwrap_or_default(), host);
         firewall.add(ids().filter(|id| is_for_nft(id)).collect_small(), &by_nft);
         for family in &FAMILIES {

@@ -11,7 +11,7 @@ use super::read::Kind;
 use super::wanted::{Key, Section};
 use crate::error::Result;
 use crate::resource::types::file::values::fault;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 impl Editor<'_> {
     /// Refuses a key whose lines would end up in the wrong record.
@@ -55,11 +55,11 @@ impl Editor<'_> {
         let keys = |(start, end): (usize, usize)| {
             let entries = self.items[start..end].iter();
             let entries = entries.filter(|it| it.kind == Kind::Entry);
-            let keys = entries.map(|it| (self.key_name(it.line).into(), 0));
-            keys.collect::<NameMap<usize>>()
+            let keys = entries.map(|it| self.key_name(it.line).into());
+            keys.collect::<NameSet>()
         };
         let (first, second) = (keys(section.ranges[0]), keys(section.ranges[1]));
-        let common = first.iter().filter(|(key, _)| second.get(key).is_some());
+        let common = first.iter().filter(|key| second.contains(key));
         self.dialect.program == Program::Other && common.count() > 1
     }
 }

@@ -31,7 +31,7 @@ pub(in crate::resource::types::file) fn index(file: &[u8], edit: Edit<'_>) -> Op
     if holder.has_ignored_lines {
         index.add(start, IGNORED_LINES);
     }
-    for (name, ()) in holder.hidden.iter() {
+    for name in holder.hidden.iter() {
         index.add(start, EXPANSION);
         index.add(start, &[HIDDEN, name].concat());
     }

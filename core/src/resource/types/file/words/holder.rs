@@ -21,7 +21,7 @@ use crate::error::{Error, Result};
 use crate::resource::types::file::settings::{Edit, line_end};
 use crate::resource::types::file::values::unreadable;
 use crate::text::{lines, path};
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The effective kernel parameters in a file.
 pub(super) struct Holder<'a> {
@@ -31,7 +31,7 @@ pub(super) struct Holder<'a> {
     /// The line and word index of each word, in the order in which the kernel receives them.
     pub(super) order: Vec<(usize, usize)>,
     /// Parameter names that shell expansions may produce, as far as this file shows.
-    pub(super) hidden: NameMap<()>,
+    pub(super) hidden: NameSet,
     /// Whether the file has more lines of words, which nothing reads.
     pub(super) has_ignored_lines: bool,
     is_shell: bool,
@@ -48,7 +48,7 @@ impl<'a> Holder<'a> {
             file,
             lines: Vec::new(),
             order: Vec::new(),
-            hidden: NameMap::default(),
+            hidden: NameSet::default(),
             has_ignored_lines: false,
             is_shell: false,
             new_start: None,
@@ -192,10 +192,10 @@ impl<'a> Holder<'a> {
     /// Collects the names that expansions may produce, from words with an expansion and from the
     /// variables they refer to.
     fn find_hidden(&mut self, others: &[(&[u8], &[u8])]) {
-        let add = |hidden: &mut NameMap<()>, text: &[u8]| {
+        let add = |hidden: &mut NameSet, text: &[u8]| {
             for name in text.split(|it| !quoting::is_of_name(*it) && !b".-".contains(it)) {
                 // Drop the dash of a default value, as in `${A:-quiet}`.
-                hidden.or_default(line::key(name).trim_start_matches('_'));
+                hidden.add(line::key(name).trim_start_matches('_'));
             }
         };
         for word in self.lines.iter().flat_map(|line| &line.words) {
@@ -209,8 +209,7 @@ impl<'a> Holder<'a> {
         for (name, value) in others.iter().rev() {
             if self
                 .hidden
-                .get(line::key(name).trim_start_matches('_'))
-                .is_some()
+                .contains(line::key(name).trim_start_matches('_'))
             {
                 add(&mut self.hidden, value);
             }

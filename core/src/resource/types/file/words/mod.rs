@@ -16,7 +16,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::nearest::nearest;
 use crate::text::path;
-use crate::value::{NameMap, Text, Value};
+use crate::value::{NameMap, NameSet, Text, Value};
 
 pub(super) mod excerpt;
 pub(super) mod grub;
@@ -45,7 +45,7 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
     let mut added = Vec::new();
     for (name, setting) in edit.members {
         let key = line::key(name.as_bytes());
-        if holder.hidden.get(&key).is_some() {
+        if holder.hidden.contains(&key) {
             let problem = format!(
                 "may come from another variable or a command in {}: edit that variable or command \
                  instead",
@@ -236,7 +236,7 @@ pub(super) fn require_root(edit: Edit<'_>) -> Result<()> {
 
 /// Rejects names and values that would not parse back unchanged, or would inject another word.
 pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
-    let mut keys = NameMap::default();
+    let mut keys = NameSet::default();
     for (name, setting) in members {
         let ends_name = |it: char| it.is_whitespace() || it.is_control() || "=\"".contains(it);
         if matches!(&**name, "" | "--") || name.starts_with('#') || name.contains(ends_name) {
@@ -244,10 +244,7 @@ pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
                            word without a value, or {name: [a, b]} for several";
             return Err(fault(name, problem));
         }
-        if keys
-            .insert(line::key(name.as_bytes()).into(), 0_usize)
-            .is_some()
-        {
+        if !keys.insert(line::key(name.as_bytes()).into()) {
             return Err(fault(
                 name,
                 "is given twice: the kernel treats - and _ alike",

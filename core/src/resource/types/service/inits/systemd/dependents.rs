@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::{unit_names, value};
 use crate::host::Host;
 use crate::resource::types::service::unit::Unit;
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The properties that name the units to which a stop is passed on.
 pub(super) const ALL: &str = "BoundBy,PropagatesStopTo,RequiredBy,RequisiteOf,ConsistsOf";
@@ -20,9 +20,9 @@ pub(super) const BOUND: &str = "BoundBy,PropagatesStopTo";
 /// The running units that `properties` of the units `names` list, and all that stop with those.
 /// The nearest come first. `names` are full names with spaces between them.
 pub(super) fn running(unit: &Unit, names: &str, properties: &str, host: &dyn Host) -> Vec<String> {
-    let (mut found, mut seen) = (Vec::new(), NameMap::<()>::default());
+    let (mut found, mut seen) = (Vec::new(), NameSet::default());
     for name in names.split(' ') {
-        seen.or_default(name);
+        seen.add(name);
     }
     let (mut next, mut properties, mut is_first) = (String::from(names), properties, true);
     while !next.is_empty() {
@@ -36,7 +36,7 @@ pub(super) fn running(unit: &Unit, names: &str, properties: &str, host: &dyn Hos
             }
             // A stop is also passed on through a unit that does not run.
             for name in properties.split(',').flat_map(|key| unit_names(shown, key)) {
-                if seen.insert(name.as_str().into(), ()).is_none() {
+                if seen.insert(name.as_str().into()) {
                     next.extend([&name, " "]);
                 }
             }
