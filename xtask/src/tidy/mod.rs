@@ -5,9 +5,11 @@
 //! - A resource type does not use another type.
 //! - The engine knows neither services nor packages.
 //! - No file is too long.
+//! - No condition mixes `&&` and `||` without parentheses.
 //! - Only `platform` names the operating system, only `cli` prints.
 //! - Environment variables are declared where they are read.
 
+mod conditions;
 mod engine;
 mod paths;
 mod types;
@@ -94,6 +96,7 @@ pub fn run() -> Outcome {
                 .display()
                 .to_string();
             size(&name, &text, &mut faults);
+            conditions::check(&name, &text, &mut faults);
             match package {
                 "core" => {
                     types::check(&name, &text, &types, &mut faults);
