@@ -54,7 +54,7 @@ fn main() -> ExitCode {
     // its `--remote-version` differs, so no sender would start it.
     if ccm_platform::root::serve_as_first_process()
         || run::boot::serve()
-        || !IS_REDUCED && ccm_platform::remote::serve()
+        || (!IS_REDUCED && ccm_platform::remote::serve())
     {
         return ExitCode::SUCCESS;
     }

@@ -136,7 +136,7 @@ impl Watcher {
             };
             let report = Report::read();
             let now = Some((run.state, report.steps));
-            if now != seen || report.is_package_manager && run.state == State::Running {
+            if now != seen || (report.is_package_manager && run.state == State::Running) {
                 (seen, since) = (now, uptime());
             }
             let is_over = uptime().saturating_sub(since) >= time;

@@ -70,7 +70,7 @@ fn lost<'a>(expected: &'a [Value], format: &str, output: &str) -> Option<&'a Val
     // The report leaves out what has not changed, and shows an `apply` through its children.
     let is_shown = |event: &&Value| {
         let is_notable = event["changed"] == true || event["failed"] == true;
-        format == "log" || is_notable && event["type"] != "apply"
+        format == "log" || (is_notable && event["type"] != "apply")
     };
     let mut lines = output.lines().filter(|it| !it.contains("still running"));
     expected.iter().filter(is_shown).find(|event| {

@@ -139,7 +139,7 @@ fn only_adds(resource: &mut Resource, before: &State) -> bool {
         ("mount" | "swap", _) => has_text("/etc/fstab", name),
         ("scaffold", _) => {
             let is_empty = !before.keys().any(|path| path::parent(path) == name);
-            has(&format!("{name}/b")) || has(name) && is_empty
+            has(&format!("{name}/b")) || (has(name) && is_empty)
         }
         ("service", _) => has(&format!("/run/up/{name}")) || has(&format!("/etc/rc2.d/S50{name}")),
         ("uci", _) => ["net.@zone", "net.lan.k"].contains(&name),

@@ -144,7 +144,7 @@ fn revisions(machine: &mut InMemory, site: &Site) -> (Site, Site) {
         // A whole file that comes twice counts only once.
         let is_repeated =
             resource.kind == "file" && all[..at].iter().any(|other| other.id() == resource.id());
-        !(is_repeated || has_roles && resource.references("subscribe").iter().any(is_shared))
+        !(is_repeated || (has_roles && resource.references("subscribe").iter().any(is_shared)))
     });
     loop {
         site = without_failures(machine, &without_disputes(&site), Mode::Plain).0;

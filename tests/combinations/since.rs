@@ -123,7 +123,7 @@ impl Model {
         let purges = |top: &str| self.purged.contains(top) && !self.unpacked.contains(top);
         self.wiped.contains(path)
             || parents(path).any(|parent| self.wiped.contains(parent))
-            || !self.named.contains(path) && nearest.is_some_and(purges)
+            || (!self.named.contains(path) && nearest.is_some_and(purges))
     }
 
     fn add_absent(&mut self, resource: &Resource, old: &[&Resource]) {

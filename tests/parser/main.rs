@@ -123,7 +123,7 @@ fn difference(text: &str) -> Option<String> {
                 let both_absent = a.start == a.end && b.start == b.end && !is_collection;
                 let is_unindented = a.what.starts_with("list") && text[a.start..].starts_with('-');
                 let same_place =
-                    is_unindented || a.start == b.start && (a.end == b.end || is_collection);
+                    is_unindented || (a.start == b.start && (a.end == b.end || is_collection));
                 let same_node = (&a.what, &a.text) == (&b.what, &b.text);
                 same_node && (same_place || both_absent || a.what == "DocumentEnd")
             };

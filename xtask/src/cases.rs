@@ -38,7 +38,7 @@ pub struct Flags {
 pub fn run(flags: Flags) -> Outcome {
     let cases = select(&flags)?;
     if !left_out::can_run("all cases", NEEDS)
-        || flags.on.is_some() && !left_out::can_run("all cases", &["mmdebstrap"])
+        || (flags.on.is_some() && !left_out::can_run("all cases", &["mmdebstrap"]))
     {
         return Ok(());
     }

@@ -26,8 +26,8 @@ pub(crate) fn usage(path: &[&'static Command]) -> String {
         &[&HELP]
     };
     let is_missing = |flag: &Flag| {
-        parts::IS_REDUCED && crate::remote::flags::contains(flag)
-            || parts::lacks("select") && flag.long == "--select"
+        (parts::IS_REDUCED && crate::remote::flags::contains(flag))
+            || (parts::lacks("select") && flag.long == "--select")
     };
     let flags = syntax::flags(command).filter(|flag| !is_missing(flag));
     let flags = flags.chain(asking.iter().copied());

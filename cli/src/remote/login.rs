@@ -114,7 +114,7 @@ pub(super) struct Attempt<'a> {
 
 impl Attempt<'_> {
     pub(super) fn is_stopped(&self, sender: &Sender) -> bool {
-        sender.signals() > 0 && !self.outlives_signal || sender.gives_up()
+        (sender.signals() > 0 && !self.outlives_signal) || sender.gives_up()
     }
 }
 

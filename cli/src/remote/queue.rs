@@ -62,7 +62,7 @@ impl Queue {
                 return Err(reason.clone());
             }
             let is_busy = jump.tried.is_some_and(is_recent) && !jump.passed.is_some_and(is_recent);
-            if is_busy || !is_first && now < jump.next {
+            if is_busy || (!is_first && now < jump.next) {
                 return Ok(None);
             }
             jump.tried = Some(now);

@@ -66,7 +66,7 @@ pub(super) fn reports_unsent(line: &str, folder: &str) -> bool {
         .or_else(|| line.split_once("does not exist"));
     report.is_some_and(|(before, _)| {
         let path = before.trim_end().rsplit(' ').next().unwrap_or("");
-        !path.starts_with('/') || folder.starts_with('/') && path.starts_with(folder)
+        !path.starts_with('/') || (folder.starts_with('/') && path.starts_with(folder))
     })
 }
 

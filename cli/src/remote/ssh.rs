@@ -208,8 +208,8 @@ impl Ssh {
             overrides.push("ControlMaster=no");
         }
         let is_jump = |line: &&str| {
-            line.starts_with("proxyjump ") && !line.contains('%')
-                || line.starts_with("proxycommand ") && line.contains(" -W")
+            (line.starts_with("proxyjump ") && !line.contains('%'))
+                || (line.starts_with("proxycommand ") && line.contains(" -W"))
         };
         let jump = settings.lines().find(is_jump).map(Into::into);
         Config { overrides, jump }

@@ -42,7 +42,7 @@ impl Cache {
             match (known.get(&file.name), &mut check) {
                 (Some(Ok(source)), _) => sources.push(source.clone()),
                 (Some(Err(error)), Some(check))
-                    if error.is_locked() || may_be_ignored && error.missing().is_some() =>
+                    if error.is_locked() || (may_be_ignored && error.missing().is_some()) =>
                 {
                     check.add_unknown_data(error.copy());
                 }

@@ -28,7 +28,7 @@ impl Events<'_> {
         }
         let is_end = self.is_end();
         let column = if is_end { -1 } else { self.column() };
-        let is_left = is_end || self.at_line_start && column <= frame.indent;
+        let is_left = is_end || (self.at_line_start && column <= frame.indent);
         match frame.expects {
             Expect::Node | Expect::ExplicitKey => {
                 // The items of a list may have the same indentation as the key that the list
@@ -36,7 +36,7 @@ impl Events<'_> {
                 let is_list = frame.kind == FrameKind::BlockMap
                     && column == frame.indent
                     && self.is_indicator(b'-');
-                if !is_left || is_list && !is_end {
+                if !is_left || (is_list && !is_end) {
                     return self.node(frame);
                 }
                 // The node is omitted. Emit an empty one right after its `:` or `-`, before any
@@ -179,7 +179,7 @@ impl Events<'_> {
         let outer = core::mem::take(&mut self.properties);
         let inner = self.properties()?;
         if inner.any()
-            && (space::is_break(self.peek(0)) || self.peek(0) == b'#' && self.is_after_blank())
+            && (space::is_break(self.peek(0)) || (self.peek(0) == b'#' && self.is_after_blank()))
         {
             self.properties = outer.and(inner)?;
             return Ok(());

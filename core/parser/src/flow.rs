@@ -169,8 +169,8 @@ impl Events<'_> {
         let next = self.peek(0);
         let is_past = space::is_break(next)
             || matches!(next, b',' | b']' | b'}')
-            || next == b'#' && self.is_after_blank()
-            || next == b':' && self.is_value_indicator(false);
+            || (next == b'#' && self.is_after_blank())
+            || (next == b':' && self.is_value_indicator(false));
         if inner.any() && is_past {
             self.properties = outer.and(inner)?;
             return Ok(());

@@ -149,7 +149,7 @@ impl<'t> Events<'t> {
         self.consume(1);
         let rest = self.text.get(self.at..).unwrap_or("");
         let stops = |c: char| {
-            c.is_ascii() && (space::is_blank(c as u8) || space::is_flow_indicator(c as u8))
+            (c.is_ascii() && (space::is_blank(c as u8) || space::is_flow_indicator(c as u8)))
                 || c == '\u{feff}'
         };
         let end = rest.find(stops).unwrap_or(rest.len());
@@ -196,7 +196,7 @@ impl<'t> Events<'t> {
             let is_named = handle.len() > 1;
             if !is_uri(suffix)
                 || suffix.contains('!')
-                || is_named && (!is_handle(handle) || suffix.is_empty())
+                || (is_named && (!is_handle(handle) || suffix.is_empty()))
             {
                 return Err(bad);
             }
@@ -223,7 +223,7 @@ impl<'t> Events<'t> {
         // follow it directly.
         let next = self.peek(0);
         let is_apart =
-            space::is_blank(next) || self.in_brackets() && matches!(next, b',' | b']' | b'}');
+            space::is_blank(next) || (self.in_brackets() && matches!(next, b',' | b']' | b'}'));
         if !is_apart {
             return Err(bad);
         }

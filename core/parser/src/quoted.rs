@@ -75,7 +75,7 @@ impl Events<'_> {
     fn skip_verbatim(&mut self, quote: u8) {
         let rest = self.bytes.get(self.at..).unwrap_or(&[]);
         let stops =
-            |&byte: &u8| byte == quote || byte == b'\\' && quote == b'"' || space::is_break(byte);
+            |&byte: &u8| byte == quote || (byte == b'\\' && quote == b'"') || space::is_break(byte);
         self.at += rest.iter().position(stops).unwrap_or(rest.len());
     }
 

@@ -50,7 +50,7 @@ impl Events<'_> {
     /// Whether the `:`, `-` or `?` here is an indicator and not the start of a plain scalar.
     #[inline]
     pub(super) fn is_indicator_in(&self, in_flow: bool) -> bool {
-        self.is_blank_next() || in_flow && space::is_flow_indicator(self.peek(1))
+        self.is_blank_next() || (in_flow && space::is_flow_indicator(self.peek(1)))
     }
 
     /// Consumes the rest of a plain scalar on this line and the white space after it. Returns the

@@ -50,7 +50,7 @@ impl Identity {
                 // Ignore single-digit process ids: such a number is more likely a file descriptor
                 // or an exit code.
                 let is_process = word == process && self.process > 9;
-                is_named |= self.is_service(word) || is_process && line.trim() == word;
+                is_named |= self.is_service(word) || (is_process && line.trim() == word);
                 is_named |= (is_program || is_process) && verbs.contains(&Verb::Kill);
                 has_program |= is_program;
                 has_agent |= word == "agent";
@@ -58,7 +58,7 @@ impl Identity {
         }
         // Also match the program's name together with `agent`, which is how an init script refers
         // to the agent.
-        has_verb && (is_named || has_program && has_agent)
+        has_verb && (is_named || (has_program && has_agent))
     }
 
     fn is_service(&self, word: &str) -> bool {

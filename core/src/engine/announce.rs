@@ -153,7 +153,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
             Outlook::MayRun if !share.is_skipped => true,
             // A resource that is left out might have made the `control` true.
             Outlook::MayRun | Outlook::NotNow => {
-                is_seed(resource) || leaves_out && &*common.ensure != "absent"
+                is_seed(resource) || (leaves_out && &*common.ensure != "absent")
             }
             Outlook::Never => false,
         };
@@ -164,7 +164,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         if leaves_out {
             let is_selected = share.is_whole || session.selection.has(resource, &plan.world);
             will_run &= (is_selected || is_apply) && session.will_meet(common, &met);
-            if is_selected && will_run || outlook == Outlook::Never {
+            if (is_selected && will_run) || outlook == Outlook::Never {
                 met.add(resource.kind.name, &common.name, common.alias.as_deref());
             }
         }

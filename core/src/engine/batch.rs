@@ -210,7 +210,8 @@ impl<'a> Batch<'a> {
                 // Carry over the first attempt's warnings, since the templates were not evaluated
                 // again. A slip is reported only once in any case.
                 let is_kept = |message: &Message| {
-                    matches!(message, Message::Fault(_)) || reuses_templates && message.is_warning()
+                    matches!(message, Message::Fault(_))
+                        || (reuses_templates && message.is_warning())
                 };
                 second.add_messages(first.messages.into_iter().filter(is_kept));
                 return second;

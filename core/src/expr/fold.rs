@@ -459,7 +459,7 @@ impl Folder<'_> {
             return false;
         };
         let accumulator = |id| matches!(self.ast.node(id), Node::Pointer(Pointer::Accumulator));
-        self.is_item(a) && accumulator(b) || accumulator(a) && self.is_item(b)
+        (self.is_item(a) && accumulator(b)) || (accumulator(a) && self.is_item(b))
     }
 
     /// Given the `sum` and `count` of a range, computes its sum after mapping with `body`. `None`

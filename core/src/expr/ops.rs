@@ -33,7 +33,7 @@ pub(super) fn equal(a: &Val, b: &Val, fuel: &Fuel) -> Result<bool> {
         (Val::Duration(a), Val::Duration(b)) => a == b,
         _ => match (a.items(), b.items()) {
             (Some(a), Some(b)) => all_alike(a, b, fuel, equal)?,
-            _ => is_nil(a) && is_nil(b) || same(a, b, fuel)?,
+            _ => (is_nil(a) && is_nil(b)) || same(a, b, fuel)?,
         },
     })
 }

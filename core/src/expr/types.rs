@@ -235,8 +235,8 @@ impl Type {
             || other.is_unknown()
             || self == Self::NIL
             || other == Self::NIL
-            || self.is_number() && other.is_number()
-            || self.is_list() && other.is_list()
+            || (self.is_number() && other.is_number())
+            || (self.is_list() && other.is_list())
             || self.assignable_to(other)
     }
 

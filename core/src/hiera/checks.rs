@@ -190,11 +190,11 @@ fn is_float(text: &str) -> bool {
         Some((mantissa, exponent)) => (mantissa, Some(exponent)),
         None => (unsigned, None),
     };
-    let plain = mantissa
+    let plain = (mantissa
         .bytes()
         .all(|byte| byte.is_ascii_digit() || byte == b'.')
-        && float::parse(mantissa).is_ok()
-        || is_int(mantissa) && !mantissa.starts_with(['+', '-']);
+        && float::parse(mantissa).is_ok())
+        || (is_int(mantissa) && !mantissa.starts_with(['+', '-']));
     let exponent =
         exponent.is_none_or(|exponent| is_int(exponent) && exponent.parse::<i32>().is_ok());
     plain && exponent

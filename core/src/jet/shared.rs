@@ -107,7 +107,7 @@ impl<'t> Runtime<'t> {
             expr.map_or(Ok(()), |expr| self.notice_character(expr))?;
             let place = expr.map_or(self.piped, |expr| expr.span);
             let is_missing = matches!(value, Val::Missing);
-            if is_missing || is_unset(value) && !matches!(name, "toJSON" | "type") {
+            if is_missing || (is_unset(value) && !matches!(name, "toJSON" | "type")) {
                 self.notice(Notice::Needed, place)?;
             }
             arguments.push(self.plain(name, value, place)?);

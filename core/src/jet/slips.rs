@@ -63,7 +63,7 @@ impl Braces {
             };
             // As in `a[b[i]]` and `<![CDATA[ name ]]>`.
             let follows_value = before.ends_with(is_word) || before.ends_with([']', ')']);
-            let is_foreign = follows_value && !code.starts_with(' ') || before.ends_with("CDATA");
+            let is_foreign = (follows_value && !code.starts_with(' ')) || before.ends_with("CDATA");
             let has_variable = code.split('(').any(|part| {
                 let name = first_word(part.trim_start_matches(['-', ' ']));
                 self.is_variable(source, name) || ["Data", "Facts", ITEM, KEY].contains(&name)

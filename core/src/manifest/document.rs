@@ -108,7 +108,7 @@ impl Document {
     pub(crate) fn fail_on_error_or(&self, inherited: bool) -> bool {
         let ccm = self.yaml.root().get("ccm");
         let own = ccm.and_then(|ccm| ccm.get("fail_on_error"));
-        self.fail_on_error || inherited && own.is_none_or(Node::is_null)
+        self.fail_on_error || (inherited && own.is_none_or(Node::is_null))
     }
 
     /// Whether the manifest has `strict: true`.

@@ -161,7 +161,8 @@ impl<'a, 'b> Walk<'a, 'b> {
             Err(error) => {
                 // A child with zero bytes in it is an archive, and a command may fill an empty one.
                 let text = source.text();
-                let is_no_fault = text.contains('\0') || text.is_empty() && self.unsent.has_command;
+                let is_no_fault =
+                    text.contains('\0') || (text.is_empty() && self.unsent.has_command);
                 if always_runs && !is_no_fault {
                     self.unsent.fault.get_or_insert(error);
                 }
@@ -290,7 +291,7 @@ impl<'a, 'b> Walk<'a, 'b> {
                 // files there.
                 let is_argument = (in_folder || has_program)
                     && self.kind(at.directory, &file) == Some(FileKind::Regular);
-                if is_argument || index == 0 && word.contains('/') {
+                if is_argument || (index == 0 && word.contains('/')) {
                     has_program |= self.path(&file, false, at)?;
                 }
             }
@@ -399,7 +400,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             return Ok(true);
         };
         let is_missing = matches!(self.files.stat(&full), Ok(None));
-        if !is_missing || is_required && at.always_runs && !at.follows_command {
+        if !is_missing || (is_required && at.always_runs && !at.follows_command) {
             let error = error.doing(format!("cannot send {written}"));
             self.refuse(error, is_required || folder.is_some(), at)?;
         }

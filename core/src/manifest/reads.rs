@@ -305,10 +305,10 @@ impl<'a> Search<'a> {
         }
         let is_call =
             code.contains("render") || code.contains("template") || code.contains("include");
-        let is_root = |word: &str| word == "$" || word == "." && !has_own_dot;
+        let is_root = |word: &str| word == "$" || (word == "." && !has_own_dot);
         let mut words =
             code.split(|letter: char| letter.is_whitespace() || "()[]{},|".contains(letter));
-        if code.contains("$env") || !is_call && words.any(is_root) {
+        if code.contains("$env") || (!is_call && words.any(is_root)) {
             self.reads.add_all();
         }
         let mut rest = code;
@@ -361,7 +361,7 @@ impl<'a> Search<'a> {
                 return;
             }
             is_required &= crate::render::is_template_name(&path)
-                || path.contains(['/', '.']) && !path.contains([' ', COMPUTED]);
+                || (path.contains(['/', '.']) && !path.contains([' ', COMPUTED]));
             self.templates(&path);
         }
         let usage = match function.argument {

@@ -77,7 +77,7 @@ impl SecretFile {
     /// If the manifest came in an archive or from a server, and the file did not come with it.
     pub fn path(&self, directory: &str, is_unpacked: bool) -> Result<String> {
         let is_outside =
-            directory == NO_DIRECTORY || is_unpacked && path::is_absolute(&self.written);
+            directory == NO_DIRECTORY || (is_unpacked && path::is_absolute(&self.written));
         let found = Folder::new(directory, is_unpacked).find(&self.written);
         found.ok().filter(|_| !is_outside).ok_or_else(|| {
             Error::invalid(format!(
@@ -102,7 +102,7 @@ impl SecretFile {
         let fault = if any_text(&root, has_stray_braces) {
             "has a value with {{ }} or ${ }, which would be evaluated: to keep it as text, write \
              '{{ `VALUE` }}'"
-        } else if !(has("data") || has("overrides") && has("hierarchy")) {
+        } else if !(has("data") || (has("overrides") && has("hierarchy"))) {
             "has no data: write the values below the key `data`"
         } else if any_key(Some(&root), |key, _| {
             !TOP.contains(&key) && !key.starts_with("x-")

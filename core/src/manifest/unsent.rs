@@ -43,7 +43,7 @@ impl Unsent {
             may_be_built,
         } in &self.needed
         {
-            if !(has(path) || *may_be_built && self.has_command) {
+            if !(has(path) || (*may_be_built && self.has_command)) {
                 let text = format!("{path} is missing, or listed in .ccmignore");
                 return Err(Error::invalid(text).at(site.clone()));
             }

@@ -28,7 +28,8 @@ pub(super) fn in_manifest(
     inputs: &Inputs<'_>,
 ) -> Vec<Error> {
     let mut warnings = Vec::new();
-    if !files.0.is_empty() || document.is_strict() && layers(document.yaml.root()).next().is_some()
+    if !files.0.is_empty()
+        || (document.is_strict() && layers(document.yaml.root()).next().is_some())
     {
         let (mut known, mut children) = (KnownKeys::default(), Vec::new());
         let folder = Folder::new(inputs.directory, inputs.unpacked);
@@ -170,8 +171,8 @@ impl KnownKeys {
                 let path = [String::from(&*entry.key)];
                 let may_reach =
                     shared.get(&entry.key).is_some() || own.has(&[]) || own.has_below(&path);
-                let is_used =
-                    self.reads.has_below(&path) || self.reads.has(&[]) && self.all.has_below(&path);
+                let is_used = self.reads.has_below(&path)
+                    || (self.reads.has(&[]) && self.all.has_below(&path));
                 if is_used
                     && !may_reach
                     && !has_other_use(entry, manifest, inputs)

@@ -305,7 +305,7 @@ pub(super) fn is_address(text: &str) -> bool {
     let last = text.rsplit('.').next().unwrap_or_default();
     let is_number = last.bytes().all(|byte| byte.is_ascii_digit());
     text.parse::<IpAddr>().is_ok()
-        || !is_number && text.len() <= 253 && text.split('.').all(is_label)
+        || (!is_number && text.len() <= 253 && text.split('.').all(is_label))
 }
 
 #[cfg(test)]

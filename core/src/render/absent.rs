@@ -38,7 +38,7 @@ impl Env<'_> {
         let placed = |error: Error| error.at(Source::anonymous(path).at(Span::new(0, path.len())));
         let variable = ROOTS
             .iter()
-            .position(|known| *known == root || root == "env" && *known == "environ");
+            .position(|known| *known == root || (root == "env" && *known == "environ"));
         let Some((_, top)) = variable.and_then(|at| self.variables().get(at)) else {
             if variable.is_none() && self.world.slips.may_examine() {
                 let text = format!(
@@ -83,7 +83,7 @@ impl Env<'_> {
         if usage == Usage::Read {
             self.world.slips.lacks_default.set(true);
         }
-        let is_allowed = usage == Usage::Deliberate || usage == Usage::Optional && is_null;
+        let is_allowed = usage == Usage::Deliberate || (usage == Usage::Optional && is_null);
         // Data that reads data has a warning of its own.
         if is_allowed
             || matches!(map.shape(), Shape::Absent)

@@ -38,7 +38,7 @@ pub(super) fn hint(outer: &str, kind: TextKind) -> Option<String> {
 fn syntax(outer: &str) -> Option<&'static str> {
     if let Some(inner) = outer.strip_prefix("{{") {
         let inner = inner.trim_start();
-        let is_foreign = inner.starts_with('.') || inner.contains('$') && !inner.contains("$env");
+        let is_foreign = inner.starts_with('.') || (inner.contains('$') && !inner.contains("$env"));
         return is_foreign.then_some("plain text");
     }
     let inner = outer.strip_prefix("${")?.strip_suffix('}')?;
@@ -49,7 +49,7 @@ fn syntax(outer: &str) -> Option<&'static str> {
         .iter()
         .any(|it| rest.starts_with(it));
     let is_parameter = rest.is_empty() || inner == "$" || rest.starts_with(OPERATORS);
-    (has_default || is_parameter && !inner.contains(' ')).then_some("a shell variable")
+    (has_default || (is_parameter && !inner.contains(' '))).then_some("a shell variable")
 }
 
 /// Whether an expression, given with its braces, is probably a positional shell parameter: `${1}`,

@@ -131,7 +131,7 @@ fn search(map: &Map, name: &str, left: &mut usize) -> Option<String> {
     for (key, value) in map.iter() {
         *left = left.checked_sub(1)?;
         let key_name = key.to_ascii_lowercase();
-        if key_name == name || name.len() >= 4 && key_name.ends_with(name) {
+        if key_name == name || (name.len() >= 4 && key_name.ends_with(name)) {
             return Some(String::from(&**key));
         }
         // The nesting limit of documents bounds this recursion.

@@ -117,7 +117,7 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
         Some(
             "for a loop write {{ join(map(Data.list, 'item ' + #), '\\n') }}, or use a .jet template",
         )
-    } else if first == "if" && !expression.contains('{') || text.contains("{% if ") {
+    } else if (first == "if" && !expression.contains('{')) || text.contains("{% if ") {
         Some("for a condition write {{ Data.on ? 'yes' : 'no' }}, or use a .jet template")
     } else if expression.contains("| default(") || expression.contains("|default(") {
         Some("for a default write {{ Data.port ?? 80 }}")

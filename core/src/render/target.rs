@@ -113,9 +113,9 @@ impl Target {
     }
 
     pub(super) fn may_have(&self, root: &str, has_similar: bool) -> bool {
-        is_environment(root) && !self.is_local
-            || root.eq_ignore_ascii_case("data") && self.has_unknown_data.get()
-            || root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar
+        (is_environment(root) && !self.is_local)
+            || (root.eq_ignore_ascii_case("data") && self.has_unknown_data.get())
+            || (root.eq_ignore_ascii_case("facts") && self.has_sample_facts && !has_similar)
     }
 
     /// Whether the target may have `name` even though a similar name exists here.

@@ -163,8 +163,8 @@ fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<
         let has_mark = is_opened || line.starts_with('{') || line.starts_with("$ ");
         let is_pattern = inner.starts_with("(?") || inner.starts_with('\\');
         let is_go_comment = inner.trim_start_matches(['-', ' ']).starts_with("/*");
-        if is_expression && has_mark
-            || line.starts_with("{{") && line.contains('}') && !is_go_comment && !is_pattern
+        if (is_expression && has_mark)
+            || (line.starts_with("{{") && line.contains('}') && !is_go_comment && !is_pattern)
         {
             return Some(until("}}"));
         }

@@ -187,7 +187,7 @@ impl Effect {
 }
 
 fn is_check(command: &str) -> bool {
-    has_part(command, CHECKS) || checks_sshd(command) && !has_part(command, RELOADS)
+    has_part(command, CHECKS) || (checks_sshd(command) && !has_part(command, RELOADS))
 }
 
 /// Whether a command calls `sshd` with a flag that only tests its files.

@@ -84,7 +84,7 @@ fn secret_option(line: &str, mut at: usize) -> Option<usize> {
             None => (at, part),
         };
         let value = value.trim_matches([' ', ',', '[', ']', '{', '}', '"', '\'']);
-        if value.contains([' ', ':']) || !value.is_empty() && uci::shown(option, value) != value {
+        if value.contains([' ', ':']) || (!value.is_empty() && uci::shown(option, value) != value) {
             return Some(start);
         }
         at += part.len();
@@ -209,7 +209,7 @@ fn is_only_reference(text: &str) -> bool {
 fn is_collection(value: &str, next: &str) -> bool {
     match value.trim() {
         "" => next.trim_start().starts_with("- ") || keys(next).next().is_some(),
-        value => value.starts_with('[') || value.starts_with('{') && !value.starts_with("{{"),
+        value => value.starts_with('[') || (value.starts_with('{') && !value.starts_with("{{")),
     }
 }
 

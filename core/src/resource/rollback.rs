@@ -115,7 +115,7 @@ impl Passes {
         for name in access::SERVERS.split(',') {
             let stale = stale & access::of_service(name);
             let is_due = ran.iter().any(|it| it == name)
-                || stale != 0 && Services::runs(name, host) == Some(true);
+                || (stale != 0 && Services::runs(name, host) == Some(true));
             // Skip `sshd` after `ssh`: on Debian they are the same service.
             if !is_due || (last, name) == ("ssh", "sshd") {
                 continue;

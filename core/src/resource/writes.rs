@@ -58,7 +58,7 @@ impl Writes {
         self.iter().any(|(own, extent)| {
             let is_open = matches!(extent, Extent::Unpacked | Extent::Unknown);
             with_parents(own).any(|it| it == path)
-                || is_open && with_parents(path).any(|it| it == own)
+                || (is_open && with_parents(path).any(|it| it == own))
         })
     }
 

@@ -41,7 +41,7 @@ pub(crate) fn spaced(value: &str) -> String {
 /// first few were written.
 pub(crate) fn is_shown_as(written: &str, shown: &str) -> bool {
     if let (Some(written), Some(shown)) = (numbers(written), numbers(shown)) {
-        return written == shown || !written.is_empty() && shown.starts_with(&written);
+        return written == shown || (!written.is_empty() && shown.starts_with(&written));
     }
     written == shown || ranges(written).is_some_and(|written| Some(written) == ranges(shown))
 }

@@ -143,7 +143,7 @@ pub fn remove(existing: &[u8], region: &Region<'_>) -> Result<Rest> {
     };
     let (mut before, mut after) = (&existing[..found.whole.start], &existing[found.whole.end..]);
     let has_blank = matches!(existing[found.whole], [.., b' '] | [.., b' ', b'\r']);
-    if after.is_empty() || after == b"\n" && has_blank {
+    if after.is_empty() || (after == b"\n" && has_blank) {
         before = before.strip_suffix(newline(existing)).unwrap_or(before);
     }
     after = after.strip_prefix(b"\n").unwrap_or(after);

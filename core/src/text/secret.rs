@@ -294,7 +294,7 @@ fn is_path(before: &str, literal: &str, is_in_path: bool) -> bool {
     let scopes = ["data.", "facts.", "environ."];
     let is_argument = is_in_path || opens_call(before.trim_end(), Function::takes_path);
     scopes.iter().any(|scope| literal.starts_with(scope))
-        || is_argument && !literal.contains(['{', '[', '<', '='])
+        || (is_argument && !literal.contains(['{', '[', '<', '=']))
 }
 
 /// Hides the credentials of each URL in a text: user and password, and tokens in its query.

@@ -156,7 +156,7 @@ impl Blocks {
         let is_setting = !matches!(new.trim_ascii_start(), [] | [b'#', ..]);
         // Rescan unless the change is above the insertion point and leaves no comment directly
         // before it.
-        if at + removed > *place || at + removed == *place && !is_setting {
+        if at + removed > *place || (at + removed == *place && !is_setting) {
             return false;
         }
         for line in self.headers.iter_mut().map(|it| &mut it.0).chain([place]) {
@@ -212,7 +212,7 @@ pub(crate) fn shows_blocks(line: &[u8], reader: Option<Reader>) -> bool {
 }
 
 fn starts_block(keyword: &[u8], is_client: bool) -> bool {
-    keyword.eq_ignore_ascii_case(b"match") || is_client && keyword.eq_ignore_ascii_case(b"host")
+    keyword.eq_ignore_ascii_case(b"match") || (is_client && keyword.eq_ignore_ascii_case(b"host"))
 }
 
 fn is_typical(line: &[u8]) -> bool {

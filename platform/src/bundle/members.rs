@@ -55,7 +55,7 @@ pub fn looks_private(machine: &Linux, folder: &str, name: &str) -> bool {
     filter.file = ".gitignore";
     fs::metadata(format!("{folder}/{name}")).is_ok_and(|meta| {
         meta.mode() & 0o004 == 0
-            || filter.start_in(folder).is_ok() && filter.leaves_out(name, &meta)
+            || (filter.start_in(folder).is_ok() && filter.leaves_out(name, &meta))
     })
 }
 

@@ -146,7 +146,7 @@ pub(super) fn set_in_place(target: &Target<'_>, wanted: &Attributes, sync: bool)
 /// Sets owner, group and mode. Returns `false` if the file system does not store them.
 pub(super) fn set_or_learn(target: &Target<'_>, goal: Rights, on: &Inode<'_>) -> Result<bool> {
     let set = on.set(goal);
-    if set.is_ok() && on.rights()? == goal || stores_modes(target) {
+    if (set.is_ok() && on.rights()? == goal) || stores_modes(target) {
         return set.map(|()| true);
     }
     Ok(false)

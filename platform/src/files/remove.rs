@@ -87,7 +87,7 @@ pub(super) fn mount_point_of(directory: &str) -> String {
     while top != "/" {
         let (parent, _) = split(top);
         let outer = mount(parent);
-        if own.is_some() && outer != own || parent.len() >= top.len() {
+        if (own.is_some() && outer != own) || parent.len() >= top.len() {
             break;
         }
         (top, own) = (parent, outer);

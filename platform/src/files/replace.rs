@@ -342,7 +342,7 @@ fn set_attributes(
         // Copy capabilities after setting the owner, because `chown` clears them.
         let is_wanted = |name: &[u8]| match name {
             CAPABILITIES => privileges == Privileges::Granted,
-            _ => !name.starts_with(b"system.") || !is_withheld && goal.trust(old_status.st_uid),
+            _ => !name.starts_with(b"system.") || (!is_withheld && goal.trust(old_status.st_uid)),
         };
         extended::copy(old, new, &is_wanted, target.path)?;
         // Set the mode again, since copying an access list also changes the mode.

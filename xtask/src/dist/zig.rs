@@ -44,7 +44,7 @@ fn install(folder: &Path) -> Outcome {
     // Without python3-venv, Debian cannot put pip into an environment, but may have its own pip.
     let with_system_pip = ["--without-pip", "--system-site-packages"];
     ensure!(
-        has_pip() || create(&[]) || create(&with_system_pip) && has_pip(),
+        has_pip() || create(&[]) || (create(&with_system_pip) && has_pip()),
         "needs Python 3 with venv or pip, to get zig; on Debian: apt install python3-venv"
     );
     let mut pip = Command::new(&python);

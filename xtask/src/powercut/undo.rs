@@ -283,10 +283,10 @@ fn is_temporary(path: &str) -> bool {
 fn is_history(path: &str) -> bool {
     let name = path.strip_prefix(STATE).unwrap_or_default();
     matches!(name, "/journal" | "/journal/1.kept" | "/journal/1.undone")
-        || ["/backups", "/pending"]
+        || (["/backups", "/pending"]
             .iter()
             .any(|it| name.starts_with(it))
-            && !is_temporary(name)
+            && !is_temporary(name))
 }
 
 const UNITS: &str = "/etc/systemd/system";

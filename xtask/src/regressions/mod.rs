@@ -48,7 +48,7 @@ pub fn run(flags: Flags) -> Outcome {
     let released = tools::RELEASED.program;
     let can_run = |needs| left_out::can_run("the comparison with the last release", needs);
     let release = [released];
-    if !can_run(NEEDS) || flags.old.is_none() && !can_run(&release) {
+    if !can_run(NEEDS) || (flags.old.is_none() && !can_run(&release)) {
         return Ok(());
     }
     let old = flags

@@ -146,7 +146,7 @@ impl<'a> Sandbox<'a> {
         let mark = step.kill_when.as_ref().map(|name| self.root.join(name));
         let is_due = || {
             mark.as_deref().is_some_and(Path::exists)
-                || step.kill_on_request && requests() > earlier
+                || (step.kill_on_request && requests() > earlier)
         };
         let ended = running.wait(step, self.options.slow, &is_due)?;
         if let Some(name) = &step.save_stdout {

@@ -82,7 +82,7 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     let (mut counts, mut wrong) = (BTreeMap::new(), 0);
     for (slip, run) in slips.iter().zip(run_all(&machine, &slips)?) {
         let verdict = judge(&run, &right, unknowable.is_match(&slip.label));
-        let is_wrong = verdict >= Verdict::Silent || flags.strict && verdict == Verdict::Warned;
+        let is_wrong = verdict >= Verdict::Silent || (flags.strict && verdict == Verdict::Warned);
         *counts.entry(verdict).or_insert(0_usize) += 1;
         wrong += usize::from(is_wrong);
         if is_wrong || flags.verbose {

@@ -44,7 +44,7 @@ pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
             kinds.for_each(|kind| refuse(number, kind));
         }
     }
-    if is_engine && !name.starts_with(GOSS) || file.is_some_and(|it| GENERIC.contains(&it)) {
+    if (is_engine && !name.starts_with(GOSS)) || file.is_some_and(|it| GENERIC.contains(&it)) {
         for (kind, structure) in types().filter(|(kind, _)| *kind != "apply") {
             let mut spellings = vec![format!("\"{kind}\""), format!("\"{kind}#")];
             if !(structure == "Link" && name.starts_with(NETWORK)) {

@@ -214,7 +214,7 @@ impl Trial<'_> {
         undone.reason = reason.to_string();
         self.go_back(&undone)?;
         let retry = Retry::after(undone.trials, reason);
-        if retry == Retry::Always || retry == Retry::IfServerIsSilent && self.stays_silent() {
+        if retry == Retry::Always || (retry == Retry::IfServerIsSilent && self.stays_silent()) {
             undone.may_repeat = true;
             undone.store(self.cache, &self.open.source)?;
         }

@@ -67,7 +67,7 @@ impl Displaced {
                 }
                 // In a trial, restore a small file even though its backup failed: regaining access
                 // to the machine matters more. The account files must agree, so none can stay.
-                Err(error) if size <= SMALL && record.trial().is_some() || is_account_file => {
+                Err(error) if (size <= SMALL && record.trial().is_some()) || is_account_file => {
                     displaced
                         .notes
                         .push(format!("{start}, and could not be backed up: {error}"));

@@ -100,7 +100,7 @@ fn close(mut run: Run, console: &Console) -> Result<()> {
 pub(crate) fn abandoned() -> Option<Run> {
     let latest = Run::all().ok()?.pop();
     let is_restored = |run: Run| run.state == State::Trial && boot_script::has_run(run);
-    latest.filter(|run| run.state.is_open() && facts(*run).is_abandoned() || is_restored(*run))
+    latest.filter(|run| (run.state.is_open() && facts(*run).is_abandoned()) || is_restored(*run))
 }
 
 fn facts(run: Run) -> OpenRun {
@@ -108,7 +108,7 @@ fn facts(run: Run) -> OpenRun {
     facts.is_claimed = run.is_claimed();
     facts.has_watcher = Watcher::runs();
     // Do not read the journal of a live run: it can be large, and does not affect the decision.
-    let is_alive = run.state == State::Trial || run.state == State::Running && facts.is_claimed;
+    let is_alive = run.state == State::Trial || (run.state == State::Running && facts.is_claimed);
     let record = (!is_alive).then(|| Record::read(run).ok()).flatten();
     facts.policy = record.as_ref().and_then(Record::policy);
     facts.phase = match run.state {

@@ -108,7 +108,7 @@ impl Listener for Lister {
 
     fn item(&mut self, item: &Item, is_read: bool, source: &Source, cx: &Context<'_>) {
         let has_gap = core::mem::take(&mut self.has_gap);
-        if is_read && !has_gap || self.is_incomplete || cx.changes_nothing() {
+        if (is_read && !has_gap) || self.is_incomplete || cx.changes_nothing() {
             return;
         }
         match Type::from_name(&item.kind) {

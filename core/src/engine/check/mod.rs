@@ -170,7 +170,7 @@ impl Check {
 
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
-        if is_mistake && (error.is_plain() || error.is_warning() && !self.is_strict) {
+        if is_mistake && (error.is_plain() || (error.is_warning() && !self.is_strict)) {
             self.warnings.insert(error.to_string().into());
             return;
         }

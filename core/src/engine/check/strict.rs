@@ -78,7 +78,7 @@ impl Check {
     ) -> Result<()> {
         let slips = &plan.world.slips;
         // For the other types, the run finds what the check would.
-        let is_due = has_looked || slips.is_lenient.get() && resource.kind.behaviour.is_command;
+        let is_due = has_looked || (slips.is_lenient.get() && resource.kind.behaviour.is_command);
         if !is_due || !slips.is_strict || resource.kind.name == "apply" || run.mode.health_only {
             return Ok(());
         }
@@ -141,8 +141,8 @@ impl<'a> Walk<'a> {
         is_open: bool,
         env: &Env<'_>,
     ) -> bool {
-        self.is_lenient() && (is_open || self.follows_command)
-            || is_open && self.target.is_local && control::is_skipped_now(&resource.common, env)
+        (self.is_lenient() && (is_open || self.follows_command))
+            || (is_open && self.target.is_local && control::is_skipped_now(&resource.common, env))
     }
 
     /// Leaves the locked files of the latest resource to its turn, if an earlier command may unlock

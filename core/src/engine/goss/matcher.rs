@@ -179,7 +179,7 @@ fn number(value: &Value) -> Option<f64> {
 fn contains_all(wanted: &[Value], found: &Value, exactly: bool) -> Result<bool> {
     const MOST: usize = 10_000;
     let found = items(found);
-    if wanted.len() > found.len() || exactly && wanted.len() != found.len() {
+    if wanted.len() > found.len() || (exactly && wanted.len() != found.len()) {
         return Ok(false);
     }
     if found.len() > MOST {

@@ -111,7 +111,7 @@ fn compare(version: &Version<'_>, part: &str) -> Option<bool> {
         ">" => order == Ordering::Greater && !(wanted.given < 3 && version.is_among(&wanted)),
         ">=" => order != Ordering::Less,
         "<" => order == Ordering::Less,
-        "<=" => order != Ordering::Greater || wanted.given < 3 && version.is_among(&wanted),
+        "<=" => order != Ordering::Greater || (wanted.given < 3 && version.is_among(&wanted)),
         _ => return None,
     })
 }

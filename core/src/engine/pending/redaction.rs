@@ -221,9 +221,9 @@ fn without_secrets(id: &str, resource: &Planned, private: &Secrets) -> Option<Te
         let site = resource.common.place("name");
         !site.source.is_printed() && site.line().contains(name)
     };
-    let has_arguments = kind.behaviour.is_command || !kind.is_path && name.contains(' ');
+    let has_arguments = kind.behaviour.is_command || (!kind.is_path && name.contains(' '));
     let shown = match private.hide(name) {
-        shown if shown == name || has_arguments && !is_typed() => shown,
+        shown if shown == name || (has_arguments && !is_typed()) => shown,
         _ => hide_credentials(name),
     };
     (shown != name).then(|| [kind.name, "#", &shown].concat().into())

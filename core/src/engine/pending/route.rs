@@ -169,7 +169,7 @@ impl Index {
                 let due = changes.or_default(&name);
                 if due.origins.contains(&route) {
                     self.add(own, &name);
-                    if !(is_child || line.is_empty() && names.contains(&name)) {
+                    if !(is_child || (line.is_empty() && names.contains(&name))) {
                         let wider = role.map_or(ANYWHERE, |role| role);
                         due.origins.remove(&route);
                         due.origins.insert(wider.into());

@@ -60,7 +60,7 @@ impl Session {
     pub(in crate::engine) fn will_meet(&self, resource: &Common, coming: &Names) -> bool {
         resource.require.iter().all(|written| {
             coming.has(written.as_str())
-                || self.knows(written) && self.unselected(written).is_none()
+                || (self.knows(written) && self.unselected(written).is_none())
         })
     }
 

@@ -38,7 +38,7 @@ pub fn require_not_hook(path: &str) -> Result<()> {
 /// Whether a boot needs this file before it can start the hook.
 pub(super) fn starts_hook(path: &str) -> bool {
     let path = path.strip_prefix("/usr").unwrap_or(path);
-    let is_named = |name: &str| path == name || name.ends_with('/') && path.starts_with(name);
+    let is_named = |name: &str| path == name || (name.ends_with('/') && path.starts_with(name));
     STARTS_HOOK.split(' ').any(is_named)
 }
 

@@ -88,7 +88,8 @@ impl Etc {
     /// reload.
     #[must_use]
     pub fn written(path: &str, keeps_content: bool) -> Option<Value> {
-        let counts = access::needs_reading(path, keeps_content) || path == FSTAB && !keeps_content;
+        let counts =
+            access::needs_reading(path, keeps_content) || (path == FSTAB && !keeps_content);
         counts.then(|| entry("written", path.into()))
     }
 
@@ -190,7 +191,7 @@ impl Change {
     /// Whether a program may have read new files, and no step makes it reload the old files.
     pub(super) fn needs_reloads(&self) -> bool {
         let repeats = |it: &Step| it.is_of_a_service() || matches!(it, Step::Refresh(_));
-        self.etc == Etc::Changed || self.acts && !self.steps.iter().any(repeats)
+        self.etc == Etc::Changed || (self.acts && !self.steps.iter().any(repeats))
     }
 
     /// An error for the changes of the command that the journal has not saved.

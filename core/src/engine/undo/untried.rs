@@ -123,7 +123,7 @@ impl Uses {
         }
         let mut is_unread = false;
         for (change, saved) in self.all.iter().zip(&journal.all) {
-            is_unread |= change.edits_fstab && !saved.is_cancelled
+            is_unread |= (change.edits_fstab && !saved.is_cancelled)
                 || saved.written.iter().any(|path| path == FSTAB);
             is_unread &= !change.effect.mounts;
         }
@@ -160,7 +160,7 @@ impl Uses {
             resource, effect, ..
         } in &self.all
         {
-            if effect.disables || effect.enables != 0 && effect.enables & read == 0 {
+            if effect.disables || (effect.enables != 0 && effect.enables & read == 0) {
                 all.push(format!("{resource} changes only for the next boot"));
             }
         }

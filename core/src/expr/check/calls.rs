@@ -116,10 +116,10 @@ impl Checker<'_> {
         }
         for (&argument, &wanted) in arguments.iter().zip(parameters) {
             let found = self.visit(argument)?;
-            let fits = found.is_integer() && wanted.is_integer()
+            let fits = (found.is_integer() && wanted.is_integer())
                 || found.assignable_to(wanted)
                 || found.is_unknown()
-                || found == Type::NIL && wanted == Type::ANY;
+                || (found == Type::NIL && wanted == Type::ANY);
             let refused_nil = found == Type::NIL && !matches!(wanted, Type::ANY | Type::ZONE);
             if refused_nil || !fits {
                 return Ok(self.fault(argument, ExprFault::ArgumentType(name.into(), found.name())));

@@ -61,19 +61,19 @@ impl Checker<'_> {
         const INTEGER: u8 = 16;
         const TRUTH: u8 = 32;
         let is = |ty: Type, set: u8| {
-            set & NUMBER != 0 && ty.is_number()
-                || set & TEXT != 0 && ty == Type::TEXT
-                || set & TIME != 0 && ty == Type::TIME
-                || set & DURATION != 0 && ty == Type::DURATION
-                || set & INTEGER != 0 && ty.is_integer()
-                || set & TRUTH != 0 && ty == Type::BOOL
+            (set & NUMBER != 0 && ty.is_number())
+                || (set & TEXT != 0 && ty == Type::TEXT)
+                || (set & TIME != 0 && ty == Type::TIME)
+                || (set & DURATION != 0 && ty == Type::DURATION)
+                || (set & INTEGER != 0 && ty.is_integer())
+                || (set & TRUTH != 0 && ty == Type::BOOL)
         };
         // Whether one operand has an unknown type, and the type of the other is unknown too or in
         // `set`.
         let maybe = |set: u8| {
-            l.is_unknown() && r.is_unknown()
-                || l.is_unknown() && is(r, set)
-                || r.is_unknown() && is(l, set)
+            (l.is_unknown() && r.is_unknown())
+                || (l.is_unknown() && is(r, set))
+                || (r.is_unknown() && is(l, set))
         };
         let both = |set: u8| is(l, set) && is(r, set);
         let outcome = match operator {
@@ -122,7 +122,7 @@ impl Checker<'_> {
             Binary::Matches => {
                 self.pattern(id, right)?;
                 let subject = l == Type::TEXT || l == Type::BYTES;
-                (subject && r == Type::TEXT || maybe(TEXT)).then_some(Type::BOOL)
+                ((subject && r == Type::TEXT) || maybe(TEXT)).then_some(Type::BOOL)
             }
             Binary::Contains | Binary::StartsWith | Binary::EndsWith
                 if both(TEXT) || maybe(TEXT) =>
@@ -152,8 +152,8 @@ impl Checker<'_> {
             l.comparable_to(r.element())
         } else {
             r.is_unknown()
-                || (l == Type::TEXT || l.is_unknown()) && r == Type::TIME
-                || l.is_unknown() && r == Type::TEXT
+                || ((l == Type::TEXT || l.is_unknown()) && r == Type::TIME)
+                || (l.is_unknown() && r == Type::TEXT)
         };
         if fits {
             Ok(Type::BOOL)

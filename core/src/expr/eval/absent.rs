@@ -61,8 +61,8 @@ impl Evaluator<'_> {
     #[cold]
     pub(super) fn unfetched(&self, id: Id, base: &Val, error: Error) -> Result<Val> {
         let is_missing = ops::is_nil(base)
-            || matches!(base, Val::Plain(Value::List(_)))
-                && matches!(error.kind(), Kind::Expr(ExprFault::IndexRange(..)));
+            || (matches!(base, Val::Plain(Value::List(_)))
+                && matches!(error.kind(), Kind::Expr(ExprFault::IndexRange(..))));
         let Some(root) = self.optional_roots()[id.index()].filter(|_| is_missing) else {
             return Err(self.site(id, error));
         };

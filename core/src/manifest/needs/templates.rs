@@ -78,7 +78,7 @@ impl Finder<'_> {
             // file name is not a call.
             let is_bare =
                 language != Language::Expression && !before.ends_with(['"', '\'', '/', '-', '$']);
-            if before.ends_with('.') || !is_bare && !after.trim_start().starts_with('(') {
+            if before.ends_with('.') || (!is_bare && !after.trim_start().starts_with('(')) {
                 continue;
             }
             // In a pipeline the template name is piped in, so treat it as unknown.
@@ -109,7 +109,8 @@ impl Finder<'_> {
         let rest = rest.trim_start();
         let is_literal = rest.is_empty() || rest.starts_with([')', ',', '"', '}', '-']);
         // Further arguments of `jet` are delimiters.
-        let is_delimited = language != Language::Jet || is_literal && !rest.starts_with([',', '"']);
+        let is_delimited =
+            language != Language::Jet || (is_literal && !rest.starts_with([',', '"']));
         let syntax = Syntax {
             language,
             is_delimited,
@@ -244,7 +245,7 @@ fn is_unknown(item: &Item) -> bool {
     // Branches on their own lines merge into one value with line breaks, or hide a default.
     let has_branches = |key| {
         let has_key = |map: &Node| map.get(key).is_some();
-        text(item, key).contains('\n') || has_key(&item.body) && item.defaults.iter().any(has_key)
+        text(item, key).contains('\n') || (has_key(&item.body) && item.defaults.iter().any(has_key))
     };
     let mut deciding = "name source url into engine health_checks".split(' ');
     has_computed_keys(&item.body)
@@ -262,6 +263,6 @@ fn has_computed_keys(node: &Node) -> bool {
             .any(has_computed_keys)
         || node.entries().unwrap_or_default().iter().any(|entry| {
             entry.key.contains(COMPUTED)
-                || &*entry.key == "health_checks" && has_computed_keys(&entry.value)
+                || (&*entry.key == "health_checks" && has_computed_keys(&entry.value))
         })
 }

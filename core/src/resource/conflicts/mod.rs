@@ -127,8 +127,8 @@ impl Conflicts {
     fn is_mentioned(&self, path: &str) -> bool {
         self.files.get(path).is_some()
             || self.values.starting_with(path).next().is_some()
-            || !self.absent.is_empty()
-                && with_parents(path).any(|path| self.absent.get(path).is_some())
+            || (!self.absent.is_empty()
+                && with_parents(path).any(|path| self.absent.get(path).is_some()))
     }
 
     /// Records the details of the postponed files that `want` may concern.
@@ -424,7 +424,7 @@ impl Conflicts {
     /// repeating the earlier edit changes the file again.
     fn undoes(&mut self, earlier: &Editor, later: &Editor, files: &dyn Files) -> bool {
         let has_whole = earlier.is_whole() != later.is_whole();
-        if earlier.resource == later.resource || has_whole && self.tried > MAX_TRIED {
+        if earlier.resource == later.resource || (has_whole && self.tried > MAX_TRIED) {
             return false;
         }
         // Assume no conflict if only the target can read the content, since it may already contain

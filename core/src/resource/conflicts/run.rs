@@ -141,7 +141,7 @@ impl RunConflicts {
         // In a dry run, also report a conflict if only the earlier resource changed, since the
         // later one cannot see that change.
         let is_real =
-            |earlier: usize| has_changed || is_dry && group.changed.get(earlier) == Some(&true);
+            |earlier: usize| has_changed || (is_dry && group.changed.get(earlier) == Some(&true));
         let conflict = found.iter().find(|it| is_real(it.earlier))?;
         let place = alloc::format!("{}", resource.common.site);
         self.warned

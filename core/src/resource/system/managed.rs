@@ -303,7 +303,7 @@ impl Others<'_> {
             let path = path + end;
             let has_similar = |path: &str| paths.contains(path) || lowered.contains(path);
             paths.contains(&*path)
-                || has_similar(&lower(&path)) && self.ignores_case(&path::parent(below), host)
+                || (has_similar(&lower(&path)) && self.ignores_case(&path::parent(below), host))
         })
     }
 
@@ -415,7 +415,7 @@ fn with_place(id: &str, common: &Common) -> String {
 /// Whether a resource purges a directory or changes its ownership recursively, which can affect
 /// other resources' files.
 fn sweeps(common: &Common) -> bool {
-    common.gives("purge") || common.gives("recurse") && !common.gives("source")
+    common.gives("purge") || (common.gives("recurse") && !common.gives("source"))
 }
 
 /// The memory address of `common`. It distinguishes resources with the same name and position, such

@@ -151,8 +151,8 @@ impl<'a> Comparison<'a> {
         let (old, new) = (self.old.marks(key), self.new.marks(key));
         let is_covered = |owner: &String| self.new.marks(owner).has(Mark::Covers);
         old.removed_after > number
-            || !new.has(Mark::Named) && self.old.owners.get(key).is_some_and(is_covered)
-            || is_path(key) && old.has(Mark::Link) && new.has(Mark::Unlinks)
+            || (!new.has(Mark::Named) && self.old.owners.get(key).is_some_and(is_covered))
+            || (is_path(key) && old.has(Mark::Link) && new.has(Mark::Unlinks))
     }
 
     /// Whether `purge` removes the path of `key`.

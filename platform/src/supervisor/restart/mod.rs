@@ -322,8 +322,8 @@ impl Watch {
     fn is_cause(&mut self, command: &Running, processes: &str) -> bool {
         let text = format!("{}\n{processes}", command.line);
         let text = evidence::with_files(text, &command.directory);
-        has_verb(&text) && self.service().identity.is_ended_by(&text)
-            || command.program != Stamp::of_program() && !self.service().identity.is_stopping
+        (has_verb(&text) && self.service().identity.is_ended_by(&text))
+            || (command.program != Stamp::of_program() && !self.service().identity.is_stopping)
     }
 
     /// Whether the previous restart interrupted this same command. systemd can kill a command's

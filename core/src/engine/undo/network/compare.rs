@@ -246,7 +246,7 @@ impl<'a> Comparison<'a> {
             // Accept any global address in place of a lost IPv6 address, since a router may take
             // minutes to advertise its prefix again.
             let has_other = self.leases.usage(link, &address.subnet).has_any
-                || !address.subnet.is_ipv4() && self.leases.has_address(link);
+                || (!address.subnet.is_ipv4() && self.leases.has_address(link));
             if address.is_generated && now.has_carrier && !with_generated.contains(&link.name) {
                 self.missing_address(address, link);
             } else if address.is_global && self.leases.is_lease(address, link) && !has_other {
@@ -316,9 +316,9 @@ impl<'a> Comparison<'a> {
                 // Allow a route to a single address: some containers get an address of the local
                 // network.
                 let takes_over =
-                    subnet.is_wide() || !subnet.is_single() && self.used.overlap(subnet);
+                    subnet.is_wide() || (!subnet.is_single() && self.used.overlap(subnet));
                 let is_of_a_container = new.is_transient() || new.kind == "bridge";
-                route.origin == Origin::Kernel || is_of_a_container && !takes_over
+                route.origin == Origin::Kernel || (is_of_a_container && !takes_over)
             }
             _ => self.leases.explain(route, former, false),
         }

@@ -81,7 +81,7 @@ impl Leases {
     pub(super) fn is_lease(&self, address: &Address, link: &Link) -> bool {
         // A /32 address is usually an extra address that was added by hand, not a lease.
         let may_be = address.subnet.is_ipv4() && !address.subnet.is_single();
-        address.is_dynamic || link.is_dialled || may_be && self.of_clients.contains(&link.name)
+        address.is_dynamic || link.is_dialled || (may_be && self.of_clients.contains(&link.name))
     }
 
     /// The link's address usage for the address family of `subnet`.
@@ -152,7 +152,7 @@ fn links_of_clients(pair: Pair<'_>) -> NameSet {
         let is_awaited = now.is_some() || pair.present(link).is_some_and(|it| !it.has_carrier);
         let is_restarted = before.is_some() && now != before && is_awaited;
         let has_first_lease = now.is_some() && !is_in(&with_any);
-        if has_first_lease || is_restarted && is_in(&with_loss) && !is_in(&with_lifetime) {
+        if has_first_lease || (is_restarted && is_in(&with_loss) && !is_in(&with_lifetime)) {
             found.insert(link.name.as_str().into());
         }
     }

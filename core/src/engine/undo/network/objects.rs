@@ -70,7 +70,7 @@ impl Link {
             name: netlink::text(value(Self::NAME)),
             is_up: flags & Self::UP != 0,
             has_carrier: flags & Self::RUNNING != 0,
-            is_dialled: kind == "tun" && medium != Self::ETHERNET
+            is_dialled: (kind == "tun" && medium != Self::ETHERNET)
                 || Self::DIALLED.contains(&medium),
             kind,
             master: number(value(Self::MASTER), 0).unwrap_or(0),

@@ -48,7 +48,7 @@ impl Block<'_> {
         if hint.is_empty() && is_of_check && known.has("health_checks") {
             return "; it belongs inside an entry of `health_checks`".into();
         }
-        let is_state = |text| state(text).is_some() && text != "yes" || text == "latest";
+        let is_state = |text| (state(text).is_some() && text != "yes") || text == "latest";
         match entry.value.text() {
             Some(text) if hint.is_empty() && may_be_name && (is_path || is_state(text)) => {
                 format!(

@@ -141,7 +141,7 @@ impl Tables {
         Difference::in_directory(&[], &files, |&file| {
             let mut entries = self.entries(file).chain(old.entries(file));
             let is_private = !file.is_public()
-                || file == File::Passwd && entries.any(|user| user.text(PASSWORD).len() > 2);
+                || (file == File::Passwd && entries.any(|user| user.text(PASSWORD).len() > 2));
             let path = real_path::of(file.path(), host).unwrap_or_else(|_| file.path().into());
             Difference::of_content(&path, Some(self.text(file)), is_private, host)
         })

@@ -83,7 +83,7 @@ impl Orphans {
         // A private group has the number of its user, unless it was created by itself.
         let is_private = |&[uid, gid]: &Ids| {
             let is_shared = |other: &Ids| other[0] != uid && other[1] == gid;
-            uid == gid || host.user_name(uid).is_none() && !owners.iter().any(is_shared)
+            uid == gid || (host.user_name(uid).is_none() && !owners.iter().any(is_shared))
         };
         let avoided = owners
             .iter()

@@ -172,7 +172,7 @@ impl Lines {
         // Match subordinate id entries by the whole line, since a user can have several ranges.
         let has_ranges = matches!(self.file, File::Subuid | File::Subgid);
         let is_same = |one: &str, other: &str| {
-            one == other || !has_ranges && one.split(':').next() == other.split(':').next()
+            one == other || (!has_ranges && one.split(':').next() == other.split(':').next())
         };
         let find = |lines: &[Vec<u8>], entry: &str| {
             lines.iter().position(|line| is_same(&to_text(line), entry))

@@ -43,7 +43,7 @@ pub(crate) fn tag(name: &str) -> Option<(&str, &str)> {
 
 /// Whether a name can only refer to a device, not to a regular file.
 pub(crate) fn is_device_name(name: &str) -> bool {
-    tag(name).is_some() || name.starts_with("/dev/") && !name.starts_with("/dev/shm/")
+    tag(name).is_some() || (name.starts_with("/dev/") && !name.starts_with("/dev/shm/"))
 }
 
 /// Whether `name` refers to a device while ccm works in a chroot or on an offline system. The name

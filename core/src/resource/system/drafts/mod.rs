@@ -222,8 +222,8 @@ impl Drafts {
             let is_beside =
                 |real: &str| host.is_same_inode(&path::parent(path), &path::parent(real));
             return position(&|draft| {
-                path::name(&draft.real) == name && is_beside(&draft.real)
-                    || follows && host.is_same_inode(path, &draft.real)
+                (path::name(&draft.real) == name && is_beside(&draft.real))
+                    || (follows && host.is_same_inode(path, &draft.real))
             });
         }
         let real = if follows {

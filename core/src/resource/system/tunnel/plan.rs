@@ -96,7 +96,7 @@ impl Plan {
         for prefix in now.allowed.iter().chain(new.allowed.iter()) {
             let is_wanted = new.allowed.contains(prefix);
             let is_kept = is_held(prefix) || is_wanted == old.allowed.contains(prefix);
-            if is_kept && now.allowed.contains(prefix) || !is_kept && is_wanted {
+            if (is_kept && now.allowed.contains(prefix)) || (!is_kept && is_wanted) {
                 allowed.add(prefix);
             }
         }

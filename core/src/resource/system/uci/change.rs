@@ -200,7 +200,7 @@ fn end_of_part(config: &Config, head: usize) -> usize {
     let mut end = head + 1;
     for at in (end..config.texts.len()).take_while(|at| !is_head(config, *at)) {
         let has_words = config.statement(at).is_some_and(|it| !it.words.is_empty());
-        if has_words || at == end && !config.texts.get(at).starts_with(b"#") {
+        if has_words || (at == end && !config.texts.get(at).starts_with(b"#")) {
             end = at + 1;
         }
     }

@@ -459,7 +459,7 @@ impl Archive {
     }
 
     fn owner_differs(&self, archive: &Stat, seen: &State) -> bool {
-        self.owner.is_some() && seen.ids.0 != Some(archive.uid)
-            || self.group.is_some() && seen.ids.1 != Some(archive.gid)
+        (self.owner.is_some() && seen.ids.0 != Some(archive.uid))
+            || (self.group.is_some() && seen.ids.1 != Some(archive.gid))
     }
 }

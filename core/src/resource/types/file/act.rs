@@ -98,7 +98,7 @@ pub(super) fn carry_out(
 /// empty, or the attributes are for the files of a copy.
 fn require_usable_root(path: &str, wanted: &Attributes) -> Result<()> {
     let is_of_root = wanted.uid.unwrap_or(0) == 0 && wanted.gid.unwrap_or(0) == 0;
-    if path != "/" || is_of_root && matches!(wanted.mode, None | Some(0o555 | 0o755)) {
+    if path != "/" || (is_of_root && matches!(wanted.mode, None | Some(0o555 | 0o755))) {
         return Ok(());
     }
     Err(Error::invalid(

@@ -456,7 +456,7 @@ impl Resource for File {
         below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
             || missing == name
             || missing == unit
-            || unit.ends_with('@') && missing.starts_with(unit)
+            || (unit.ends_with('@') && missing.starts_with(unit))
     }
 
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {

@@ -74,7 +74,7 @@ impl File<Field<Text>> {
         if self.into.is_some() && self.ensure == Ensure::Present && self.content.is_none() {
             return Err(block.fault("into", "`into: block` needs `content`"));
         }
-        let has_no_effect = self.content.is_some() || self.source.is_some() && !self.recurse;
+        let has_no_effect = self.content.is_some() || (self.source.is_some() && !self.recurse);
         if self.ensure == Ensure::Directory && has_no_effect {
             let key = if self.content.is_some() {
                 "content"

@@ -94,7 +94,8 @@ impl File {
             Some(_) => is_in_place(),
             None => matches!(files.stat_target(&common.name), Ok(Some(_))),
         };
-        if self.content.is_some() && (self.ensure != Ensure::Present || !self.replace && is_kept())
+        if self.content.is_some()
+            && (self.ensure != Ensure::Present || (!self.replace && is_kept()))
         {
             slips.clear();
         } else {
@@ -172,7 +173,7 @@ impl File {
             files.digest(target).is_ok_and(|old| Some(old) == wanted)
         };
         // A run gives the plain warnings when it copies the file.
-        if !env.is_local() || found.is_mistake && !is_kept() {
+        if !env.is_local() || (found.is_mistake && !is_kept()) {
             env.note_stand_in(&format!("the source {source}"), found);
         }
         found.is_mistake

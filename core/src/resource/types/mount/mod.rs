@@ -241,9 +241,11 @@ impl Resource for Mount {
         let wanted = &boot.wanted;
         let format = self.needs_format(mounted.as_ref(), host)?;
         // Do not compare `/` with its existing entry: the kernel mounts it regardless of fstab.
-        let is_other = |live| -> Result<bool> {
-            Ok(format || !self.is_root_entry(&real) && live::is_other(wanted, live, &real, host)?)
-        };
+        let is_other =
+            |live| -> Result<bool> {
+                Ok(format
+                    || (!self.is_root_entry(&real) && live::is_other(wanted, live, &real, host)?))
+            };
         let live = match (self.ensure, &mounted) {
             _ if !is_running(host)? => None,
             (Ensure::Mounted, None) if wanted.fstype == "swap" => return Err(swap_fault()),
@@ -288,7 +290,7 @@ impl Resource for Mount {
         };
         // Flush pending edits first, since the command may hide their files or make them read-only.
         let is_protecting = to.live == Some(Live::Remount) && wanted.has("ro");
-        if is_protecting || to.live.is_some() && holds_entries(&real, host)? {
+        if is_protecting || (to.live.is_some() && holds_entries(&real, host)?) {
             cx.known.drafts.write_now(host)?;
         }
         if to.format {

@@ -368,7 +368,7 @@ impl<'a> Debconf<'a> {
         if !record.is_unfinished {
             self.each(host, &mut |name, answer, question| {
                 let may_clear =
-                    |it: &Question| it.is_secret() || it.value.is_empty() && !answer.is_empty();
+                    |it: &Question| it.is_secret() || (it.value.is_empty() && !answer.is_empty());
                 let is_needed = stage == Stage::Preseeded || question.is_none_or(may_clear);
                 record.set(name, is_needed.then_some(answer), random);
             })?;

@@ -62,7 +62,7 @@ impl Limits {
             add(name, Limit::Wanted);
             let is_kept = wanted.hold == Some(true)
                 || wanted.ensure.version().is_some()
-                || wanted.file().is_some() && wanted.ensure != Ensure::Latest;
+                || (wanted.file().is_some() && wanted.ensure != Ensure::Latest);
             for found in names::resolve(name, false, scope, host)?.versions {
                 let limit = match (is_kept, wanted.file()) {
                     _ if found.is_removed() => Limit::Wanted,

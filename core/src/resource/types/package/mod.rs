@@ -302,7 +302,7 @@ impl Resource for Package {
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
         // A failure to fetch the lists must be reported even if no package changes.
         let is_due = seen.needs_upkeep()
-            || !cx.known.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest;
+            || (!cx.known.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest);
         let needed = action::needed(self, seen);
         // Report a change that an earlier shared transaction has made for this package, even if
         // only a hold or a reconfiguration is left to do.

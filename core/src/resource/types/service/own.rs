@@ -40,7 +40,7 @@ pub(super) fn is_own(unit: &Unit, script: &str, host: &dyn Host) -> Result<bool>
         if program(&line) != ccm && !SHELLS.contains(&program(&line)) {
             break;
         }
-        if main == Some(pid) || starts_agent && line.contains("\0agent\0") {
+        if main == Some(pid) || (starts_agent && line.contains("\0agent\0")) {
             return Ok(true);
         }
         next = process::after("\nPPid:\t", &processes::text(&pid, "status", host)?);

@@ -147,7 +147,7 @@ impl Script {
 
     /// Whether the script leaves a process running, and says how to find it.
     pub(super) fn names_daemon(&self) -> bool {
-        !self.pid_files.is_empty() || self.names_program && self.has_daemon()
+        !self.pid_files.is_empty() || (self.names_program && self.has_daemon())
     }
 }
 

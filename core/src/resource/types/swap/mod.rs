@@ -382,7 +382,7 @@ fn set_up(path: &str, to: &State, discard: Option<&str>, host: &mut dyn Host) ->
         Some(Work::Remove) | None => Ok(()),
     };
     // If preparing failed, continue only to reactivate an old file that was active.
-    if !to.switches_on || prepared.is_err() && !to.switches_off {
+    if !to.switches_on || (prepared.is_err() && !to.switches_off) {
         return prepared;
     }
     let switched = live::switch_on(path, to.priority, discard, host);

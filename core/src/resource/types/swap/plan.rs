@@ -72,12 +72,12 @@ impl Swap {
         let boot = boot::plan(self.entry(name), (&space, header), cx.known, host)?;
         let is_outdated = |now: &Active| {
             matches!(work, Some(Work::Make(_)))
-                || self.ensure == Ensure::Active
-                    && self.priority.is_some_and(|it| now.priority != Some(it))
+                || (self.ensure == Ensure::Active
+                    && self.priority.is_some_and(|it| now.priority != Some(it)))
         };
         let switches_off = active.iter().any(|now| !is_wanted || is_outdated(now));
         let is_due = is_running && self.ensure == Ensure::Active && active.is_empty();
-        let switches_on = is_due || is_wanted && switches_off;
+        let switches_on = is_due || (is_wanted && switches_off);
         if switches_off {
             live::require_room(&active, host)?;
         }
@@ -139,8 +139,8 @@ impl Swap {
         let identity = old.map_or_else(|| identity(path.as_bytes()), |old| old.identity);
         let new = Header::new(size, page, identity);
         if let Some(file) = file
-            && (is_active || file.is_usable() && file.header.page == page)
-            && (given.is_none() || file.header == new && file.disk.size / page == size / page)
+            && (is_active || (file.is_usable() && file.header.page == page))
+            && (given.is_none() || (file.header == new && file.disk.size / page == size / page))
         {
             return Ok((old, (!file.is_private(path, host)).then_some(Work::Protect)));
         }

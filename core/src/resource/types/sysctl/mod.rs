@@ -129,7 +129,8 @@ impl Resource for Sysctl {
     ) -> Option<Vec<u8>> {
         let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
         if path != &*self.file {
-            let is_later = path == boot::LAST_FILE || path.ends_with(".conf") && path > &*self.file;
+            let is_later =
+                path == boot::LAST_FILE || (path.ends_with(".conf") && path > &*self.file);
             return is_later
                 .then(|| boot::without_other_value(old, &common.name, &self.spaced_value()))?;
         }

@@ -103,7 +103,7 @@ impl Resource for Timezone {
             let file = TextFile::at(path, host)?;
             if file.path.contains("zoneinfo") {
                 to.file(path);
-            } else if file.exists || is_uci && path == RULE {
+            } else if file.exists || (is_uci && path == RULE) {
                 to.followed(path, host)?;
             }
         }

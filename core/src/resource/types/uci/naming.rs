@@ -131,6 +131,6 @@ impl Naming {
 
     fn is_later(&self, section: &Section) -> bool {
         let named = self.get(section);
-        named == Named::Later || named == Named::OptionLater && RULES.contains(&&*section.kind)
+        named == Named::Later || (named == Named::OptionLater && RULES.contains(&&*section.kind))
     }
 }

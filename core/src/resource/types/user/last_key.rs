@@ -98,7 +98,7 @@ fn any_on(
     let has_one = |manifest: &Manifest, resources: &[Planned]| {
         resources.iter().any(|resource| {
             // An earlier seed is judged by the file that it has left.
-            (manifest.will_run(resource) || side == Side::Earlier && is_seed(resource))
+            (manifest.will_run(resource) || (side == Side::Earlier && is_seed(resource)))
                 && resource
                     .preview(&manifest.world, host)
                     .is_ok_and(|ready| test(&ready))
@@ -124,10 +124,10 @@ fn any_on(
         has_one(manifest, part.unwrap_or_default())
     });
     in_begun
-        || side == Side::Later
+        || (side == Side::Later
             && manifests
                 .ahead()
-                .any(|child| has_one(child, &child.resources))
+                .any(|child| has_one(child, &child.resources)))
 }
 
 /// Whether a later resource is going to give any account a key.

@@ -198,7 +198,7 @@ impl User {
         let is_real =
             !shell.is_empty() && !shell.ends_with("/nologin") && !shell.ends_with("/false");
         let is_used = !self.authorized_keys.is_empty() || self.password.is_some();
-        if !is_real || self.shell.is_none() && !is_used {
+        if !is_real || (self.shell.is_none() && !is_used) {
             return Ok(None);
         }
         if self.shell.is_some() && !leads_somewhere(shell, host)? {

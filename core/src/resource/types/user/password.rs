@@ -107,7 +107,8 @@ fn today(host: &dyn Host) -> String {
 /// hashes are refused, because they look like a 13-character plain password.
 pub(super) fn is_hash(text: &str) -> bool {
     let hash = text.trim_start_matches(['!', '*']);
-    hash.is_empty() && !text.is_empty() || hash.starts_with('$') && hash.matches('$').count() >= 3
+    (hash.is_empty() && !text.is_empty())
+        || (hash.starts_with('$') && hash.matches('$').count() >= 3)
 }
 
 /// A password field that matches no password. It is not `!`, which would make an sshd without PAM

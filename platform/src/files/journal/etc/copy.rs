@@ -381,7 +381,9 @@ fn stamp(status: Option<&Metadata>) -> Stamp {
 /// Whether a path belongs to ccm's state or hook, or to the history of etckeeper.
 fn is_left_alone(path: &str) -> bool {
     // The last test needs system calls, so a cheap test guards it.
-    path.contains("ccm-undo") || path == "/etc/.git" || path.contains("ccm") && writer::is_own(path)
+    path.contains("ccm-undo")
+        || path == "/etc/.git"
+        || (path.contains("ccm") && writer::is_own(path))
 }
 
 /// Whether other machines write to a directory too, as to `/etc/pve` of Proxmox.

@@ -79,8 +79,8 @@ pub(super) fn settings(table: &str) -> Vec<&str> {
     let (mut parts, mut is_dynamic, mut is_in_elements) = (Vec::new(), false, false);
     for line in table.lines().map(str::trim) {
         is_dynamic &= !line.ends_with('{');
-        is_dynamic |=
-            line.starts_with("timeout ") || line.starts_with("flags ") && line.contains("dynamic");
+        is_dynamic |= line.starts_with("timeout ")
+            || (line.starts_with("flags ") && line.contains("dynamic"));
         let first = line.strip_prefix("elements = {");
         let Some(elements) = first.or(is_in_elements.then_some(line)) else {
             parts.push(line);

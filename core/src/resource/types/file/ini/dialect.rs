@@ -79,7 +79,7 @@ impl Dialect {
         } else {
             return self.has_inline_comments && comment(value.as_bytes(), 0) < value.len();
         };
-        let is_quote = |it: char| it == '"' || it == '\'' && self.program != Program::Git;
+        let is_quote = |it: char| it == '"' || (it == '\'' && self.program != Program::Git);
         let mut unquoted = value.split(is_quote).step_by(2);
         unquoted.any(|part| part.contains(marks))
     }
@@ -104,7 +104,9 @@ impl Program {
             "ini" if file.contains("php") || name == ".user.ini" => Self::Php,
             _ if name.starts_with("php.ini") => Self::Php,
             "sh" => Self::Shell,
-            "conf" if is_in("/pool.d/ /php-fpm") || is_in("/php") && is_in("/fpm/") => Self::PhpFpm,
+            "conf" if is_in("/pool.d/ /php-fpm") || (is_in("/php") && is_in("/fpm/")) => {
+                Self::PhpFpm
+            }
             "conf" if is_in("/postgresql /pgsql/") => Self::Postgres,
             _ if name == "config.txt" => Self::RaspberryPi,
             _ if Reader::of(file, &[""]) == Some(Reader::Server) => Self::Sshd,

@@ -42,7 +42,7 @@ impl Flags {
         Self {
             dialect,
             known,
-            has_sections: has(Kind::Header) || !has(Kind::Entry) && will_have_sections,
+            has_sections: has(Kind::Header) || (!has(Kind::Entry) && will_have_sections),
         }
     }
 

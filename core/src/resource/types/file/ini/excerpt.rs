@@ -60,7 +60,7 @@ pub(in crate::resource::types::file) fn splices(
         start = *end;
     }
     let is_certain =
-        splices.is_empty() || index.places(UNCLOSED).is_empty() && reads_back(&new, &ends, edit);
+        splices.is_empty() || (index.places(UNCLOSED).is_empty() && reads_back(&new, &ends, edit));
     Ok(is_certain.then_some(splices))
 }
 
@@ -239,7 +239,7 @@ impl<'a> Picker<'a> {
         }
         let may_be_records = dialect.program == Program::Other && ranges.len() > 1;
         for (count, range) in ranges.iter().enumerate() {
-            if section.is_removed || may_be_records && count < 2 {
+            if section.is_removed || (may_be_records && count < 2) {
                 self.pick(index.places(ENTRY), range);
             }
         }

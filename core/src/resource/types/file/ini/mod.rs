@@ -142,7 +142,7 @@ impl<'a> Editor<'a> {
                         .any(|it| it.kind == Kind::Entry)
                 };
                 let is_removed =
-                    section.is_removed || self.removes && section.is_empty && !has_keys();
+                    section.is_removed || (self.removes && section.is_empty && !has_keys());
                 for at in title.unwrap_or(0)..end {
                     match self.items[at].kind {
                         Kind::Header | Kind::Entry if is_removed => {
@@ -367,7 +367,7 @@ impl<'a> Editor<'a> {
         let old = &line[parts.value];
         let is = |text: &str| [old, with_comment].contains(&text.as_bytes());
         let spelled = quoting::spell(key.syntax, (&key.name, value), old, &self.evidence);
-        !self.items[at].is_continued && (is(&spelled.text) || spelled.accepts_bare && is(value))
+        !self.items[at].is_continued && (is(&spelled.text) || (spelled.accepts_bare && is(value)))
     }
 
     /// Returns the first line of an entry with its value replaced.

@@ -208,7 +208,7 @@ fn possible_length(line: &[u8], text: &[u8], dialect: Dialect) -> Option<(usize,
     let after = lines::split(text.get(at + opening.len()..)?).next();
     let after = after.unwrap_or_default().trim_ascii_end();
     let is_last = matches!(after, [] | [b';'])
-        || !indentation(after).is_empty() && matches!(after.trim_ascii(), [b'#' | b';', ..]);
+        || (!indentation(after).is_empty() && matches!(after.trim_ascii(), [b'#' | b';', ..]));
     // A quote right after `=` opens another key's value instead of closing this one.
     let is_last = is_last && !text[from..at].trim_ascii_end().ends_with(b"=");
     // Only shell values and quoted PHP values are certain to span lines. Elsewhere a bracket may be
@@ -273,7 +273,7 @@ fn is_indented_part(entry: &Item<'_>, line: &[u8], is_next: bool) -> bool {
     let is_open = is_script || matches!(value, [] | [.., b'(' | b'{' | b'|' | b'&']);
     parts.separator.is_some()
         && (!looks_separate(line)
-            || is_next && its.is_empty() && (is_open || is_aligned || is_list))
+            || (is_next && its.is_empty() && (is_open || is_aligned || is_list)))
 }
 
 /// Whether a line looks like a header or like `key = value`.
@@ -282,10 +282,10 @@ fn looks_separate(line: &[u8]) -> bool {
     let is_of_key = |byte: &&u8| byte.is_ascii_alphanumeric() || b" \t_-.:*".contains(byte);
     let (key, rest) = line.split_at(line.iter().take_while(is_of_key).count());
     header(line).is_some()
-        || key.first().is_some_and(u8::is_ascii_alphanumeric)
+        || (key.first().is_some_and(u8::is_ascii_alphanumeric)
             && !key.windows(2).any(|pair| pair == b" -")
             && rest.starts_with(b"=")
-            && !rest.starts_with(b"==")
+            && !rest.starts_with(b"=="))
 }
 
 pub(super) fn indentation(line: &[u8]) -> &[u8] {

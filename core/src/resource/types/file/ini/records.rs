@@ -30,7 +30,8 @@ impl Editor<'_> {
                 !key.found.is_empty() && !self.is_ambiguous(key)
             };
             let grows = key.found.len() > 1 && key.values.len() > key.found.len();
-            !keeps_lines && (is_known || is_likely && grows || is_single && key.values.len() > 1)
+            !keeps_lines
+                && (is_known || (is_likely && grows) || (is_single && key.values.len() > 1))
         };
         let Some(key) = section.keys.iter().find(is_unclear) else {
             return Ok(());

@@ -88,7 +88,7 @@ impl Section<'_> {
     /// Whether the section is added to the file.
     pub(super) fn is_new(&self, removes: bool) -> bool {
         let has_lines = self.keys.iter().any(|key| !key.values.is_empty());
-        self.ranges.is_empty() && (has_lines || self.is_empty && !removes)
+        self.ranges.is_empty() && (has_lines || (self.is_empty && !removes))
     }
 }
 
@@ -227,6 +227,7 @@ pub(super) fn check_key(key: &str, setting: &Setting) -> Result<()> {
 }
 
 fn is_one_line(text: &str) -> bool {
-    let breaks = |it: char| it.is_control() && it != '\t' || matches!(it, '\u{2028}' | '\u{2029}');
+    let breaks =
+        |it: char| (it.is_control() && it != '\t') || matches!(it, '\u{2028}' | '\u{2029}');
     !text.contains(breaks) && text.trim() == text && !text.ends_with('\\')
 }

@@ -34,7 +34,7 @@ impl Editor<'_> {
             if let Some(length) = doubtful_length(item, &file[at..], self.dialect) {
                 open = at..open.end.max(at + length);
             }
-            if is_split || open.contains(&at) && self.replaced[index].is_some() {
+            if is_split || (open.contains(&at) && self.replaced[index].is_some()) {
                 let problem = "a quote or bracket is left open, so the end of the value is not \
                                certain: close it, or indent the other lines of the value";
                 return Err(unreadable(self.path, file, open.start, problem));

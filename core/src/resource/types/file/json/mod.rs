@@ -284,7 +284,7 @@ impl<'a> Editor<'a> {
     }
 
     fn is_removal(&self, setting: &Setting) -> bool {
-        matches!(setting, Setting::Null) || self.removes && !matches!(setting, Setting::Map(_))
+        matches!(setting, Setting::Null) || (self.removes && !matches!(setting, Setting::Map(_)))
     }
 
     fn members(&self, open: usize, close: usize, wanted: &[(Text, Setting)]) -> Vec<Member> {

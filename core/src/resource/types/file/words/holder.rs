@@ -296,7 +296,7 @@ fn is_of_u_boot(path: &str) -> bool {
 fn is_boot_menu(path: &str) -> bool {
     let names = "extlinux.conf syslinux.cfg isolinux.cfg pxelinux.cfg menu.lst";
     path.contains("/loader/entries/")
-        || path.ends_with("/grub.cfg") && !path.contains(".d/")
+        || (path.ends_with("/grub.cfg") && !path.contains(".d/"))
         || path
             .split('/')
             .any(|part| names.split(' ').any(|it| it.eq_ignore_ascii_case(part)))

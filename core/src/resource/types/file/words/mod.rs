@@ -223,7 +223,7 @@ fn warnings_for(edit: Edit<'_>, has_ignored_lines: bool, has_hidden: bool) -> Ve
 pub(super) fn require_root(edit: Edit<'_>) -> Result<()> {
     let path = edit.path;
     let is_whole = path == "/etc/kernel/cmdline"
-        || path.starts_with("/boot/") && path::name(path) == "cmdline.txt";
+        || (path.starts_with("/boot/") && path::name(path) == "cmdline.txt");
     if !is_whole || edit.members.iter().any(|(name, _)| &**name == "root") {
         return Ok(());
     }
@@ -272,7 +272,7 @@ pub(super) fn check(members: &[(Text, Setting)]) -> Result<()> {
 fn is_one_word(value: &str) -> bool {
     let has_pairs = value.matches('"').count().is_multiple_of(2);
     let has_bare_blank = value.split('"').step_by(2).any(|it| it.contains(' '));
-    !value.contains(char::is_control) && (!value.contains('"') || has_pairs && !has_bare_blank)
+    !value.contains(char::is_control) && (!value.contains('"') || (has_pairs && !has_bare_blank))
 }
 
 /// Whether a text can be the name of a variable.

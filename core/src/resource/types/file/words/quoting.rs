@@ -44,7 +44,7 @@ pub(super) fn read(file: &[u8], mut at: usize) -> Option<ShellWord<'_>> {
                 let code = &rest[..length_of_expansion(rest)?];
                 let has_quotes = code.iter().any(|byte| b"'\\".contains(byte));
                 let needs_no_quotes = matches!(rest, [b'~', ..] | [b'$', b'\'' | b'"', ..])
-                    || has_quotes && !code.starts_with(b"$(");
+                    || (has_quotes && !code.starts_with(b"$("));
                 is_clear &= is_quoted || !needs_no_quotes;
                 pieces.push(match code {
                     [] => Piece::Byte(*byte),

@@ -156,7 +156,7 @@ pub(super) fn spell<'v>(
         }
         Syntax::Unknown => return imitate(value, quote, file.has_quotes && value.contains(' ')),
     };
-    let is_quoted = bare >= Bare::Unclear || bare == Bare::Plain && quote.is_some();
+    let is_quoted = bare >= Bare::Unclear || (bare == Bare::Plain && quote.is_some());
     let doubt = match bare {
         _ if syntax == Syntax::Environment && systemd::has_bad_specifier(value) => Some(PERCENT),
         Bare::Expanded if syntax == Syntax::Keyfile => Some(ESCAPES),
@@ -203,13 +203,13 @@ fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
 /// Numbers and booleans are not quoted.
 fn imitate(value: &str, quote: Option<char>, may_need_quotes: bool) -> Spelled<'_> {
     let is_typed = value.starts_with(['"', '\''])
-        || value.starts_with('[') && value.ends_with(']')
+        || (value.starts_with('[') && value.ends_with(']'))
         || is_one_of(value, "true false True False")
-        || !value.is_empty()
+        || (!value.is_empty()
             && value
                 .trim_start_matches('-')
                 .bytes()
-                .all(|it| it.is_ascii_digit());
+                .all(|it| it.is_ascii_digit()));
     let (text, is_doubtful) = match quote {
         _ if is_typed => (value.into(), false),
         Some(quote) if value.contains(quote) => (value.into(), true),
@@ -232,7 +232,7 @@ fn read_keyfile(value: &str) -> Bare {
     while let Some((before, after)) = rest.split_once('\\') {
         bare = bare.max(match after.bytes().next() {
             Some(b'\\' | b';') => Bare::Expanded,
-            Some(b's') if rest == value && before.is_empty() || after == "s" => Bare::Expanded,
+            Some(b's') if (rest == value && before.is_empty()) || after == "s" => Bare::Expanded,
             Some(b's' | b'n' | b'r' | b't') => Bare::Unclear,
             _ => return Bare::Misread,
         });

@@ -62,6 +62,6 @@ fn has_own_quotes(value: &str) -> bool {
         return false;
     };
     let (start, rest) = (value[..at].trim_end(), &value.as_bytes()[at..]);
-    (start.is_empty() || is_constant(start) || start.starts_with("${") && start.ends_with('}'))
+    (start.is_empty() || is_constant(start) || (start.starts_with("${") && start.ends_with('}')))
         && closing(&rest[1..], rest[0]).is_some()
 }

@@ -258,8 +258,8 @@ fn links_to(file: &UnitFile, units: &str, host: &dyn Host) -> Result<Vec<String>
     let leads_there = |link: &str, target: &str| {
         let target = path::name(target);
         target == file.name
-            || template.as_deref() == Some(target)
-                && aliases.iter().any(|it| it == path::name(link))
+            || (template.as_deref() == Some(target)
+                && aliases.iter().any(|it| it == path::name(link)))
     };
     let mut links = Vec::new();
     for entry in list_optional(units, host)?.unwrap_or_default() {

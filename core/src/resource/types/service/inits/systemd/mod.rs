@@ -202,9 +202,9 @@ impl Rules for Systemd {
     /// Whether stopping the unit would kill this run. With `KillMode=process`, as for sshd and
     /// cron, only the main process is killed.
     fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
-        Ok(contains_run(unit, host)?
+        Ok((contains_run(unit, host)?
             && (value(&show(unit, "KillMode", host), "KillMode") != "process"
-                || own::is_own(unit, "", host)?)
+                || own::is_own(unit, "", host)?))
             || ssh::ends_run(unit, host)?)
     }
 

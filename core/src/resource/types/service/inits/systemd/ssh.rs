@@ -31,7 +31,7 @@ pub(in crate::resource::types::service) fn has_socket(unit: &Unit, host: &dyn Ho
     };
     let state = value(&shown, "ActiveState");
     value(&shown, "Triggers") == SERVICE
-        && (state == "active" || state == "failed" && is_required())
+        && (state == "active" || (state == "failed" && is_required()))
 }
 
 /// Whether `unit` is sshd with a socket, and the unit that runs ccm would stop with them.
