@@ -15,13 +15,14 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 8] = [
+const WRITTEN_BY_HAND: [&str; 9] = [
     "README.md",
     "checks.md",
     "differences.md",
     "editing.md",
     "functions.md",
     "roles.md",
+    "slips.md",
     "ssh.md",
     "undo.md",
 ];
