@@ -15,6 +15,9 @@ use crate::{Outcome, cases};
 /// Compares our NATS client with another one. It is not a member of the workspace, and says why.
 const COMPARISON: &str = "platform/nats/tests/comparison/Cargo.toml";
 
+/// The folders with the source of the program and its tests.
+const FOLDERS: &[&str] = &["core", "platform", "cli", "tests"];
+
 /// Only with valgrind are the instructions of `tests/bounds` judged.
 const COUNTER: &str = "valgrind";
 
@@ -46,7 +49,7 @@ pub fn build() -> Outcome {
 
 /// Gets the programs of the usual tests, as far as that is possible.
 pub fn get_needs() -> Outcome {
-    let source = sources()?;
+    let source = sources(FOLDERS)?;
     let named = ignored(&source)?.into_iter().flat_map(|test| test.needs);
     for need in named.chain([COUNTER]) {
         if !needs::is_for_system(need) {
@@ -93,7 +96,7 @@ fn run_and_count(cargo: &mut Command) -> Outcome {
 
 /// The flags that make a test binary run all tests that can run here.
 pub fn selection(system: bool) -> Result<Vec<String>> {
-    selection_in(&["core", "platform", "cli", "tests"], system)
+    selection_in(FOLDERS, system)
 }
 
 /// As [`selection`], for the tests of some folders.
