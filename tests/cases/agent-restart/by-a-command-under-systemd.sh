@@ -1,5 +1,6 @@
 # Refreshes restart the unit of the agent, which has a name of its own: directly, without waiting, in two steps, and by a signal.
 # Right: each is done once, and the rest of the manifest is applied.
+# Tier: slow
 . "$LIB/agent-service.sh"
 boot_systemd; configure; under_systemd process
 restarts 'systemctl restart keeper'

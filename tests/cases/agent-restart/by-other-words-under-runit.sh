@@ -1,5 +1,6 @@
 # A refresh has options before the verb of sv. Another one writes to the pipe of runsv, and waits.
 # Right: the first is done once. The second is done twice, and not for ever.
+# Tier: slow
 . "$LIB/agent-service.sh"
 configure; under_runit
 restarts 'sv -v -w 9 t keeper'

@@ -2,6 +2,7 @@
 # systemctl ends half a second late here, as on a slow or busy machine.
 # Right: the new agent confirms the revision.
 # Evidence: https://github.com/saltstack/salt/issues/39652
+# Tier: slow
 . "$LIB/systemd.sh"
 . "$LIB/timer.sh"
 need busybox

@@ -1,5 +1,6 @@
 # An agent asks for a value, an object, and small and large tarballs whose server has no stable ETag.
 # Right: while nothing changes, nothing in the state directory is created, even for a moment.
+# Tier: slow
 . "$LIB/mesh.sh"
 server
 need python3

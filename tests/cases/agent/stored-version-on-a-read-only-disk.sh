@@ -1,5 +1,6 @@
 # The disk of an agent becomes read-only. The agent starts without its server, which comes back later.
 # Right: it applies the stored version, and then the new one.
+# Tier: slow
 need python3
 mkdir -p www /etc/choria/ccm
 says() { echo "- file: {name: /srv/motd, ensure: present, content: $1}" | manifest www/m.yaml; }

@@ -1,5 +1,6 @@
 # A manifest in a tarball, a bundle or the agent's cache names files outside of it. Another user has put such files into /tmp.
 # Right: they are not used, and ccm says why. A `..` that stays inside works, and so does any path of a local manifest.
+# Tier: slow
 need python3
 leads='is outside the files that came with the manifest'
 mkdir -p site/web www /tmp/role /tmp/templates

@@ -1,5 +1,6 @@
 # A repository is packed whole, by tar, by git and with the stray files of macOS.
 # Right: ccm does not guess the machine. --manifest gives what the folder gives, also with --root and --host.
+# Tier: slow
 . "$LIB/ssh.sh"
 need git age age-keygen
 mkdir -p repo/{hosts/{gate,nas},roles/mail} /etc/choria/ccm

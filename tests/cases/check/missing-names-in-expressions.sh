@@ -1,5 +1,6 @@
 # An expression reads a name that is missing or null.
 # Right: that is a mistake if nothing reads a similar name, silent if the expression allows for it, and else a warning.
+# Tier: slow
 . "$LIB/levels.sh"
 data='live: v2, lan: eth0, eth0: 1, unset: null, port: "80", users: [{admin: true}]'
 when() { writes "content: '{{ Data.lan }}', control: {if: \"$1\"}"; }

@@ -1,6 +1,7 @@
 # A manifest applies another one, and the output goes to a file, as with cloud-init, cron or ssh. A resource of the child ends when
 # the notice "still running" is due: its command holds ccm, as a stalled SD card would.
 # Right: the run goes on to its end, in each format.
+# Tier: slow
 cat >slow.sh <<'END'
 #!/bin/sh
 kill -STOP $PPID

@@ -1,6 +1,7 @@
 # Commands with special characters, and schedules that one of the daemons misreads.
 # Right: Debian's cron and the crond of BusyBox run each command as the shell does.
 # Evidence: crontab(5); BusyBox, miscutils/crond.c. Debian has that crond in busybox-static.
+# Tier: slow
 need cron crontab busybox
 busybox --list | grep -qx crond || need busybox-static
 cat >commands <<'EOF'

@@ -1,5 +1,6 @@
 # A package asks questions through debconf.
 # Right: it gets the answers as they are written, is reconfigured when one changes, and no password is shown.
+# Tier: slow
 . "$LIB/apt.sh"
 need debconf-communicate dpkg-reconfigure
 empty_apt; rm -f /var/cache/debconf/*; mkdir -p mailer/DEBIAN

@@ -1,5 +1,6 @@
 # examples/roles/git gets wrong or unusual parameters, or its run is cut short.
 # Right: the run fails and leaves the old checkout, text stays text, and the next good run refreshes once.
+# Tier: slow
 . "$LIB/git-role.sh"
 missing=0123456789012345678901234567890123456789
 for name in v9 $missing; do

@@ -1,5 +1,6 @@
 # Somebody works in a checkout of examples/roles/git, or the folder was there before.
 # Right: no edit, commit or file is lost. The run fails if the new revision needs their place.
+# Tier: slow
 . "$LIB/git-role.sh"
 publish settings default; publish .gitignore 'cache*'
 deploys main 1

@@ -1,5 +1,6 @@
 # Installs examples/release from a web server, upgrades, meets a damaged download, and goes back without the server.
 # Right: systemd runs the version in the data, and the old one while the new one cannot be verified.
+# Tier: slow
 . "$LIB/systemd.sh"
 need python3 systemctl
 arch=$(dpkg --print-architecture); mkdir www; install -m 666 /dev/null /srv/started

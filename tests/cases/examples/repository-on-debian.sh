@@ -1,5 +1,6 @@
 # Follows the README of examples/repository for nas, with Debian's sshd under systemd. This machine is both sender and target.
 # Right: the trial is kept, a second run changes nothing, and only the file of wpa_supplicant has the key.
+# Tier: slow
 . "$LIB/systemd.sh"
 need age age-keygen sshd ssh ssh-keygen
 cp -r /checkout/examples/repository/. .; touch began

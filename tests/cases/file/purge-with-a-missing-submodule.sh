@@ -1,5 +1,6 @@
 # The source of a purged directory is, or contains, a git submodule. A plain clone and `git archive` leave it empty.
 # Right: nothing is removed, however the site travels. Once the submodule is checked out, `purge` works.
+# Tier: slow
 . "$LIB/ssh.sh"
 need git
 umask 022; git config --global user.name test; git config --global user.email test@example.org; git config --global protocol.file.allow always

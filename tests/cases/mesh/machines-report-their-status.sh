@@ -1,5 +1,6 @@
 # An agent and a run from cron report to a bucket, while revisions are good, broken and failing.
 # Right: each report has the state of the newest revision and no secret; a lost server fails no run.
+# Tier: slow
 . "$LIB/mesh.sh"
 server
 need curl

@@ -1,5 +1,6 @@
 # A bucket in a cluster of three gets three replicas later, and then the server that leads it crashes.
 # Right: other settings of the bucket stay, and publish and status still work.
+# Tier: slow
 . "$LIB/mesh.sh"
 echo '{"url": "nats://127.0.0.1:4221,nats://127.0.0.1:4222,nats://127.0.0.1:4223"}' >~/.config/nats/context/CCM.json
 for n in 1 2 3; do

@@ -1,5 +1,6 @@
 # There are more reports than one direct read of the server returns, and a few seconds pass.
 # Right: their age still comes from the server.
+# Tier: slow
 . "$LIB/mesh.sh"; server
 machines a; runs true; publish || fail "set-up: $(cat out.txt)"
 reports a good '"interval":1'

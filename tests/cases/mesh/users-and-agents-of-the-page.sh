@@ -1,5 +1,6 @@
 # A single server, the contexts, the policy and the agents are set up with the very files of docs/fleet/setup.md.
 # Right: the agents follow a roll-out and report, and each user can do what the page says, and no more.
+# Tier: slow
 . "$LIB/fleet-page.sh"
 certificate
 block 'text nats.conf' >nats.conf; block 'text server.conf' | sed '/^cluster/,$d' >server.conf

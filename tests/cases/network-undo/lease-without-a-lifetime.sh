@@ -1,5 +1,6 @@
 # BusyBox's DHCP client gives addresses no lifetime, so they look static. During trials a first lease arrives, a command replaces the
 # address, a restarted client gets another one, and the client is stopped. Right: what the client has got stays, and the rest is undone.
+# Tier: slow
 . "$LIB/trial.sh"
 operator && ip link set lan up
 mkdir bin && ln -s "$(command -v busybox)" bin/udhcpc

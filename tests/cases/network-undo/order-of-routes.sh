@@ -1,5 +1,6 @@
 # A machine has routes, rules and addresses among which only the order decides, and some that are easy to miss. A trial disturbs them.
 # Right: `ip` shows the same as before the trial, in the same order.
+# Tier: slow
 . "$LIB/trial.sh"
 operator && address
 mkdir -p /dev/net; [ -e /dev/net/tun ] || mknod /dev/net/tun c 10 200

@@ -1,5 +1,6 @@
 # During trials containers start and end, a lease changes, and a routing daemon and the operator add things.
 # Right: an undo leaves them alone, and so do a confirmed trial and the later undo of a kept run.
+# Tier: slow
 . "$LIB/trial.sh"
 need nft
 operator && address

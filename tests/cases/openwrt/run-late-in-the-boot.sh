@@ -1,5 +1,6 @@
 # Runs from /etc/rc.local, beside the boot as the agent's, and after a boot that has left a loop in the background.
 # Right: no service starts before its turn or twice, and no start is lost.
+# Tier: slow
 . "$LIB/openwrt.sh"
 router; lan
 daemon() { script "$1" "$2" USE_PROCD=1 'start_service() {' procd_open_instance "procd_set_param command $1" "echo $1 >>/case/started" '}'; }

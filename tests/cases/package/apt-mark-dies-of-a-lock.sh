@@ -1,5 +1,6 @@
 # apt-mark writes to dpkg, which ends at once if another program has its lock. If dpkg is faster, apt-mark dies of SIGPIPE.
 # Right: ccm waits and tries again, as for any other lock. A stand-in loses that race once, with the words of dpkg 1.21.
+# Tier: slow
 need apt-mark
 cat >/usr/local/bin/apt-mark <<'END'
 #!/bin/sh

@@ -1,5 +1,6 @@
 # Holds a package on Debian 13 while another program has the lock of dpkg. dpkg 1.22 names that program in its message.
 # Right: ccm waits.
+# Tier: slow
 need apt-mark
 mv /usr/bin/apt-mark /usr/bin/apt-mark.real
 install /dev/stdin /usr/bin/apt-mark <<'END'

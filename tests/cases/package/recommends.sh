@@ -1,5 +1,6 @@
 # Installs one package without what it recommends, and its neighbours as usual.
 # Right: each gets its own setting, and a recommended package that must be absent is absent.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     for name in lean full mixed; do pack main $name-docs 1; pack main $name 1 Recommends $name-docs; done; index main

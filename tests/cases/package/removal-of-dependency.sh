@@ -1,5 +1,6 @@
 # Removes a package that another one needs.
 # Right: that is refused while the manifest wants the other one. Otherwise the output names it.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     server='server-with-a-name-that-is-too-long-for-the-first-column-of-a-table'

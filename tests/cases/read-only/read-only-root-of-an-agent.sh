@@ -1,5 +1,6 @@
 # An agent with `remount` polls a server on a board with a read-only root.
 # Right: its cache is on the disk, polls remount nothing, and the root is read-only after each change and pause.
+# Tier: slow
 need busybox
 mkdir -p /etc/choria/ccm
 printf '%s\n' 'manifests: ["http://127.0.0.1:8080/m.yaml"]' 'remount: [/]' 'undo_on_failure: true' >/etc/choria/ccm/agent.yaml

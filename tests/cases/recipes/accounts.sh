@@ -1,5 +1,6 @@
 # The cookbook's recipes for accounts meet an old account of that name, with a password, a group and a key.
 # Right: the account gets what the recipe names, loses its old key, and keeps the rest.
+# Tier: slow
 . "$LIB/recipes.sh"
 need sudo visudo
 used_machine

@@ -1,5 +1,6 @@
 # The cookbook's recipes for commands, on a used machine.
 # Right: each command runs as often as its recipe says, with the right user and input, and all else stays.
+# Tier: slow
 . "$LIB/recipes.sh"
 need git ssh-keygen
 used_machine

@@ -1,6 +1,7 @@
 # A recipe changes something that it does not name, in each way that a file can change.
 # Right: the comparison of the used machine reports exactly that, and fails the case. A file that is written again as it was is no change.
 # A recipe that warns, is not stable, or acts in a dry run fails too.
+# Tier: slow
 . "$LIB/recipes.sh"
 need setfacl
 used_machine

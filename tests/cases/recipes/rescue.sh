@@ -1,5 +1,6 @@
 # The recipes of docs/rescue.md, for the disk of a used machine. The rescue system is a used machine too.
 # Right: the disk gets what the recipe names, and keeps the rest. The rescue system stays as it is.
+# Tier: slow
 . "$LIB/recipes.sh"
 need sshd systemctl
 used_machine; unplug

@@ -1,5 +1,6 @@
 # A roll-out pauses between its batches. Machines fail in a pause and during the last batch, among few and among many new reports.
 # Right: the next batch waits for the pause, and each late failure is counted.
+# Tier: slow
 . "$LIB/mesh.sh"; server
 machines a b; runs true; publish || fail "set-up: $(cat out.txt)"
 exits 1 publish --pause 1s && shows 'pause needs --batch' || fail "a pause without batches"

@@ -1,5 +1,6 @@
 # Agents try each revision before they keep it. One roll-out works, and the next one fails.
 # Right: the second machine gets the first only after the trial of the first machine, and never gets the other.
+# Tier: slow
 . "$LIB/timer.sh"
 . "$LIB/mesh.sh"; server
 machines a b; mkdir -p /var/lib/ccm

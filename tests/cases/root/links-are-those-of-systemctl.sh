@@ -1,6 +1,7 @@
 # On a card whose programs cannot run, the user enables, disables, masks and unmasks each unit of this machine, and some odd ones.
 # Right: after each step the links are those that `systemctl --root` makes, and a second run changes nothing.
 # Evidence: systemd.unit(5), "[Install] Section Options"
+# Tier: slow
 need systemctl
 units=disk/usr/lib/systemd/system local=disk/etc/systemd/system
 mkdir -p disk/{dev,proc,run,sys,tmp,opt,usr/bin,usr/lib/systemd} $local && ln -s usr/bin usr/lib disk/

@@ -1,6 +1,7 @@
 # The user enables and disables a service on cards with runit, Buildroot and OpenWrt, whose programs cannot run.
 # Right: the next boot starts it, or does not. /sbin/init decides the init system, although systemctl is installed too.
 # Evidence: runsvdir(8); Buildroot's /etc/init.d/rcS; `enable` in OpenWrt's /etc/rc.common
+# Tier: slow
 need runsv
 # card FIRST-PROGRAM PROGRAM...
 card() {

@@ -1,6 +1,7 @@
 # A run succeeds, fails, is interrupted or is killed, after a command has started a daemon, mounted and set the name.
 # Right: the exit code of a plain run; the running machine and the disk are as before, and the disk can be unmounted.
 # Evidence: docs/rescue.md, docs/reference/exit-codes.md
+# Tier: slow
 need busybox
 manifest <<'EOF'
 - exec:

@@ -1,6 +1,7 @@
 # The user presses Ctrl-C while a package is installed on a disk without resolv.conf. Later a run is killed there.
 # Right: the signal to the group counts once, so the package manager finishes. No resolv.conf stays on the disk.
 # Evidence: docs/reference/package.md
+# Tier: slow
 need busybox
 rm -f /etc/resolv.conf && echo 'nameserver 127.0.0.2' >/etc/resolv.conf
 busybox_system disk

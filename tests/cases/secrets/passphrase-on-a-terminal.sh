@@ -1,5 +1,6 @@
 # Two files need an ssh key with a passphrase. Two more have passphrases of their own.
 # Right: each passphrase is asked once, and is not shown. Without a terminal the run fails at once.
+# Tier: slow
 . "$LIB/repository.sh"
 need tmux ssh-keygen
 repository; terminals

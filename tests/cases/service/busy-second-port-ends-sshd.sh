@@ -1,5 +1,6 @@
 # Gives sshd a second port, which a web server has. On Ubuntu, ssh.service requires the socket, which now fails.
 # Right: the resource fails, but sshd still answers on 22 and its tunnels run, also after a second try. A free port repairs the socket.
+# Tier: slow
 . "$LIB/ssh-socket.sh"
 need busybox
 ssh_by_socket; ubuntu_generator; quietly busybox httpd -p 443 -h /srv

@@ -1,5 +1,6 @@
 # A typo in a configuration keeps a daemon from starting. Its unit has Restart=on-failure, as those of haproxy, mosquitto and unbound do.
 # Right: the failure shows what the daemon has said.
+# Tier: slow
 . "$LIB/systemd.sh"
 boot_with_journal
 # Each daemon lives until the journal has its last line.

@@ -1,5 +1,6 @@
 # Changes a setting of sshd and reloads it, as examples/roles/ssh does. The machine uses ssh.socket, so Debian's sshd dies of the reload.
 # Right: the run succeeds, and sshd answers, also after a wrong setting. A port that the socket ignores is named. Without the socket, sshd is reloaded.
+# Tier: slow
 . "$LIB/ssh-socket.sh"
 ssh_by_socket
 sets() { manifest <<END; }

@@ -1,6 +1,7 @@
 # Adds a second port with the cookbook's recipe for sshd, on Ubuntu. There ssh.socket listens, and a generator gives it the ports.
 # Right: both ports answer, also if only the socket was running. An undo closes the port.
 # Evidence: https://github.com/willshersystems/ansible-sshd/issues/307
+# Tier: slow
 . "$LIB/ssh-socket.sh"
 ssh_by_socket; ubuntu_generator
 manifest <<'END'

@@ -1,5 +1,6 @@
 # Refreshes sshd under ssh.socket, beside dependent units that the administrator has stopped.
 # Right: those units stay stopped, also after an undo. No warning if only the socket, or both, name an address.
+# Tier: slow
 . "$LIB/ssh-socket.sh"
 ssh_by_socket; tunnel one Requires ssh.service; tunnel two BindsTo ssh.socket
 mkdir /etc/systemd/system/ssh.socket.d; unit ssh.socket.d/address.conf '[Socket]' ListenStream= ListenStream=127.0.0.1:22

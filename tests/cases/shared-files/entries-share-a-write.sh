@@ -1,5 +1,6 @@
 # Twenty consecutive entries of one file, for each type that has entries.
 # Right: the file is replaced once and flushed once, each resource has its event and its diff, and an undo takes all back.
+# Tier: slow
 need strace
 mkdir -p /etc/config /etc/crontabs /srv/m; rm -rf /etc/cron.d /usr/sbin/cron /usr/sbin/crond
 printf "config interface 'lan'\n" >/etc/config/network; echo '# names' >/etc/names; echo '# jobs' >/etc/crontabs/root

@@ -1,5 +1,6 @@
 # A manifest names a file that is missing, ignored or a link, or needs a folder that is sent only in part.
 # Right: a literal path is refused before the login, and no purge or undo relies on files that the target lacks.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
 mkdir files linked; touch files/{a,b,x.key}; ln -s files link; ln -s ../files/a linked/a; echo '*.key' >.ccmignore

@@ -1,5 +1,6 @@
 # A trial over ssh adds right lines to fstab. None has a device that exists now, and none stops a boot.
 # Right: the trial is kept.
+# Tier: slow
 . "$LIB/ssh.sh"
 need systemctl
 target gate 2201; installed

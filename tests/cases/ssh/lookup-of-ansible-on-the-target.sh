@@ -1,5 +1,6 @@
 # A site with Ansible's lookup('env', 'SITE') in its shared data is sent with --host, and packed as a bundle.
 # Right: it runs while nothing reads that value. A resource that reads it is refused, and no variable is written or shown.
+# Tier: slow
 . "$LIB/ssh.sh"
 target box 2201
 printf 'SITE=office\nAPI_TOKEN=lantern-4471\n' >.env; chmod 600 .env

@@ -1,5 +1,6 @@
 # ssh has `ControlMaster auto` without `ControlPersist`. While ccm runs, the operator logs in to the same machine.
 # Right: that session goes on after ccm has ended, also if only a wrapper has the setting.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
 manifest <<<"- exec: [wait: {command: \"/bin/sh -c ': >/opt/log/began; until test -e /opt/log/joined; do /bin/sleep 0.1; done'\"}]"

@@ -1,5 +1,6 @@
 # A site and a single manifest compute the name of a file above their folder. Somebody has put such files on the target.
 # Right: they are not used, and the error has the name as it is written. A path that leaves the folder and comes back works.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
 mkdir site; echo own >site/own

@@ -1,5 +1,6 @@
 # Three machines have unknown host keys, one is behind a jump host, and the operator's key has a passphrase.
 # Right: the questions come one at a time, also through a wrapper. No passphrase is shown, and no notice breaks into a prompt.
+# Tier: slow
 . "$LIB/ssh.sh"
 need /usr/bin/python3
 # One sshd plays all machines, so it must not add up their failed logins.

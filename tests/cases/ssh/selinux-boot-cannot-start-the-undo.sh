@@ -1,5 +1,6 @@
 # A trial over ssh on Fedora, whose policy does not let systemd execute the copy of ccm in /var/lib.
 # Right: the unit starts a shell, which may run the copy.
+# Tier: slow
 . "$LIB/ssh.sh"
 need systemctl
 mount -t tmpfs none /sys/fs; mkdir /sys/fs/selinux; printf 1 >/sys/fs/selinux/enforce

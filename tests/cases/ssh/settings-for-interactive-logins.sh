@@ -1,5 +1,6 @@
 # ~/.ssh/config opens tmux at each login, forwards a port that is in use, and more. scp works with all of that.
 # Right: ccm reaches the machine too, also through a wrapper, and says why a login fails.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed; wrapper
 printf '  %s\n' 'RequestTTY force' 'RemoteCommand tmux new -A' 'LocalForward 127.0.0.1:2201 127.0.0.1:1' 'ExitOnForwardFailure yes' \

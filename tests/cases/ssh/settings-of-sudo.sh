@@ -1,5 +1,6 @@
 # sudoers has `log_subcmds`, `runas_default` or `noexec`.
 # Right: --sudo runs as root or says why not. A trial is refused if its undo could start no program after sudo has ended.
+# Tier: slow
 . "$LIB/ssh.sh"
 need sudo systemctl
 target gate 2201

@@ -1,5 +1,6 @@
 # A user skips facts on another machine.
 # Right: `--skip-facts` holds there, and a wrong family is refused before the login.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 ends 1 ccm facts --host gate --skip-facts cpus; says 'cpu, host, memory'

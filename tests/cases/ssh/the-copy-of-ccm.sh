@@ -1,5 +1,6 @@
 # The upload is cut off; two senders come at once; the copy is replaced by another program.
 # Right: only a whole and verified ccm runs, and only one copy stays.
+# Tier: slow
 . "$LIB/ssh.sh"
 BANNER='printf Welcome; ' target gate 2201
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'

@@ -1,5 +1,6 @@
 # Machines that cannot be reached, or cannot take ccm.
 # Right: one clear line each, exit code 1, and nothing stays there. A folder that fits is found.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'

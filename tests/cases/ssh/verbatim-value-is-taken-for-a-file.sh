@@ -1,5 +1,6 @@
 # A value with `template: false` holds an expression of another program.
 # Right: --host writes it as it is, as a local run does.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 manifest gate.yaml <<'END'

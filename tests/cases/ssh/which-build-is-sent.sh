@@ -1,5 +1,6 @@
 # The user has a ccm from `cargo install`, and later a build from `cargo xtask dist --install`.
 # Right: each is sent without a flag. If it does not start there, ccm says why, and how to get a build.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 mv /opt/binaries/* /opt/laptop/ccm; unset CCM_BINARIES

@@ -1,5 +1,6 @@
 # An author forgets `join`, so that sshd would get `AllowUsers [ops admin]`.
 # Right: in each language and property, a list with text gives a plain warning, and one with null is a mistake.
+# Tier: slow
 . "$LIB/levels.sh"
 data='admins: [ops, admin], holes: [ops, null], ports: [80, 443], none: [], groups: [[a, b], [c]]'
 prints() { writes "content: \"$1\""; }

@@ -1,6 +1,7 @@
 # Logins over OpenSSH and Dropbear that were open before the last change of a trial try to confirm it.
 # Right: each is refused, also under su, in tmux and over a shared connection. --force and a new login count.
 # Evidence: ssh_config(5), ControlMaster
+# Tier: slow
 need sshd ssh ssh-keygen dropbear dropbearkey tmux su systemctl
 for name in key host; do ssh-keygen -q -t ed25519 -N '' -f $name; done
 dropbearkey -t ed25519 -f bear >/dev/null 2>&1

@@ -1,5 +1,6 @@
 # A BusyBox board's site manages /etc/inittab. A trial changes another file first, and then the power fails.
 # Right: the boot undoes the trial, however inittab is written. An inittab that is right already is no change, and gets no warning.
+# Tier: slow
 . "$LIB/busybox-init.sh"
 busybox_init; cp /etc/inittab .; echo old >/etc/gate.conf
 { cat inittab; echo ::ctrlaltdel:/sbin/reboot; } >longer

@@ -1,5 +1,6 @@
 # A trial of 5 seconds blocks the mirror with a firewall rule, and then installs a package. The time does not run while apt works.
 # Right: apt gives up within seconds, and not after minutes. The rule is gone.
+# Tier: slow
 . "$LIB/trial.sh"
 need nft apt-get strace systemctl
 operator && address

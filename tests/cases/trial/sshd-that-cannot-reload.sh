@@ -1,5 +1,6 @@
 # A trial moves sshd to another port and is undone. The init script fails to reload, and its restart checks nothing.
 # Right: sshd is restarted with its old file. If sshd rejects that file, the running server stays, and the undo fails.
+# Tier: slow
 need sshd ssh-keygen
 ssh-keygen -q -t ed25519 -N '' -f host; mkdir -p /run/sshd
 # The machine has only SysV scripts.

@@ -1,5 +1,6 @@
 # A system has neither /run nor /var/run. Its state is in /var/lib, and then below /etc.
 # Right: a trial with a command is undone by its timer, or kept. A converged trial writes nothing.
+# Tier: slow
 . "$LIB/trial.sh"
 need systemctl
 umount -l /run && rm -rf /run /var/run || fail "setup: /run stays"

@@ -1,5 +1,6 @@
 # New external data removes the address over which the agent reaches its server.
 # Right: the agent goes back to the data before, keeps using that, and takes the next data.
+# Tier: slow
 need busybox
 . "$LIB/agent-revisions.sh"
 manifest <<'EOF'

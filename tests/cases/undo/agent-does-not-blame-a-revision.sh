@@ -1,5 +1,6 @@
 # The server of an agent goes down by itself during the trial of a good revision.
 # Right: the revision is undone, and gets another trial when the server is back.
+# Tier: slow
 need busybox
 . "$LIB/agent-revisions.sh"
 printf 'manifests: [%s]\nconfirm_within: 6s\n' $web/m.yaml >/etc/choria/ccm/agent.yaml

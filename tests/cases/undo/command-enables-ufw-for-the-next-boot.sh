@@ -1,5 +1,6 @@
 # A refresh switches ufw on without a rule for ssh. Nothing refuses the trial, and nobody confirms it.
 # Right: after the undo the files of ufw are as before, so the next boot does not lock the operator out.
+# Tier: slow
 need ufw iptables systemctl
 manifest <<'END'
 - file:

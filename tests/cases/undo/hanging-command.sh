@@ -1,5 +1,6 @@
 # A command of a trial hangs, as one does whose network is gone. Other commands together take longer than the trial.
 # Right: the hanging one is ended and the run is undone. The long run is not cut short.
+# Tier: slow
 . "$LIB/timer.sh"
 need systemctl
 echo old >/srv/conf

@@ -1,5 +1,6 @@
 # A trial refreshes a unit that only sets things up, one that another unit requires, and a daemon that needs an address.
 # Right: only the first is stopped while the new file is there. The daemon starts when the address is back.
+# Tier: slow
 . "$LIB/trial.sh"
 . "$LIB/systemd.sh"
 operator && address

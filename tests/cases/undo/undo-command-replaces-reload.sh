@@ -1,5 +1,6 @@
 # The user moves the address to a bridge, with a wrong gateway. The reload gets an `undo` that deletes it.
 # Right: the login comes back. With the bridge gone, the old file must be loaded again too. (With `netplan apply` it is the same.)
+# Tier: slow
 . "$LIB/trial.sh"
 need systemctl
 operator

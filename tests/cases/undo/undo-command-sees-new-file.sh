@@ -1,5 +1,6 @@
 # A new drop-in for nftables locks the user out. The `undo` of the reload is the reload itself.
 # Right: the login comes back. The command has to see the files as they were before the run.
+# Tier: slow
 . "$LIB/trial.sh"
 need nft systemctl
 operator && address

@@ -1,5 +1,6 @@
 # A daemon keeps an open SQLite database below /etc, and writes to it while an unrelated command of a trial runs. Nobody confirms the trial.
 # Right: the database has all rows that the daemon has committed.
+# Tier: slow
 . "$LIB/timer.sh"
 need python3 systemctl
 mkdir /etc/resolver

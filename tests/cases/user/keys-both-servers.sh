@@ -1,6 +1,7 @@
 # Keys as people supply them, for homes as people leave them.
 # Right: OpenSSH and Dropbear let the user in, or the resource fails and no working key is lost.
 # Evidence: sshd(8), FILES; Dropbear, svr-authpubkey.c
+# Tier: slow
 need sshd dropbear dropbearkey ssh ssh-keygen useradd
 for name in key skel host; do ssh-keygen -q -t ed25519 -N '' -f $name; done
 ssh-keygen -q -t rsa -b 2048 -N '' -f rsa; ssh-keygen -q -t ecdsa -N '' -f ecdsa
