@@ -28,9 +28,10 @@ const RELEASES: [&str; 5] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"];
 
 /// Those of some releases that need a machine each. The quick tier tries only the latest.
 fn tried<'a>(releases: &'a [&'a str]) -> &'a [&'a str] {
-    match support::is_quick() {
-        true => &releases[releases.len() - 1..],
-        false => releases,
+    if support::is_quick() {
+        &releases[releases.len() - 1..]
+    } else {
+        releases
     }
 }
 
