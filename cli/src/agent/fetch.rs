@@ -82,8 +82,20 @@ impl Seen {
 /// Fetches a manifest into the cache, if its server has a new version. The agent sets this worker's
 /// temporary directory to the cache, so a finished download only has to be renamed.
 pub(super) fn manifest(order: &Order, config: &Config) -> Result<Report> {
+    with_host(config, &|host| fetch_manifest(order, config, host))
+}
+
+/// Calls `fetch`, and then stores the date of a new certificate for a start without a clock.
+fn with_host(config: &Config, fetch: &dyn Fn(&Linux) -> Result<Report>) -> Result<Report> {
     supervisor::end_with_parent();
-    let host = Linux::new().with_nats_context(context(config));
+    let mut host = Linux::new().with_nats_context(context(config));
+    let report = fetch(&host);
+    // Ignore an error: the next fetch tries again.
+    let _ = host.remember_servers();
+    report
+}
+
+fn fetch_manifest(order: &Order, config: &Config, host: &Linux) -> Result<Report> {
     let cache = Cache::at(&config.cache_dir);
     ccm_platform::unpack::remove_abandoned();
     let stored = cache.newest(&order.source);
@@ -92,7 +104,7 @@ pub(super) fn manifest(order: &Order, config: &Config) -> Result<Report> {
     let mut offer = None;
     for address in addresses(&order.source, &supervisor::host_name()) {
         if offer.is_none() {
-            offer = source::load_changed(&host, &address, &seen.revision, &guard.trust(false))?;
+            offer = source::load_changed(host, &address, &seen.revision, &guard.trust(false))?;
         }
     }
     let Some(offer) = offer else {
@@ -166,21 +178,21 @@ fn addresses(source: &str, host_name: &str) -> Vec<String> {
 
 /// Fetches the external data into the cache.
 pub(super) fn data(order: &Order, config: &Config, console: &Console) -> Result<Report> {
-    Ok(Report {
-        fetched: Some(fetch_data(order, config, console)?),
-        ..Report::default()
+    with_host(config, &|host| {
+        Ok(Report {
+            fetched: Some(fetch_data(order, config, host, console)?),
+            ..Report::default()
+        })
     })
 }
 
-fn fetch_data(order: &Order, config: &Config, console: &Console) -> Result<Fetched> {
-    supervisor::end_with_parent();
+fn fetch_data(order: &Order, config: &Config, host: &Linux, console: &Console) -> Result<Fetched> {
     Guard::new(None, false)?.check_data(&order.source)?;
-    let host = Linux::new().with_nats_context(context(config));
-    let source = source::load_data(&host, &order.source)?.into_data();
+    let source = source::load_data(host, &order.source)?.into_data();
     let cache = Cache::open(&config.cache_dir)?;
     match cache.data(&order.source) {
         Ok(Some(known)) if known == source.text() => return Ok(Fetched::Unchanged),
-        Ok(Some(_)) => require_working(&source, &host, console)?,
+        Ok(Some(_)) => require_working(&source, host, console)?,
         _ => drop(hiera::Document::read(&source)?),
     }
     cache.keep_data(&order.source, source.text())?;

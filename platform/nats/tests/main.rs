@@ -4,6 +4,7 @@
 #[path = "../../../tests/support/dice.rs"]
 mod dice;
 mod faults;
+mod leader;
 mod login;
 mod messages;
 mod mutation;

@@ -10,6 +10,8 @@ pub(crate) mod http;
 pub(crate) mod nats;
 pub(crate) mod probes;
 #[cfg(feature = "tls")]
+pub(crate) mod time;
+#[cfg(feature = "tls")]
 pub mod tls;
 #[cfg(feature = "tls")]
 mod verifier;

@@ -1,5 +1,4 @@
-//! TLS settings shared by all clients: trusted authorities, client certificate, and the time that
-//! certificates are checked against.
+//! TLS settings shared by all clients: trusted authorities and the client certificate.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -12,12 +11,11 @@ use rustls::crypto::ring::kx_group;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::time_provider::TimeProvider;
 use rustls::{CertificateError, RootCertStore};
 
+use super::time::Clock;
 use super::verifier::{Trusted, Verifier, is_of_authority};
-use crate::os::clock;
-use crate::{environment, state};
+use crate::environment;
 
 /// The certificate and key files for a connection. Defaults come from the environment and the
 /// system.
@@ -60,7 +58,7 @@ impl Files {
     /// If a file cannot be read, or holds no certificate or key.
     pub fn config(&self) -> Result<Arc<ClientConfig>> {
         let roots = Arc::new(self.roots()?);
-        let builder = ClientConfig::builder_with_details(provider(), Arc::new(BestTime))
+        let builder = ClientConfig::builder_with_details(provider(), Arc::new(Clock))
             .with_safe_default_protocol_versions()
             .map_err(|error| Error::invalid(format!("TLS: {error}")))?
             .with_root_certificates(Arc::clone(&roots));
@@ -77,7 +75,10 @@ impl Files {
                 roots,
                 certificates: certificates(path)?,
             }),
-            None => return Ok(Arc::new(config)),
+            None => Some(Trusted {
+                roots,
+                certificates: Vec::new(),
+            }),
         };
         let verifier = Arc::new(Verifier {
             algorithms: provider().signature_verification_algorithms,
@@ -141,62 +142,6 @@ fn certificates(path: &str) -> Result<Vec<CertificateDer<'static>>> {
     CertificateDer::pem_file_iter(path)
         .and_then(Iterator::collect)
         .map_err(|error| Error::invalid(format!("certificates in {path}: {error}")))
-}
-
-/// A clock that returns the latest of the system time, the build time and the last saved time.
-/// Small machines start in 1970 until they reach a time server.
-#[derive(Debug)]
-struct BestTime;
-
-impl TimeProvider for BestTime {
-    fn current_time(&self) -> Option<UnixTime> {
-        Some(UnixTime::since_unix_epoch(std::time::Duration::from_secs(
-            best_time(),
-        )))
-    }
-}
-
-fn best_time() -> u64 {
-    now().max(BUILT).max(remembered())
-}
-
-fn now() -> u64 {
-    u64::try_from(clock::now().seconds).unwrap_or(0)
-}
-
-/// When this program was built, in seconds since 1970. `cargo xtask dist` sets it to the time of
-/// the commit.
-const BUILT: u64 = match option_env!("SOURCE_DATE_EPOCH") {
-    Some(text) => decimal(text.as_bytes()),
-    None => 1_765_000_000,
-};
-
-const fn decimal(digits: &[u8]) -> u64 {
-    let (mut at, mut number) = (0, 0);
-    while at < digits.len() {
-        number = number * 10 + (digits[at] - b'0') as u64;
-        at += 1;
-    }
-    number
-}
-
-/// The file in the state directory with the last time at which a server's certificate was valid.
-const TIME: &str = "time";
-
-fn remembered() -> u64 {
-    state::read_record(TIME).ok().flatten().unwrap_or(0)
-}
-
-/// Remembers the time, at most once a day. Call it after a server has proved its identity.
-///
-/// # Errors
-/// If the state directory cannot be written.
-pub(crate) fn remember_time(host: &mut crate::Linux) -> Result<()> {
-    const DAY: u64 = 24 * 60 * 60;
-    if now() < remembered() + DAY {
-        return Ok(());
-    }
-    state::write_record(TIME, &now(), host)
 }
 
 /// Describes a TLS error for the user, with advice on fixing it.
@@ -265,12 +210,6 @@ fn flaw(reason: &CertificateError) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_machine_without_a_clock_uses_the_build_date() {
-        assert!(best_time() >= BUILT && BUILT > 1_700_000_000);
-        assert_eq!(decimal(b"1765000000"), 1_765_000_000);
-    }
 
     #[test]
     fn a_file_without_certificates_is_an_error_that_names_it() {

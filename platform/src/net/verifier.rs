@@ -1,5 +1,5 @@
-//! Accepts server certificates that no CA has signed, in two cases: verification is disabled, or
-//! the user trusts that exact certificate.
+//! Verifies server certificates. One that no CA has signed is accepted in two cases: verification
+//! is disabled, or the user trusts that exact certificate.
 
 use std::sync::Arc;
 
@@ -18,11 +18,11 @@ pub(super) struct Verifier {
     pub(super) trusted: Option<Trusted>,
 }
 
-/// A file of authorities that the user has named.
+/// The authorities of the system, or of a file that the user has named.
 #[derive(Debug)]
 pub(super) struct Trusted {
     pub(super) roots: Arc<RootCertStore>,
-    /// The trusted certificates. A server may present one of them as its own, since
+    /// The certificates of a named file. A server may present one of them as its own, since
     /// `openssl req -x509` marks self-signed certificates as CAs.
     pub(super) certificates: Vec<CertificateDer<'static>>,
 }
@@ -40,19 +40,23 @@ impl ServerCertVerifier for Verifier {
         intermediates: &[CertificateDer<'_>],
         server_name: &ServerName<'_>,
         _ocsp_response: &[u8],
-        now: UnixTime,
+        _now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let Some(trusted) = &self.trusted else {
             return Ok(ServerCertVerified::assertion());
         };
         let parsed = ParsedCertificate::try_from(end_entity)?;
         let (roots, all) = (&trusted.roots, self.algorithms.all);
-        match verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, all) {
-            Err(Error::InvalidCertificate(reason))
-                if is_of_authority(&reason) && trusted.certificates.contains(end_entity) => {}
-            result => result?,
-        }
-        verify_server_name(&parsed, server_name).map(|()| ServerCertVerified::assertion())
+        super::time::verify(&|now| {
+            match verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, all)
+            {
+                Err(Error::InvalidCertificate(reason))
+                    if is_of_authority(&reason) && trusted.certificates.contains(end_entity) => {}
+                result => result?,
+            }
+            verify_server_name(&parsed, server_name)
+        })?;
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(

@@ -4,8 +4,6 @@
 //! digest and version are cached. The next run makes a conditional request with the version, and
 //! uses the digest to detect local changes.
 
-#[cfg(feature = "tls")]
-use std::cell::Cell;
 use std::cell::RefCell;
 use std::io::{ErrorKind, Read};
 
@@ -27,9 +25,6 @@ use crate::{Linux, state};
 pub(crate) struct Servers {
     /// The entries, oldest first. `None` before the state directory was read.
     copies: RefCell<Option<Vec<Copy>>>,
-    /// Whether any server has proved its identity by a certificate in this run.
-    #[cfg(feature = "tls")]
-    pub(super) had_certificate: Cell<bool>,
 }
 
 /// A version of a file on a server.
@@ -102,8 +97,8 @@ fn stored() -> Vec<Copy> {
 }
 
 impl Linux {
-    /// Stores the versions of downloaded files for the next run, and the time if a certificate was
-    /// accepted. Call it at the end of a run that may change the machine.
+    /// Stores the versions of downloaded files for the next run, and the start date of a new
+    /// certificate. Call it at the end of a run that may change the machine, or of the agent's fetch.
     ///
     /// # Errors
     /// If the state directory cannot be written. The next run then downloads more.
@@ -117,9 +112,7 @@ impl Linux {
             return Ok(());
         }
         #[cfg(feature = "tls")]
-        if self.servers.had_certificate.take() {
-            crate::net::tls::remember_time(self)?;
-        }
+        crate::net::time::remember(self)?;
         let Some(copies) = self.servers.copies.take() else {
             return Ok(());
         };

@@ -237,11 +237,6 @@ impl Read for Input<'_> {
                 Ok(0) if self.download.is_some() => {
                     if let Some(download) = self.download.take() {
                         self.answer = download.finish().map_err(Error::other)?;
-                        let servers = &self.machine.servers;
-                        let had = servers.had_certificate.get();
-                        servers
-                            .had_certificate
-                            .set(had || self.answer.has_certificate);
                     }
                     return Ok(0);
                 }

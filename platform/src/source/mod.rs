@@ -69,9 +69,6 @@ pub(crate) struct Answer {
     pub(crate) version: Option<String>,
     /// Nothing was sent, because the version that is known is still the latest.
     pub(crate) is_unchanged: bool,
-    /// Whether the server has proved its identity by a certificate.
-    #[cfg(feature = "tls")]
-    pub(crate) has_certificate: bool,
 }
 
 /// Maximum size of a manifest or data file in bytes.

@@ -19,6 +19,6 @@ async def client(reader, writer):
 async def main(): await (await asyncio.start_server(client, "127.0.0.1", 4229)).serve_forever()
 asyncio.run(main())
 EOF
-context SLOW 9
+listens 4229; context SLOW 9
 ccm apply obj://FLEET/m.yaml --render --context SLOW >out.txt 2>&1 || fail "$(cat out.txt)"
 grep -q resources: out.txt || fail "no manifest was printed"

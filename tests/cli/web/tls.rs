@@ -186,13 +186,14 @@ fn a_run_remembers_the_time_after_a_server_has_proved_its_identity() {
     assert_eq!(run(&plain, "--no-report"), None);
     let address = authority.serve(VALID, false);
     assert_eq!(run(&address, "--noop"), None);
-    let time: u64 = run(&address, "--no-report")
-        .unwrap()
-        .trim()
-        .parse()
-        .unwrap();
-    let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs();
-    assert!((now - 600..=now).contains(&time), "{time}");
+    // The start of the year 2000, and then of 2020.
+    assert_eq!(run(&address, "--no-report").unwrap(), "946684800\n");
+    let renewed = authority.serve([2020, 2080], false);
+    assert_eq!(run(&renewed, "--no-report").unwrap(), "1577836800\n");
+    assert_eq!(run(&address, "--no-report").unwrap(), "1577836800\n");
+    // A time at which the certificate has expired is corrected, since the clock disagrees.
+    folder.file("state/ccm/time", "3786912000\n");
+    assert_eq!(run(&renewed, "--no-report").unwrap(), "1577836800\n");
 }
 
 #[test]

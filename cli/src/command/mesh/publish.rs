@@ -128,6 +128,9 @@ impl Publish {
         }
         self.other_endings(&publisher, &nodes, console)?;
         self.leftovers(&publisher, mesh.record(), console)?;
+        if self.prune {
+            self.abandoned(&publisher, console)?;
+        }
         Ok(exit::SUCCESS)
     }
 
@@ -333,6 +336,20 @@ impl Publish {
                     self.remove(publisher, &name, console)?;
                 }
             }
+        }
+        Ok(())
+    }
+
+    /// Removes what interrupted uploads have left in the bucket.
+    fn abandoned(&self, publisher: &Publisher<'_>, console: &Console) -> Result<()> {
+        let count = publisher.buckets.remove_abandoned(self.noop)?;
+        if count > 0 {
+            let what = if self.noop {
+                "would be removed"
+            } else {
+                "removed"
+            };
+            self.say("", &format!("interrupted uploads {what}: {count}"), console);
         }
         Ok(())
     }

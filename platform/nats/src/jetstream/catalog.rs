@@ -1,9 +1,11 @@
 //! Lists and removes the objects in a bucket.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
 
+use super::leader::Group;
 use super::object::{UNKNOWN_TIME, chunks_of, description, stream_of};
 use super::{ObjectInfo, StreamMessage};
 use crate::client::Client;
@@ -60,6 +62,34 @@ impl Client {
             .iter()
             .filter_map(ListedObject::from_message)
             .collect())
+    }
+
+    /// The subjects in `chunks` that no object refers to: uploads that were given up, or are still
+    /// going on. `info` is the answer of [`Client::info_of_leader`]. The result is empty if a
+    /// replica is behind, or the metadata of an object cannot be read.
+    ///
+    /// # Errors
+    /// As [`Client::last_messages`].
+    #[doc(hidden)]
+    pub fn unused_chunks(
+        &mut self,
+        bucket: &str,
+        info: &[u8],
+        mut chunks: BTreeSet<String>,
+        deadline: Deadline,
+    ) -> Result<BTreeSet<String>> {
+        let replicas = Group::of(info).unwrap_or_default().replicas;
+        if !replicas.iter().all(|replica| replica.current) {
+            return Ok(BTreeSet::new());
+        }
+        let filter = format!("$O.{bucket}.M.>");
+        for message in self.last_messages(&stream_of(bucket), &filter, deadline)? {
+            match ObjectInfo::from_message(&message) {
+                Ok(object) => drop(chunks.remove(&format!("$O.{bucket}.C.{}", object.nuid))),
+                Err(_) => chunks.clear(),
+            }
+        }
+        Ok(chunks)
     }
 
     /// Removes an object with its chunks, even if its metadata cannot be read. Its subscribers are

@@ -38,13 +38,15 @@ impl Client {
     ) -> Result<Option<StreamMessage>> {
         subject::check_name(stream)?;
         let target = self.api_subject(&format!("DIRECT.GET.{stream}.{subject}"));
-        let reply = self.repeat(deadline, |client| {
-            match client.insist_on(&target, &Headers::new(), b"", deadline) {
-                Err(Error::NoResponders(_)) => Ok(None),
-                result => result.map(Some),
-            }
-        });
-        match reply?.map(StreamMessage::from_direct) {
+        let mut reply = None;
+        self.read_near_leader(stream, deadline, &mut |client| {
+            reply = match client.insist_on(&target, &Headers::new(), b"", deadline) {
+                Err(Error::NoResponders(_)) => None,
+                result => Some(result?),
+            };
+            Ok(reply.is_some())
+        })?;
+        match reply.map(StreamMessage::from_direct) {
             Some(Err(Error::Status(404, _))) => Ok(None),
             Some(result) => result.map(Some),
             // Direct reads are disabled, or the stream does not exist. The API reports which.
@@ -69,7 +71,7 @@ impl Client {
     ) -> Result<Vec<StreamMessage>> {
         subject::check_name(stream)?;
         let mut found = Found::new(self, deadline);
-        let is_complete = self.repeat(deadline, |client| {
+        let is_complete = self.read_near_leader(stream, deadline, &mut |client| {
             client.read_by_request(stream, filter, &mut found)
         })?;
         if !is_complete {

@@ -40,6 +40,14 @@ pub(crate) struct Cluster {
     pub(crate) name: String,
     /// Hosts and ports of its servers.
     pub(crate) connect_urls: Vec<String>,
+    /// How many of `connect_urls` the latest message has listed: those of the server itself, and of
+    /// the servers that it has a route to. A server with `no_advertise` lists none.
+    #[serde(skip)]
+    pub(crate) linked: usize,
+    /// The address on which the server listens, or the one that it advertises.
+    pub(crate) host: String,
+    /// Identifies the server, which may have several addresses.
+    pub(crate) server_id: String,
 }
 
 /// The maximum number of server addresses that are remembered.
@@ -53,6 +61,7 @@ impl Cluster {
             return;
         };
         new.connect_urls.truncate(ADDRESSES);
+        new.linked = new.connect_urls.len();
         for url in self.connect_urls.drain(..) {
             if new.connect_urls.len() < ADDRESSES && !new.connect_urls.contains(&url) {
                 new.connect_urls.push(url);

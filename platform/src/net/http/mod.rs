@@ -9,11 +9,10 @@ use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
 use sha2::{Digest, Sha256};
 use ureq::config::RedirectAuthHeaders;
-use ureq::http::uri::Scheme;
 use ureq::http::{Response, StatusCode};
 use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::{ConnectProxyConnector, Connector, TcpConnector};
-use ureq::{Agent, Body, ResponseExt};
+use ureq::{Agent, Body};
 
 use super::download::{Download, Pipe};
 use super::tls;
@@ -206,7 +205,6 @@ impl Transfer<'_> {
             self.known = None;
             response = self.request(Wanted::Content)?;
         }
-        self.answer.has_certificate = response.get_uri().scheme() == Some(&Scheme::HTTPS);
         let skipped = self.check(&response)?;
         let is_part = response.status() == StatusCode::PARTIAL_CONTENT;
         let size = headers::whole_size(&response).filter(|_| is_part);

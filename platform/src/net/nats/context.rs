@@ -35,14 +35,23 @@ pub(super) fn client_with(
     Ok(Client::new(options))
 }
 
-/// Reads the context that the settings or the environment name.
-fn options(settings: &Settings) -> Result<Options> {
-    let named = environment::NATS_CONTEXT.value();
-    let name = settings
+/// The content of the context file; `None` if it cannot be read.
+pub(super) fn content(settings: &Settings) -> Option<String> {
+    std::fs::read_to_string(path_of(&name_of(settings)).ok()?).ok()
+}
+
+/// The context that the settings or the environment name.
+fn name_of(settings: &Settings) -> String {
+    let named = settings
         .context
-        .as_deref()
-        .or(named.as_deref())
-        .unwrap_or(DEFAULT);
+        .clone()
+        .or_else(|| environment::NATS_CONTEXT.value());
+    named.unwrap_or_else(|| DEFAULT.to_owned())
+}
+
+/// Reads the context.
+fn options(settings: &Settings) -> Result<Options> {
+    let name = &name_of(settings);
     let wrong = |error: &dyn std::fmt::Display| Error::invalid(format!("context {name}: {error}"));
     let path = path_of(name)?;
     let text = std::fs::read_to_string(&path).map_err(|error| match error.kind() {

@@ -81,6 +81,10 @@ const FEW_REPORTS: u64 = 32;
 /// The wait for an object's first chunk, before checking that the object is still there.
 const FIRST_PART: Duration = Duration::from_secs(2);
 
+/// An upload without a new chunk for this many seconds was given up. ccm itself gives up after
+/// [`PART`], but other clients may write to the bucket too.
+const ABANDONED: u64 = 3600;
+
 impl Reports {
     /// The report with this key, and its age in seconds.
     #[must_use]
@@ -130,7 +134,7 @@ impl Buckets<'_> {
 
     fn prepare(&self, bucket: &str, config: &StreamConfig, replicas: Option<u8>) -> Result<()> {
         let known = self.ask(bucket, |client, deadline| {
-            match describe(client, &config.name, "", deadline) {
+            match describe(client, &config.name, deadline) {
                 Err(error) if is_missing(&error) => self
                     .create(client, config, replicas, deadline)
                     .map(|()| None),
@@ -181,22 +185,24 @@ impl Buckets<'_> {
     }
 
     /// Lists all objects by name, or returns `None` if the bucket does not exist. With
-    /// `find_damage`, also checks each object's chunk count on the server.
+    /// `find_damage`, also checks each object's chunk count on the server, which needs a leader.
     ///
     /// # Errors
     /// If no server answers, or it refuses.
     pub fn objects(&self, find_damage: bool) -> Result<Option<NameMap<Object>>> {
         let bucket = self.manifests;
         self.ask(bucket, |client, deadline| {
+            // Ask the leader first, so that the list comes from its side of a divided cluster. An
+            // object of a replica that is behind then counts as damaged, since its chunks are gone.
+            let counts = match find_damage.then(|| count_chunks(client, bucket, deadline)) {
+                Some(Err(error)) if is_missing(&error) => return Ok(None),
+                counts => counts.transpose()?.flatten(),
+            };
+            let deadline = answer_deadline(client)?;
             let listed = match client.list_objects(bucket, deadline) {
                 Err(error) if is_missing(&error) => return Ok(None),
                 listed => listed?,
             };
-            let mut counts = None;
-            if find_damage {
-                let deadline = answer_deadline(client)?;
-                counts = count_chunks(client, bucket, deadline)?;
-            }
             let mut objects = NameMap::default();
             for object in listed {
                 let is_short = |counts: &Map| count(counts, &object.subject) != object.chunks;
@@ -253,6 +259,40 @@ impl Buckets<'_> {
         })
     }
 
+    /// Finds the chunks of uploads that were interrupted, and removes them unless `is_dry`. Returns
+    /// the number of these uploads.
+    ///
+    /// # Errors
+    /// If no server answers, or it refuses.
+    #[doc(hidden)]
+    pub fn remove_abandoned(&self, is_dry: bool) -> Result<usize> {
+        let (bucket, stream) = (self.manifests, format!("OBJ_{}", self.manifests));
+        self.ask(bucket, |client, deadline| {
+            let info = match describe_chunks(client, bucket, deadline) {
+                Ok(Some(info)) => info,
+                Err(error) if !is_missing(&error) => return Err(error),
+                _ => return Ok(0),
+            };
+            let described = stream::object(&info);
+            let subjects = member(&member(&described, "state"), "subjects");
+            let subjects = subjects.iter().map(|(subject, _)| subject.to_string());
+            let mut count = 0;
+            for subject in client.unused_chunks(bucket, &info, subjects.collect(), deadline)? {
+                let deadline = answer_deadline(client)?;
+                let last = client.last_message(&stream, &subject, deadline)?;
+                if let Some(time) = last.as_ref().and_then(stored)
+                    && age(time, time_of(&described)?) >= ABANDONED
+                {
+                    count += 1;
+                    if !is_dry {
+                        client.purge_stream(&stream, Some(&subject), deadline)?;
+                    }
+                }
+            }
+            Ok(count)
+        })
+    }
+
     /// Fetches the reports for `keys`, or all reports if `keys` is empty. Returns `None` if the
     /// report bucket does not exist.
     ///
@@ -262,7 +302,7 @@ impl Buckets<'_> {
         let bucket = &self.reports;
         let stream = format!("KV_{bucket}");
         self.ask(bucket, |client, deadline| {
-            let described = match describe(client, &stream, "", deadline) {
+            let described = match describe(client, &stream, deadline) {
                 Err(error) if is_missing(&error) => return Ok(None),
                 described => described?,
             };
@@ -298,7 +338,7 @@ impl Buckets<'_> {
         let bucket = &self.reports;
         let (stream, filter) = (format!("KV_{bucket}"), format!("$KV.{bucket}.>"));
         self.ask(bucket, |client, deadline| {
-            let described = describe(client, &stream, "", deadline)?;
+            let described = describe(client, &stream, deadline)?;
             let last = count(&member(&described, "state"), "last_seq");
             let new = last.checked_sub(reports.sequence);
             while new.is_some_and(|new| new <= FEW_REPORTS) && reports.sequence < last {
@@ -349,21 +389,28 @@ impl Buckets<'_> {
     }
 }
 
-/// Fetches a stream's info, including the message count of each subject that matches `filter`. An
-/// empty filter matches none.
-fn describe(
-    client: &mut Client,
-    stream: &str,
-    filter: &str,
-    deadline: Deadline,
-) -> ccm_nats::Result<Map> {
-    let mut body = String::from("{\"subjects_filter\":");
-    json::quote(&mut body, filter, false);
-    body.push('}');
-    let answer = client.api_json(&format!("STREAM.INFO.{stream}"), body.as_bytes(), deadline)?;
+/// Fetches a stream's info.
+fn describe(client: &mut Client, stream: &str, deadline: Deadline) -> ccm_nats::Result<Map> {
+    let answer = client.api_json(&format!("STREAM.INFO.{stream}"), b"{}", deadline)?;
     match json::parse(&String::from_utf8_lossy(&answer)) {
         Ok(Value::Map(described)) => Ok(described),
         _ => Err(UNREADABLE),
+    }
+}
+
+/// Fetches the info of an object bucket from its leader, with the number of chunks per subject.
+/// Returns `None` if it is unavailable.
+fn describe_chunks(
+    client: &mut Client,
+    bucket: &str,
+    deadline: Deadline,
+) -> ccm_nats::Result<Option<Vec<u8>>> {
+    let mut body = String::from("{\"subjects_filter\":");
+    json::quote(&mut body, &format!("$O.{bucket}.C.>"), false);
+    body.push('}');
+    match client.info_of_leader(&format!("OBJ_{bucket}"), body.as_bytes(), deadline) {
+        Err(NatsError::Reply(_)) => Ok(None),
+        info => info,
     }
 }
 
@@ -373,11 +420,11 @@ fn count_chunks(
     bucket: &str,
     deadline: Deadline,
 ) -> ccm_nats::Result<Option<Map>> {
-    let (stream, filter) = (format!("OBJ_{bucket}"), format!("$O.{bucket}.C.>"));
-    let described = match describe(client, &stream, &filter, deadline) {
-        Err(NatsError::Refused(_) | NatsError::Reply(_)) => return Ok(None),
-        described => described?,
-    };
+    let info = describe_chunks(client, bucket, deadline)?;
+    let described = stream::object(&info.unwrap_or_default());
+    if described.is_empty() {
+        return Ok(None);
+    }
     let counts = member(&member(&described, "state"), "subjects");
     Ok((counts.len() as u64 >= count(&described, "total")).then_some(counts))
 }

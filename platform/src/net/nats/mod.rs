@@ -71,6 +71,10 @@ const AGAIN: Duration = Duration::from_secs(2);
 /// The timeout for the next chunk of an object, including any reconnects.
 const PART: Duration = Duration::from_secs(30);
 
+/// The codes of JetStream for "insufficient resources" and "stream is offline".
+const NO_RESOURCES: u32 = 10023;
+const OFFLINE: u32 = 10118;
+
 impl Item {
     /// Parses a `kv://` or `obj://` address. Returns `None` for other schemes.
     ///
@@ -172,20 +176,16 @@ impl Nats {
     }
 
     fn transfer(&self, item: &Item, known: Option<&str>, out: &mut dyn Write) -> Result<Answer> {
-        self.with_client(|client| {
-            let mut answer = match item {
-                Item::Key(bucket, key) => {
-                    let entry = self.ask(client, |client, end| client.get_key(bucket, key, end));
-                    let entry = entry.map_err(|error| explain(&error, bucket))?;
-                    let value = entry.and_then(|entry| entry.value);
-                    let value = value.ok_or_else(|| missing(item, "key not found"))?;
-                    write(out, &value)?;
-                    Answer::default()
-                }
-                Item::Object(bucket, name) => self.copy_object(client, bucket, name, known, out)?,
-            };
-            answer.has_certificate = client.is_encrypted();
-            Ok(answer)
+        self.with_client(|client| match item {
+            Item::Key(bucket, key) => {
+                let entry = self.ask(client, |client, end| client.get_key(bucket, key, end));
+                let entry = entry.map_err(|error| explain(&error, bucket))?;
+                let value = entry.and_then(|entry| entry.value);
+                let value = value.ok_or_else(|| missing(item, "key not found"))?;
+                write(out, &value)?;
+                Ok(Answer::default())
+            }
+            Item::Object(bucket, name) => self.copy_object(client, bucket, name, known, out),
         })
     }
 
@@ -248,6 +248,24 @@ fn explain(error: &NatsError, bucket: &str) -> Error {
     match error {
         NatsError::JetStream(error) if error.is_missing_stream() => {
             Error::invalid(format!("bucket not found: {bucket}"))
+        }
+        NatsError::JetStream(api) if matches!(api.err_code, NO_RESOURCES | OFFLINE) => {
+            let or_full = if api.err_code == OFFLINE {
+                ""
+            } else {
+                ", or the servers are full"
+            };
+            Error::invalid(format!(
+                "{error}: no server that keeps {bucket} is running{or_full}; with one replica, \
+                 only one server keeps it"
+            ))
+        }
+        NatsError::NoLeader => Error::invalid(format!(
+            "the bucket {bucket} has no leader, so its content may be old: most servers of the \
+             cluster are down, or cut off from those that answer"
+        )),
+        NatsError::Several { lasting, last } => {
+            Error::invalid(format!("{}; {last}", explain(lasting, bucket)))
         }
         // Without API permissions, a missing bucket looks the same as an unresponsive one.
         NatsError::Refused(subject) | NatsError::NoResponders(subject)

@@ -142,8 +142,10 @@ impl Registry<'_> {
         let (subject, body) = (entry.subject(), entry.json()?);
         if delivery == Delivery::Unconfirmed {
             return self.ask(|client, deadline| {
-                client.publish(&subject, &Headers::new(), body.as_bytes(), deadline)?;
-                client.flush(deadline)
+                client.near_leader(self.stream(), deadline, &mut |client| {
+                    client.publish(&subject, &Headers::new(), body.as_bytes(), deadline)?;
+                    client.flush(deadline)
+                })
             });
         }
         let ttl = entry.ttl.map(registration::Ttl::header);
@@ -219,7 +221,12 @@ impl Registry<'_> {
                     .map_err(|error| explain(&error))?;
             let (mut answered, mut lost) = (false, false);
             while self.0.stop_requested().is_none() {
-                match answer_deadline(client).and_then(|end| consumer.next(client, end)) {
+                let next = answer_deadline(client).and_then(|end| {
+                    // A consumer on a server that has lost its cluster stays alive, and gets nothing.
+                    client.near_leader(self.stream(), end, &mut |_| Ok(()))?;
+                    consumer.next(client, end)
+                });
+                match next {
                     Ok(message) => {
                         (answered, lost) = (true, false);
                         message.iter().map(read).for_each(&mut *each);

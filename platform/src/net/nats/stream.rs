@@ -87,7 +87,7 @@ pub(super) fn with_replicas(described: &Map, replicas: u8) -> Result<Map> {
 }
 
 /// Parses a JSON object. Returns an empty map for any other text.
-fn object(text: &[u8]) -> Map {
+pub(super) fn object(text: &[u8]) -> Map {
     match json::parse(&String::from_utf8_lossy(text)) {
         Ok(Value::Map(map)) => map,
         _ => Map::new(),

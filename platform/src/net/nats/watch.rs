@@ -10,8 +10,11 @@ use super::{ANSWER, Item, Settings, context, explain};
 /// The idle time after which the connection is pinged. A shorter time would wake the machine
 /// needlessly.
 const PING: Duration = Duration::from_secs(60);
-/// Longest time for one attempt to connect. The client waits between attempts.
-const CONNECT: Duration = Duration::from_secs(60);
+/// How long the client tries to connect before the context is checked for changes.
+const CONNECT: Duration = Duration::from_secs(30);
+/// While one server refuses the login and another is down, the files of the login are read again
+/// after this time.
+const RENEWAL: Duration = Duration::from_secs(300);
 /// Announcements within this time are reported together. The server also needs a moment to store
 /// what it announces.
 const SETTLE: Duration = Duration::from_millis(200);
@@ -27,7 +30,8 @@ pub enum News {
 
 /// Reports changes to objects until `each` returns false. `known` returns an object's local
 /// version. After each connect, the objects that differ from it are reported, so no change is
-/// missed and a server restart causes no needless downloads.
+/// missed and a server restart causes no needless downloads. A changed context takes effect within
+/// a minute.
 ///
 /// # Errors
 /// If the context cannot be used, or the server does not allow to subscribe.
@@ -41,9 +45,32 @@ pub fn watch_objects(
         context,
         ..Settings::default()
     };
-    let mut client = context::client_with(&settings, |options| options.ping_interval = PING)?;
+    while let End::Outdated = watch(&settings, sources, known, each)? {}
+    Ok(())
+}
+
+/// Why a client has stopped watching.
+enum End {
+    /// The caller needs no more news.
+    Done,
+    /// The context must be read again.
+    Outdated,
+}
+
+/// Watches with the servers and the login that the context has now.
+fn watch(
+    settings: &Settings,
+    sources: &[String],
+    known: &dyn Fn(&str) -> Option<String>,
+    each: &mut dyn FnMut(News) -> bool,
+) -> Result<End> {
+    let content = context::content(settings);
+    let is_outdated = || context::content(settings).is_some_and(|now| Some(now) != content);
+    let mut client = context::client_with(settings, |options| options.ping_interval = PING)?;
     let refused = |error: NatsError| explain(&error, "").doing("watching objects");
-    connect(&mut client).map_err(refused)?;
+    if !connect(&mut client, &is_outdated).map_err(refused)? {
+        return Ok(End::Outdated);
+    }
     let mut subscriptions = Vec::with_capacity(sources.len());
     for source in sources {
         if let Some(Item::Object(bucket, name)) = Item::parse(source)? {
@@ -57,28 +84,38 @@ pub fn watch_objects(
         let missed = missed(&mut client, sources, known)?;
         let news = missed.into_iter().map(News::Changed);
         if !std::iter::once(News::Connected).chain(news).all(&mut *each) {
-            return Ok(());
+            return Ok(End::Done);
         }
         // Poll as well: a leaf node that loses its uplink keeps this connection open but misses
         // announcements.
-        let mut unannounced = |client: &mut Client| unannounced(client, sources, known, &mut seen);
+        let mut unannounced = |client: &mut Client| {
+            (!is_outdated()).then(|| unannounced(client, sources, known, &mut seen))
+        };
         match report(&mut client, &subscriptions, &mut unannounced, each) {
-            Ok(()) => return Ok(()),
+            Ok(end) => return Ok(end),
             Err(NatsError::Refused(text)) => return Err(refused(NatsError::Refused(text))),
-            Err(_) => connect(&mut client).map_err(refused)?,
+            Err(_) if connect(&mut client, &is_outdated).map_err(refused)? => {}
+            Err(_) => return Ok(End::Outdated),
         }
     }
 }
 
-/// Waits for the server. A refused login is an error, so that the caller reads the context again.
-fn connect(client: &mut Client) -> std::result::Result<(), NatsError> {
-    loop {
+/// Waits for the server. Returns false if the context must be read again first. A login that all
+/// servers refuse is an error.
+fn connect(
+    client: &mut Client,
+    is_outdated: &dyn Fn() -> bool,
+) -> std::result::Result<bool, NatsError> {
+    let renewal = Deadline::after(RENEWAL);
+    while !is_outdated() {
         match client.connect(Deadline::after(CONNECT)) {
+            Err(NatsError::Several { .. }) if renewal.has_passed() => break,
             // Retry. The client itself pauses between attempts.
             Err(error) if error.is_temporary() => {}
-            result => return result.map(drop),
+            result => return result.map(|_| true),
         }
     }
+    Ok(false)
 }
 
 /// Returns the indexes of the objects whose latest revision differs from the local one, or could
@@ -125,17 +162,21 @@ fn unannounced(
     changed
 }
 
-/// Passes object changes to `each` until it returns false or the connection is lost.
+/// Passes object changes to `each` until it returns false, `unannounced` returns `None`, or the
+/// connection is lost.
 fn report(
     client: &mut Client,
     subscriptions: &[Subscription],
-    unannounced: &mut dyn FnMut(&mut Client) -> Vec<usize>,
+    unannounced: &mut dyn FnMut(&mut Client) -> Option<Vec<usize>>,
     each: &mut dyn FnMut(News) -> bool,
-) -> std::result::Result<(), NatsError> {
+) -> std::result::Result<End, NatsError> {
     loop {
-        let mut news = match client.next_of_any(subscriptions, Deadline::after(PING))? {
-            Some((first, _)) => vec![first],
+        let news = match client.next_of_any(subscriptions, Deadline::after(PING))? {
+            Some((first, _)) => Some(vec![first]),
             None => unannounced(client),
+        };
+        let Some(mut news) = news else {
+            return Ok(End::Outdated);
         };
         let settled = Deadline::after(SETTLE);
         while let Some((next, _)) = client.next_of_any(subscriptions, settled)? {
@@ -144,7 +185,7 @@ fn report(
         news.sort_unstable();
         news.dedup();
         if !news.into_iter().all(|index| each(News::Changed(index))) {
-            return Ok(());
+            return Ok(End::Done);
         }
     }
 }

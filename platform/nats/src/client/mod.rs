@@ -16,7 +16,9 @@ use crate::options::Options;
 use crate::protocol::{Event, Headers, Invalid, Message, ServerInfo, command};
 use crate::queue::Queue;
 use crate::random;
-use crate::servers::Servers;
+use crate::servers::{Routes, Servers};
+
+mod switch;
 
 /// A NATS client. It connects on first use, and reconnects whenever the connection is lost.
 pub struct Client {
@@ -26,6 +28,10 @@ pub struct Client {
     /// The number of connections so far. Consumers compare it to notice a reconnect.
     epoch: u64,
     backoff: Backoff,
+    /// Why the last operation could not connect. The next one may end before its first attempt.
+    unreachable: Option<Error>,
+    /// The subject of the last probe that was asked for.
+    probe_subject: String,
     queues: BTreeMap<u64, Queue>,
     last_subscription: u64,
     /// The prefix of this client's reply subjects.
@@ -58,6 +64,8 @@ impl Client {
             connection: None,
             epoch: 0,
             backoff: Backoff::default(),
+            unreachable: None,
+            probe_subject: String::new(),
             queues: BTreeMap::from([(REPLIES.0, replies)]),
             last_subscription: REPLIES.0,
             inbox,
@@ -175,13 +183,14 @@ impl Client {
     /// if none arrives before the deadline.
     ///
     /// # Errors
-    /// Returns [`Error::ConnectionLost`] once when messages may have been missed.
-    /// [`Client::connect`] restores the subscriptions.
+    /// Returns [`Error::ConnectionLost`] once when messages may have been missed, also when the
+    /// server loses most of its cluster. [`Client::connect`] restores the subscriptions.
     pub fn next_of_any(
         &mut self,
         subscriptions: &[Subscription],
         deadline: Deadline,
     ) -> Result<Option<(usize, Message)>> {
+        let mut routes = self.routes();
         loop {
             for (index, subscription) in subscriptions.iter().enumerate() {
                 let queue = self.queues.get_mut(&subscription.0);
@@ -189,7 +198,8 @@ impl Client {
                     return Ok(Some((index, message)));
                 }
             }
-            if self.connection.is_none() {
+            let before = std::mem::replace(&mut routes, self.routes());
+            if self.connection.is_none() || (routes == Routes::Minority && before != routes) {
                 return Err(Error::ConnectionLost);
             }
             match self.receive("waiting for a message", deadline) {
@@ -505,8 +515,11 @@ impl Client {
             match event {
                 Event::Message(subscription, message) => {
                     self.backoff.succeeded();
-                    // Ignore late messages for a subscription that has ended.
-                    if let Some(queue) = self.queues.get_mut(&subscription) {
+                    let probe = connection.probe.as_mut();
+                    // Late messages for a subscription that has ended are ignored.
+                    if let Some(probe) = probe.filter(|probe| probe.inbox == message.subject) {
+                        probe.reply = Some(message);
+                    } else if let Some(queue) = self.queues.get_mut(&subscription) {
                         queue.push(message, self.options.queue);
                     }
                 }
@@ -516,8 +529,13 @@ impl Client {
                     connection.pongs += 1;
                 }
                 Event::Info(info) => connection.info = *info,
-                // Defer the error, so that the remaining events are still processed.
-                Event::Error(text) => refusal = Some(text),
+                Event::Error(text) => match &connection.probe {
+                    Some(probe) if text.contains(&format!("\"{}\"", probe.subject)) => {
+                        connection.forbidden.push(probe.subject.clone());
+                    }
+                    // Defer the error, so that the remaining events are still processed.
+                    _ => refusal = Some(text),
+                },
                 Event::Ok => {}
             }
         }
@@ -528,41 +546,6 @@ impl Client {
             // reports that.
             Some(_) => Err(Error::ConnectionLost),
         }
-    }
-
-    /// Returns the connection, and opens one first if necessary.
-    fn connected(&mut self, deadline: Deadline) -> Result<&mut Connection> {
-        if self.connection.is_none() {
-            let connection = self.reconnect(deadline)?;
-            self.epoch += 1;
-            self.connection = Some(connection);
-        }
-        self.connection.as_mut().ok_or(Error::ConnectionLost)
-    }
-
-    /// Tries all servers repeatedly with exponential back-off, until one accepts or the deadline
-    /// passes.
-    fn reconnect(&mut self, deadline: Deadline) -> Result<Connection> {
-        let mut error = Error::Timeout("waiting to connect again");
-        while self.pause(&self.backoff, deadline)? {
-            match self.servers.open(&self.options, deadline) {
-                Ok(mut connection) => {
-                    for (number, queue) in &self.queues {
-                        command::subscribe(&mut connection.output, &queue.subject, *number)?;
-                    }
-                    // The buffered SUB commands are sent with the next command, or before the next
-                    // read.
-                    return Ok(connection);
-                }
-                Err(Error::Cancelled) => return Err(Error::Cancelled),
-                Err(reason) => error = reason,
-            }
-            self.backoff.failed();
-            if !error.is_temporary() {
-                break;
-            }
-        }
-        Err(error)
     }
 }
 

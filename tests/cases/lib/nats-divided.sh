@@ -1,0 +1,62 @@
+# A cluster of nats-servers, of which some can be cut off from the others while clients still reach all.
+# Server N listens on 10.9.0.N:422N. `admin` may do everything, and `board` what the tutorial allows a machine.
+. "$LIB/signed-fleet.sh"
+need ip curl jq
+NATS_TIMEOUT=5s
+
+# context NAME USER URLS [MEMBERS]
+context() { echo "{\"url\": \"$3\", \"user\": \"$2\", \"password\": \"x\"${4:+, $4}}" >~/.config/nats/context/"$1".json; }
+# urls NUMBER...
+urls() { local n all=(); for n; do all+=("10.9.0.$n:422$n"); done; (IFS=,; echo "${all[*]}"); }
+# reports NUMBER PAGE FILTER: whether that server's monitor agrees.
+reports() { curl -sf "10.9.0.$1:822$1/$2" | jq -e "$3" >/dev/null; }
+
+# cluster SIZE FAR: starts the servers. The first FAR of them are those that `divide` cuts off.
+# $LISTEN and $PORT replace their address, $SERVER adds settings, and $CLUSTER adds settings of the cluster.
+cluster() {
+    local n routes=() enter
+    size=$1 far=$2
+    quietly ip netns add far; quietly ip link add name near type veth peer name far netns far
+    ip addr add 10.9.0.9/24 dev near; ip addr add 10.9.1.2/24 dev near; ip -n far addr add 10.9.1.1/24 dev far
+    ip link set near up; ip -n far link set far up; ip -n far link set lo up
+    for n in $(seq "$size"); do routes+=("10.9.1.$((n > far ? 2 : 1)):622$n"); done
+    for n in $(seq "$size"); do
+        cat >"n$n.conf" <<END
+server_name: n$n, host: "${LISTEN:-10.9.0.$n}", port: ${PORT:-422$n}, http: "10.9.0.$n:822$n", jetstream: {store_dir: store$n}
+cluster: {name: c, ping_interval: "2s", listen: "${routes[n - 1]}", routes: [$(printf '"nats://%s",' "${routes[@]}")], $CLUSTER}
+authorization: {users: [{user: admin, password: x}, {user: board, password: x, permissions: {publish: [
+    "\$JS.API.DIRECT.GET.>", "\$JS.API.CONSUMER.CREATE.OBJ_FLEET.>", "\$JS.API.CONSUMER.MSG.NEXT.OBJ_FLEET.*"
+    "\$JS.API.CONSUMER.DELETE.OBJ_FLEET.*", "\$KV.FLEET_STATUS.*"]}}]}
+$SERVER
+END
+        enter=(); [ "$n" -gt "$far" ] || enter=(ip netns exec far)
+        "${enter[@]}" ip addr add "10.9.0.$n/24" dev "$([ "$n" -gt "$far" ] && echo near || echo far)"
+        "${enter[@]}" nats-server -c "n$n.conf" 2>"n$n.log" &
+    done
+    for n in $(seq "$size"); do within 60 reports "$n" healthz . || fail "setup: no cluster: $(tail -1 "n$n.log")"; done
+}
+
+# is_replicated STREAM...: waits until each server has all messages of these streams, and answers reads.
+is_replicated() { for stream; do within 60 has_replicas "$stream" || fail "setup: $stream is not replicated"; done; }
+has_replicas() {
+    local n last=".account_details[].stream_detail[] | select(.name == \"$1\") | .state.last_seq"
+    [ "$(for n in $(seq "$size"); do curl -sf "10.9.0.$n:822$n/jsz?streams=true" | jq "$last"; done | uniq -c | awk '{ print $1 }')" = "$size" ] || return
+    for n in $(seq "$size"); do
+        reports "$n" 'subsz?subs=true&limit=9999' "any(.subscriptions_list[]; .subject == \"\$JS.API.DIRECT.GET.$1\")" || return
+    done
+}
+
+# divide: cuts the routes, and waits until the first server has noticed it, and the last one has new leaders.
+divide() {
+    ip -n far route add blackhole 10.9.1.2
+    within 60 reports 1 routez "[.routes[]?.remote_name] | unique | length == $far - 1" || fail "setup: the routes stay"
+    within 60 reports "$size" 'jsz?streams=true' \
+        "[.meta_cluster, .account_details[].stream_detail[]?.cluster | .leader] | all(. > \"n$far\")" || fail "setup: no new leaders"
+}
+# steps_down: waits until the servers that were cut off no longer lead the cluster.
+steps_down() {
+    local n
+    for n in $(seq "$far"); do within 60 reports "$n" jsz ".meta_cluster.leader != \"n$n\"" || fail "setup: n$n still leads"; done
+}
+rejoin() { ip -n far route del blackhole 10.9.1.2; }
+has() { [ "$(cat /srv/revision)" = "$1" ]; }
