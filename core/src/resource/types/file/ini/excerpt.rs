@@ -64,7 +64,7 @@ pub(in crate::resource::types::file) fn splices(
     Ok(is_certain.then_some(splices))
 }
 
-/// Returns the same warnings as [`super::warnings`], but reads only an excerpt of the file.
+/// Returns the same warnings as [`super::warnings()`], but reads only an excerpt of the file.
 pub(in crate::resource::types::file) fn warnings(
     file: &[u8],
     index: &Index,
