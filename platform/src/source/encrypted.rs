@@ -100,6 +100,9 @@ impl Encryption {
         ccm_core::need!("secrets");
         let (input, identity) = (trimmed(bytes), identity());
         let (mut tried, mut variable) = (format!("the identity {identity}"), None);
+        if own_identity().is_none() && !std::path::Path::new(&identity).exists() {
+            tried = format!("no identity (neither /etc/choria/ccm/identity nor {identity} exists)");
+        }
         let mut words = match self {
             // Pass no identity: age rejects one for a passphrase-encrypted file.
             Self::Age if has_passphrase(input) => {

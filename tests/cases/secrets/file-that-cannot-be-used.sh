@@ -6,6 +6,7 @@ file=repo/secrets/gate.age; cp $file good.age
 stops() { refuses 1 "$1" repo/gate.yaml; says gate.age; hides hunter2; [ ! -e /srv/key ] || fail "the key was written: $1"; }
 age-keygen -o other 2>/dev/null
 CCM_IDENTITY=other stops 'with age and the identity other: age: error: no identity matched'
+(unset CCM_IDENTITY; rm -f ~/.ssh/id_ed25519; stops 'neither /etc/choria/ccm/identity nor') || exit
 head -c -3 good.age >$file; stops 'cannot decrypt'
 rm $file; stops 'no such file'; ends 1 ccm check repo/gate.yaml
 : >$file; stops empty
