@@ -8,12 +8,13 @@ use std::time::Duration;
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{self, Etc, Extent, Hook, Options, Reason, Undone};
 use ccm_core::host::{Files, Processes};
+use ccm_core::resource::hostname;
 use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
-use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, boot_script, etc, remove_leftovers};
 use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{Verdict, Watcher};
+use ccm_platform::{Linux, supervisor};
 
 use super::disks::{self, Disks};
 use super::displaced::Displaced;
@@ -331,7 +332,14 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
         displaced.check(&record, at)?;
         record.contents.restore(at, true, &mut files).map(drop)
     };
+    let (stored, running) = (hostname::at_boot(&host), supervisor::host_name());
     record.changes.undo_files(&mut restore, &mut host);
+    // The init system has taken the host name from the trial's file, before it ran this hook.
+    if let Some(name) = hostname::at_boot(&host).filter(|name| Some(name) != stored.as_ref())
+        && supervisor::host_name() == running
+    {
+        host.set_hostname(&name);
+    }
     drop((disks, claim));
     let paths = record.changes.all.iter().flat_map(|change| &change.paths);
     Hook::load(paths.map(|(path, _)| &**path), &mut host);

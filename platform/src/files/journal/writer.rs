@@ -127,7 +127,10 @@ impl Linux {
             return Ok(());
         };
         let step = writer.step.borrow();
-        if !step.is_changing || step.passed_over.iter().any(|it| it == path) || is_own(path) {
+        if !step.is_changing
+            || step.passed_over.iter().any(|it| it == path)
+            || is_own(path) && !is_for_revisions(path)
+        {
             return Ok(());
         }
         writer
@@ -190,6 +193,16 @@ pub(super) fn is_own(path: &str) -> bool {
     let own = [trusted::state(), state::usual_directory()];
     let own: Vec<&str> = own.iter().flatten().map(String::as_str).collect_small();
     is_own_state(path, &own, &|| exists(path)) || path.split('/').any(temporary::is_temporary)
+}
+
+/// Whether a path holds state that decides which revision an agent gets: its cache, the versions of
+/// bundles, or the time for certificates. ccm never writes these as a part of a resource's change,
+/// so such a change is the manifest's, and an undo takes it back.
+fn is_for_revisions(path: &str) -> bool {
+    let name = trusted::state().and_then(|state| path.strip_prefix(&state));
+    let top = name.and_then(|name| name.split('/').nth(1));
+    matches!(top, Some("source" | "bundles" | "time"))
+        && !path.split('/').any(temporary::is_temporary)
 }
 
 fn exists(path: &str) -> bool {
