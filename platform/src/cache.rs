@@ -134,6 +134,7 @@ impl Cache {
             .manifest()
             .and_then(|path| path.strip_prefix(tree.folder()).ok());
         let manifest = manifest.unwrap_or(Path::new("manifest.yaml"));
+        let machine = loaded.seal.as_ref().and_then(|seal| seal.machine.clone());
         let kept = Kept {
             folder: String::new(),
             manifest: manifest.to_string_lossy().into_owned(),
@@ -145,7 +146,7 @@ impl Cache {
                 key: seal.key.to_string(),
             }),
         };
-        write(&tree.folder().join(ABOUT), &kept.to_json()?).map_err(|error| fail(&error))?;
+        write(&tree.folder().join(ABOUT), &kept.to_json(machine)?).map_err(|error| fail(&error))?;
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
         // Flush the whole version before it becomes visible. Not every system supports this call.
         let _ = syncfs(&directory);
@@ -297,8 +298,7 @@ fn lock(directory: &File) -> Option<File> {
 /// The description of the version in a folder, if it is complete.
 fn about(folder: &Path) -> Option<Kept> {
     let folder = folder.to_string_lossy();
-    let text = trusted::text(&folder, ABOUT, 64 << 10).ok()??;
-    let value = json::parse(&text).ok()?;
+    let value = description(&folder)?;
     let map = value.as_map()?;
     let text = |key| Some(map.get(key)?.as_text()?.to_owned());
     let version = match map.get("bundle_version") {
@@ -328,9 +328,24 @@ fn about(folder: &Path) -> Option<Kept> {
     })
 }
 
+fn description(folder: &str) -> Option<Value> {
+    json::parse(&trusted::text(folder, ABOUT, 64 << 10).ok()??).ok()
+}
+
 impl Kept {
-    fn to_json(&self) -> Result<String> {
+    /// The only machine that may apply this bundle. Releases up to 0.5.0 have not stored it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn machine(&self) -> Option<String> {
+        let description = description(&self.folder)?;
+        Some(description.as_map()?.get("machine")?.as_text()?.to_owned())
+    }
+
+    fn to_json(&self, machine: Option<String>) -> Result<String> {
         let mut map = Map::new();
+        if let Some(machine) = machine {
+            map.insert("machine", machine);
+        }
         map.insert("manifest", &*self.manifest);
         map.insert("digest", &*self.digest);
         if let Some(version) = &self.version {

@@ -26,7 +26,7 @@ use ccm_core::agent::Config;
 use ccm_core::render::{Env, World};
 use ccm_core::text::address::{has_scheme, is_remote};
 use ccm_core::text::secret::hide_credentials;
-use ccm_core::value::Value;
+use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Cache;
 use ccm_platform::lock::{self, RunLock};
@@ -43,7 +43,7 @@ use crate::exit;
 use crate::run::environment::absolute;
 use crate::run::fleet::Recipient;
 use crate::run::guard::Guard;
-use crate::run::{inputs, register, remount};
+use crate::run::{inputs, register, remount, undo};
 use service::{End, Service};
 
 /// Whether this edition can fetch from servers. If not, the code for fetches and new trials is
@@ -90,7 +90,17 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
         .as_deref()
         .map_or(Ok(()), source::check_address)?;
     let url = config.external_data_url.as_deref();
-    Guard::new(None, false)?.check_data(url.unwrap_or_default())?;
+    let (guard, host) = (Guard::new(None, false)?, Linux::new());
+    guard.check_data(url.unwrap_or_default())?;
+    undo::max_size(console)?;
+    let trust = guard.trust(false);
+    match trust.keys(&host) {
+        Ok(_) => guard.warn_of_keys(&host, console),
+        Err(error) if trust.required || sources.iter().any(|source| is_bundle(source)) => {
+            return Err(error);
+        }
+        Err(error) => console.diagnose(Level::Warn, &problem_line(&error), &[]),
+    }
     sources
         .iter()
         .try_for_each(|it| source::check_address(it))?;
@@ -153,32 +163,45 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
     if let Ok(Some(warning)) = guard.and_then(|guard| guard.check_data(url)) {
         console.diagnose(Level::Warn, &problem_line(&warning), &[]);
     }
+    let mut sources: Vec<String> = Vec::new();
+    for source in evaluate(&config, &|| inputs::gathered(console))? {
+        if !sources.contains(&source) {
+            sources.push(source);
+        }
+    }
+    Ok((config, sources))
+}
+
+/// Returns the source for each entry of `manifests`.
+fn evaluate(config: &Config, facts: &dyn Fn() -> Map) -> Result<Vec<String>> {
     let is_template = |text: &str| text.contains("{{") || text.contains("${");
     let facts = if config.manifests.iter().any(|text| is_template(text)) {
-        Value::Map(inputs::gathered(console))
+        Value::Map(facts())
     } else {
         Value::Null
     };
     let world = World::sandbox(facts);
     let host = Linux::new();
     let env = Env::timed(&world, &host);
-    let mut sources: Vec<String> = Vec::new();
+    let mut sources = Vec::new();
     for text in &config.manifests {
         let source = if is_template(text) {
             env.strict_text(text)?
         } else {
             text.to_string()
         };
-        let source = if has_scheme(&source) {
+        sources.push(if has_scheme(&source) {
             source
         } else {
             absolute(&source)?
-        };
-        if !sources.contains(&source) {
-            sources.push(source);
-        }
+        });
     }
-    Ok((config, sources))
+    Ok(sources)
+}
+
+/// Whether the name of a source demands a signed bundle.
+fn is_bundle(source: &str) -> bool {
+    source.rsplit('.').next() == Some("ccm")
 }
 
 /// Makes sure that no second agent uses the same cache.

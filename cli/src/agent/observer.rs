@@ -1,5 +1,7 @@
 //! Logs and measures what a run does.
 
+use std::path::Path;
+
 use ccm_core::collect::ExtendSmall;
 use ccm_core::engine::event::Properties;
 use ccm_core::engine::{Event, Health, Note, Observer, Outcome};
@@ -22,6 +24,10 @@ pub(super) struct Recorder<'a> {
     pub(super) critical: bool,
     /// The resources that have registrations but did not reach their desired state in the last run.
     pub(super) unready: Vec<Value>,
+    /// The agent's configuration file, as long as it exists.
+    pub(super) config: Option<&'a Path>,
+    /// Whether a resource with `ensure: absent` has removed that file.
+    pub(super) has_retired: bool,
 }
 
 impl Observer for Recorder<'_> {
@@ -45,6 +51,9 @@ impl Observer for Recorder<'_> {
         }
         if is_unready(event) {
             self.unready.push(key(event));
+        }
+        if event.outcome.changed && self.config.take_if(|path| !path.exists()).is_some() {
+            self.has_retired = &*event.requested == "absent";
         }
         let is_critical = |status| status == Health::Critical;
         self.critical |= event

@@ -13,7 +13,7 @@ use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::writable::remount;
-use ccm_platform::{Linux, environment, source, state};
+use ccm_platform::{Linux, environment, source, state, supervisor};
 
 use super::fetch::Seen;
 use crate::console::logger::Level;
@@ -29,6 +29,8 @@ pub(crate) struct Settings {
     /// The directory with the default cache; `None` for the usual state directory. An agent keeps
     /// this directory until it restarts.
     pub(crate) state: Option<String>,
+    /// The host name at the time when the file was read.
+    pub(crate) host_name: String,
 }
 
 impl Settings {
@@ -46,6 +48,7 @@ impl Settings {
             context,
             level,
             state: None,
+            host_name: supervisor::host_name(),
         })
     }
 
@@ -130,6 +133,7 @@ impl Order {
         map.insert("source", &*self.source);
         map.insert("config", &*self.settings.text);
         map.insert("config_name", &*self.settings.name);
+        map.insert("host_name", &*self.settings.host_name);
         map.insert("has_old_facts", self.has_old_facts);
         map.insert("unready", Value::list(self.unready.clone()));
         if let Some(context) = &self.settings.context {
@@ -164,6 +168,7 @@ impl Order {
                 context: member("context"),
                 level: member("level").and_then(|name| Level::named(&name)),
                 state: member("state"),
+                host_name: member("host_name").unwrap_or_default(),
             },
             unready: unready.unwrap_or_default().to_vec(),
             seen: Seen::read(&map),
@@ -207,6 +212,7 @@ mod tests {
                 context: Some("SITE".into()),
                 level: Some(Level::Debug),
                 state: Some("/etc/ccm-state".into()),
+                host_name: "gw".into(),
             },
             unready: vec!["service#web".into()],
             seen: Some(Seen::default()),
@@ -224,6 +230,7 @@ mod tests {
             (order.settings.context, order.settings.level)
         );
         assert_eq!(read.seen, order.seen);
+        assert_eq!(read.settings.host_name, order.settings.host_name);
         assert_eq!(read.settings.state, order.settings.state);
         assert_eq!((read.unready, read.facts), (order.unready, order.facts));
         assert!(Order::decode("{}").is_err() && Order::decode("").is_err());

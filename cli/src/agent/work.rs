@@ -1,5 +1,6 @@
 //! The worker: carries out one task of the agent, then ends.
 
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
@@ -23,7 +24,7 @@ use crate::console::logger::{Console, Level};
 use crate::exit;
 use crate::run::Setup;
 use crate::run::fleet::{self, Recipient};
-use crate::run::guard::Guard;
+use crate::run::guard::{Guard, check_kept};
 use crate::run::inputs;
 use crate::run::load::Loader;
 use crate::run::options::{Data, Options};
@@ -98,11 +99,13 @@ pub(super) fn context(config: &Config) -> Option<String> {
 
 /// A worker that applies a manifest, or runs its health checks.
 pub(super) struct Worker<'a> {
-    order: &'a Order,
-    config: &'a Config,
+    pub(super) order: &'a Order,
+    pub(super) config: &'a Config,
     pub(super) console: &'a Console,
     pub(super) setup: Setup<'a>,
     metrics: Metrics,
+    /// Whether the run has removed the agent's configuration on purpose.
+    pub(super) has_retired: bool,
 }
 
 /// The manifest version, data and rollback options for a worker's run.
@@ -161,6 +164,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         console,
         setup: Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP),
         metrics,
+        has_retired: false,
     };
     let mut report = if changes {
         worker.run_across_restart()?
@@ -301,7 +305,13 @@ impl Worker<'_> {
         );
         let loader = Loader::new(Guard::new(None, false)?.after_undo(version.undone_bundle));
         let loaded = match &version.kept {
-            Some(kept) => loader.load_kept(setup.host(), console, kept, &order.source)?,
+            Some(kept) => {
+                // A clone of a machine has its cache too. But an agent that was running when the
+                // name changed goes on with its bundle, which may set the name again.
+                check_kept(kept, &order.settings.host_name)
+                    .or_else(|_| check_kept(kept, &supervisor::host_name()))?;
+                loader.load_kept(setup.host(), console, kept, &order.source)?
+            }
             None => loader.load(setup.host(), console, "", &order.source)?,
         };
         let mut recorder = Recorder {
@@ -311,8 +321,11 @@ impl Worker<'_> {
             metrics: std::mem::take(&mut self.metrics),
             critical: false,
             unready: order.unready.clone(),
+            config: Some(Path::new(&order.settings.name)).filter(|path| path.exists()),
+            has_retired: false,
         };
         let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
+        self.has_retired = recorder.has_retired;
         let labels = [("source", &*order.source)];
         let name = "manifest_apply_duration_seconds";
         recorder.metrics.time(name, &labels, began.elapsed());

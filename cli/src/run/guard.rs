@@ -17,6 +17,7 @@ use ccm_core::value::Value;
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result};
 use ccm_platform::bundle::{Seal, Trust};
+use ccm_platform::cache::Kept;
 use ccm_platform::{Linux, root, state, trusted};
 
 use super::environment;
@@ -147,15 +148,15 @@ impl Guard {
             return Ok(());
         };
         let own = self.node.clone().or_else(environment::host_name);
-        let own = own.unwrap_or_default();
-        if is_called(&own, machine) {
-            return Ok(());
+        let advice = ": set its host name, or give --node";
+        check_name(&seal.name, machine, &own.unwrap_or_default(), advice)
+    }
+
+    /// Warns about the key files that hold no key.
+    pub(crate) fn warn_of_keys(&self, host: &Linux, console: &Console) {
+        for warning in self.trust.skipped(host) {
+            problem::warn(console, &warning);
         }
-        Err(Error::invalid(format!(
-            "bundle {} is for the machine {machine}, and the name of this machine is {own:?}: set \
-             its host name, or give --node",
-            seal.name
-        )))
     }
 
     /// Accepts a verified bundle, unless a later version was applied.
@@ -218,6 +219,23 @@ impl Guard {
 /// disk, or for a user without a state directory.
 fn could_be_kept(error: &Error) -> bool {
     matches!(error.kind(), Kind::System(system) if system.cause != Cause::ReadOnly)
+}
+
+/// Refuses a bundle in the agent's cache, if it is not for the machine with the name `own`.
+pub(crate) fn check_kept(kept: &Kept, own: &str) -> Result<()> {
+    let restricted = kept.seal.as_ref().zip(kept.machine());
+    restricted.map_or(Ok(()), |(seal, machine)| {
+        check_name(&seal.name, &machine, own, "")
+    })
+}
+
+fn check_name(bundle: &str, machine: &str, own: &str, advice: &str) -> Result<()> {
+    if is_called(own, machine) {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "bundle {bundle} is for the machine {machine}, and the name of this machine is {own:?}{advice}"
+    )))
 }
 
 /// Whether `name` matches the host name `host`, with or without its domain.

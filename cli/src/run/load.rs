@@ -217,6 +217,7 @@ impl Loader {
             loaded.name = name.trim_start_matches('/').to_owned();
         }
         if let Some(seal) = &loaded.seal {
+            self.guard.warn_of_keys(host, console);
             self.guard.check_machine(seal)?;
             self.guard.admit(&identity, &seal.name, seal.version)?;
             let pairs = [
@@ -285,6 +286,7 @@ impl Loader {
         self.kept.replace(Some(path::clean(&kept.folder)));
         if let Some(seal) = &kept.seal {
             let keys = self.guard.trust(false).keys(host)?;
+            self.guard.warn_of_keys(host, console);
             if !keys.iter().any(|key| key.id.to_string() == seal.key) {
                 let text = format!(
                     "{identity} is signed with key {}, which is no longer trusted",

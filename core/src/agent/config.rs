@@ -295,7 +295,7 @@ pub const KEYS: &[Key] = &[
     Key {
         name: "confirm_within",
         default: "off",
-        about: "undo a new revision unless its server answers within this time after the run, such as `2m`",
+        about: "undo a new revision unless, within this time after the run, the agent could start again and get the next one, such as `2m`",
         read: |config, key, node| {
             config.confirm_within = Some(time(key, node)?).filter(|time| !time.is_zero());
             match config.confirm_within {

@@ -17,7 +17,8 @@ mod single;
 
 use std::io::{Read, Write};
 
-use ccm_core::collect::{CollectSmall, ExtendSmall};
+use ccm_core::collect::CollectSmall;
+use ccm_core::error::Kind;
 use ccm_core::host::{Files, Processes};
 use ccm_core::{Error, Result};
 use sha2::{Digest, Sha256};
@@ -75,22 +76,49 @@ pub struct Trust {
 }
 
 impl Trust {
-    /// The trusted keys.
+    /// The trusted keys. A file that holds no key is skipped, if another one does.
     ///
     /// # Errors
-    /// If a key cannot be read or is not valid, or if another user could have written it.
+    /// If a file cannot be read, or if another user could have written it. If there are key files,
+    /// but none is valid.
     pub fn keys(&self, machine: &Linux) -> Result<Vec<PublicKey>> {
+        let (mut keys, mut invalid) = (Vec::new(), None);
+        for (_, key) in self.key_files(machine)? {
+            match key {
+                Ok(key) => keys.push(key),
+                Err(error) => invalid = invalid.or(Some(error)),
+            }
+        }
+        invalid.filter(|_| keys.is_empty()).map_or(Ok(keys), Err)
+    }
+
+    /// A warning for each file that [`Trust::keys`] skips.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn skipped(&self, machine: &Linux) -> Vec<Error> {
+        let files = self.key_files(machine).unwrap_or_default().into_iter();
+        files
+            .filter_map(|(_, key)| Some(key.err()?.doing("a key file is skipped")))
+            .collect_small()
+    }
+
+    /// The path of each key file, with its key or the reason why it has none.
+    ///
+    /// # Errors
+    /// If a file cannot be read, or if another user could have written it.
+    #[doc(hidden)]
+    pub fn key_files(&self, machine: &Linux) -> Result<Vec<(String, Result<PublicKey>)>> {
         crate::root::outside(|| self.read_keys(machine))
     }
 
-    fn read_keys(&self, machine: &Linux) -> Result<Vec<PublicKey>> {
+    fn read_keys(&self, machine: &Linux) -> Result<Vec<(String, Result<PublicKey>)>> {
         let named = |path: &str, text: &str| {
             PublicKey::parse(text).map_err(|error| error.doing(path.to_owned()))
         };
         if let Some(path) = &self.key {
-            return Ok(vec![named(path, &key_text(machine, path)?)?]);
+            return Ok(vec![(path.clone(), named(path, &key_text(machine, path)?))]);
         }
-        let mut keys = Vec::new();
+        let mut files = Vec::new();
         for directory in trusted::directories() {
             let directory = format!("{directory}/keys");
             if machine.stat_target(&directory)?.is_none() {
@@ -101,14 +129,18 @@ impl Trust {
                 .iter()
                 .filter(|name| name.ends_with(".pub"))
             {
-                let text = trusted::text(&directory, name, KEY)?;
-                keys.extend_small(
-                    text.map(|text| named(&format!("{directory}/{name}"), &text))
-                        .transpose()?,
-                );
+                let path = format!("{directory}/{name}");
+                let key = match trusted::text(&directory, name, KEY) {
+                    Ok(None) => continue,
+                    Ok(Some(text)) => named(&path, &text),
+                    Err(error) if matches!(error.kind(), Kind::System(_)) => return Err(error),
+                    // The file is too large, or is not text.
+                    Err(error) => Err(error),
+                };
+                files.push((path, key));
             }
         }
-        Ok(keys)
+        Ok(files)
     }
 }
 

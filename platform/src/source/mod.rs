@@ -39,7 +39,7 @@ pub use folder::manifest_of;
 use input::{Input, Summed};
 pub(crate) use private::owned_source;
 pub use private::{data_source, is_private};
-pub use remote::{Offer, Remote, Revision, answers, load_changed, load_newer};
+pub use remote::{Offer, Remote, Revision, answers, is_offered, load_changed, load_newer};
 
 #[cfg(feature = "nats")]
 pub use crate::net::nats::{News, watch_objects};
@@ -177,6 +177,7 @@ fn load_rest(
             let keys = trust.keys(machine)?;
             bundle::unpack_into(&mut tree, machine, &path, &mut whole, &keys, limits.bytes)
                 .map(|verified| seal = Some(verified))
+                .map_err(|error| with_skipped_keys(error, trust, machine))
         }
         Format::Compressed(compression) => {
             let mut tar = compression.decoder(&mut whole);
@@ -207,6 +208,13 @@ pub fn verify(machine: &Linux, source: &str, trust: &Trust) -> Result<Seal> {
     let mut input = Input::open(machine, source)?;
     let name = input.name.clone();
     bundle::verify(machine, &name, &mut input, &trust.keys(machine)?)
+        .map_err(|error| with_skipped_keys(error, trust, machine))
+}
+
+/// Names the key files that were skipped, since one of them may be meant for the refused bundle.
+fn with_skipped_keys(error: Error, trust: &Trust, machine: &Linux) -> Error {
+    let skipped = trust.skipped(machine).into_iter();
+    skipped.fold(error, |error, file| error.with_hint(&file.to_string()))
 }
 
 /// Loads a data file.

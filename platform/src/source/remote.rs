@@ -153,6 +153,23 @@ fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Resu
     })
 }
 
+/// Whether a server has a source, and lets this machine read it. Only the first byte is awaited, and
+/// none is sent if `known` is the latest version.
+///
+/// # Errors
+/// If the transfer fails.
+#[doc(hidden)]
+pub fn is_offered(machine: &Linux, source: &str, known: Option<String>) -> Result<bool> {
+    let begin = || {
+        let mut input = Input::open_later(machine, Address::parse(source)?, known)?;
+        read_up_to(1, &mut input, &mut Vec::new()).map_err(|error| input.fault(&error))
+    };
+    match begin() {
+        Err(error) if is_missing(&error) => Ok(false),
+        begun => begun.map(|_| true),
+    }
+}
+
 /// Whether the server of a source answers on a new connection, whatever it says about the source.
 #[cfg_attr(not(feature = "tls"), allow(unused_variables))]
 pub fn answers(machine: &Linux, source: &str, timeout: Duration) -> bool {

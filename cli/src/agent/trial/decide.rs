@@ -1,5 +1,5 @@
-//! Finishes an agent's trial: confirms it if the manifest and data servers still respond, and
-//! updates the cache to match the outcome.
+//! Finishes an agent's trial: confirms it if the manifest and data servers still respond and the
+//! agent could start again, and updates the cache to match the outcome.
 //!
 //! The rollback is done by the watcher process rather than the worker, because it may restart the
 //! agent.
@@ -19,7 +19,8 @@ use ccm_platform::supervisor::restart::{self, Restart};
 use ccm_platform::watcher::Watcher;
 
 use super::notes::{OPEN, Open, Undone};
-use super::{TRIED_DATA, confirmed_data};
+use super::{TRIED_DATA, confirmed_data, fresh_start};
+use crate::agent::private_line;
 use crate::agent::report::Report;
 use crate::agent::work::Worker;
 use crate::console::logger::{Level, shown};
@@ -84,7 +85,12 @@ pub(in crate::agent) fn wait_for_others(worker: &Worker<'_>) {
 /// Whether `server` answers on a new connection. The timeout is derived from `time`, the trial's
 /// time limit.
 pub(super) fn answers(server: &str, time: Duration, worker: &Worker<'_>) -> bool {
-    source::answers(worker.setup.host(), server, delay(time).max(PROBE_INTERVAL))
+    source::answers(worker.setup.host(), server, patience(time))
+}
+
+/// Returns how long to wait for a server in a trial with the time limit `time`.
+pub(super) fn patience(time: Duration) -> Duration {
+    delay(time).max(PROBE_INTERVAL)
 }
 
 /// Returns how long to wait for a change to take effect in a trial with the time limit `time`. A
@@ -139,8 +145,14 @@ impl Trial<'_> {
             } else if undo::open_trial().is_some() && Instant::now() >= probe {
                 // An answer does not clear `silence`: the server may only be reachable again
                 // because the undo has begun.
-                if let Some(objection) = self.objection() {
-                    silence = Some(Reason::Other(objection));
+                if let Some(objection) = self.objection(number) {
+                    let reason = Some(Reason::Other(objection.clone()));
+                    if silence != reason && restart::state() != Restart::Ordered {
+                        let text = "The new revision cannot be confirmed yet";
+                        let pairs = [("reason", objection)];
+                        worker.console.diagnose(Level::Warn, text, &pairs);
+                    }
+                    silence = reason;
                 } else if !is_stopped(worker) {
                     undo::confirm(number, worker.console)?;
                 }
@@ -150,18 +162,24 @@ impl Trial<'_> {
         }
     }
 
-    /// Why the trial cannot be confirmed now. After a restart, only the next agent may confirm it.
-    fn objection(&self) -> Option<String> {
+    /// Why run `number` cannot be confirmed now. After a restart, only the next agent may confirm it.
+    fn objection(&self, number: u64) -> Option<String> {
         let time = shown(self.open.time);
         if restart::state() == Restart::Ordered {
             return Some(format!("the agent was not restarted within {time}"));
         }
-        self.worker.fault_of_program().or_else(|| {
-            let server = hide_credentials(self.silent_server()?);
-            Some(format!(
+        if let Some(fault) = self.worker.fault_of_program() {
+            return Some(fault);
+        }
+        if let Some(server) = self.silent_server() {
+            let server = hide_credentials(server);
+            return Some(format!(
                 "the server hosting {server} did not answer within {time} after the run"
-            ))
-        })
+            ));
+        }
+        let tried = self.cache.current(&self.open.source);
+        let error = fresh_start::check(self.open, tried, number, self.worker).err()?;
+        Some(private_line(&error, self.worker.console))
     }
 
     fn silent_server(&self) -> Option<&String> {

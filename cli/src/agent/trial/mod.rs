@@ -2,9 +2,11 @@
 //!
 //! A revision is a manifest together with the external data. The cache keeps the last confirmed
 //! revision until a new one is confirmed, and falls back to it if the new one is undone. `decide`
-//! finishes a trial, and `notes` stores its state.
+//! finishes a trial, `fresh_start` finds out whether the agent would survive it, and `notes` stores
+//! its state.
 
 mod decide;
+mod fresh_start;
 mod notes;
 
 use ccm_core::agent::Config;
@@ -94,6 +96,7 @@ impl<'a> Revisions<'a> {
             manifest: digest.filter(|_| is_new),
             bundle_version: seal.map_or(0, |seal| seal.version),
             servers: Vec::new(),
+            steps: Vec::new(),
             time: self.config.confirm_within.unwrap_or_default(),
             after: Run::all()?.last().map_or(0, |run| run.number),
         };
@@ -104,7 +107,7 @@ impl<'a> Revisions<'a> {
     }
 
     /// Returns a partial report with the reason if a new revision cannot be tried now. Also stores
-    /// in `open` the servers that must respond after the trial.
+    /// in `open` the servers that must respond after the trial, and the steps that must work.
     fn obstacle(
         &self,
         open: &mut Open,
@@ -136,7 +139,11 @@ impl<'a> Revisions<'a> {
         let servers = servers.into_iter().flatten().filter(answers);
         open.servers = servers.map(str::to_owned).collect_small();
         report.awaits_server = open.servers.is_empty();
-        report.awaits_server.then_some(report)
+        if report.awaits_server {
+            return Some(report);
+        }
+        open.steps = fresh_start::working_steps(open, self.cache.newest(self.source), worker);
+        None
     }
 
     /// Applies the confirmed revision instead of the new one, and copies the reason from `obstacle`

@@ -21,6 +21,8 @@ pub(super) struct Open {
     pub(super) bundle_version: u64,
     /// The addresses whose servers have answered before the run, and must answer after it.
     pub(super) servers: Vec<String>,
+    /// The steps of a fresh start that have worked before the run, and must work after it.
+    pub(super) steps: Vec<String>,
     /// The time limit of the trial; zero if only a failure undoes it.
     pub(super) time: Duration,
     /// The number of the latest journal before the run.
@@ -53,10 +55,8 @@ impl Open {
             revision: text(&map, "revision"),
             manifest: Some(text(&map, "manifest")).filter(|digest| !digest.is_empty()),
             bundle_version: number(&map, "bundle_version"),
-            servers: text(&map, "servers")
-                .lines()
-                .map(str::to_owned)
-                .collect_small(),
+            servers: lines(&map, "servers"),
+            steps: lines(&map, "steps"),
             time: Duration::from_millis(number(&map, "milliseconds")),
             after: number(&map, "after"),
         }))
@@ -69,6 +69,7 @@ impl Open {
         map.insert("manifest", self.manifest.as_deref().unwrap_or_default());
         map.insert("bundle_version", self.bundle_version);
         map.insert("servers", self.servers.join("\n"));
+        map.insert("steps", self.steps.join("\n"));
         let time = u64::try_from(self.time.as_millis()).unwrap_or(u64::MAX);
         map.insert("milliseconds", time);
         map.insert("after", self.after);
@@ -121,6 +122,10 @@ fn store(cache: &Cache, name: &str, map: Map) -> Result<()> {
 fn text(map: &Map, key: &str) -> String {
     let text = map.get(key).and_then(Value::as_text);
     text.unwrap_or_default().to_owned()
+}
+
+fn lines(map: &Map, key: &str) -> Vec<String> {
+    text(map, key).lines().map(str::to_owned).collect_small()
 }
 
 fn number(map: &Map, key: &str) -> u64 {

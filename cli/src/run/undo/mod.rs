@@ -73,6 +73,11 @@ impl RollbackOptions {
     }
 }
 
+/// Reads `undo.yaml`, and returns the largest size of the journals in bytes.
+pub(crate) fn max_size(console: &Console) -> Result<u64> {
+    config::Config::read(console).map(|config| config.limits.size)
+}
+
 /// The value of `--confirm-within`.
 #[derive(Clone, Copy)]
 pub(crate) struct Time(pub(crate) Duration);
