@@ -2,7 +2,7 @@
 # refuse their bundle. Some never had a success, and one restarts after it was pruned.
 # Right: the rules name each of the nine for its fault, and never the healthy board.
 # Tier: system
-. "$LIB/boards.sh"
+. "$LIB/many-agents.sh"
 need prometheus jq
 kept=(healthy dead frozen hangs hangs-at-once refuses refuses-at-once)
 pruned=(pruned restarts)

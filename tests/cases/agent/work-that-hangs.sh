@@ -2,7 +2,7 @@
 # manifest, a fetch, a run that waits for a lock, and a run before a reload or a pause.
 # Right: after three intervals, the fleet's status, the agent's status and the metrics say so. Nothing is ended, and all recover.
 # Tier: slow
-. "$LIB/boards.sh"
+. "$LIB/many-agents.sh"
 need python3
 # An agent that waits to reload reports only once more, so it comes first.
 hanging=(reload later first check trial second fetch lock)
