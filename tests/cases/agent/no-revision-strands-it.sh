@@ -96,7 +96,8 @@ file $STATE/bundles/NAME kept undone undone
 file CACHE/.ccm-source kept undone undone
 file $STATE/source/trial kept undone undone
 for path in $STATE/source/paused CACHE.undone CACHE/manifest.yaml; do row "$path garbled" usual undone "$(writes $path '[non: sense')"; done
-for path in $STATE/{time,pending,unfinished,journal/0.kept}; do row "$path garbled" usual kept "$(writes $path '[non: sense')"; done
+file $STATE/time kept kept kept
+for path in $STATE/{pending,unfinished,journal/0.kept}; do row "$path garbled" usual kept "$(writes $path '[non: sense')"; done
 row 'a time in the far future' usual undone "$(writes $STATE/time 9999999999)"
 row 'the cache removed' usual kept "file: {name: $STATE/source, ensure: absent, force: true}"
 
@@ -139,7 +140,7 @@ for number in "${!titles[@]}"; do printf '%-52s %s\n' "${titles[number]}" "$(<"$
 
 # These files need no row. The kernel's files and those in /run do not outlast a boot, and the system's programs are not the agent's.
 # The rest is read for facts, for the hook of a trial or by its resources, and may be missing.
-NO_ROW='^/(proc|sys|dev|run|usr|lib|srv|case)/|^/etc/(os-release|group|inittab|nsswitch.conf)$|/journal/|/source/[^/]*/|/\.[^/]*$'
+NO_ROW='^/(proc|sys|dev|run|usr|lib|srv|case)(/|$)|ccm-undo|^/etc/(os-release|group|inittab|nsswitch.conf)$|/journal/|/source/[^/]*/|/\.[^/]*$'
 while read -r path; do
     real=b1${path/#$STATE//state}
     [ -d "$real" ] || [[ $path =~ $NO_ROW ]] || grep -qxF "${path/b1/NAME}" covered || echo "$path"
