@@ -111,8 +111,8 @@ const FIREWALLS: Programs = 0b11_1111 << 8;
 pub(super) const SERVERS: &str = "ssh.socket,sshd.socket,dropbear.socket,ssh,sshd,dropbear";
 /// Path fragments that identify the symlinks which enable a service at boot.
 const START_LINKS: &str = ".wants/,.requires/,/rc*.d/S,/runlevels/,/runsvdir/,/etc/service/";
-/// What a login needs below `/etc`, besides the files of `PROGRAMS` and the start links. The agent's
-/// files count too: on many machines, the agent is the only way in.
+/// What a login needs below `/etc`, besides the files of `PROGRAMS` and the start links. The
+/// agent's files count too: on many machines, the agent is the only way in.
 const LOGIN_FILES: &str = "passwd,passwd-,shadow,shadow-,group,group-,gshadow,gshadow-,\
                            shells,pam.conf,pam.d/*,authselect/*,security/*,sudoers,sudoers.d/*,\
                            doas.conf,doas.d/*,nsswitch.conf,nologin,hosts.allow,hosts.deny,fstab,\

@@ -153,8 +153,8 @@ fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Resu
     })
 }
 
-/// Whether a server has a source, and lets this machine read it. Only the first byte is awaited, and
-/// none is sent if `known` is the latest version.
+/// Whether a server has a source, and lets this machine read it. Only the first byte is awaited,
+/// and none is sent if `known` is the latest version.
 ///
 /// # Errors
 /// If the transfer fails.

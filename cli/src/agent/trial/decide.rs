@@ -162,7 +162,7 @@ impl Trial<'_> {
         }
     }
 
-    /// Why run `number` cannot be confirmed now. After a restart, only the next agent may confirm it.
+    /// Why run `number` cannot be confirmed now. After a restart, only the next agent may do so.
     fn objection(&self, number: u64) -> Option<String> {
         let time = shown(self.open.time);
         if restart::state() == Restart::Ordered {
@@ -249,10 +249,13 @@ impl Trial<'_> {
         Ok(undone.may_repeat)
     }
 
-    /// Whether any of the trial's servers is still unreachable after the revision was undone.
+    /// Whether any of the trial's servers is still silent or failing after the undo.
     fn stays_silent(&self) -> bool {
         let end = Instant::now() + delay(self.open.time);
-        while self.silent_server().is_some() && !is_stopped(self.worker) {
+        let host = self.worker.setup.host();
+        let fails = |server: &String| source::is_offered(host, server, None).is_err();
+        let is_down = || self.silent_server().is_some() || self.open.servers.iter().any(fails);
+        while is_down() && !is_stopped(self.worker) {
             if Instant::now() >= end {
                 return true;
             }

@@ -2,8 +2,8 @@
 //! revision.
 //!
 //! A running agent hides most faults in its own files: it has read its configuration, and its
-//! program is in memory. So a trial goes through the steps of a fresh start twice, with the files on
-//! the disk. Each step that has worked before the run must work after it.
+//! program is in memory. So a trial goes through the steps of a fresh start twice, with the files
+//! on the disk. Each step that has worked before the run must work after it.
 //!
 //! The names of the steps are stored with the trial, and the next agent may be a later release. So
 //! a name must keep its meaning.
