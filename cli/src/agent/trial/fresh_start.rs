@@ -56,7 +56,7 @@ pub(super) fn check(
     number: u64,
     worker: &Worker<'_>,
 ) -> Result<()> {
-    if !CAN_FETCH || open.steps.is_empty() || worker.has_retired && !has_config(worker) {
+    if !CAN_FETCH || open.steps.is_empty() || (worker.has_retired && !has_config(worker)) {
         return Ok(());
     }
     let mut start = FreshStart::new(open, tried, worker, Some(&open.steps));
@@ -223,8 +223,8 @@ impl<'a> FreshStart<'a> {
             if is_signed == Some(false) && is_in_use && !has_new_key {
                 guard.unsigned(&hide_credentials(source))?;
             }
-            let stays_signed = has_bundle || is_in_use && !guard.allows_unsigned();
-            let needs_key = trust.required || is_signed == Some(true) && stays_signed;
+            let stays_signed = has_bundle || (is_in_use && !guard.allows_unsigned());
+            let needs_key = trust.required || (is_signed == Some(true) && stays_signed);
             if needs_key && trust.keys(host)?.is_empty() {
                 return Err(Error::invalid("no key is trusted"));
             }
@@ -269,7 +269,7 @@ impl<'a> FreshStart<'a> {
             let has_address = self.has_worked(&by_address);
             // The outage of another manifest's server says nothing about this revision.
             let is_other = *source != self.open.source && sources.contains(&self.open.source);
-            if !is_remote(source) || has_address && is_other {
+            if !is_remote(source) || (has_address && is_other) {
                 continue;
             }
             let step = if has_address { &by_address } else { &by_entry };

@@ -129,7 +129,7 @@ impl Linux {
         let step = writer.step.borrow();
         if !step.is_changing
             || step.passed_over.iter().any(|it| it == path)
-            || is_own(path) && !is_for_revisions(path)
+            || (is_own(path) && !is_for_revisions(path))
         {
             return Ok(());
         }
