@@ -72,14 +72,15 @@ fn bars(svg: &mut String, x: usize, panel: &Panel, entries: &[Entry]) {
     for (row, entry) in entries.iter().enumerate() {
         let value = (panel.value)(entry);
         let length = (value / largest * (PANEL - FIGURE) as f64).max(1.0);
-        let colour = if row == 0 { OURS } else { OTHERS };
+        let is_ours = entry.name.starts_with("ccm");
+        let colour = if is_ours { OURS } else { OTHERS };
         let y = TOP + row * ROW;
         let _ = writeln!(
             svg,
             "<rect x=\"{x}\" y=\"{y}\" width=\"{length:.1}\" height=\"{BAR}\" rx=\"1\" fill=\"{colour}\"/>"
         );
         let after = x + length as usize + 7;
-        let colour = if row == 0 { OURS } else { TEXT };
+        let colour = if is_ours { OURS } else { TEXT };
         text(
             svg,
             (after, y + BAR - 3),
