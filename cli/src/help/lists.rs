@@ -134,7 +134,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/time",
-        "the last time that a certificate proved, for machines without a clock",
+        "the start date of the newest accepted certificate, for machines without a clock",
     ),
     (
         "/var/lib/ccm/unfinished",
