@@ -23,6 +23,7 @@ mod work;
 use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
+use ccm_core::error::Kind;
 use ccm_core::render::{Env, World};
 use ccm_core::text::address::{has_scheme, is_remote};
 use ccm_core::text::secret::hide_credentials;
@@ -92,14 +93,22 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
     let url = config.external_data_url.as_deref();
     let (guard, host) = (Guard::new(None, false)?, Linux::new());
     guard.check_data(url.unwrap_or_default())?;
-    undo::max_size(console)?;
-    let trust = guard.trust(false);
-    match trust.keys(&host) {
-        Ok(_) => guard.warn_of_keys(&host, console),
-        Err(error) if trust.required || sources.iter().any(|source| is_bundle(source)) => {
+    // The agent may run as another user, who can read and trust other files than this one.
+    let judge = |error: Error, is_needed: bool| {
+        if is_needed && !matches!(error.kind(), Kind::System(_)) {
             return Err(error);
         }
-        Err(error) => console.diagnose(Level::Warn, &problem_line(&error), &[]),
+        console.diagnose(Level::Warn, &problem_line(&error), &[]);
+        Ok(())
+    };
+    if let Err(error) = undo::max_size(console) {
+        judge(error, true)?;
+    }
+    let trust = guard.trust(false);
+    let has_bundle = sources.iter().any(|source| is_bundle(source));
+    match trust.keys(&host) {
+        Ok(_) => guard.warn_of_keys(&host, console),
+        Err(error) => judge(error, trust.required || has_bundle)?,
     }
     sources
         .iter()

@@ -23,3 +23,8 @@ rm $CONF/undo.yaml $CONF/keys/fleet.pub
 refuses 1 keys/binary.pub site.ccm; ends 1 ccm agent --check
 # An agent that uses no bundle needs no key.
 echo 'manifests: [/case/site/manifest.yaml]' >$CONF/agent.yaml; ends 0 ccm agent --check
+
+# The agent may run as the user who owns these files, while a package's script checks as root.
+echo 'manifests: [obj://FLEET/a.ccm]' >$CONF/agent.yaml
+install -m 644 -o nobody new.pub $CONF/keys/own.pub; install -m 644 -o nobody /dev/null $CONF/undo.yaml
+ends 0 ccm agent --check; shows own.pub; shows undo.yaml
