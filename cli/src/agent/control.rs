@@ -19,7 +19,7 @@ use crate::exit;
 /// The request path that asks the agent for a run.
 pub(super) const RUN: &str = "/run";
 /// The name of the cache file that holds the reason for a pause.
-const PAUSED: &str = "paused";
+pub(super) const PAUSED: &str = "paused";
 /// The polling interval while waiting for a run.
 const POLL: Duration = Duration::from_millis(200);
 

@@ -40,6 +40,8 @@ const QUESTION_LIMIT: Duration = Duration::from_secs(120);
 const LAST_STEP: Duration = Duration::from_secs(2);
 /// How long a worker waits for the run that has restarted the agent.
 const HANDOVER: Duration = Duration::from_secs(600);
+/// The host names of a machine that has not got its own yet.
+pub(super) const NO_NAME: [&str; 3] = ["localhost", "localhost.localdomain", "(none)"];
 
 /// Reads a task from standard input and writes the result to standard output.
 pub(crate) fn work(console: &Console) -> Result<u8> {
@@ -307,9 +309,13 @@ impl Worker<'_> {
         let loaded = match &version.kept {
             Some(kept) => {
                 // A clone of a machine has its cache too. But an agent that was running when the
-                // name changed goes on with its bundle, which may set the name again.
-                check_kept(kept, &order.settings.host_name)
-                    .or_else(|_| check_kept(kept, &supervisor::host_name()))?;
+                // name changed goes on with its bundle, which may set the name again. So does a
+                // machine without a name: its bundle may set up the network that brings one.
+                let name = supervisor::host_name();
+                if !NO_NAME.contains(&&*name) {
+                    check_kept(kept, &order.settings.host_name)
+                        .or_else(|_| check_kept(kept, &name))?;
+                }
                 loader.load_kept(setup.host(), console, kept, &order.source)?
             }
             None => loader.load(setup.host(), console, "", &order.source)?,

@@ -1,5 +1,7 @@
 # The disk of the machine a is cloned, and the clone is called b. Its agent.yaml has the fixed address of a's bundle.
 # Right: the clone does not apply the cached bundle. An agent that was running when the name changed goes on with it.
+# So does a machine that has no name yet, as when DHCP does not answer.
+need busybox
 . "$LIB/signed-fleet.sh"
 server; offer one 'hostname: {name: a, persist: false}'; publishes
 echo 'manifests: [obj://FLEET/a.ccm]' >$CONF/agent.yaml
@@ -15,6 +17,13 @@ ccm agent 2>>agent.log & agent=$!
 within 30 says 'State: \(good\|failed\)'
 says 'is for the machine a' && [ ! -e /srv/revision ] || fail "the clone: $(cat status.txt)"
 kill $agent; wait $agent
+
+for none in localhost localhost.localdomain '(none)'; do
+    busybox hostname "$none"
+    ccm agent 2>>agent.log & agent=$!
+    within 30 test -e /srv/revision || fail "$none: $(tail -n 1 agent.log)"
+    kill $agent; wait $agent; rm /srv/revision
+done
 
 hostname A.example.net
 ccm agent 2>>agent.log &

@@ -25,8 +25,9 @@ use ccm_platform::source::encrypted::{load_overlay, own_identity};
 use ccm_platform::{Linux, source, supervisor, trusted};
 
 use super::decide::patience;
-use super::notes::Open;
-use crate::agent::work::{Worker, context};
+use super::notes::{OPEN, Open, Undone};
+use crate::agent::control::PAUSED;
+use crate::agent::work::{NO_NAME, Worker, context};
 use crate::agent::{CAN_FETCH, Settings, evaluate, fetch, is_bundle};
 use crate::console::logger::{Console, Level};
 use crate::run::environment::absolute;
@@ -60,7 +61,7 @@ pub(super) fn check(
         return Ok(());
     }
     let mut start = FreshStart::new(open, tried, worker, Some(&open.steps));
-    let checked = check_state(number, worker.config).and_then(|()| start.all_steps());
+    let checked = start.check_state(number).and_then(|()| start.all_steps());
     checked.map_err(|error| error.doing("the agent would not get its next revision"))
 }
 
@@ -141,8 +142,22 @@ impl<'a> FreshStart<'a> {
         }
         // A restart finds the kernel's name, and a reboot the stored one.
         self.fetch_steps("restart", &name, config, &host)?;
-        let name = hostname::at_boot(&host).unwrap_or_else(|| "localhost".to_owned());
-        self.fetch_steps("reboot", &name, config, &host)
+        let stored = hostname::at_boot(&host).filter(|name| !NO_NAME.contains(&&**name));
+        if stored.is_some() {
+            self.step("stored name", &|_| Ok(()))?;
+        }
+        // A machine that had no stored name gets its name from elsewhere, such as DHCP.
+        let unstored = if self.has_worked("stored name") {
+            "localhost"
+        } else {
+            &name
+        };
+        self.fetch_steps(
+            "reboot",
+            stored.as_deref().unwrap_or(unstored),
+            config,
+            &host,
+        )
     }
 
     /// Runs the program as the init system has named it, which may be a symlink.
@@ -182,6 +197,35 @@ impl<'a> FreshStart<'a> {
             return Err(Error::invalid("`max_size` in undo.yaml is less than 4K"));
         }
         Ok(())
+    }
+
+    /// Refuses a run that has written a record of the cache, or the version of a bundle. Other
+    /// files may share the cache's directory.
+    fn check_state(&self, number: u64) -> Result<()> {
+        let Some(Ok(record)) = Run::find(number).map(Record::read) else {
+            return Ok(());
+        };
+        let versions = trusted::state().unwrap_or_default() + "/bundles/";
+        let directory = &self.worker.config.cache_dir;
+        let cache = Cache::at(directory);
+        let notes = [OPEN, PAUSED, &Undone::name(&cache, &self.open.source)];
+        let is_record = |path: &&String| {
+            let is_own = path.starts_with(&versions)
+                || (path.ends_with("/.ccm-source") && Path::new(path).starts_with(&**directory))
+                || notes
+                    .iter()
+                    .any(|name| Path::new(path) == Path::new(&cache.note_path(name)))
+                || self
+                    .tried
+                    .as_ref()
+                    .is_some_and(|kept| kept.manifest == **path);
+            is_own && Path::new(path).is_file()
+        };
+        let paths = record.changes.all.iter().flat_map(|change| &change.paths);
+        match paths.map(|(path, _)| path).find(is_record) {
+            Some(path) => Err(Error::invalid(format!("only ccm itself may write {path}"))),
+            None => Ok(()),
+        }
     }
 
     fn check_cache(&self, config: &Config) -> Result<()> {
@@ -355,28 +399,11 @@ fn unless_new_key(decrypted: Result<()>) -> Result<()> {
     })
 }
 
-/// Refuses a run that has written a file into the cache, or the version of a bundle.
-fn check_state(number: u64, config: &Config) -> Result<()> {
-    let Some(Ok(record)) = Run::find(number).map(Record::read) else {
-        return Ok(());
-    };
-    let versions = trusted::state().unwrap_or_default() + "/bundles";
-    let is_written = |path: &&String| {
-        let path = Path::new(path);
-        (path.starts_with(&versions) || path.starts_with(&*config.cache_dir)) && path.is_file()
-    };
-    let paths = record.changes.all.iter().flat_map(|change| &change.paths);
-    match paths.map(|(path, _)| path).find(is_written) {
-        Some(path) => Err(Error::invalid(format!("only ccm itself may write {path}"))),
-        None => Ok(()),
-    }
-}
-
 /// The size in bytes of a journal that can hold a small file.
 const SMALLEST_JOURNAL: u64 = 4096;
 /// How a line of a private key begins: of age, of its plugins, of ssh, and with a passphrase.
 const IDENTITIES: [&str; 4] = [
-    "AGE-SECRET-KEY-1",
+    "AGE-SECRET-KEY-",
     "AGE-PLUGIN-",
     "-----BEGIN ",
     "age-encryption.org/",
