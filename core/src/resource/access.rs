@@ -112,13 +112,15 @@ pub(super) const SERVERS: &str = "ssh.socket,sshd.socket,dropbear.socket,ssh,ssh
 /// Path fragments that identify the symlinks which enable a service at boot.
 const START_LINKS: &str = ".wants/,.requires/,/rc*.d/S,/runlevels/,/runsvdir/,/etc/service/";
 /// What a login needs below `/etc`, besides the files of `PROGRAMS` and the start links. The
-/// agent's files count too: on many machines, the agent is the only way in.
+/// agent's files count too, with its own name and that of its server: on many machines, the agent
+/// is the only way in.
 const LOGIN_FILES: &str = "passwd,passwd-,shadow,shadow-,group,group-,gshadow,gshadow-,\
                            shells,pam.conf,pam.d/*,authselect/*,security/*,sudoers,sudoers.d/*,\
                            doas.conf,doas.d/*,nsswitch.conf,nologin,hosts.allow,hosts.deny,fstab,\
                            subuid*,subgid*,ssh/ssh_host_*,dropbear/authorized_keys,\
                            choria/ccm/agent.yaml,choria/ccm/policy.yaml,choria/ccm/undo.yaml,\
-                           choria/ccm/keys/*,choria/ccm/identity";
+                           choria/ccm/keys/*,choria/ccm/identity,choria/ccm/facts*,\
+                           hosts,hostname,resolv.conf,config/system";
 /// Words and programs that accompany a check, and reload nothing.
 const BESIDE_CHECKS: &str = "echo,printf,logger,grep,tee,cat,cp,mv,rm,mkdir,install,touch,test,[,\
                              exit,set,true,false,fi,},1,2";

@@ -11,10 +11,10 @@ use ccm_core::host::{Files, Processes};
 use ccm_core::resource::hostname;
 use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
+use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, boot_script, etc, remove_leftovers};
 use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{Verdict, Watcher};
-use ccm_platform::{Linux, supervisor};
 
 use super::disks::{self, Disks};
 use super::displaced::Displaced;
@@ -210,7 +210,11 @@ fn carry_out(
         options.has_booted =
             (cause == RollbackCause::AfterBoot || record.has_hook_run()) && Hook::is_early(&host);
         options.preserve = Some(etc::preserving);
+        let stored = hostname::at_boot(&host);
         undone = changes.roll_back_with(options, &mut restore, &mut host);
+        if is_on_trial {
+            restore_name(record, stored.as_deref(), &mut host);
+        }
         if changes.etc() >= Etc::Changed {
             etc::flush();
         }
@@ -303,6 +307,15 @@ fn prepare(record: &Record, cause: RollbackCause, console: &Console) -> (Linux, 
     )
 }
 
+/// Gives the kernel its name from before a trial, if the undo has replaced the name `stored` for
+/// the next boot. A command or the init system may have passed that name on to the kernel.
+fn restore_name(record: &Record, stored: Option<&str>, host: &mut Linux) {
+    let name = record.header(record::HOST_NAME);
+    if !name.is_empty() && hostname::at_boot(host).as_deref() != stored {
+        host.set_hostname(name);
+    }
+}
+
 /// Implements `ccm undo --boot`: restores the files of a trial that was interrupted by a reboot,
 /// and starts a new watcher for the remaining steps.
 pub(crate) fn at_boot(console: &Console) -> Result<()> {
@@ -332,14 +345,9 @@ pub(crate) fn at_boot(console: &Console) -> Result<()> {
         displaced.check(&record, at)?;
         record.contents.restore(at, true, &mut files).map(drop)
     };
-    let (stored, running) = (hostname::at_boot(&host), supervisor::host_name());
+    let stored = hostname::at_boot(&host);
     record.changes.undo_files(&mut restore, &mut host);
-    // The init system has taken the host name from the trial's file, before it ran this hook.
-    if let Some(name) = hostname::at_boot(&host).filter(|name| Some(name) != stored.as_ref())
-        && supervisor::host_name() == running
-    {
-        host.set_hostname(&name);
-    }
+    restore_name(&record, stored.as_deref(), &mut host);
     drop((disks, claim));
     let paths = record.changes.all.iter().flat_map(|change| &change.paths);
     Hook::load(paths.map(|(path, _)| &**path), &mut host);

@@ -13,6 +13,7 @@ use ccm_platform::Linux;
 use ccm_platform::journal::{Contents, Run, State, boot_script};
 use ccm_platform::login::Login;
 use ccm_platform::remote::received;
+use ccm_platform::supervisor;
 use ccm_platform::writable::remount;
 
 use super::RollbackOptions;
@@ -42,6 +43,8 @@ const OPEN: &str = "open";
 /// The journal key with which the boot hook records a reboot. The boot id is not enough, since a
 /// container may share its host's id.
 const BOOTED: &str = "booted";
+/// The journal key for the kernel's host name before a trial.
+pub(super) const HOST_NAME: &str = "host_name";
 /// The journal key for the `--remount` paths.
 const REMOUNT: &str = "remount";
 const WARNINGS: &str = "warnings";
@@ -65,6 +68,7 @@ pub(super) fn header(manifest: &str, policy: Policy, rollback: RollbackOptions) 
             header.insert(MAY_REBOOT, true);
         }
         header.insert("trial", u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
+        header.insert(HOST_NAME, supervisor::host_name());
         let connection = Login::own().map(|it| it.connection);
         header.insert("connection", connection.unwrap_or_default());
         if let Some(request) = received::request() {
