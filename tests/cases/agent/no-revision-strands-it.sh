@@ -5,7 +5,7 @@
 # Tier: slow
 need strace ssh-keygen
 . "$LIB/boards.sh"
-servers
+servers; jwt_server
 CONTEXT=/root/.config/nats/context/CCM.json STATE=/var/lib/ccm
 
 # Kinds of boards, which differ from the usual one before their first boot.
@@ -17,8 +17,16 @@ ssh_key() { rm ".$CONF/identity"; mkdir root/.ssh; ssh-keygen -q -t ed25519 -N '
 two_keys() { cp ../other.pub ".$CONF/keys"; }
 own_program() { rm bin/ccm; cp ../program bin/ccm; }
 linked() { mv bin/ccm bin/ccm-1; ln -s ccm-1 bin/ccm; }
-# These three change the rest of the row.
-power_cut() { own_program; cuts_power=1; }
+jwt() { export NATS_CONTEXT=JWT; cp ../login.creds root; echo '{"url": "nats://hosts.test:4223", "creds": "~/login.creds"}' >".$CONTEXT"; }
+shared_cache() { echo 'cache_dir: /srv' >>".$CONF/agent.yaml"; }
+# A name from DHCP yields to /etc/hostname, but a name from a container's runtime does not.
+dhcp() { rm etc/hostname; default=$name; }
+container() { echo image >etc/hostname; given=$name; }
+# These change the rest of the row.
+power_cut() { own_program; cuts_power=1 stays_on=1; }
+container_cut() { container; power_cut; }
+dhcp_cut() { dhcp; power_cut; }
+no_reboot() { stays_on=1; }
 new_key() { next="signer=/case/other.key"; }
 new_identity() { next="recipient=$(age-keygen -y ../other.age)"; }
 
@@ -42,10 +50,10 @@ try() {
         if [ -n "$cuts_power" ]; then boot; else echo any >timer; fi
     fi
     within 60 has_ended || fail "the trial does not end: $(tail -n 1 agent.log)"
-    # After a power cut, the board has had its reboot.
-    [ -n "$cuts_power" ] || power_off
+    # After a power cut, the board has had its reboot. Another row must recover without one.
+    [ -n "$stays_on" ] || power_off
     eval "$next"; offer good
-    [ -n "$cuts_power" ] || boot
+    [ -n "$stays_on" ] || boot
     within 60 has good || fail "$(outcome) and STRANDED: $(tail -n 1 agent.log)"
     [ "$(outcome)" = "$3" ] || fail "$(outcome) and reached, but must be $3"
     echo "$3 and reached"
@@ -61,6 +69,7 @@ row() {
 writes() { echo "file: {name: $1, ensure: present, content: '$2'}"; }
 copies() { echo "file: {name: $1, ensure: present, source: /case/$2}"; }
 chmods() { echo "file: {name: $1, ensure: ${3:-present}, mode: '$2'}"; }
+runs() { echo "exec: {name: script, provider: shell, command: '$1'}"; }
 sets() { echo "line: {name: setting, path: $CONF/agent.yaml, line: '$1', pattern: '^${1%%:*}:'}"; }
 # file PATH REMOVED EMPTIED GARBLED [KIND]: three rows, each with its outcome.
 file() {
@@ -90,6 +99,7 @@ file $CONF/facts.d/rack.yaml kept kept undone
 file $CONF/data.yaml undone undone undone
 file $CONTEXT undone undone undone
 for path in /root/{login.nk,ca.pem,client.pem,client.key} /etc/{hostname,hosts}; do file $path undone undone undone; done
+file /root/login.creds undone undone undone jwt
 file /etc/resolv.conf undone undone undone dns
 file /etc/passwd undone undone undone
 file $STATE/bundles/NAME kept undone undone
@@ -98,9 +108,18 @@ file $STATE/source/trial kept undone undone
 for path in $STATE/source/paused CACHE.undone CACHE/manifest.yaml; do row "$path garbled" usual undone "$(writes $path '[non: sense')"; done
 file $STATE/time kept kept kept
 for path in $STATE/{pending,unfinished,journal/0.kept}; do row "$path garbled" usual kept "$(writes $path '[non: sense')"; done
-row 'a time in the far future' usual undone "$(writes $STATE/time 9999999999)"
+# A clock that agrees with the certificate corrects this time.
+row 'a time in the far future' usual kept "$(writes $STATE/time 9999999999)"
 row 'the cache removed' usual kept "file: {name: $STATE/source, ensure: absent, force: true}"
 
+for path in /etc/{hosts,hostname} $CONF/facts.yaml; do row "$path garbled by a command" usual undone "$(runs "echo [non >$path")"; done
+row '/etc/resolv.conf emptied by a command' dns undone "$(runs ': >/etc/resolv.conf')"
+row 'a new name by a command' no_reboot undone "$(runs 'echo kiosk >/etc/hostname; hostname kiosk')"
+row 'a file beside the cache' shared_cache kept "$(writes /srv/other x)"
+row 'the trial garbled in another cache_dir' shared_cache undone "$(writes /srv/trial '[non: sense')"
+row 'no /etc/hostname' dhcp kept "$(writes /srv/other x)"
+row 'a first /etc/hostname' dhcp undone "$(writes /etc/hostname kiosk)"
+row 'a first /etc/hostname with the same name' dhcp kept 'hostname: {name: NAME}'
 row 'program not executable' own_program undone "$(chmods /opt/bin/ccm 0644)"
 row 'link to the program removed' linked undone 'file: {name: /opt/bin/ccm, ensure: absent}'
 row 'keys/ removed' usual undone "file: {name: $CONF/keys, ensure: absent, force: true}"
@@ -131,6 +150,8 @@ row 'power cut: program removed' power_cut undone 'file: {name: /opt/bin/ccm, en
 row 'power cut: program not executable' power_cut undone "$(chmods /opt/bin/ccm 0644)"
 row 'power cut: a new name' power_cut undone 'hostname: {name: kiosk}'
 row 'power cut: /etc/hostname garbled' power_cut undone "$(writes /etc/hostname kiosk)"
+row 'power cut: an unused /etc/hostname' container_cut undone "$(writes /etc/hostname kiosk; echo "- $(writes $CONF/agent.yaml '')")"
+row 'power cut: a first /etc/hostname' dhcp_cut undone "$(writes /etc/hostname kiosk)"
 row 'power cut: trial garbled' power_cut undone "$(writes $STATE/source/trial '[non: sense')"
 
 wait "${boards[@]}" 2>/dev/null

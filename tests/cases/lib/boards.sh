@@ -41,6 +41,25 @@ servers() {
     (board first; offer one) || exit
 }
 
+# jwt_server: starts a second NATS server, whose login is login.creds. The operator's context for it is JWT.
+jwt_server() {
+    local -x XDG_DATA_HOME=/case/auth
+    local store=$XDG_DATA_HOME/nats/nsc/stores/fleet jwt
+    quietly nats auth operator add fleet
+    quietly nats auth account add boards --defaults --jetstream --js-disk 1GB --js-memory 1MB
+    quietly nats auth user add board boards --defaults --credential login.creds
+    {
+        echo "jetstream {store_dir: jwt-store}, operator: $store/fleet.jwt, authorization {timeout: 60}, resolver: MEMORY, resolver_preload {"
+        for jwt in "$store"/accounts/*/*.jwt; do
+            echo "$(cut -d. -f2 "$jwt" | tr _- /+ | base64 -d 2>/dev/null | sed 's/.*"sub":"\([^"]*\).*/\1/'): \"$(<"$jwt")\""
+        done
+        echo '}'
+    } >jwt.conf
+    nats-server -a 127.0.0.1 -p 4223 -c jwt.conf 2>jwt-server.log & listens 4223
+    echo '{"url": "nats://127.0.0.1:4223", "creds": "/case/login.creds"}' >~/.config/nats/context/JWT.json
+    (export NATS_CONTEXT=JWT; board second; offer one) || exit
+}
+
 # board NAME: makes the files of a board, and enters their folder. It holds the operator's site too.
 board() {
     name=$1 signer=/case/fleet.key recipient=$(age-keygen -y /case/fleet.age) version=0
@@ -65,14 +84,14 @@ offer() {
 has() { [ "$(cat srv/revision 2>/dev/null)" = "$1" ]; }
 
 # boot [WRAPPER...]: cuts the power, and starts the board: the host name, the hook of an open trial, the agent.
-# No trial runs out of time until `any` is written to `timer`.
+# The name is $given, or else that of /etc/hostname, or else $default. No trial runs out of time until `any` is written to `timer`.
 boot() {
     power_off; echo none >timer; : >>agent.log
-    unshare --mount --uts --pid --fork --kill-child --mount-proc bash -c '
+    DEFAULT=${default:-localhost} GIVEN=$given unshare --mount --uts --pid --fork --kill-child --mount-proc bash -c '
         for pair in etc:/etc root:/root state:/var/lib/ccm srv:/srv bin:/opt/bin; do mount --bind "${pair%:*}" "${pair#*:}" || exit; done
         mount -t tmpfs -o mode=755 none /run
-        unset HOME
-        hostname localhost; hostname -F /etc/hostname
+        unset HOME NATS_CONTEXT
+        hostname "$DEFAULT"; [ ! -e /etc/hostname ] || hostname -F /etc/hostname; [ -z "$GIVEN" ] || hostname "$GIVEN"
         eval "$(grep -rhIos "/[^ :=]* undo --boot" /etc | head -n 1)"
         "$@" /opt/bin/ccm agent &
         while :; do steer_watchers "$(<timer)" 2>/dev/null; sleep 0.3; done' init "$@" >>agent.log 2>&1 &
