@@ -1,8 +1,13 @@
 # An upload was interrupted, and has left chunks that belong to no object.
-# Right: --prune keeps them while the upload may still be going on, and removes them later. The objects stay whole.
+# Right: --prune keeps them while the upload may still be going on, and removes them later. The objects stay whole,
+# also if a mirror that lacks them answers reads. A user who may not remove such chunks gets a warning.
 . "$LIB/mesh.sh"
 need python3 jq
-server; machines a; runs true; publish || fail "setup: $(cat out.txt)"
+cat >server.conf <<'EOF'
+no_auth_user: admin
+authorization: {users: [{user: admin, password: x}, {user: narrow, password: x, permissions: {publish: {deny: "$JS.API.STREAM.PURGE.*"}}}]}
+EOF
+server_on 4222 -c server.conf; machines a; runs true; publish || fail "setup: $(cat out.txt)"
 quietly nats request '$O.FLEET.C.interrupted' chunk
 messages() { nats stream info OBJ_FLEET -j | jq .state.messages; }
 before=$(messages)
@@ -28,3 +33,16 @@ prunes --context LATER --noop; shows 'interrupted uploads would be removed: 1'
 prunes --context LATER; shows 'interrupted uploads removed: 1'
 [ "$(messages)" = $((before - 1)) ] || fail "$(messages) of $before messages are left"
 prunes; shows 'a.yaml unchanged'
+
+# The server gives each direct get to the bucket or to its mirror, at random.
+quietly nats request '$JS.API.STREAM.CREATE.COPY' '{"name": "COPY", "mirror": {"name": "OBJ_FLEET"}, "max_msgs": 1, "allow_direct": true, "mirror_direct": true}'
+mirror_answers() { nats request '$JS.API.DIRECT.GET.OBJ_FLEET' '{"last_by_subj": "$O.FLEET.M.*"}' 2>&1 | grep -qE 'Nats-Stream: COPY|Status: 404'; }
+within 60 mirror_answers || fail "setup: the mirror does not answer"
+for _ in $(seq 20); do
+    prunes --context LATER --noop
+    exits 1 grep interrupted out.txt || fail "chunks that are in use would be removed"
+done
+
+quietly nats stream rm -f COPY; quietly nats request '$O.FLEET.C.interrupted' chunk
+echo '{"url": "nats://narrow:x@127.0.0.1:4300"}' >~/.config/nats/context/NARROW.json
+prunes --context NARROW; shows 'WARN.*removing interrupted uploads.*Permissions Violation'

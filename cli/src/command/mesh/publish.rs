@@ -128,8 +128,11 @@ impl Publish {
         }
         self.other_endings(&publisher, &nodes, console)?;
         self.leftovers(&publisher, mesh.record(), console)?;
-        if self.prune {
-            self.abandoned(&publisher, console)?;
+        // This only frees space, and needs more permissions than the rest.
+        if self.prune
+            && let Err(error) = self.abandoned(&publisher, console)
+        {
+            problem::warn(console, &error.doing("removing interrupted uploads"));
         }
         Ok(exit::SUCCESS)
     }

@@ -83,10 +83,16 @@ impl Client {
             return Ok(BTreeSet::new());
         }
         let filter = format!("$O.{bucket}.M.>");
-        for message in self.last_messages(&stream_of(bucket), &filter, deadline)? {
-            match ObjectInfo::from_message(&message) {
-                Ok(object) => drop(chunks.remove(&format!("$O.{bucket}.C.{}", object.nuid))),
-                Err(_) => chunks.clear(),
+        // The first list usually leaves nothing, and needs no permission to create a consumer.
+        for list in [Self::last_messages, Self::last_messages_of_origin] {
+            if chunks.is_empty() {
+                break;
+            }
+            for message in list(self, &stream_of(bucket), &filter, deadline)? {
+                match ObjectInfo::from_message(&message) {
+                    Ok(object) => drop(chunks.remove(&format!("$O.{bucket}.C.{}", object.nuid))),
+                    Err(_) => chunks.clear(),
+                }
             }
         }
         Ok(chunks)

@@ -80,6 +80,19 @@ impl Client {
         Ok(found.last_of_each_subject())
     }
 
+    /// As [`Client::last_messages`], but from the stream itself. A direct get may be answered by a
+    /// mirror, which can lack any message.
+    pub(super) fn last_messages_of_origin(
+        &mut self,
+        stream: &str,
+        filter: &str,
+        deadline: Deadline,
+    ) -> Result<Vec<StreamMessage>> {
+        let mut found = Found::new(self, deadline);
+        self.read_by_consumer(stream, filter, &mut found)?;
+        Ok(found.messages)
+    }
+
     /// The first message after a sequence number whose subject matches the filter; `None` if there
     /// is no such message yet.
     ///
