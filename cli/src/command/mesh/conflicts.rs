@@ -19,8 +19,9 @@ pub(super) struct Marks {
     listed: u64,
     /// The newest message when the publish began. The listing of a replica may lag behind it.
     began: u64,
-    /// The newest message now, if nobody else has written since the last comparison.
-    expected: Cell<u64>,
+    /// The newest message now, if nobody else has written since the last comparison. `None` if
+    /// the user may not ask for it: the server logs each refusal.
+    expected: Cell<Option<u64>>,
 }
 
 impl Marks {
@@ -31,7 +32,7 @@ impl Marks {
         Self {
             listed,
             began,
-            expected: Cell::new(began),
+            expected: Cell::new(Some(began)),
         }
     }
 }
@@ -49,7 +50,7 @@ impl Publisher<'_> {
         }
         if let Replaced::Stored(messages) = outcome {
             let expected = &self.marks.expected;
-            expected.set(expected.get().saturating_add(messages));
+            expected.set(expected.get().map(|last| last.saturating_add(messages)));
         }
         Ok(outcome)
     }
@@ -69,9 +70,11 @@ impl Publisher<'_> {
     /// Fails if another publish has changed any of these machines. While nobody else writes to the
     /// bucket, this costs one request. A bucket that cannot be read is no conflict.
     pub(super) fn require_no_conflict(&self, items: &[Item<'_>], read: &Read<'_>) -> Result<()> {
-        let sequence = match self.buckets.sequence() {
-            Ok(sequence) if sequence != Some(self.marks.expected.get()) => sequence,
-            _ => return Ok(()),
+        let expected = self.marks.expected.get();
+        let sequence = match expected.map(|_| self.buckets.sequence()) {
+            None => None,
+            Some(Ok(sequence)) if sequence != expected => sequence,
+            Some(_) => return Ok(()),
         };
         let Ok(Some(objects)) = self.buckets.objects(false) else {
             return Ok(());
@@ -84,7 +87,7 @@ impl Publisher<'_> {
                 }
             }
         }
-        self.marks.expected.set(sequence.unwrap_or(0));
+        self.marks.expected.set(sequence);
         Ok(())
     }
 

@@ -95,7 +95,10 @@ impl Client {
             purge.as_bytes(),
             deadline,
         )?;
-        let left = self.last_from_leader(&stream, &subject, deadline)?;
+        // Without the notice, nothing has shown yet that the bucket still had `old`.
+        let left =
+            (last == old.sequence).then(|| self.last_from_leader(&stream, &subject, deadline));
+        let left = left.transpose()?.flatten();
         let found = left.as_ref().and_then(ListedObject::from_message);
         if old.chunks > 0 && found.as_ref().is_none_or(|new| new.subject != old.subject) {
             self.purge_stream(&stream, Some(&old.subject), deadline)?;
