@@ -1,6 +1,7 @@
 //! URLs of servers.
 
 use std::fmt;
+use std::net::SocketAddr;
 
 use crate::credentials::Credentials;
 use crate::error::{Error, Result};
@@ -19,6 +20,15 @@ pub struct ServerAddress {
 }
 
 impl ServerAddress {
+    /// This server, with one of its addresses instead of its name.
+    pub(crate) fn at(&self, address: SocketAddr) -> Self {
+        Self {
+            host: address.ip().to_string(),
+            port: address.port(),
+            ..self.clone()
+        }
+    }
+
     /// Reads `[nats://|tls://][user:password@|token@]host[:port]`.
     ///
     /// # Errors

@@ -88,22 +88,24 @@ impl Servers {
     /// Compares the servers that a connection's greeting lists with all that are known.
     pub(crate) fn routes(&self, connection: &Connection, options: &Options) -> Routes {
         let cluster = connection.cluster();
-        let configured = options.servers.len().max(connection.endpoint.choices);
+        let servers = connection.resolved.as_ref().unwrap_or(&options.servers);
+        let configured = options.servers.len().max(servers.len());
+        let configured = configured.max(connection.endpoint.choices);
         let announced = cluster.connect_urls.len().max(self.announced.len());
         let urls = cluster
             .connect_urls
             .get(..cluster.linked)
             .unwrap_or_default();
         // A server that listens on all its addresses lists each of them. Then only the addresses of
-        // the configuration tell servers apart, if it has addresses and not names.
-        let linked = if !matches!(&*cluster.host, "0.0.0.0" | "::") || urls.len() < 2 {
+        // the configured servers tell them apart, unless a proxy or NAT comes between.
+        let linked = if !cluster.lists_all_addresses() {
             Some(urls.len())
         } else {
             let is_listed = |server: &&ServerAddress| urls.contains(&server.to_string());
-            let listed = options.servers.iter().filter(is_listed).count();
+            let listed = servers.iter().filter(is_listed).count();
             let is_address = |server: &ServerAddress| server.host.parse::<IpAddr>().is_ok();
-            (urls.contains(&connection.place) && options.servers.iter().all(is_address))
-                .then_some(listed)
+            let is_direct = urls.contains(&connection.endpoint.address.to_string());
+            (is_direct && servers.iter().all(is_address)).then_some(listed)
         };
         let has_all = configured < 2 || linked >= Some(configured);
         // Three servers may be a whole cluster, if the configuration also lists another one.
@@ -165,11 +167,7 @@ impl Servers {
         if address == old.endpoint.address {
             return None;
         }
-        let place = ServerAddress {
-            host: address.ip().to_string(),
-            port: address.port(),
-            ..server.clone()
-        };
+        let place = server.at(address);
         Connection::open(options, &server, &place, &[], deadline.share(2)).ok()
     }
 

@@ -8,9 +8,13 @@ use crate::deadline::Deadline;
 use crate::error::{Error, Result};
 use crate::protocol::{Headers, Message, command};
 use crate::servers::Routes;
+use crate::transport::resolve_all;
 
 /// How long the result of a probe counts, unless the server gains or loses a peer.
 const PROBED: Duration = Duration::from_secs(5);
+
+/// The time for looking up the names of all servers. Without their addresses, the probe decides.
+const LOOKUP: Duration = Duration::from_secs(1);
 
 impl Client {
     /// Returns the connection, and opens one first if necessary.
@@ -95,6 +99,16 @@ impl Client {
             if let Some(connection) = &mut self.connection {
                 (connection.probe, connection.probed) = (None, None);
             }
+        }
+        if self.routes() == Routes::Unclear
+            && let Some(connection) = &mut self.connection
+            && connection.resolved.is_none()
+            && connection.cluster().lists_all_addresses()
+        {
+            // With their addresses, the greeting may show that all servers are linked.
+            let (servers, like) = (&self.options.servers, connection.endpoint.address);
+            let resolved = resolve_all(servers.clone(), like, Deadline::after(LOOKUP));
+            connection.resolved = resolved.or_else(|| Some(servers.clone()));
         }
         let is_due = self.routes() != Routes::All && !self.servers.is_paused();
         let Some(connection) = self.connection.as_mut().filter(|_| is_due) else {

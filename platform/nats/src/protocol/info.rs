@@ -54,6 +54,11 @@ pub(crate) struct Cluster {
 const ADDRESSES: usize = 32;
 
 impl Cluster {
+    /// Whether several of `connect_urls` may belong to one server.
+    pub(crate) fn lists_all_addresses(&self) -> bool {
+        matches!(&*self.host, "0.0.0.0" | "::") && self.linked > 1
+    }
+
     /// Updates the cluster from an `INFO` message. Known addresses are kept after the new ones,
     /// because a server that is stopping or partitioned wrongly reports its peers as gone.
     pub(super) fn update(&mut self, text: &[u8]) {
