@@ -178,17 +178,14 @@ fn the_agent_starts_from_its_cache_without_servers() {
 }
 
 #[test]
-#[ignore = "needs mounts, netns, ip, nats-server, openssl"]
+#[ignore = "needs mounts, netns, ip, nats-server"]
 fn the_last_known_time_is_used() {
     on_machine(
         r#"
         sed -i s/^1/4/ /var/lib/ccm/time
-        # A certificate that is valid by the clock would correct the time, so let it expire.
-        openssl x509 -in tls.pem -signkey tls.pem -days 0 -out expired.pem
-        sleep 1
-        start_nats --tlscert expired.pem --tlskey tls.pem --tls
+        start_nats --tlscert tls.pem --tlskey tls.pem --tls
         year=$(date -ud @$(cat /var/lib/ccm/time) +%Y)
-        SSL_CERT_FILE=expired.pem says "it is $year-" ccm registration query
+        SSL_CERT_FILE=tls.pem says "it is $year-" ccm registration query
         "#,
     );
 }

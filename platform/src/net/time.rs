@@ -35,15 +35,8 @@ pub(super) fn verify(check: &Check<'_>) -> std::result::Result<(), Error> {
 /// time that replaces `known`, if any.
 fn judge(check: &Check<'_>, now: u64, known: u64) -> std::result::Result<Option<u64>, Error> {
     let best = now.max(BUILT).max(known);
-    match check(at(best)) {
-        Ok(()) => Ok(start(check, known, best)),
-        // Earlier releases stored the clock, even if it was years ahead. A clock that is set, and
-        // agrees with the certificate, corrects that.
-        Err(_) if (BUILT..known).contains(&now) && check(at(now)).is_ok() => {
-            Ok(start(check, 0, now))
-        }
-        Err(error) => Err(error),
-    }
+    check(at(best))?;
+    Ok(start(check, known, best))
 }
 
 /// The start date of a chain that is valid at `valid`; `None` unless its server's certificate
@@ -143,8 +136,8 @@ mod tests {
     }
 
     #[test]
-    fn only_a_clock_that_is_set_corrects_the_known_time() {
-        assert_eq!(judged(&[5], BUILT + 50, BUILT + 999), Ok(Some(5)));
+    fn a_clock_that_lags_does_not_revive_an_expired_certificate() {
+        assert!(judged(&[5], BUILT + 50, BUILT + 999).is_err());
         assert!(judged(&[5], 7, BUILT + 999).is_err());
         assert!(judged(&[5], BUILT + 999, BUILT + 50).is_err());
     }

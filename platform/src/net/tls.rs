@@ -174,7 +174,8 @@ fn flaw(reason: &CertificateError) -> String {
     let dated = |flaw: &str, limit, now| {
         format!(
             "{flaw} {}, but it is {} here. If that is wrong, set the clock of this machine, \
-             for example with `date -s '2030-01-31 12:00'`",
+             for example with `date -s '2030-01-31 12:00'`. If the clock is right, remove the file \
+             `time` in ccm's state directory",
             date(limit),
             date(now)
         )

@@ -108,8 +108,7 @@ file $STATE/source/trial kept undone undone
 for path in $STATE/source/paused CACHE.undone CACHE/manifest.yaml; do row "$path garbled" usual undone "$(writes $path '[non: sense')"; done
 file $STATE/time kept kept kept
 for path in $STATE/{pending,unfinished,journal/0.kept}; do row "$path garbled" usual kept "$(writes $path '[non: sense')"; done
-# A clock that agrees with the certificate corrects this time.
-row 'a time in the far future' usual kept "$(writes $STATE/time 9999999999)"
+row 'a time in the far future' usual undone "$(writes $STATE/time 9999999999)"
 row 'the cache removed' usual kept "file: {name: $STATE/source, ensure: absent, force: true}"
 
 for path in /etc/{hosts,hostname} $CONF/facts.yaml; do row "$path garbled by a command" usual undone "$(runs "echo [non >$path")"; done

@@ -191,9 +191,6 @@ fn a_run_remembers_the_time_after_a_server_has_proved_its_identity() {
     let renewed = authority.serve([2020, 2080], false);
     assert_eq!(run(&renewed, "--no-report").unwrap(), "1577836800\n");
     assert_eq!(run(&address, "--no-report").unwrap(), "1577836800\n");
-    // A time at which the certificate has expired is corrected, since the clock disagrees.
-    folder.file("state/ccm/time", "3786912000\n");
-    assert_eq!(run(&renewed, "--no-report").unwrap(), "1577836800\n");
 }
 
 #[test]
