@@ -57,18 +57,7 @@ impl Files {
     /// # Errors
     /// If a file cannot be read, or holds no certificate or key.
     pub fn config(&self) -> Result<Arc<ClientConfig>> {
-        let roots = Arc::new(self.roots()?);
-        let builder = ClientConfig::builder_with_details(provider(), Arc::new(Clock))
-            .with_safe_default_protocol_versions()
-            .map_err(|error| Error::invalid(format!("TLS: {error}")))?
-            .with_root_certificates(Arc::clone(&roots));
-        let mut config = match &self.identity {
-            None => builder.with_no_client_auth(),
-            Some((certificate, key)) => {
-                let identity = SingleCertAndKey::from(identity(certificate, key)?);
-                builder.with_client_cert_resolver(Arc::new(identity))
-            }
-        };
+        let roots = self.roots()?;
         let trusted = match &self.authorities {
             _ if self.unverified => None,
             Some(path) => Some(Trusted {
@@ -84,7 +73,18 @@ impl Files {
             algorithms: provider().signature_verification_algorithms,
             trusted,
         });
-        config.dangerous().set_certificate_verifier(verifier);
+        let builder = ClientConfig::builder_with_details(provider(), Arc::new(Clock))
+            .with_safe_default_protocol_versions()
+            .map_err(|error| Error::invalid(format!("TLS: {error}")))?
+            .dangerous()
+            .with_custom_certificate_verifier(verifier);
+        let config = match &self.identity {
+            None => builder.with_no_client_auth(),
+            Some((certificate, key)) => {
+                let identity = SingleCertAndKey::from(identity(certificate, key)?);
+                builder.with_client_cert_resolver(Arc::new(identity))
+            }
+        };
         Ok(Arc::new(config))
     }
 

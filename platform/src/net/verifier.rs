@@ -1,8 +1,6 @@
 //! Verifies server certificates. One that no CA has signed is accepted in two cases: verification
 //! is disabled, or the user trusts that exact certificate.
 
-use std::sync::Arc;
-
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
 use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
@@ -21,7 +19,7 @@ pub(super) struct Verifier {
 /// The authorities of the system, or of a file that the user has named.
 #[derive(Debug)]
 pub(super) struct Trusted {
-    pub(super) roots: Arc<RootCertStore>,
+    pub(super) roots: RootCertStore,
     /// The certificates of a named file. A server may present one of them as its own, since
     /// `openssl req -x509` marks self-signed certificates as CAs.
     pub(super) certificates: Vec<CertificateDer<'static>>,
