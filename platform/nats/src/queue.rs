@@ -1,4 +1,4 @@
-//! The unread messages of one subscription.
+//! The unread messages of subscriptions.
 
 use std::collections::VecDeque;
 
@@ -74,9 +74,55 @@ impl Queue {
     }
 }
 
+/// The queues of a client, sorted by the numbers of their subscriptions. A client has few, and a
+/// `BTreeMap` would add 4 KB of code.
+pub(crate) struct Queues(Vec<(u64, Queue)>);
+
+impl Queues {
+    pub(crate) fn new(number: u64, first: Queue) -> Self {
+        Queues(vec![(number, first)])
+    }
+
+    /// Adds a queue. `number` must be higher than all earlier ones.
+    pub(crate) fn add(&mut self, number: u64, queue: Queue) {
+        self.0.push((number, queue));
+    }
+
+    pub(crate) fn remove(&mut self, number: u64) {
+        if let Some(index) = self.index_of(number) {
+            self.0.remove(index);
+        }
+    }
+
+    pub(crate) fn get_mut(&mut self, number: u64) -> Option<&mut Queue> {
+        let index = self.index_of(number)?;
+        self.0.get_mut(index).map(|(_, queue)| queue)
+    }
+
+    pub(crate) fn all(&self) -> &[(u64, Queue)] {
+        &self.0
+    }
+
+    fn index_of(&self, number: u64) -> Option<usize> {
+        let found = self.0.binary_search_by_key(&number, |(own, _)| *own);
+        found.ok()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_other_queues_keep_their_numbers_when_one_is_removed() {
+        let mut queues = Queues::new(0, Queue::new("a".into()));
+        queues.add(1, Queue::new("b".into()));
+        queues.add(2, Queue::new("c".into()));
+        queues.remove(1);
+        queues.remove(1);
+        let subjects = [0, 1, 2].map(|number| Some(queues.get_mut(number)?.subject.clone()));
+        assert_eq!(subjects, [Some("a".into()), None, Some("c".into())]);
+    }
 
     #[test]
     fn a_loss_is_reported_where_it_happened() {

@@ -3,7 +3,6 @@
 //! Every incoming message is queued for its subscription, so none is dropped while an operation
 //! waits for a different one.
 
-use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -14,7 +13,7 @@ use crate::deadline::Deadline;
 use crate::error::{Error, Result};
 use crate::options::Options;
 use crate::protocol::{Event, Headers, Invalid, Message, ServerInfo, command};
-use crate::queue::Queue;
+use crate::queue::{Queue, Queues};
 use crate::random;
 use crate::servers::{Routes, Servers};
 
@@ -32,7 +31,7 @@ pub struct Client {
     unreachable: Option<Error>,
     /// The subject of the last probe that was asked for.
     probe_subject: String,
-    queues: BTreeMap<u64, Queue>,
+    queues: Queues,
     last_subscription: u64,
     /// The prefix of this client's reply subjects.
     inbox: String,
@@ -66,7 +65,7 @@ impl Client {
             backoff: Backoff::default(),
             unreachable: None,
             probe_subject: String::new(),
-            queues: BTreeMap::from([(REPLIES.0, replies)]),
+            queues: Queues::new(REPLIES.0, replies),
             last_subscription: REPLIES.0,
             inbox,
             requests: 0,
@@ -148,14 +147,14 @@ impl Client {
         let number = self.last_subscription + 1;
         self.command(deadline, |out| command::subscribe(out, subject, number))?;
         self.last_subscription = number;
-        self.queues.insert(number, Queue::new(subject.to_owned()));
+        self.queues.add(number, Queue::new(subject.to_owned()));
         Ok(Subscription(number))
     }
 
     /// Ends a subscription and drops its unread messages. UNSUB is sent with the next command;
     /// messages that arrive until then are dropped too.
     pub fn unsubscribe(&mut self, subscription: Subscription) {
-        self.queues.remove(&subscription.0);
+        self.queues.remove(subscription.0);
         self.add_command(|out| command::unsubscribe(out, subscription.0));
     }
 
@@ -193,7 +192,7 @@ impl Client {
         let mut routes = self.routes();
         loop {
             for (index, subscription) in subscriptions.iter().enumerate() {
-                let queue = self.queues.get_mut(&subscription.0);
+                let queue = self.queues.get_mut(subscription.0);
                 if let Some(message) = queue.map_or(Ok(None), Queue::pop)? {
                     return Ok(Some((index, message)));
                 }
@@ -256,7 +255,9 @@ impl Client {
     pub(crate) fn new_request(&mut self) -> String {
         self.requests += 1;
         // Discard late replies to abandoned requests.
-        self.queues.entry(REPLIES.0).and_modify(Queue::clear);
+        if let Some(replies) = self.queues.get_mut(REPLIES.0) {
+            replies.clear();
+        }
         format!("{}{}", self.inbox, self.requests)
     }
 
@@ -316,7 +317,7 @@ impl Client {
         deadline: Deadline,
     ) -> Result<Option<Message>> {
         loop {
-            let queue = self.queues.get_mut(&subscription.0);
+            let queue = self.queues.get_mut(subscription.0);
             if let Some(message) = queue.map_or(Ok(None), Queue::pop)? {
                 return Ok(Some(message));
             }
@@ -519,7 +520,7 @@ impl Client {
                     // Late messages for a subscription that has ended are ignored.
                     if let Some(probe) = probe.filter(|probe| probe.inbox == message.subject) {
                         probe.reply = Some(message);
-                    } else if let Some(queue) = self.queues.get_mut(&subscription) {
+                    } else if let Some(queue) = self.queues.get_mut(subscription) {
                         queue.push(message, self.options.queue);
                     }
                 }

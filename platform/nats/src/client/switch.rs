@@ -52,7 +52,7 @@ impl Client {
     /// Starts to use a connection. The SUB commands are sent with the next command, or before the
     /// next read.
     fn adopt(&mut self, mut connection: Connection) -> Result<()> {
-        for (number, queue) in &self.queues {
+        for (number, queue) in self.queues.all() {
             command::subscribe(&mut connection.output, &queue.subject, *number)?;
         }
         self.epoch += 1;

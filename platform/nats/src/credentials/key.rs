@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use base64ct::{Base64UrlUnpadded, Encoding};
+use base64ct::{Base64Url, Encoding};
 use ed25519_compact::KeyPair;
 
 use crate::error::{Error, Result};
@@ -57,7 +57,8 @@ impl Seed {
     }
 
     pub(super) fn sign(&self, nonce: &str) -> String {
-        Base64UrlUnpadded::encode_string(self.0.sk.sign(nonce, None).as_ref())
+        let padded = Base64Url::encode_string(self.0.sk.sign(nonce, None).as_ref());
+        padded.trim_end_matches('=').to_owned()
     }
 }
 

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::{StreamInfo, StreamMessage};
+use super::StreamMessage;
 use crate::backoff::Backoff;
 use crate::client::{Client, Subscription};
 use crate::deadline::Deadline;
@@ -251,7 +251,7 @@ impl Consumer {
     /// Whether the stream was deleted and recreated. That restarts its sequence numbers, so
     /// resuming from the old position would miss messages.
     fn is_new_stream(&mut self, client: &mut Client, deadline: Deadline) -> Result<bool> {
-        let info: StreamInfo = match client.stream_info(&self.stream, deadline) {
+        let info = match client.stream_outline(&self.stream, deadline) {
             // Without permission to ask, assume that the stream is the same. Streams are rarely
             // recreated.
             Err(Error::Refused(_)) => return Ok(false),

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ccm_core::Result;
 use ccm_core::agent::fleet;
+use ccm_core::collect::CollectSmall;
 use ccm_core::text::{Timestamp, hex};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, NameMap, Value};
@@ -157,7 +158,8 @@ impl Buckets<'_> {
     ) -> ccm_nats::Result<()> {
         let mut config = config.clone();
         if replicas.is_none()
-            && let Ok(manifests) = client.stream_info(&format!("OBJ_{}", self.manifests), deadline)
+            && let Ok(manifests) =
+                client.stream_outline(&format!("OBJ_{}", self.manifests), deadline)
         {
             config.num_replicas = manifests.config.num_replicas;
             match stream::create(client, &config, deadline) {
@@ -277,7 +279,9 @@ impl Buckets<'_> {
             let subjects = member(&member(&described, "state"), "subjects");
             let subjects = subjects.iter().map(|(subject, _)| subject.to_string());
             let mut count = 0;
-            for subject in client.unused_chunks(bucket, &info, subjects.collect(), deadline)? {
+            for subject in
+                client.unused_chunks(bucket, &info, subjects.collect_small(), deadline)?
+            {
                 let deadline = answer_deadline(client)?;
                 let last = client.last_message(&stream, &subject, deadline)?;
                 if let Some(time) = last.as_ref().and_then(stored)

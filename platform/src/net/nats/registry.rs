@@ -83,12 +83,11 @@ impl Registry<'_> {
     ) -> Result<(Vec<String>, u8)> {
         let known =
             self.ask(
-                |client, deadline| match client.stream_info(self.stream(), deadline) {
+                |client, deadline| match client.stream_outline(self.stream(), deadline) {
                     Err(NatsError::JetStream(error)) if error.is_missing_stream() => Ok(None),
-                    result => result.map(|info| Some(info.config)),
+                    result => result.map(|info| Some(info.config.num_replicas)),
                 },
             )?;
-        let known = known.map(|it| it.num_replicas);
         let replicas = replicas.or(known).unwrap_or(1);
         let (mut config, max_age) = match known {
             Some(_) => (self.settings(replicas)?, max_age),

@@ -30,7 +30,7 @@ impl Buckets<'_> {
     pub fn sequence(&self) -> Result<Option<u64>> {
         let stream = format!("OBJ_{}", self.manifests);
         self.ask(self.manifests, |client, deadline| {
-            match client.stream_info(&stream, deadline) {
+            match client.stream_outline(&stream, deadline) {
                 Ok(info) => Ok(Some(info.state.last_seq)),
                 Err(NatsError::Refused(_) | NatsError::Reply(_)) => Ok(None),
                 Err(error) if is_missing(&error) => Ok(None),
