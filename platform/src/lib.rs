@@ -50,6 +50,7 @@ mod net;
 mod open;
 mod os;
 mod process;
+mod reader;
 #[doc(hidden)]
 pub mod remote;
 pub mod root;

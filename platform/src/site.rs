@@ -2,7 +2,7 @@
 //! so that their size does not matter.
 
 use std::fs::{File, Metadata};
-use std::io::{Cursor, Read, Write};
+use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::remote::{Message, Origin, PIECE};
@@ -365,7 +365,7 @@ impl SiteStream<'_> {
                 return Ok(true);
             }
             Content::File(path) => Box::new(crate::open::open_named(path)?),
-            Content::Bytes(bytes) => Box::new(Cursor::new(bytes)),
+            Content::Bytes(bytes) => Box::new(&bytes[..]),
         };
         Message::File(mode, name).write(out);
         self.open = Some((&entry.name, reader));

@@ -18,6 +18,7 @@ use super::address::Address;
 use super::input::Input;
 use crate::open::open_regular;
 use crate::os::errno::{io_fault, is_missing};
+use crate::reader::Reader;
 use crate::{Linux, state};
 
 /// The cache of versions and digests of files on servers.
@@ -196,13 +197,13 @@ fn compare(
 
 /// Opens the file at an address to copy it. Reading ends with an error if the file is too large or
 /// does not have the wanted digest.
-pub(crate) fn open<'a>(machine: &'a Linux, wanted: Download<'a>) -> Result<impl Read + 'a> {
-    Ok(Copying {
+pub(crate) fn open<'a>(machine: &'a Linux, wanted: Download<'a>) -> Result<Reader<'a>> {
+    Ok(Reader::new(Copying {
         input: Input::fetch(machine, &wanted)?,
         wanted,
         sum: Sha256::new(),
         received: 0,
-    })
+    }))
 }
 
 /// A file that is being copied.

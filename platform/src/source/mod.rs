@@ -18,6 +18,7 @@ use nix::errno::Errno;
 use crate::bundle::{self, Seal, Trust};
 use crate::os::errno::{fault, is_missing};
 use crate::os::netlink;
+use crate::reader::Reader;
 use crate::remote::received;
 use crate::unpack::{BLOCK, Compression, Limits, Unpacked, begins_tar};
 use crate::{Linux, environment, limited, read_up_to, root, trusted};
@@ -171,21 +172,23 @@ fn load_rest(
         Unpacked::expecting(file_size.or(input.size()).unwrap_or(0))?
     };
     let mut whole = Summed::new(Cursor::new(head).chain(&mut *input));
+    let mut reader = Reader::new(&mut whole);
     let mut seal = None;
     let unpacked = match format {
         Format::Bundle => {
             let keys = trust.keys(machine)?;
-            bundle::unpack_into(&mut tree, machine, &path, &mut whole, &keys, limits.bytes)
+            bundle::unpack_into(&mut tree, machine, &path, &mut reader, &keys, limits.bytes)
                 .map(|verified| seal = Some(verified))
                 .map_err(|error| with_skipped_keys(error, trust, machine))
         }
         Format::Compressed(compression) => {
-            let mut tar = compression.decoder(&mut whole);
+            let mut tar = compression.decoder(&mut reader);
             tree.add_tar(machine, &path, &mut tar, &limits)
         }
-        Format::Tar | Format::Text => tree.add_tar(machine, &path, &mut whole, &limits),
+        Format::Tar | Format::Text => tree.add_tar(machine, &path, &mut reader, &limits),
     };
     unpacked.map_err(|error| tree.advise(error))?;
+    drop(reader);
     let digest = whole.finish(Limits::default().bytes);
     let digest = digest.map_err(|error| input.fault(&error))?;
     let loaded = manifest(machine, &path, tree, chosen)?;

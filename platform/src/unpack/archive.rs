@@ -6,10 +6,11 @@ use std::io::{BufReader, Read, Seek};
 use ccm_core::host::{Unpack, UnpackOptions};
 use ccm_core::{Error, Result};
 
-use super::member::{Budget, Limits, Stoppable, Tree, reason};
+use super::member::{Budget, Limits, Tree, reason, stoppable};
 use super::placed::Placed;
 use super::{BLOCK, Compression, tarball, zip};
 use crate::files::Staging;
+use crate::reader::Reader;
 use crate::{Linux, read_up_to};
 
 /// Unpacks an archive into a directory of the machine, all of it or nothing. Returns the path of
@@ -55,10 +56,10 @@ pub(super) fn read(
     };
     let mut decoder = compression.decoder(&mut archive);
     let head = first_block(&mut decoder)?;
-    let mut content = head.as_slice().chain(decoder);
+    let mut content = Reader::new(head.as_slice().chain(decoder));
     match single_name {
         Some(name) if !tarball::begins(&head) => {
-            let mut content = Stoppable::new(&mut content, machine);
+            let mut content = stoppable(&mut content, machine);
             tree.add_file(name, mode_of(&head), &mut |file| {
                 copy_all(&mut content, file, &limits)
             })?;

@@ -8,6 +8,8 @@ use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result};
 use flate2::bufread::DeflateDecoder;
 use lzma_rust2::XzReader;
 
+use crate::reader::Reader;
+
 /// A format of compressed data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Compression {
@@ -46,11 +48,11 @@ impl Compression {
     }
 
     /// A reader of the decompressed bytes. Checksums are verified at the end of each stream.
-    pub(crate) fn decoder(self, compressed: &mut dyn Read) -> Decoder<'_> {
-        Decoder {
+    pub(crate) fn decoder(self, compressed: &mut dyn Read) -> Reader<'_> {
+        Reader::new(Decoder {
             compression: self,
             state: State::Before(BufReader::with_capacity(32 << 10, compressed)),
-        }
+        })
     }
 
     fn open<'a>(self, source: Source<'a>) -> Result<Box<dyn Stream<'a> + 'a>> {
@@ -110,7 +112,7 @@ impl Compression {
 }
 
 /// The decompressed bytes of all streams of a file.
-pub(crate) struct Decoder<'a> {
+struct Decoder<'a> {
     compression: Compression,
     state: State<'a>,
 }

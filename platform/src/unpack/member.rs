@@ -10,6 +10,7 @@ use ccm_core::{Error, Result};
 use crate::Linux;
 use crate::os::errno::io_fault;
 use crate::os::wide::set_modified;
+use crate::reader::Reader;
 
 /// How much an archive may hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -255,22 +256,11 @@ pub(super) fn unreadable(error: std::io::Error) -> Error {
 
 /// A reader that ends with an error when this process is asked to stop. A small archive can unpack
 /// to hundreds of megabytes.
-pub(super) struct Stoppable<'a> {
-    inner: &'a mut dyn Read,
-    machine: &'a Linux,
-}
-
-impl<'a> Stoppable<'a> {
-    pub(super) fn new(inner: &'a mut dyn Read, machine: &'a Linux) -> Self {
-        Self { inner, machine }
-    }
-}
-
-impl Read for Stoppable<'_> {
-    fn read(&mut self, out: &mut [u8]) -> std::io::Result<usize> {
-        if self.machine.stop_requested().is_some() {
+pub(super) fn stoppable<'a>(inner: &'a mut dyn Read, machine: &'a Linux) -> Reader<'a> {
+    Reader::from_fn(move |out| {
+        if machine.stop_requested().is_some() {
             return Err(std::io::Error::other("the run was interrupted"));
         }
-        self.inner.read(out)
-    }
+        inner.read(out)
+    })
 }

@@ -9,7 +9,7 @@ use ccm_core::{Error, Result};
 use tar::{EntryType, Header};
 
 use super::extended::Extended;
-use super::member::{Budget, Limits, Link, Stoppable, Tree, copy, keep_time, skip, unreadable};
+use super::member::{Budget, Limits, Link, Tree, copy, keep_time, skip, stoppable, unreadable};
 use crate::Linux;
 
 /// The tar block size. One block is also enough to detect every supported format.
@@ -51,7 +51,7 @@ pub(super) fn read(
         budget: Budget::new(limits),
     };
     members
-        .all(&mut Stoppable::new(tar, machine), limits)
+        .all(&mut stoppable(tar, machine), limits)
         .map_err(|error| error.doing(format!("unpacking {name}")))
 }
 

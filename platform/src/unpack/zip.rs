@@ -15,8 +15,9 @@ use rawzip::{
 use super::checksum::Checksum;
 use super::compression::Compression;
 use super::member::{
-    Budget, Limits, Link, Stoppable, Tree, copy, keep_time, reason, skip, unreadable,
+    Budget, Limits, Link, Tree, copy, keep_time, reason, skip, stoppable, unreadable,
 };
+use crate::reader::Reader;
 use crate::{Linux, read_up_to};
 
 /// Adds each member of a zip file to a tree. `name` is used in errors.
@@ -46,18 +47,20 @@ pub(super) fn read(
         budget.take_member()?;
         budget.take_bytes(entry.uncompressed_size_hint())?;
         let body = archive.get_entry(entry.wayfinder()).map_err(broken)?;
-        let mut compressed = body.reader();
+        let compressed = body.reader();
         let expected = compressed.claim_verifier();
-        let mut compressed = Stoppable::new(&mut compressed, machine);
-        let content: Box<dyn Read + '_> = match entry.compression_method() {
-            _ if entry.flags().is_encrypted() => Box::new(Refused("it is encrypted")),
-            CompressionMethod::STORE => Box::new(&mut compressed),
-            CompressionMethod::DEFLATE => Box::new(Compression::Deflate.decoder(&mut compressed)),
-            CompressionMethod::BZIP2 => Box::new(Compression::Bzip2.decoder(&mut compressed)),
-            _ => Box::new(Refused("its compression method is not supported")),
+        let mut compressed = Reader::new(compressed);
+        let mut compressed = stoppable(&mut compressed, machine);
+        let content = match entry.compression_method() {
+            _ if entry.flags().is_encrypted() => refused("it is encrypted"),
+            CompressionMethod::STORE => Reader::new(&mut compressed),
+            CompressionMethod::DEFLATE => Compression::Deflate.decoder(&mut compressed),
+            CompressionMethod::BZIP2 => Compression::Bzip2.decoder(&mut compressed),
+            _ => refused("its compression method is not supported"),
         };
+        let mut content = Reader::new(Verified::new(content, expected));
         Member::of(&entry)
-            .add_to(tree, &mut Verified::new(content, expected), &budget)
+            .add_to(tree, &mut content, &budget)
             .map_err(|error| error.doing(format!("unpacking {name}")))?;
         budget.check_directories(tree.directories())?;
     }
@@ -189,14 +192,14 @@ fn modified(entry: &ZipFileHeaderRecord<'_>) -> Option<u64> {
 
 /// The content of a member, whose size and checksum are checked at its end.
 struct Verified<'a> {
-    content: Box<dyn Read + 'a>,
+    content: Reader<'a>,
     expected: ZipVerification,
     crc: Checksum,
     size: u64,
 }
 
 impl<'a> Verified<'a> {
-    fn new(content: Box<dyn Read + 'a>, expected: ZipVerification) -> Self {
+    fn new(content: Reader<'a>, expected: ZipVerification) -> Self {
         Self {
             content,
             expected,
@@ -227,12 +230,8 @@ impl Read for Verified<'_> {
 }
 
 /// A reader for an unsupported member. Every read fails with the given reason.
-struct Refused(&'static str);
-
-impl Read for Refused {
-    fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
-        Err(io::Error::other(self.0))
-    }
+fn refused(reason: &'static str) -> Reader<'static> {
+    Reader::from_fn(move |_| Err(io::Error::other(reason)))
 }
 
 /// The upper half of code page 437.

@@ -17,6 +17,7 @@ use ureq::{Agent, Body};
 use super::download::{Download, Pipe};
 use super::tls;
 use crate::os::errno::refusal;
+use crate::reader::Reader;
 use crate::source::Answer;
 use crate::unpack::Compression;
 
@@ -208,7 +209,7 @@ impl Transfer<'_> {
         let skipped = self.check(&response)?;
         let is_part = response.status() == StatusCode::PARTIAL_CONTENT;
         let size = headers::whole_size(&response).filter(|_| is_part);
-        let mut body = response.into_body().into_reader();
+        let mut body = Reader::new(response.into_body().into_reader());
         match self.coding.filter(|_| !self.answer.is_unchanged) {
             Some(coding) => self.pass(&mut coding.decoder(&mut body), skipped)?,
             None => self.pass(&mut body, skipped)?,

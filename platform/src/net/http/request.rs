@@ -1,6 +1,6 @@
 //! Single requests, for health checks.
 
-use std::io::{Error as IoError, Read, Result as IoResult};
+use std::io::{Error as IoError, Result as IoResult};
 use std::time::{Duration, Instant};
 
 use base64ct::{Base64, Encoding};
@@ -12,6 +12,8 @@ use ureq::{Agent, Body, Proxy};
 
 use super::{Url, location, names, proxy, reason};
 use crate::net::tls;
+use crate::read_up_to;
+use crate::reader::Reader;
 
 /// The maximum number of bytes that are read of a response.
 const LARGEST: u64 = 4 << 20;
@@ -140,14 +142,11 @@ fn read(answer: Response<Body>) -> IoResult<HttpAnswer> {
         String::from_utf8_lossy(&line).into_owned()
     };
     let mut headers: Vec<String> = headers.map(line).collect_small();
-    headers.sort();
+    headers.sort_unstable();
     let status = answer.status().as_u16();
     let mut body = Vec::new();
-    answer
-        .into_body()
-        .into_reader()
-        .take(LARGEST)
-        .read_to_end(&mut body)?;
+    let mut reader = Reader::new(answer.into_body().into_reader());
+    read_up_to(LARGEST, &mut reader, &mut body)?;
     Ok(HttpAnswer {
         status,
         headers,
@@ -157,7 +156,7 @@ fn read(answer: Response<Body>) -> IoResult<HttpAnswer> {
 
 #[cfg(test)]
 mod tests {
-    use std::io::{BufRead, BufReader, Write};
+    use std::io::{BufRead, BufReader, Read, Write};
     use std::net::TcpListener;
     use std::thread::JoinHandle;
 
