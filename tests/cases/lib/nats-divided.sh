@@ -60,3 +60,16 @@ steps_down() {
 }
 rejoin() { ip -n far route del blackhole 10.9.1.2; }
 has() { [ "$(cat /srv/revision)" = "$1" ]; }
+
+# unaware_server: starts a server on port 4223 with the data of ./old. Its process is $unaware. It stands in for a server that has not
+# noticed yet that it is cut off: such a one answers from its replica or not at all, by chance, and this one always does.
+unaware_server() { cp -a old store4223; server_on 4223 --trace; unaware=$server; }
+# agent_with_old_copy: an agent applies "one" from port 4222, and would prefer port 4223. That data is kept in ./old, and "two" is offered.
+agent_with_old_copy() {
+    context BOARD board 127.0.0.1:4223,127.0.0.1:4222
+    server_on 4222; offer one; publishes
+    kill "$server"; wait "$server"; cp -a store4222 old
+    server_on 4222 --trace; agent 'interval: 1h' 'nats_context: BOARD'
+    within 30 grep -q 'SUB .O.FLEET.M' 4222.log || fail "setup: the agent does not watch"
+    offer two
+}

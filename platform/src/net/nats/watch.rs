@@ -18,6 +18,9 @@ const RENEWAL: Duration = Duration::from_secs(300);
 /// Announcements within this time are reported together. The server also needs a moment to store
 /// what it announces.
 const SETTLE: Duration = Duration::from_millis(200);
+/// A revision that this machine lacks is reported at this many polls. The fetch has its own
+/// connection, whose server may answer with old data for 90 seconds after losing its cluster.
+const REPORTS: u8 = 3;
 
 /// What [`watch_objects`] reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,7 +82,7 @@ fn watch(
             subscriptions.push(subscribed.map_err(refused)?);
         }
     }
-    let mut seen = vec![None; sources.len()];
+    let mut seen = vec![(String::new(), 0); sources.len()];
     loop {
         let missed = missed(&mut client, sources, known)?;
         let news = missed.into_iter().map(News::Changed);
@@ -139,24 +142,28 @@ fn missed(
     Ok(missed)
 }
 
-/// The indexes of the objects that have a revision which is neither on this machine nor in `seen`,
-/// the revisions of the last call.
+/// The indexes of the objects whose revision is not on this machine, and was reported fewer than
+/// [`REPORTS`] times. `seen` has the revisions of the last call, and the number of their reports.
 fn unannounced(
     client: &mut Client,
     sources: &[String],
     known: &dyn Fn(&str) -> Option<String>,
-    seen: &mut [Option<String>],
+    seen: &mut [(String, u8)],
 ) -> Vec<usize> {
     let mut changed = Vec::new();
-    for (index, (source, seen)) in sources.iter().zip(seen).enumerate() {
+    for (index, (source, (seen, reports))) in sources.iter().zip(seen).enumerate() {
         if let Ok(Some(Item::Object(bucket, name))) = Item::parse(source)
             && let Ok(Some(latest)) = client.object_info(&bucket, &name, Deadline::after(ANSWER))
         {
-            let latest = Some(latest.digest);
-            if latest != *seen && latest != known(source) {
+            let is_known = known(source).as_ref() == Some(&latest.digest);
+            if is_known || latest.digest != *seen {
+                *reports = 0;
+            }
+            if !is_known && *reports < REPORTS {
+                *reports += 1;
                 changed.push(index);
             }
-            *seen = latest;
+            *seen = latest.digest;
         }
     }
     changed
