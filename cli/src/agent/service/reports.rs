@@ -94,6 +94,7 @@ impl Service<'_> {
             Target::Manifest(number) => self.manifests[number].name.as_str().into(),
         };
         let name = name.into_owned();
+        let is_object = name.starts_with("obj://");
         if target == Target::Data {
             let metric = "agent_data_resolve_duration_seconds";
             self.metrics.time(metric, &[], began.elapsed());
@@ -124,6 +125,10 @@ impl Service<'_> {
             }
         };
         let is_refused = report.seen.as_ref().is_some_and(|it| it.refusal.is_some());
+        // A server that has just lost its cluster offers older bundles, and nothing announces the
+        // end of that. So the fetch is retried like any that has failed.
+        let is_behind = |text: &String| is_object && text.contains("--counter");
+        let is_refused = is_refused && !error.as_ref().is_some_and(is_behind);
         let has_failed = error.is_some();
         let had_failed = match target {
             Target::Manifest(number) => {

@@ -39,6 +39,8 @@ struct Tally<'a> {
     undone: Option<u64>,
     /// Whether a machine has refused its bundle because it has applied a later version.
     is_behind: bool,
+    /// Whether a machine has refused a bundle for that reason, but not the published one.
+    has_read_old: bool,
     reports: Reports,
 }
 
@@ -243,8 +245,10 @@ impl<'a> Tally<'a> {
         if verdict.standing == Standing::Undone && verdict.is_final {
             self.undone = self.undone.max(Some(item.version.get()));
         }
-        self.is_behind |=
-            verdict.standing == Standing::Refused && verdict.reason.contains("--counter");
+        if verdict.standing == Standing::Refused && verdict.reason.contains("--counter") {
+            self.is_behind |= verdict.is_final;
+            self.has_read_old |= !verdict.is_final;
+        }
         let late = if verdict.is_final {
             ""
         } else {
@@ -265,6 +269,11 @@ impl<'a> Tally<'a> {
             None if self.is_behind => {
                 return "the bucket is older than a machine, as after a restored backup: resume \
                         with the highest --counter that a machine names"
+                    .to_owned();
+            }
+            None if self.has_read_old => {
+                return "a machine has not read the published bundle, as when its server has lost \
+                        the cluster: check the servers, and run the same command again"
                     .to_owned();
             }
             None => return "run the same command again to resume".to_owned(),
