@@ -11,6 +11,11 @@ urls() { local n all=(); for n; do all+=("10.9.0.$n:422$n"); done; (IFS=,; echo 
 # reports NUMBER PAGE FILTER: whether that server's monitor agrees.
 reports() { curl -sf "10.9.0.$1:822$1/$2" | jq -e "$3" >/dev/null; }
 
+# succeeds COMMAND...: as `ends 0`, but tries again while there is no leader. On a machine that stalls, healthy servers lose their routes too.
+succeeds() { within 60 is_decided "$@" && [ "$code" = 0 ] || fail "$*: exit $code: $(grep -im1 error out.txt || tail -1 out.txt)"; }
+is_decided() { "$@" >out.txt 2>&1; code=$?; [ $code != 1 ] || ! grep -qE 'temporarily unavailable|has no leader' out.txt; }
+publishes() { succeeds ccm mesh publish FLEET --key /case/fleet.key "$@"; }
+
 # cluster SIZE FAR: starts the servers. The first FAR of them are those that `divide` cuts off.
 # $LISTEN and $PORT replace their address, $SERVER adds settings, and $CLUSTER adds settings of the cluster.
 cluster() {

@@ -29,7 +29,7 @@ is_new() { [ "$(command nats kv get CFG data.yaml --raw --context "$1")" = 'data
 for n in 2 3; do context ONE admin "$(urls $n)"; within 30 is_new ONE || fail "setup: the value has not arrived"; done
 reads CCM new; reads BOARD new; reads MIDDLE new; reads ALONE old
 
-ends 0 ccm registration create --cluster c --protocol http --service web --address 10.0.0.1 --port 81
+succeeds ccm registration create --cluster c --protocol http --service web --address 10.0.0.1 --port 81
 echo '- exec: {name: /bin/true, register_when_stable: [{cluster: c, service: web, protocol: http, address: 10.0.0.1, port: 82}]}' | manifest
 applies m.yaml --registration-destination nats
 has_both() { [ "$(ccm registration query --json | jq -c 'map(.port)')" = '[81,82]' ]; }
