@@ -261,7 +261,8 @@ impl Setup<'_> {
             (Ending::Discard, _) | (_, None) => return self.discard(run, ended.has_failed),
             (Ending::UndoOverdue, Some(record)) => {
                 let time = shown(time.unwrap_or_default());
-                let text = format!("a resource took longer than {time}");
+                let text =
+                    format!("a resource took longer than {time}, the limit of `confirm_within`");
                 (record.run, Reason::Other(text))
             }
             (Ending::Undo(reason), Some(record)) => (record.run, reason),
