@@ -119,7 +119,14 @@ fn fetch_manifest(order: &Order, config: &Config, host: &Linux) -> Result<Report
         let mut is_final = false;
         // Do not replace a working version by one that cannot work.
         let kept = content.and_then(|loaded| {
-            check_seal(&loaded, stored.as_ref(), &guard)?;
+            let mut checked = check_seal(&loaded, stored.as_ref(), &guard);
+            // After a reload, a confirmed revision may rename the machine again, without a trial.
+            // The revision that corrects this is for the name that the address was made from.
+            if checked.is_err() && config.confirm_within.is_some() {
+                let old = Guard::new(None, false)?.on_node(Some(order.settings.host_name.clone()));
+                checked = check_seal(&loaded, stored.as_ref(), &old).or(checked);
+            }
+            checked?;
             Document::read(&Source::new(&*loaded.name, &*loaded.text), Unknown::Warn)
                 .inspect_err(|_| is_final = true)?;
             let version = seen.revision.version.clone();

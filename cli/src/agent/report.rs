@@ -27,6 +27,8 @@ pub(super) struct Report {
     pub(super) undone: Option<String>,
     /// Whether a run was rolled back during this worker's task.
     pub(super) has_undone: bool,
+    /// Whether the worker has confirmed a trial that changed the host name.
+    pub(super) has_renamed: bool,
     /// Whether the newest revision is waiting for its server to respond before it is applied on
     /// trial.
     pub(super) awaits_server: bool,
@@ -89,6 +91,7 @@ impl Report {
         map.insert("failures", Value::list(self.failures));
         map.insert("unready", Value::list(self.unready));
         map.insert("has_undone", self.has_undone);
+        map.insert("has_renamed", self.has_renamed);
         map.insert("awaits_server", self.awaits_server);
         map.insert("critical", self.critical);
         encode(map, self.facts.as_deref())
@@ -113,6 +116,7 @@ impl Report {
             refused: text("refused").map(str::to_owned),
             undone: text("undone").map(str::to_owned),
             has_undone: flag("has_undone").unwrap_or(false),
+            has_renamed: flag("has_renamed").unwrap_or(false),
             awaits_server: flag("awaits_server").unwrap_or(false),
             restart: restart.map(|(restart, _)| *restart).unwrap_or_default(),
             counts: Counts::read(&map),
@@ -213,6 +217,7 @@ mod tests {
             applied: Some("h".into()),
             undone: Some("i".into()),
             has_undone: true,
+            has_renamed: true,
             awaits_server: true,
             restart: Restart::Ordered,
             error: Some("a".into()),

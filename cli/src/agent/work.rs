@@ -1,5 +1,6 @@
 //! The worker: carries out one task of the agent, then ends.
 
+use std::cell::Cell;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -108,6 +109,8 @@ pub(super) struct Worker<'a> {
     metrics: Metrics,
     /// Whether the run has removed the agent's configuration on purpose.
     pub(super) has_retired: bool,
+    /// Whether this worker has confirmed a trial that changed the host name.
+    pub(super) has_renamed: Cell<bool>,
 }
 
 /// The manifest version, data and rollback options for a worker's run.
@@ -167,6 +170,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         setup: Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP),
         metrics,
         has_retired: false,
+        has_renamed: Cell::new(false),
     };
     let mut report = if changes {
         worker.run_across_restart()?
@@ -174,6 +178,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         worker.run_newest()?
     };
     report.facts = facts;
+    report.has_renamed = worker.has_renamed.get();
     Ok(report)
 }
 

@@ -251,6 +251,10 @@ impl Service<'_> {
         let is_fetched = is_remote(source);
         self.expect_restart(report.restart);
         self.report_soon();
+        // The addresses of the manifests may contain the host name.
+        if report.has_renamed {
+            self.reload();
+        }
         let checks = report.has_checks;
         self.handle(Event::Applied { manifest, checks });
         // Trigger a fetch, which is retried until the server responds.

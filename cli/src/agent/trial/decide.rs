@@ -154,7 +154,9 @@ impl Trial<'_> {
                     }
                     silence = reason;
                 } else if !is_stopped(worker) {
+                    let has_renamed = fresh_start::has_renamed(self.open, number, worker);
                     undo::confirm(number, worker.console)?;
+                    worker.has_renamed.set(has_renamed);
                 }
                 probe = Instant::now() + PROBE_INTERVAL.min(delay(time) / 2);
             }

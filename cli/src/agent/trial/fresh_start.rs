@@ -33,7 +33,7 @@ use crate::console::logger::{Console, Level};
 use crate::run::environment::absolute;
 use crate::run::guard::{Guard, check_kept};
 use crate::run::load::Loader;
-use crate::run::undo::record::Record;
+use crate::run::undo::record::{HOST_NAME, Record};
 use crate::run::{inputs, secrets, undo};
 
 /// Returns the names of the steps that work now, before the run of the revision `tried`.
@@ -63,6 +63,17 @@ pub(super) fn check(
     let mut start = FreshStart::new(open, tried, worker, Some(&open.steps));
     let checked = start.check_state(number).and_then(|()| start.all_steps());
     checked.map_err(|error| error.doing("the agent would not get its next revision"))
+}
+
+/// Whether run `number` has replaced the host name that the agent's addresses were made from, and
+/// [`check`] has tested the new name. After a change by somebody else, it may have tested nothing.
+pub(super) fn has_renamed(open: &Open, number: u64, worker: &Worker<'_>) -> bool {
+    let old = &worker.order.settings.host_name;
+    let record = Run::find(number).and_then(|run| Record::read(run).ok());
+    *old != supervisor::host_name()
+        && record.is_some_and(|record| record.header(HOST_NAME) == *old)
+        && !open.steps.is_empty()
+        && has_config(worker)
 }
 
 /// One pass through the steps.

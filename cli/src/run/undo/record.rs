@@ -44,7 +44,7 @@ const OPEN: &str = "open";
 /// container may share its host's id.
 const BOOTED: &str = "booted";
 /// The journal key for the kernel's host name before a trial.
-pub(super) const HOST_NAME: &str = "host_name";
+pub(crate) const HOST_NAME: &str = "host_name";
 /// The journal key for the `--remount` paths.
 const REMOUNT: &str = "remount";
 const WARNINGS: &str = "warnings";
