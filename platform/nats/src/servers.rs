@@ -4,6 +4,7 @@
 //! `jetstream::leader` decides when a server is replaced.
 
 use std::net::{IpAddr, SocketAddr};
+use std::thread;
 use std::time::{Duration, Instant};
 
 use crate::address::ServerAddress;
@@ -11,6 +12,7 @@ use crate::connection::Connection;
 use crate::deadline::Deadline;
 use crate::error::{Error, Result};
 use crate::options::Options;
+use crate::transport::resolve;
 
 /// What earlier connections have shown about the servers.
 #[derive(Default)]
@@ -280,4 +282,28 @@ impl Search {
 fn is_configured(place: &ServerAddress, options: &Options) -> bool {
     let is_same = |server: &ServerAddress| server.host == place.host && server.port == place.port;
     options.servers.iter().any(is_same)
+}
+
+/// Replaces each server by its addresses in the family of `like`. `None` if that takes too long.
+pub(crate) fn resolve_all(
+    servers: Vec<ServerAddress>,
+    like: SocketAddr,
+    deadline: Deadline,
+) -> Option<Vec<ServerAddress>> {
+    let lookup = thread::Builder::new().spawn(move || {
+        let mut all = Vec::new();
+        for server in servers {
+            for address in resolve(&server.host, server.port).unwrap_or_default() {
+                if address.is_ipv4() == like.is_ipv4() {
+                    all.push(server.at(address));
+                }
+            }
+        }
+        all
+    });
+    let lookup = lookup.ok()?;
+    while !lookup.is_finished() {
+        thread::sleep(deadline.remaining()?.min(Duration::from_millis(1)));
+    }
+    lookup.join().ok()
 }

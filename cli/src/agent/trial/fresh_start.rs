@@ -12,7 +12,7 @@ use std::path::Path;
 
 use ccm_core::agent::Config;
 use ccm_core::collect::CollectSmall;
-use ccm_core::host::{Command, Processes};
+use ccm_core::host::{Command, Files, Processes};
 use ccm_core::resource::hostname;
 use ccm_core::text::address::is_remote;
 use ccm_core::text::secret::hide_credentials;
@@ -143,7 +143,7 @@ impl<'a> FreshStart<'a> {
         self.step("cache", &|start| start.check_cache(config))?;
         self.step("facts", &|_| check_facts())?;
         self.step("data", &|start| start.check_data(config, &host))?;
-        self.step("identity", &|_| check_identity())?;
+        self.step("identity", &|_| check_identity(&host))?;
         let name = supervisor::host_name();
         let sources = evaluate(config, &|| facts(&name));
         let sources = sources.unwrap_or_else(|_| vec![self.open.source.clone()]);
@@ -391,9 +391,9 @@ fn check_facts() -> Result<()> {
 }
 
 /// A private key cannot be published again, so it must stay even if this revision has no secrets.
-fn check_identity() -> Result<()> {
+fn check_identity(host: &Linux) -> Result<()> {
     let path = own_identity().ok_or_else(|| Error::invalid("the identity is gone"))?;
-    let text = std::fs::read(&path).unwrap_or_default();
+    let text = host.read(&path, LARGEST_IDENTITY).unwrap_or_default();
     let is_key = |line: &str| IDENTITIES.iter().any(|start| line.starts_with(start));
     if String::from_utf8_lossy(&text).lines().any(is_key) {
         return Ok(());
@@ -412,6 +412,7 @@ fn unless_new_key(decrypted: Result<()>) -> Result<()> {
 
 /// The size in bytes of a journal that can hold a small file.
 const SMALLEST_JOURNAL: u64 = 4096;
+const LARGEST_IDENTITY: u64 = 1 << 20;
 /// How a line of a private key begins: of age, of its plugins, of ssh, and with a passphrase.
 const IDENTITIES: [&str; 4] = [
     "AGE-SECRET-KEY-",

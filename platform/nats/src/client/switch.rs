@@ -7,8 +7,7 @@ use crate::connection::{Connection, Probe};
 use crate::deadline::Deadline;
 use crate::error::{Error, Result};
 use crate::protocol::{Headers, Message, command};
-use crate::servers::Routes;
-use crate::transport::resolve_all;
+use crate::servers::{Routes, resolve_all};
 
 /// How long the result of a probe counts, unless the server gains or loses a peer.
 const PROBED: Duration = Duration::from_secs(5);
