@@ -221,6 +221,12 @@ fn could_be_kept(error: &Error) -> bool {
     matches!(error.kind(), Kind::System(system) if system.cause != Cause::ReadOnly)
 }
 
+/// Whether the text of an error refuses a bundle because a later version was applied. Status reports
+/// carry only that text, also those of earlier releases.
+pub(crate) fn is_too_old(error: &str) -> bool {
+    error.contains("--counter")
+}
+
 /// Refuses a bundle in the agent's cache, if it is not for the machine with the name `own`.
 pub(crate) fn check_kept(kept: &Kept, own: &str) -> Result<()> {
     let restricted = kept.seal.as_ref().zip(kept.machine());

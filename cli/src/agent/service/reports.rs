@@ -16,6 +16,7 @@ use super::{Manifest, Service, Work, Worker};
 use crate::agent::report::Report;
 use crate::agent::{is_remote, view};
 use crate::console::logger::{Level, shown};
+use crate::run::guard::is_too_old;
 
 impl Service<'_> {
     pub(super) fn ended(&mut self, id: WorkerId, ended: &Ended) {
@@ -127,8 +128,8 @@ impl Service<'_> {
         let is_refused = report.seen.as_ref().is_some_and(|it| it.refusal.is_some());
         // A server that has just lost its cluster offers older bundles, and nothing announces the
         // end of that. So the fetch is retried like any that has failed.
-        let is_behind = |text: &String| is_object && text.contains("--counter");
-        let is_refused = is_refused && !error.as_ref().is_some_and(is_behind);
+        let is_behind = is_object && error.as_deref().is_some_and(is_too_old);
+        let is_refused = is_refused && !is_behind;
         let has_failed = error.is_some();
         let had_failed = match target {
             Target::Manifest(number) => {

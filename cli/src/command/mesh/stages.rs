@@ -18,6 +18,7 @@ use super::plan::{Item, Publisher, Read};
 use super::status::{duration_of, no_reports};
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
+use crate::run::guard::is_too_old;
 
 /// How a roll-out proceeds.
 pub(super) struct Stages {
@@ -245,7 +246,7 @@ impl<'a> Tally<'a> {
         if verdict.standing == Standing::Undone && verdict.is_final {
             self.undone = self.undone.max(Some(item.version.get()));
         }
-        if verdict.standing == Standing::Refused && verdict.reason.contains("--counter") {
+        if verdict.standing == Standing::Refused && is_too_old(&verdict.reason) {
             self.is_behind |= verdict.is_final;
             self.has_read_old |= !verdict.is_final;
         }
