@@ -19,8 +19,8 @@ pub(super) struct Marks {
     listed: u64,
     /// The newest message when the publish began. The listing of a replica may lag behind it.
     began: u64,
-    /// The newest message now, if nobody else has written since the last comparison. `None` if
-    /// the user may not ask for it: the server logs each refusal.
+    /// The newest message that this publish knows of, including its own writes. `None` if the user
+    /// may not read the stream's info, so that the server logs no further refusals.
     expected: Cell<Option<u64>>,
 }
 
@@ -67,8 +67,8 @@ impl Publisher<'_> {
         found.map_or(Ok(()), |_| Err(self.conflict(name, "changed")))
     }
 
-    /// Fails if another publish has changed any of these machines. While nobody else writes to the
-    /// bucket, this costs one request. A bucket that cannot be read is no conflict.
+    /// Fails if another publish has changed any of these machines. The bucket is listed again only
+    /// if its sequence number has changed. An error in reading the bucket is ignored.
     pub(super) fn require_no_conflict(&self, items: &[Item<'_>], read: &Read<'_>) -> Result<()> {
         let expected = self.marks.expected.get();
         let sequence = match expected.map(|_| self.buckets.sequence()) {
