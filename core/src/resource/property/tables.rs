@@ -126,7 +126,7 @@ pub static HEALTH_CHECK: &[Property] = &[
         row(
             "tries",
             Schema::Integer,
-            "how often to try; by default once",
+            "how often to try; by default once, or 5 times with `ccm ensure`",
         ),
     ),
     flagged(
