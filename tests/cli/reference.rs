@@ -108,8 +108,8 @@ fn sources(folder: &Path, to: &mut String) {
 fn every_described_file_is_one_that_the_code_names() {
     let pages = printed("--help-reference");
     let (_, page) = pages.split_once("\u{c}files.md\n").unwrap();
-    let rows = page.lines().filter_map(|line| line.strip_prefix("| `"));
-    let paths = rows.flat_map(|row| row.split_once("` |").unwrap().0.split("`, `"));
+    let rows = page.lines().filter_map(|line| line.strip_prefix("- `"));
+    let paths = rows.flat_map(|row| row.split_once("`: ").unwrap().0.split("`, `"));
     let names = paths.filter_map(|path| path.trim_end_matches('/').rsplit('/').next());
     let names: Vec<&str> = names.collect();
     assert!(names.len() > 10, "{names:?}");

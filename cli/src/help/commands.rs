@@ -53,12 +53,12 @@ fn add(path: &[&'static Command], described: &mut Vec<(&'static Flag, String)>, 
             described.push((flag, name.clone()));
         }
     }
-    for indices in shared.chunk_by(|one, next| described[*one].1 == described[*next].1) {
-        items += &reference(indices, described);
+    if !shared.is_empty() {
+        items += &references(&shared, described);
     }
-    *to += &format!("\n## {name}\n\n{}\n", command.description);
+    // A command that only groups others has nothing to describe.
     if !items.is_empty() {
-        *to += &format!("\n{items}");
+        *to += &format!("\n## {name}\n\n{}\n\n{items}", command.description);
     }
     if command.name == "ensure" {
         *to += ENSURE;
@@ -68,24 +68,23 @@ fn add(path: &[&'static Command], described: &mut Vec<(&'static Flag, String)>, 
     }
 }
 
-/// A list item that refers to flags of one earlier command, given as indices into `described`. A
-/// long series of neighbours is written as a range.
-fn reference(indices: &[usize], described: &[(&'static Flag, String)]) -> String {
-    let owner = &described[indices[0]].1;
-    let mut item = format!("- as for [{owner}](#{}):", owner.replace(' ', "-"));
-    let long = |index: &usize| described[*index].0.long;
-    for series in indices.chunk_by(|one, next| one + 1 == *next) {
+/// A list item that links to flags of earlier commands, given as indices into `described`. A series
+/// of neighbours is written as a range.
+fn references(indices: &[usize], described: &[(&'static Flag, String)]) -> String {
+    let link = |index: &usize| {
+        let (flag, owner) = &described[*index];
+        format!("[`{}`](#{})", flag.long, owner.replace(' ', "-"))
+    };
+    let follows =
+        |one: &usize, next: &usize| one + 1 == *next && described[*one].1 == described[*next].1;
+    let mut links = Vec::new();
+    for series in indices.chunk_by(follows) {
         match series {
-            [first, .., last] if series.len() > 6 => {
-                item += &format!(" all from `{}` to `{}`,", long(first), long(last));
+            [first, _, _, .., last] => {
+                links.push(format!("{} through {}", link(first), link(last)))
             }
-            _ => {
-                for index in series {
-                    item += &format!(" `{}`,", long(index));
-                }
-            }
+            _ => links.extend(series.iter().map(link)),
         }
     }
-    item.pop();
-    item + "\n"
+    format!("- also {}\n", links.join(", "))
 }

@@ -74,37 +74,24 @@ const FILES: &[(&str, &str)] = &[
         "old content of files with `backup: true` and of replaced cron jobs, named by its SHA-256",
     ),
     (
-        "/var/lib/ccm/cron/",
-        "the SHA-256 of each command that `cron` wrote to `/etc/cron.d`",
-    ),
-    (
-        "/var/lib/ccm/archives",
-        "which archive was unpacked where, so that a new address or an older release is noticed; \
-         archives.* marks one that is not finished",
-    ),
-    (
         "/var/lib/ccm/bundles/",
         "the version of each bundle that was applied last; older ones are refused",
     ),
     (
-        "/var/lib/ccm/downloads",
-        "the versions of files that were copied from servers",
-    ),
-    (
         "/var/lib/ccm/journal/",
-        "what `ccm undo` needs to take runs back, with the old content of files; on flash also the reserved space, and without `/run` the files of a trial",
+        "what `ccm undo` needs to take runs back, with the old content of files",
     ),
     (
         "/var/lib/ccm/pending",
         "refreshes that a run did not get to; the next one does them",
     ),
     (
-        "/var/lib/ccm/scaffolds/",
-        "the files that each `scaffold` has made, so that `absent` can remove them",
-    ),
-    (
         "/var/lib/ccm/source/",
         "what the agent got from servers, for a start without a network",
+    ),
+    (
+        "/var/lib/ccm/time",
+        "the start date of the newest accepted certificate, for machines without a clock",
     ),
     ("/var/lib/ccm/ccm-for-boot", FOR_BOOT),
     ("/var/lib/ccm/ccm-for-boot.d/", FOR_BOOT),
@@ -112,34 +99,16 @@ const FILES: &[(&str, &str)] = &[
         "/var/lib/ccm/displaced-*/",
         "files that were edited during a trial, and that this script has replaced",
     ),
-    (
-        "/var/lib/ccm/marked-packages",
-        "the packages that dnf was told to keep; without it, dnf is told again",
-    ),
-    (
-        "/var/lib/ccm/downloaded-packages/",
-        "on OpenWrt, the packages that replace others, until they are installed",
-    ),
-    (
-        "/var/lib/ccm/answers/",
-        "salted digests of the answers that a package has cleared, and unfinished reconfigurations",
-    ),
-    (
-        "/var/lib/ccm/runlevels/",
-        "the runlevels of OpenRC from which a service was disabled",
-    ),
-    (
-        "/var/lib/ccm/stale-package-lists",
-        "the last refresh of the package lists has failed; the next run tries again",
-    ),
-    (
-        "/var/lib/ccm/time",
-        "the start date of the newest accepted certificate, for machines without a clock",
-    ),
-    (
-        "/var/lib/ccm/unfinished",
-        "a change that was interrupted; the next run repairs it",
-    ),
+    ("/var/lib/ccm/answers/", RECORDS),
+    ("/var/lib/ccm/archives", RECORDS),
+    ("/var/lib/ccm/cron/", RECORDS),
+    ("/var/lib/ccm/downloaded-packages/", RECORDS),
+    ("/var/lib/ccm/downloads", RECORDS),
+    ("/var/lib/ccm/marked-packages", RECORDS),
+    ("/var/lib/ccm/runlevels/", RECORDS),
+    ("/var/lib/ccm/scaffolds/", RECORDS),
+    ("/var/lib/ccm/stale-package-lists", RECORDS),
+    ("/var/lib/ccm/unfinished", RECORDS),
     (
         "/etc/ccm-state/",
         "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is not RAM and is writable, also by `--remount`, as on OpenWrt; \
@@ -148,37 +117,13 @@ const FILES: &[(&str, &str)] = &[
     ("/lib/upgrade/keep.d/ccm-files", KEPT),
     ("/lib/upgrade/keep.d/ccm-state", KEPT),
     (
-        "/var/run/ccm-jobs/",
-        "which services that leave no process were run or stopped since the boot",
-    ),
-    (
-        "/var/run/ccm-boot/",
-        "the services that are started or stopped when the boot has ended",
-    ),
-    (
-        "/var/run/ccm-wireguard",
-        "earlier versions of `mesh0.conf`, until the running interface has the new one",
-    ),
-    (
         "/etc/ccm-undo/",
         "while a trial is open: the old `/etc/fstab` for the next boot, and the old ccm if the trial \
          replaces it",
     ),
     (
         "/tmp/ccm-*/",
-        "the ccm that `--host` has sent, with the number of the user in the name; in `/dev/shm` or `/run` if `/tmp` is not RAM, is full or allows no programs",
-    ),
-    (
-        "/run/ccm-writable",
-        "the read-only file systems that an undo or `--remount` has made writable",
-    ),
-    (
-        "/run/ccm-pending/",
-        "refreshes that are due, while the state directory is read-only",
-    ),
-    (
-        "/run/ccm-trial*",
-        "the progress of a run for its watcher, the copy of `/etc` for the commands of a trial, and the result of a trial without changes",
+        "the ccm that `--host` has sent; in `/dev/shm` or `/run` if `/tmp` is not RAM, is full or allows no programs",
     ),
     (
         "/run/ccm.lock",
@@ -189,18 +134,25 @@ const FILES: &[(&str, &str)] = &[
     ("/run/ccm-agent-*.restart", OF_AGENT),
     ("/run/ccm-agent-*.sock", OF_AGENT),
     ("/run/ccm-agent-*.run", OF_AGENT),
-    (
-        "/run/ccm-agent-*.state/",
-        "the cache of the agent, if the state directory is read-only",
-    ),
+    ("/run/ccm-agent-*.state/", READ_ONLY),
+    ("/run/ccm-pending/", READ_ONLY),
+    ("/run/ccm-trial*", UNTIL_BOOT),
+    ("/run/ccm-writable", UNTIL_BOOT),
+    ("/var/run/ccm-boot/", UNTIL_BOOT),
+    ("/var/run/ccm-jobs/", UNTIL_BOOT),
+    ("/var/run/ccm-wireguard", UNTIL_BOOT),
 ];
 
-// Neighbours with one description share a row.
+// Neighbours with one description share an item.
 const OWN_FACTS: &str = "your own facts; `ccm help facts` says in which order they are merged";
 const OF_AGENT: &str =
     "the locks, sockets and restart record of the agent; one set for each `cache_dir`";
 const FOR_BOOT: &str =
     "the ccm or the script with which the next boot undoes an open trial of `--host`";
+const RECORDS: &str = "what resources have done, or have left unfinished, for the next run";
+const READ_ONLY: &str = "the agent's cache and due refreshes, if the state directory is read-only";
+const UNTIL_BOOT: &str =
+    "the state of trials, remounts, services and WireGuard, until the next boot";
 const KEPT: &str = "what OpenWrt's `sysupgrade` keeps for ccm";
 
 /// Explains how the paths in [`FILES`] differ for users other than root.
@@ -227,18 +179,14 @@ pub(super) fn pages() -> [(&'static str, &'static str, String); 6] {
         "`ccm facts` prints the facts of a machine. A manifest reads them as `{{{{ Facts.host.info.hostname }}}}`. \
          `[]` stands for each item of a list, and sizes are in bytes. \
          Files can add facts: `ccm help facts`.\n\n{}",
-        table("fact", &facts())
+        list(&facts())
     );
-    let files = format!("{FILES_OF_USERS}\n\n{}", table("file", &files()));
+    let files = format!("{FILES_OF_USERS}\n\n{}", list(&files()));
     [
         ("commands", "Commands", commands::page()),
         ("configuration", "Configuration keys", configuration()),
-        (
-            "environment",
-            "Environment variables",
-            table("variable", &variables()),
-        ),
-        ("exit-codes", "Exit codes", table("code", &exit_codes())),
+        ("environment", "Environment variables", list(&variables())),
+        ("exit-codes", "Exit codes", list(&exit_codes())),
         ("facts", "Facts", facts),
         ("files", "Files", files),
     ]
@@ -247,37 +195,32 @@ pub(super) fn pages() -> [(&'static str, &'static str, String); 6] {
 fn configuration() -> String {
     let manifest = schema::keys().into_iter();
     let manifest: String = manifest
-        .map(|(key, about)| row(&key, &about))
+        .map(|(key, about)| item(&key, &about))
         .collect_small();
     let agent: String = agent_keys()
-        .map(|(key, about)| row(key, &about))
+        .map(|(key, about)| item(key, &about))
         .collect_small();
-    let head = head("key");
     format!(
         "An unknown key is an error, except those at the top that begin with `x-`.\n\n\
-         ## A manifest\n\n{head}{manifest}\n\
+         ## A manifest\n\n{manifest}\n\
          The keys of resources are on the pages of their [types](README.md).\n\n\
          ## The agent\n\n`/etc/choria/ccm/agent.yaml`, or the file of `--config`. [agent.md](../fleet/agent.md) explains how the \
-         keys work together.\n\n{head}{agent}\n\
+         keys work together.\n\n{agent}\n\
          ## Other files\n\nSee [policy.yaml](../fleet/agent.md#signatures), [undo.yaml](../undo.md#the-journal) and \
          the [NATS context](../fleet/nats.md#which-server).\n"
     )
 }
 
-/// A table in which consecutive names with the same meaning share a row.
-fn table(name: &str, rows: &[Row]) -> String {
-    let mut table = head(name);
+/// A list in which consecutive names with the same meaning share an item.
+fn list(rows: &[Row]) -> String {
+    let mut list = String::new();
     for same in rows.chunk_by(|one, next| one.1 == next.1) {
         let names: Vec<&str> = same.iter().map(|(name, _)| &**name).collect_small();
-        table += &row(&names.join("`, `"), same[0].1);
+        list += &item(&names.join("`, `"), same[0].1);
     }
-    table
+    list
 }
 
-fn head(name: &str) -> String {
-    format!("| {name} | meaning |\n|---|---|\n")
-}
-
-fn row(name: &str, about: &str) -> String {
-    format!("| `{name}` | {about} |\n")
+fn item(name: &str, about: &str) -> String {
+    format!("- `{name}`: {about}\n")
 }

@@ -103,7 +103,7 @@ fn common() -> String {
     page + REFERENCES
 }
 
-const SEE_ALSO: &str = "\nSee also [common properties](common.md) and [recipes](../cookbook.md).\n";
+const SEE_ALSO: &str = "\nSee also [common properties](common.md).\n";
 
 const REFERENCES: &str = "
 ## require and subscribe
@@ -128,7 +128,7 @@ fn value(schema: Schema) -> String {
     match schema {
         Schema::Text => "text".into(),
         Schema::Form(_) | Schema::Words(..) => schema.choice(""),
-        Schema::Flag => "true or false".into(),
+        Schema::Flag => "boolean".into(),
         Schema::Integer => "integer".into(),
         Schema::List(Schema::Text) => "list".into(),
         Schema::List(Schema::Map | Schema::Block(_)) => "list of maps".into(),
