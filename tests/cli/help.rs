@@ -161,20 +161,28 @@ fn the_manual_page_has_every_command_and_every_flag() {
 
 #[test]
 fn the_page_of_commands_has_every_command_with_its_flags() {
-    let page = include_str!("../../docs/reference/commands.md");
+    // With this, a space follows the name of each described flag.
+    let page = include_str!("../../docs/reference/commands.md").replace("`: ", " `: ");
     let mut commands = Vec::new();
     tree(&[], &mut commands);
     // The flags of a type are its properties, which are on its own page.
     commands.retain(|(path, _)| path.len() == 1 || path.first().is_some_and(|it| it != "ensure"));
     for (path, flags) in commands {
+        if flags.iter().all(|flag| flag == "--help") {
+            continue;
+        }
         let heading = format!("\n## ccm {}\n", path.join(" "));
         let (_, rest) = page.split_once(&heading).expect(&heading);
         let mut section = rest.split("\n## ").next().unwrap().to_owned();
         // A range stands for the flags that are described between its ends.
-        for range in section.clone().split("all from `").skip(1) {
-            let words: Vec<&str> = range.split('`').collect();
-            let (_, from) = page.split_once(&format!("- `{} ", words[0])).unwrap();
-            section += from.split_once(&format!("- `{} ", words[2])).unwrap().0;
+        let ranges = section.clone();
+        let words: Vec<&str> = ranges.split('`').collect();
+        for range in words
+            .windows(3)
+            .filter(|range| range[1].ends_with(") through ["))
+        {
+            let (_, from) = page.split_once(&format!("- `{} ", range[0])).unwrap();
+            section += from.split_once(&format!("- `{} ", range[2])).unwrap().0;
         }
         for flag in flags.iter().filter(|flag| *flag != "--help") {
             assert!(

@@ -31,7 +31,10 @@ done
 "$ccm" --help-reference | awk -F ' *[|] *' '
     /^\f/ { page = substr($0, 2); sub(/[.]md$/, "", page); section = "" }
     /^## / { section = " (" substr($0, 4) ")" }
+    # An item of a list is read like a row of a table.
+    /^- `/ && page ~ /^(configuration|environment|exit-codes|facts|files)$/ { sub(/^-/, "|"); sub(/`: /, "` | ") }
     /^[|] `/ {
+        if ($3 == "boolean") $3 = "true or false"
         gsub(/`/, "", $2)
         print page section ": " $2
         # Names with one meaning share a row.
