@@ -21,10 +21,12 @@ pub fn body(file: &File, tokens: &Tokens) -> Vec<u8> {
     } else if let Some(Repeat(text, times, first)) = &file.repeat {
         let text = tokens.fill(text);
         let counted = |count: usize| text.replace("@I@", &count.to_string());
-        (*first..first + times)
-            .map(counted)
-            .collect::<String>()
-            .into_bytes()
+        if text.contains("@I@") {
+            String::from_iter((*first..first + times).map(counted)).into_bytes()
+        } else {
+            // xtask is not optimised: a loop would take a minute for the largest body.
+            text.repeat(*times).into_bytes()
+        }
     } else if let Some(members) = &file.tar {
         archive::tar(members, tokens)
     } else if let Some(members) = &file.zip {
