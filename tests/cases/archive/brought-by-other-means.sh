@@ -1,5 +1,6 @@
 # Archives of each format are on the machine before ccm sees them. They go into a directory that has bin/ already, without `creates`.
 # Right: each is unpacked once, without its server. A dry run says so, and an undo takes it back.
+# Tier: slow
 need zip xz zstd bzip2
 mkdir -p app/bin; echo 1 >app/bin/tool; ln -s tool app/bin/alias
 manifest <<<'- file: [/srv/app.tgz: {ensure: present, source: app.tgz}]

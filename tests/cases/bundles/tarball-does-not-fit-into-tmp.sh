@@ -1,5 +1,6 @@
 # A board has small RAM disks at /tmp and /run, and room on its card. Its site outgrows /tmp with the last member.
 # Right: each form of the site is unpacked where it fits, with its modes and times. Nothing stays behind, also after an error.
+# Tier: slow
 . "$LIB/packing.sh"
 need xz zstd bzip2
 mkdir -p site/a/private; echo key >site/a/private/key; chmod 600 site/a/private/key; chmod 700 site/a/private

@@ -1,5 +1,6 @@
 # Resources of each type are deleted, retired, renamed or written in another way.
 # Right: `check --since` reports a resource exactly if something of it stays and is no longer managed.
+# Tier: slow
 . "$LIB/since.sh"
 key='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB'
 while read -r type name properties; do

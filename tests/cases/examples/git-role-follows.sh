@@ -1,5 +1,6 @@
 # The user deploys tags, branches and commits with examples/roles/git, while the remote changes.
 # Right: the checkout follows, and the subscriber runs once for each new commit.
+# Tier: slow
 . "$LIB/git-role.sh"
 first=$(up rev-parse HEAD)
 wants v1; ends 0 ccm check m.yaml

@@ -1,6 +1,7 @@
 # One manifest serves machines with and without the facts site.name and disks.
 # Right: however the level spells the path, it is skipped where the fact is missing, with the warning for any missing fact.
 # A default ends the warning. Shared data, `hiera parse` and `ccm check` agree.
+# Tier: slow
 . "$LIB/hierarchy.sh"
 echo '{"site": {"name": "lab"}, "disks": [{"name": "a"}, {"name": "lab"}]}' >all.json
 echo '{"site": {"rack": 1}, "disks": [{"name": "a"}]}' >some.json

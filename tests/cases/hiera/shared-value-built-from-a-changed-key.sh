@@ -1,5 +1,6 @@
 # A shared file builds a value from a key that a later file, --hiera, a secret or the machine sets differently.
 # Right: a mistake for a secret or the machine, and otherwise a plain warning; both only if a resource reads the value.
+# Tier: slow
 . "$LIB/levels.sh"
 echo 'data: {domain: example.org, password: changeme, stage: test}' >all.yaml
 cat >web.yaml <<'END'

@@ -1,5 +1,6 @@
 # A `line` sets a keyword of sshd that an earlier line or an included file has set too.
 # Right: each run names the earlier line exactly if `sshd -T` shows that it wins, and no exit code changes.
+# Tier: slow
 . "$LIB/slips.sh"
 need sshd ssh-keygen
 mkdir -p /run/sshd; ssh-keygen -A >/dev/null

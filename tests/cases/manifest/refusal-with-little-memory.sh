@@ -1,5 +1,6 @@
 # On a machine with 64 MB, a slip gives `each` far too many entries, or ccm is given a large file.
 # Right: ccm names the limit and exits as it does with plenty of memory.
+# Tier: slow
 each() { echo "- file: {each: $1, name: '/srv/$2{{ Key }}', ensure: absent}"; }
 long="'{{ 1..900000 }}'" half="'{{ 1..90000 }}'"
 each "$long" | manifest range.yaml

@@ -1,5 +1,6 @@
 # A name, a file's name or half a value stands where the author has meant the value.
 # Right: each slip is a warning, and the right manifest beside it is silent.
+# Tier: slow
 . "$LIB/levels.sh"
 data='port: 80'
 writes 'content: Data.port'; is warning 'Data.port is treated as plain text'

@@ -1,5 +1,6 @@
 # Accounts have `max_bytes_required`: one with little storage, one with a limit for each stream, one without limits.
 # Right: the buckets and the registry are created with sizes that fit, and a size that the operator has set stays.
+# Tier: slow
 . "$LIB/mesh.sh"
 cat >nats.conf <<'CONF'
 jetstream: {store_dir: store, max_file_store: 1GB}

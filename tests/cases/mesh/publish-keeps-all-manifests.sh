@@ -1,5 +1,6 @@
 # A mesh is published from a small machine. Each manifest names all machines, and together they have 50 MB.
 # Right: publishing needs memory for a few manifests, and not for all of them: at most 40 MiB.
+# Tier: slow
 need /usr/bin/time
 . "$LIB/nats-server.sh"
 server; mkdir -p modules/peers

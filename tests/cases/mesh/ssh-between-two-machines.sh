@@ -2,6 +2,7 @@
 # Right: ssh logs in both ways with only the rendered files, and what the account had still works. A machine that loses
 # its key, or leaves the record, is refused.
 # Evidence: sshd(8), AUTHORIZED_KEYS FILE FORMAT; sshd_config(5), StrictModes
+# Tier: slow
 . "$LIB/ssh.sh"
 need sshd ssh ssh-keygen useradd ip nsenter setpriv
 declare -A pids accounts=([laptop]=ann [nas]=ops)

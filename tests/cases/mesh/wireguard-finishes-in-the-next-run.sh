@@ -1,5 +1,6 @@
 # A machine leaves the record, but wg fails, does nothing or is missing, or ccm is killed after it has written the file.
 # Right: no such run is silent, and the next run removes the peer, although the file no longer changes.
+# Tier: slow
 . "$LIB/wireguard-quick.sh"
 need busybox
 gw=$(machine gw 10.20.0.1 "$own" 'endpoint: "127.0.0.1:4000", listen_port: 4000, hub: true')

@@ -1,5 +1,6 @@
 # Files differ from the mirror's builds in their dependencies, so apt takes those builds for upgrades.
 # Right: neither another installation nor an upgrade of all packages replaces them. `latest` still takes a newer version.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     for name in exact any newest; do build main $name 1; build site $name 1 Conflicts nothing; done

@@ -1,5 +1,6 @@
 # Holds a package, moves it to another version, and releases it.
 # Right: an upgrade of the system leaves it alone until then, also after a change that has failed.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     [ "$manager" != dnf ] || [ -e /etc/dnf/plugins/versionlock.conf ] || need /etc/dnf/plugins/versionlock.conf

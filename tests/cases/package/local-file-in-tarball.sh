@@ -1,5 +1,6 @@
 # Applies a tarball with a package in it; the server of the sources cannot be reached.
 # Right: the package is installed.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     sed -i -E 's#(copy:|file://)?/srv/main#http://127.0.0.1:9#' /etc/{apt/sources.list,yum.repos.d/*,apk/repositories,opkg/*} 2>/dev/null

@@ -1,5 +1,6 @@
 # Names a file that is missing, damaged, or has another package or version.
 # Right: the run and the dry run say so, and nothing is installed.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack local app 1; ending=${file##*.}; echo '<html>' >"page.$ending"; cp "$file" app.bin

@@ -1,5 +1,6 @@
 # Installs files beside the manifest while the mirror is lost, then newer and older ones.
 # Right: the version of the file is installed; `latest` does not go back.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     mkdir -p 'site/my files'

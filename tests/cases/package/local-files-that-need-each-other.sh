@@ -1,5 +1,6 @@
 # One file needs the exact version of another. They are installed into an image, then upgraded and downgraded without a network.
 # Right: each run works, whatever the lists offer. With a network, a signed file's dependency comes from the mirror.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     rm -f /opt/{app,lib,other,extra}; use_mirror

@@ -1,5 +1,6 @@
 # Adds a source with a newer version, and later wants a package and a version that the lists do not have yet.
 # Right: all are installed, without `refresh`.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack main base 1; pack main runtime 1; pack vendor runtime 2; index main; index vendor; add base

@@ -1,5 +1,6 @@
 # The site's library needs a name that the feed's build does not need. Nothing has that name, and later a package provides it.
 # Right: the library is never installed without it, and the feed's build is not removed in vain. Later the provider is installed.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     for source in main site; do build $source app 1 Depends lib; done

@@ -1,5 +1,6 @@
 # Removes dns while dns-full, which provides that name, is installed.
 # Right: dns-full stays, also when the lists and the mirror are lost.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack main dns 1; pack main dns-full 1 Provides dns; index main; add dns-full

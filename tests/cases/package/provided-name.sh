@@ -1,5 +1,6 @@
 # Installs, upgrades and removes a package by a name that it provides.
 # Right: each converges.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack main lib4 1 Provides lib; pack main tool 1; index main

@@ -1,5 +1,6 @@
 # Purges a package.
 # Right: it is removed. With apt its configuration goes, also after an earlier removal, and that of a dependant stays.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     if [ "$manager" = apt ]; then

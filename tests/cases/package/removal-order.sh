@@ -1,5 +1,6 @@
 # Removes a package before its dependant, next to it or not, also after installing both.
 # Right: one run is enough, and both report their change.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack main ppp 1; pack main pppoe 1 Depends ppp; index main

@@ -1,5 +1,6 @@
 # Installs, upgrades and removes packages, alone and in one transaction.
 # Right: the report has the versions that the manager had before and has afterwards.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     report() { applies m.yaml --format report "$@"; }

@@ -1,5 +1,6 @@
 # Replaces a package by one that conflicts with it, then wants both.
 # Right: the first takes one run; the second fails and removes nothing.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack main small 1 Conflicts full; pack main full 1 Conflicts small; pack main tool 1; index main; add small

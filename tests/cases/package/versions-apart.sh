@@ -1,5 +1,6 @@
 # Moves two packages that need the same version, from different places in the manifest.
 # Right: each move takes one run. `latest` of one does not move the other from its version.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     for number in 1 2; do pack main common $number; pack main server $number Depends common $number; done; index main

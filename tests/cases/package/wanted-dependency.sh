@@ -1,5 +1,6 @@
 # Wants packages that came as dependencies; what brought them is removed, by ccm or by hand.
 # Right: they stay.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     for name in wiki blog; do pack main $name-db 1; pack main $name 1 Depends $name-db; done; index main; add wiki blog

@@ -1,5 +1,6 @@
 # During a staged roll-out, another clone publishes a fix, reverts, or prunes a machine, in a signed and an unsigned fleet.
 # Right: the roll-out stops with an error, even with --max-failed, and the later publish stays.
+# Tier: slow
 . "$LIB/two-publishers.sh"
 server
 for _ in signed unsigned; do

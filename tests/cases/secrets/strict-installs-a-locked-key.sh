@@ -1,5 +1,6 @@
 # A site is applied from a fresh clone, in which a file is still locked by git-crypt, or is a pointer of Git LFS.
 # Right: the check only warns, and a strict run is refused before any change. Another run warns, or fails if it needs text.
+# Tier: slow
 . "$LIB/locked.sh"
 mkdir -p tree/sub /srv/app/sub; echo a >tree/a; echo '[[ file("tree/sub/key") ]]' >key.jet
 for kind in 'locked git-crypt' 'pointer Git LFS'; do

@@ -1,5 +1,6 @@
 # A selected role upgrades all packages. A later role has some of them, and their subscribers.
 # Right: the same refreshes as in a whole run are named and follow in the next run: those of an upgraded package with `latest`.
+# Tier: slow
 . "$LIB/apt.sh"
 empty_apt
 offer() { for name in "${@:2}"; do deb main "$name" "$1"; done; publish main; rm -f /var/lib/apt/lists/*Packages*; quietly apt-get update; }

@@ -1,5 +1,6 @@
 # Changes a setting of sshd under ssh.socket. Tunnels depend on the service or the socket, directly or through others.
 # Right: they all run afterwards. A reload interrupts no tunnel that merely requires sshd, and a restart is passed on.
+# Tier: slow
 . "$LIB/ssh-socket.sh"
 ssh_by_socket; tunnels
 process() { systemctl show --value -p MainPID "$1"; }

@@ -1,5 +1,6 @@
 # Enables and disables units that are linked, masked, enabled until the next boot, indirect, templates or missing.
 # Right: systemctl confirms each, and the next run is stable.
+# Tier: slow
 . "$LIB/systemd.sh"
 . "$LIB/services.sh"
 boot_systemd

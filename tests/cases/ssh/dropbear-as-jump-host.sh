@@ -1,5 +1,6 @@
 # Ten access points are behind a router with Dropbear, which takes five unfinished logins from one address.
 # Right: ccm reaches all ten with its default flags.
+# Tier: slow
 . "$LIB/ssh.sh"
 need dropbear dropbearkey
 target lan 2201 'MaxStartups 100'; installed

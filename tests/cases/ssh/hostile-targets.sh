@@ -1,5 +1,6 @@
 # Targets print without end, steer the terminal, speak for others, and ask for what is not theirs.
 # Right: each ends with a message, in little memory, and its text stays under its own name.
+# Tier: slow
 . "$LIB/ssh.sh"
 need jq script
 export CCM_SSH=$DATA/mock-target

@@ -1,5 +1,6 @@
 # Commands have secrets in their names, and the secrets change or move while a refresh is due. Each is tried with and without --root.
 # Right: no refresh is lost, none that was done is repeated, and no secret is stored.
+# Tier: slow
 need busybox
 data() { (umask 077 && echo "data: {$1}" >secret.yaml); }
 # runs CODE WORDS: the run ends with that code, and its commands write these words.

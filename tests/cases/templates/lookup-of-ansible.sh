@@ -1,5 +1,6 @@
 # A manifest, a template or its data has Ansible's lookup('env', 'SITE'). Read as a path with a default, that is the whole environment.
 # Right: code that uses the result fails and names Environ.SITE. No variable is written or shown.
+# Tier: slow
 . "$LIB/slips.sh"
 printf 'SITE=office\nAPI_TOKEN=lantern-4471\n' >.env; chmod 600 .env
 cat >all.yaml <<'END'

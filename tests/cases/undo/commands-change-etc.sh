@@ -1,5 +1,6 @@
 # The commands of a trial change files below /etc in every way. They succeed, fail, time out or are a refresh, or the run is killed.
 # Right: /etc is as before after the undo, the journal has only what has changed, and no copy stays in /run.
+# Tier: slow
 need systemctl
 mkdir -p /etc/app/{gone/deep,moved,to-link,to-file} /srv/other && touch /etc/.pwd.lock
 echo old | tee /etc/app/{edited,same-size,removed,renamed,mode,to-directory,gone/deep/a,moved/a,to-link/a,to-file/a} >/srv/other/b

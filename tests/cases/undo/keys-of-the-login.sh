@@ -1,5 +1,6 @@
 # Commands of a trial under sudo break the operator's keys in several ways.
 # Right: the keys and the directories above them come back. Other files, other accounts' keys and later keys stay.
+# Tier: slow
 need systemctl setpriv
 useradd -m ops; useradd -m git; mkdir -p /home/git/.ssh /srv/{dot,keys} /etc/ssh; ln -s /srv/dot /home/ops/.ssh
 echo 'AuthorizedKeysFile .ssh/authorized_keys /srv/keys/%u' >/etc/ssh/sshd_config

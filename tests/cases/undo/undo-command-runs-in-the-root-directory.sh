@@ -1,5 +1,6 @@
 # A command builds in a temporary folder, and its `undo` removes what it has made there. The folder is gone before the undo, as after a reboot.
 # Right: the undo does not remove the folder of that name in /.
+# Tier: slow
 mkdir -p /tmp/build /data; echo orders >/data/db
 manifest <<<'- exec: [build: {command: mkdir data, cwd: /tmp/build, undo: rm -rf data}]'
 applies --undoable m.yaml

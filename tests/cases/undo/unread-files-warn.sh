@@ -1,4 +1,5 @@
 # A local trial changes files of sshd and the firewall. Right: a warning names each file that nothing has read after its last change.
+# Tier: slow
 need systemctl
 mkdir -p /etc/ssh/sshd_config.d role
 sshd='- file: {name: /etc/ssh/sshd_config.d/a.conf, alias: config, ensure: present, content: new}'

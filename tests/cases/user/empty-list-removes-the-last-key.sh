@@ -1,5 +1,6 @@
 # An account's keys come from data that defaults to an empty list, and the user forgets --hiera.
 # Right: the login of --host keeps its key, unless an earlier resource gives another account one. Elsewhere ccm warns.
+# Tier: slow
 . "$LIB/repository.sh"
 need sudo
 target gate 2201; installed

@@ -1,5 +1,6 @@
 # The newest account gets `ensure: absent`, which keeps its home. Then other accounts are added, and the old one returns.
 # Right: no new user or group gets a number of that home, as the dry run shows, and the old account gets both again.
+# Tier: slow
 need busybox
 apply() { printf -- '- %s\n' "$@" | manifest; applies --noop --diff m.yaml; cp out.txt dry.txt; applies; stable; }
 # is_apart NAME HOME: the user has no number of that home.

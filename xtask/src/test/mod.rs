@@ -41,7 +41,7 @@ const USUAL: &[Part] = &[
     ("crates", &[], || crates::run(Tier::Quick)),
     ("doc-tests", &[isolation::NEED], crates::documentation),
     ("xtask", &[], crates::xtask),
-    ("scenarios", &[], || scenarios::run(read(&["--jobs", "6"])?)),
+    ("scenarios", &[], || scenarios::run(read(&["--jobs", "8"])?)),
     ("cases", cases::NEEDS, quick_cases),
     ("powercut", REPLAY, || powercut::run(read(&["--quick"])?)),
 ];
@@ -96,13 +96,13 @@ fn quick_cases() -> Outcome {
     cases::run(read(&[])?)
 }
 
-/// The part that runs beside the later parts. The quick cases mostly wait. In the other tiers,
-/// `linear` suits best, since load does not change its counts.
-fn background_part(flags: &Flags) -> &'static str {
+/// Whether a part runs beside the later parts. The scenarios and the quick cases mostly wait. In the
+/// other tiers, `linear` suits best, since load does not change its counts.
+fn is_background(name: &str, flags: &Flags) -> bool {
     if flags.slow || flags.system {
-        "linear"
+        name == "linear"
     } else {
-        "cases"
+        ["scenarios", "cases"].contains(&name)
     }
 }
 
@@ -115,7 +115,7 @@ fn parts(flags: &Flags) -> Vec<Part> {
             parts.extend(tier);
         }
     }
-    parts.sort_by_key(|(name, ..)| (*name != "build", *name != background_part(flags)));
+    parts.sort_by_key(|(name, ..)| (*name != "build", !is_background(name, flags)));
     parts
 }
 
@@ -132,24 +132,21 @@ pub fn run(flags: Flags) -> Outcome {
         });
         table += &format!("\n{name:<14}{:>5} s  {verdict}", time.as_secs());
     };
-    let (background, mut beside) = (background_part(&flags), None);
+    let mut beside = Vec::new();
     for (number, &&(name, needs, run)) in (1..).zip(&parts) {
         let (total, seconds) = (parts.len(), began.elapsed().as_secs());
         println!("\n== {name} (part {number} of {total}, after {seconds} s)");
         if !left_out::can_run(&format!("the whole part {name}"), needs) {
             note(name, (Ok("left out".to_owned()), Duration::ZERO));
-        } else if name == background {
-            beside = Some(thread::spawn(move || timed(|| play(run))));
+        } else if is_background(name, &flags) {
+            beside.push((name, thread::spawn(move || timed(|| play(run)))));
         } else {
             note(name, timed(|| play(run)));
         }
     }
-    if let Some(thread) = beside {
+    for (name, thread) in beside {
         let result = thread.join();
-        note(
-            background,
-            result.map_err(|_| anyhow!("{background} has panicked"))?,
-        );
+        note(name, result.map_err(|_| anyhow!("{name} has panicked"))?);
     }
     println!("{table}\n{:<14}{:>5} s", "total", began.elapsed().as_secs());
     ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
