@@ -15,6 +15,7 @@ use crate::text::bytes;
 enum Slip {
     Tag,
     Vault,
+    Unsafe,
     JoinedItem,
     WrappedItem,
     Unpaired,
@@ -33,6 +34,10 @@ impl Slip {
             Self::Vault => {
                 "ccm cannot decrypt a !vault value: move it to a file of `secrets`, encrypted \
                  with age or sops"
+            }
+            Self::Unsafe => {
+                "!unsafe does not keep ccm from evaluating expressions: write {{ `TEXT` }} for \
+                 literal text, and remove the tag"
             }
             Self::JoinedItem | Self::WrappedItem => {
                 "YAML joins the next line to this text: give each item its own \"- \" at the same \
@@ -80,7 +85,11 @@ impl Slips {
         let is_bare = matches!(style, Style::Plain | Style::Literal | Style::Folded);
         if tag.starts_with("!vault") {
             self.add(Slip::Vault, span);
-        } else if is_bare && (is_local || text.is_empty()) && tag != "!unsafe" {
+        } else if tag == "!unsafe" {
+            if text.contains("{{") || text.contains("${") {
+                self.add(Slip::Unsafe, span);
+            }
+        } else if is_bare && (is_local || text.is_empty()) {
             self.add(Slip::Tag, span);
         }
     }
@@ -193,25 +202,26 @@ impl Document {
     /// If a value has a tag whose loss changes its meaning.
     #[doc(hidden)]
     pub fn slips(&self) -> Result<Vec<Error>> {
-        self.slips_except(None)
+        self.slips_except(&[])
     }
 
-    /// As [`Document::slips`], but allows `!vault`, since nothing may read that fact.
+    /// As [`Document::slips`], but allows `!vault`, since nothing may read that fact, and
+    /// `!unsafe`, since facts are never evaluated.
     ///
     /// # Errors
     /// As [`Document::slips`].
     #[doc(hidden)]
     pub fn slips_in_facts(&self) -> Result<Vec<Error>> {
-        self.slips_except(Some(Slip::Vault))
+        self.slips_except(&[Slip::Vault, Slip::Unsafe])
     }
 
-    fn slips_except(&self, allowed: Option<Slip>) -> Result<Vec<Error>> {
+    fn slips_except(&self, allowed: &[Slip]) -> Result<Vec<Error>> {
         let mut warnings = Vec::new();
         for &(slip, span) in self
             .slips
             .0
             .iter()
-            .filter(|(slip, _)| Some(*slip) != allowed)
+            .filter(|(slip, _)| !allowed.contains(slip))
         {
             let error = Error::invalid(slip.message()).at(self.source.at(span));
             warnings.push(match slip {
@@ -221,6 +231,8 @@ impl Document {
                 | Slip::LoneText
                 | Slip::Comma
                 | Slip::LoneKey => error.into_warning(),
+                // The text is literal in a file with `template: false`, and nothing may read it.
+                Slip::Unsafe => error.into_plain(),
                 // A random password can end with any character.
                 Slip::Unpaired if self.source.is_private() => error.into_warning(),
                 Slip::JoinedItem | Slip::Unpaired | Slip::LostColon | Slip::Conflict => error,

@@ -209,6 +209,9 @@ pub const FEATURES: &[Feature] = &[
         File("snippet.templ", "Type ${ Key and press Tab to insert ${ Item }"),
         Resource("file: ['/srv/fleet/snippet-{{ Key }}': {each: '{{ Data.snippets }}', ensure: present, content: \"{{ template('snippet.templ') }}\"}]"),
     ]),
+    feature("literal text has the tag of Ansible", &[
+        Resource("file: [/srv/fleet/format: {ensure: present, template: false, content: !unsafe '{{ .Name }}'}]"),
+    ]),
 
     // Files that git has not unlocked or fetched, and that no run writes.
     feature("a locked source is not written", &[

@@ -264,6 +264,7 @@ mod tests {
             "a copy opens a private file",
             "text in a loop of jet looks like its variable",
             "text in a template looks like an unclosed expression",
+            "literal text has the tag of Ansible",
         ] {
             assert!(is_met(name, |machine| !machine.has_tarball), "{name}");
             assert!(is_met(name, |machine| machine.has_tarball), "{name}");
