@@ -225,6 +225,8 @@ fn pack_all(built: &[Binary], contents: Contents, record: bool) -> Outcome {
     binaries::pack(&release, &out, &out)?;
     let notes = release::notes(&release.version)?;
     write(&out.join("NOTES.md"), notes.as_bytes(), 0o644)?;
+    // OpenWrt's packages have no licence inside.
+    fs::copy(shell::root().join("LICENSE"), out.join("LICENSE"))?;
     checksums(&out)?;
     println!("{}", out.display());
     sizes::check(&sizes, record)

@@ -10,7 +10,14 @@ pub fn cyclonedx(program: &str, version: &str, components: &[Component]) -> Resu
         "bomFormat": "CycloneDX",
         "specVersion": "1.5",
         "version": 1,
-        "metadata": { "component": { "type": "application", "name": program, "version": version } },
+        "metadata": {
+            "component": {
+                "type": "application",
+                "name": program,
+                "version": version,
+                "licenses": [{ "expression": "Apache-2.0" }],
+            },
+        },
         "components": Vec::from_iter(components.iter().map(describe)),
     });
     Ok(serde_json::to_string_pretty(&document).map(|text| text + "\n")?)
