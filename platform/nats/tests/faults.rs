@@ -226,6 +226,25 @@ fn a_stopped_server_is_noticed_by_a_waiting_client() -> Test {
 
 #[test]
 #[ignore = "needs nats-server"]
+fn the_silence_before_a_ping_does_not_count_against_it() -> Test {
+    let server = Server::start()?;
+    with_growing_limit(Duration::from_millis(100), |interval| {
+        let mut options = server.options().unwrap();
+        options.ping_interval = interval;
+        let mut client = Client::new(options);
+        let subscription = client.subscribe("a", soon()).unwrap();
+        // Each wait ends just when the client would send its own PING.
+        for _ in 0..5 {
+            client.flush(soon()).ok()?;
+            client.next(&subscription, Deadline::after(interval)).ok()?;
+        }
+        Some(())
+    });
+    Ok(())
+}
+
+#[test]
+#[ignore = "needs nats-server"]
 fn a_request_is_not_lost_on_a_connection_that_died_while_idle() -> Test {
     let mut server = Server::start()?;
     let mut client = server.client()?;

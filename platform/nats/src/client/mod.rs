@@ -125,6 +125,9 @@ impl Client {
         })?;
         let epoch = self.epoch;
         let target = self.connection.as_mut().map_or(0, |connection| {
+            if connection.pings == connection.pongs {
+                connection.before_ping = connection.silence;
+            }
             connection.pings += 1;
             connection.pings
         });
@@ -489,15 +492,16 @@ impl Client {
         }
         let connection = self.connection.as_mut().ok_or(Error::ConnectionLost)?;
         let interval = self.options.ping_interval;
-        if connection.silence >= interval {
+        let mut waited = connection.silence.saturating_sub(connection.before_ping);
+        if waited >= interval {
             if connection.pings > connection.pongs {
                 return Err(Error::ConnectionLost);
             }
-            connection.silence = Duration::ZERO;
+            (connection.before_ping, waited) = (connection.silence, Duration::ZERO);
             connection.pings += 1;
             command::ping(&mut connection.output);
         }
-        let until_ping = Deadline::after(interval.saturating_sub(connection.silence));
+        let until_ping = Deadline::after(interval.saturating_sub(waited));
         let lost = |_| Error::ConnectionLost;
         // Flush pending output, such as PINGs and PONGs that the last operation had no time to
         // send.
