@@ -1,5 +1,6 @@
 # A site lies below another user's .ccmignore; a bundle is a child; another machine's manifest, without secrets, is broken.
 # Right: the foreign file does not count, the caller goes on after the bundle, and the push works.
+# Tier: slow
 . "$LIB/ssh.sh"
 mkdir -p /etc/choria/ccm/keys; quietly ccm bundle keygen -s /root/site.key -p /etc/choria/ccm/keys/site.pub
 install -d -m 1777 open; mkdir open/{.git,site}; echo motd >open/.ccmignore; chown nobody open/.ccmignore open/.git

@@ -1,5 +1,6 @@
 # A site of 7 MiB fits into /tmp, but would take most of the memory. /var/tmp is `noexec`, or small, or gets a mount.
 # Right: the site's script runs, its copy finds room, and no file stays below the mount.
+# Tier: slow
 . "$LIB/packing.sh"
 mkdir site; head -c 7M /dev/urandom >site/large
 printf '#!/bin/sh\ntouch /srv/ran\n' | install /dev/stdin site/script

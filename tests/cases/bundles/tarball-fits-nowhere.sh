@@ -1,5 +1,6 @@
 # A user applies a tarball that is larger than each writable file system or than the memory, also with --root.
 # Right: an error names the places and what to do. Nothing is changed, and nothing stays behind.
+# Tier: slow
 . "$LIB/packing.sh"
 need busybox
 mkdir site; yes | head -c 6M >site/large

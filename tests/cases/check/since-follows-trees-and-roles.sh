@@ -1,5 +1,6 @@
 # The sources of a copied directory and of a scaffold lose a file. Roles move, and the revisions come as tarballs and bundles.
 # Right: the lost file is named unless `purge` removes it, and where a resource is written does not matter.
+# Tier: slow
 . "$LIB/since.sh"
 mkdir -p {old,new}/tree/sub; touch {old,new}/tree/sub/kept old/tree/sub/lost
 tree() { echo "file: {name: /srv/t, ensure: directory, recurse: true, source: tree, $1}"; }

@@ -1,5 +1,6 @@
 # `crontab -e` or Ansible has put a job into a crontab. A manifest has the same job, which goes to /etc/cron.d.
 # Right: that crontab stays, and each run warns, also with strict. Another user, command or schedule is another job.
+# Tier: slow
 . "$LIB/slips.sh"
 need cron crontab setpriv
 job() { manifest <<<"- cron: [backup: {$1}]"; echo '  strict: true' >>m.yaml; }

@@ -1,5 +1,6 @@
 # A .ccmignore keeps private files out of a web root. Bundles obey it, but a folder or a tarball installs them.
 # Right: the run that copies them warns once, also under `strict`. Nothing else warns.
+# Tier: slow
 . "$LIB/packing.sh"
 umask 022; mkdir -p site/www/{docs,cache} site/hosts/a
 echo text | tee site/www/{index.html,dump.sql,docs/{schema.sql,draft},cache/page} >/dev/null

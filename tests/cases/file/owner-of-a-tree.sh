@@ -1,5 +1,6 @@
 # A directory that exists gets another owner, with all that is in it. Links, a mount and other resources lead elsewhere.
 # Right: the tree changes, its modes stay, nothing outside of it changes, and an undo brings each owner back.
+# Tier: slow
 need mount
 mkdir -p /srv/app/{deep,disk,own/below} /srv/elsewhere "/srv/app/$(printf 'd/%.0s' {1..1200})"
 echo x >/srv/app/deep/file; chmod 640 /srv/app/deep/file; chown daemon:daemon /srv/app/deep/file

@@ -1,5 +1,6 @@
 # Has validate run the new file: a script, a download, a changed part, a setuid program, and one below --root.
 # Right: it runs without privileges, and a file that cannot start is refused with the reason.
+# Tier: slow
 need busybox
 offer() { echo "- file: {name: ${2:-/srv/tool}, ensure: present, $1}" | manifest; }
 printf '#!/bin/sh\ntest ! -u "$0" && test "${A:-1}" = 1\n' >script

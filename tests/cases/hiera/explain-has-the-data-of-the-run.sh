@@ -1,5 +1,6 @@
 # A manifest gets its data from facts of every source, the environment, shared files and --hiera.
 # Right: with the same flags, --explain prints exactly the values that the run has in `Data`.
+# Tier: slow
 need jq
 umask 022
 mkdir -p /etc/choria/ccm/facts.d

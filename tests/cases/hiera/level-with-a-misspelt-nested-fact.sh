@@ -1,5 +1,6 @@
 # A level misspells a nested fact, and is therefore skipped on every machine.
 # Right: one warning names the fact that was meant, also with the default ''. A fact that is only missing is not taken for a slip.
+# Tier: slow
 . "$LIB/levels.sh"
 echo '{"site": {"name": "lab", "country": "de", "lan": 1}, "disks": [{"model": "a"}],
     "host": {"info": {"hostname": "web", "os": "linux", "platformFamily": "debian"}}}' >facts.json

@@ -1,5 +1,6 @@
 # A manifest has a hierarchy and encrypted secrets, and gets further data. `ccm hiera parse` runs here and with --host.
 # Right: it gives the data of `ccm apply`. --explain names the file, line and level of each value, and shows no private value.
+# Tier: slow
 . "$LIB/ssh.sh"
 need age
 target gate 2201; installed

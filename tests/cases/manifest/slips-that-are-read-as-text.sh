@@ -1,5 +1,6 @@
 # A quote, colon, space or brace is lost, and what remains is valid text.
 # Right: each is reported, and the spelling that the warning names ends it.
+# Tier: slow
 . "$LIB/slips.sh"
 data() { manifest <<<'- file: [/srv/a: {ensure: present}]'; printf 'data:\n  a: %b\n' "$1" >>m.yaml; }
 for slip in 'v2"' 'a, b]' '{tls:true}' '{tls true}' '"{ upper(Facts.x) }}"' '"{% if Facts.x %}"'; do

@@ -1,5 +1,6 @@
 # The secrets of nas lie in a folder that gate gets, and only gate is pushed. nas.yaml has a merge conflict, a wrong list, or Latin-1.
 # Right: the push is refused and names nas.yaml, as --host does for invalid YAML with `secrets`.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 mkdir files; echo 'data: {password: "k3Jx9qLm"}' >files/nas.yaml; echo hello >files/motd

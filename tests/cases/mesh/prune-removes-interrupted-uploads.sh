@@ -1,6 +1,7 @@
 # An upload was interrupted, and has left chunks that belong to no object.
 # Right: --prune keeps them while the upload may still be going on, and removes them later. The objects stay whole,
 # also if a mirror that lacks them answers reads. A user who may not remove such chunks gets a warning.
+# Tier: slow
 . "$LIB/mesh.sh"
 need python3 jq
 cat >server.conf <<'EOF'

@@ -1,5 +1,6 @@
 # Machines report every state, one sends escape sequences, one sends nonsense, and one never reports.
 # Right: problems come first with their reasons, the terminal gets no control character, and only a current fleet exits 0.
+# Tier: slow
 . "$LIB/mesh.sh"; server
 exits 1 status && shows 'bucket not found: FLEET' || fail "no bucket, and success"
 machines a b c d e f g h i; runs true; publish || fail "set-up: $(cat out.txt)"

@@ -1,5 +1,6 @@
 # A record changes while the interface is down, with the operator's own subscription, and on a machine without wg-quick.
 # Right: only the subscription starts the interface, an unchanged record restarts nothing, and the file is always written.
+# Tier: slow
 . "$LIB/wireguard.sh"
 mesh nas 2 "$(new_key)"; mesh nas 2 "$(new_key)"
 [ ! -e /sys/class/net/mesh0 ] || fail "the interface was started"

@@ -1,5 +1,6 @@
 # Files are installed without a network, with `latest` or `hold: false`. One package was held before. Later the mirror has other builds.
 # Right: an upgrade of all packages takes newer versions, except for the held package.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     use_mirror

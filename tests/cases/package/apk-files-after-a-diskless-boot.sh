@@ -1,5 +1,6 @@
 # On a diskless Alpine, roles install files. After a boot without a network, /etc/apk/world is back, but not the packages.
 # Right: the next run installs the files again, and the entry of a package of the mirror stays.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     build main tool 1; use_mirror; plug; add tool; unplug

@@ -1,5 +1,6 @@
 # One file is wanted in its exact version, and another is held. The mirror has newer versions, and one package was altered there.
 # Right: an upgrade leaves both alone, and the altered dependency of an unsigned file is not installed.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     for name in app other; do build site $name 1; build main $name 2; done

@@ -1,5 +1,6 @@
 # Wants a library that is installed only for a foreign architecture, and a program that exists only for it.
 # Right: a name means what it means to apt.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     native=$(dpkg --print-architecture); dpkg --add-architecture m68k

@@ -1,5 +1,6 @@
 # Package files need and recommend packages of the mirror. Later the mirror cannot be reached.
 # Right: those packages come from the mirror. Without it, a file that lacks a dependency fails, and is not left half installed.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     for name in needed extra far; do pack main $name 1; done

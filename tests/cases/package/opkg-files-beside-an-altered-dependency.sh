@@ -1,5 +1,6 @@
 # The feed has other builds of two files, and a dependency of theirs was altered there. opkg has a cache, and its feed in opkg.conf.
 # Right: nothing is installed. Once the dependency is repaired, the files are, and it counts as a dependency.
+# Tier: slow
 . "$LIB/package-mirror.sh"
 check() {
     for source in main site; do build $source app 1 Depends lib; build $source lib 1 Depends needed; done

@@ -1,5 +1,6 @@
 # A router replaces dnsmasq by dnsmasq-full, and wpad-basic by a package that conflicts with it. Without them it cannot reach its feed.
 # Right: the new packages and their dependencies are downloaded first. If that fails, nothing is removed.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     echo ID=openwrt >/etc/os-release

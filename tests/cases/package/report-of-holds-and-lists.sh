@@ -1,5 +1,6 @@
 # Two packages are installed and held in one transaction. Later, the package lists are gone.
 # Right: the report names both steps, and a dry run does not call `latest` unchanged.
+# Tier: slow
 . "$LIB/package-managers.sh"
 check() {
     pack main app 1; pack main tool 1; index main

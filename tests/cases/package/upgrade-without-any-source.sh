@@ -1,5 +1,6 @@
 # The user upgrades all packages, but the only source is down.
 # Right: the resource fails, also if an earlier package has tried the source. It works with one more source that is up.
+# Tier: slow
 . "$LIB/apt.sh"
 empty_apt; deb main tool 1; publish main; quietly apt-get update; quietly apt-get install -y tool
 mv /etc/apt/sources.list working.list; echo 'Acquire::Retries 0;' >/etc/apt/apt.conf.d/once

@@ -1,5 +1,6 @@
 # Two machines have a role with a guarded command, which a dry run does not judge. One machine also lacks a file.
 # Right: on a terminal, only that machine would change. Piped output and exit codes count both.
+# Tier: slow
 . "$LIB/ssh.sh"
 need python3
 terminals; target nas 2201; target gate 2202; installed

@@ -1,5 +1,6 @@
 # Two jobs publish at once: the same record beside a roll-out, the same record without stages, and different records.
 # Right: the same content never conflicts, though each job signs with its own version. Other content can only stop a job with that error.
+# Tier: slow
 . "$LIB/two-publishers.sh"
 server; starts_with a b
 rolls_out; meanwhile 'a b' two; theirs=$(revision b); reports a good; reports b good

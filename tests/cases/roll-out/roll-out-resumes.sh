@@ -1,5 +1,6 @@
 # A signed roll-out meets a silent machine, a trial and a failure, and is started again each time.
 # Right: it never passes a machine that is not current, and goes on where it has stopped.
+# Tier: slow
 . "$LIB/mesh.sh"; server
 ccm bundle keygen -s fleet.key -p fleet.pub >/dev/null
 machines a b c d; runs true; publish --key fleet.key || fail "set-up: $(cat out.txt)"

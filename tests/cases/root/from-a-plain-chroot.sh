@@ -1,5 +1,6 @@
 # The rescue system is itself a chroot into a plain folder, where the kernel has no private mounts.
 # Right: the error names that cause, and its advice works.
+# Tier: slow
 need busybox
 busybox_system /srv/rescue && busybox_system /srv/rescue/disk
 program=$(command -v ccm)

@@ -1,5 +1,6 @@
 # Restarts ssh.socket while sshd runs, which takes a stop of the service. Tunnels depend on either.
 # Right: they all run afterwards.
+# Tier: slow
 . "$LIB/ssh-socket.sh"
 ssh_by_socket; tunnels; mkdir /etc/systemd/system/ssh.socket.d
 manifest <<'END'

@@ -1,5 +1,6 @@
 # One manifest names files in every way, partly by the facts of the target.
 # Right: the target ends as a local run does, and gets no other file.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
 mkdir -p repo/{files,hosts,roles/a,roles/unused,lib,tree/empty,pages,bin}; cd repo || exit 1

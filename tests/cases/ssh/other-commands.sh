@@ -1,5 +1,6 @@
 # `ensure` and `status` with --host, and flags that mean something on the target.
 # Right: files of data are read here, paths are those of the target, and what could be either is refused.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
 echo '{{ Data.word }}' >content; echo 'data: {word: here}' >.hiera

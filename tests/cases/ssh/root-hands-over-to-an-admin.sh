@@ -1,5 +1,6 @@
 # The first run on a new server logs in as root, gives the key to an administrator, and takes root's keys away.
 # Right: only the administrator can log in.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 manifest <<'END'

@@ -1,5 +1,6 @@
 # Secrets come from a pipe, beside a file of data, and a fact has characters that a shell would act on.
 # Right: all arrive as they are. The secret is in no command line, no output, and no other file of the target.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201
 on gate touch /srv/began

@@ -1,5 +1,6 @@
 # A folder with data, .env and ignored files in it; a single manifest; a tarball; a pipe.
 # Right: the target gets the site and nothing else, keeps its modes, and names it as the sender does.
+# Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
 mkdir -p site/tree site/.git; cd site || exit

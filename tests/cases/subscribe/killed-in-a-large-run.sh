@@ -1,5 +1,6 @@
 # A run of 40 new roles is killed in the 30th role, after its file and before its refresh. The refresh of the 20th role has failed.
 # Right: after the next run, each subscriber has been refreshed exactly once, and no record stays.
+# Tier: slow
 mkdir role
 manifest role/manifest.yaml <<'EOF'
 - file: ["/srv/{{ Data.n }}.{{ Item }}": {ensure: present, each: [a, b]}]

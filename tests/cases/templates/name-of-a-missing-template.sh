@@ -1,5 +1,6 @@
 # A template without an ending such as .templ is misspelt, or is reached through `..`.
 # Right: its name never becomes the content of the file without a word.
+# Tier: slow
 . "$LIB/levels.sh"
 mkdir -p site/templates; echo 'Port {{ 22 }}' | tee shared.conf >site/templates/sshd_config; cd site || exit
 data='name: sshd_confg, path: templates/strict.conf, shared: ../shared.conf, host: example.org, word: hello'

@@ -1,5 +1,6 @@
 # A template file reads a missing name, or takes a text for a condition.
 # Right: no placeholder for null is written, and each other slip has its level.
+# Tier: slow
 . "$LIB/levels.sh"
 data='relay: mx, unset: null, listing: "false", dns: no, rules: [{in: lan}, {in: wan, extra: log}]'
 templ() { echo "$1" >t.templ; writes "content: \"{{ template('t.templ') }}\""; }

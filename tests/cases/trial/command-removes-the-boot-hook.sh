@@ -1,5 +1,6 @@
 # A command of a trial removes a part of the boot hook. Empty programs stand in for each init system, since only its files matter.
 # Right: the hook is back while the trial is open, and gone after the confirmation.
+# Tier: slow
 mkdir -p /opt/init /etc/service; ln -s /bin/{sh,sync,rm} "$(type -P ccm)" /opt/init
 # comes_back PROGRAMS REMOVED [LINK]
 comes_back() {

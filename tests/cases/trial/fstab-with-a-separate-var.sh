@@ -1,6 +1,7 @@
 # The machine has a separate /var. A trial breaks its line in /etc/fstab and removes another one. Then the power is cut.
 # Right: that boot mounts both as before, and undoes the trial. Before it, the start of a service does not disturb the trial.
 # Evidence: systemd.generator(7)
+# Tier: slow
 . "$LIB/trial.sh"
 . "$LIB/systemd.sh"
 mkdir -p units/multi-user.target.wants /data /disk/lib

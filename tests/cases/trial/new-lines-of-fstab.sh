@@ -1,5 +1,6 @@
 # Trials add lines to an fstab that already names a missing device.
 # Right: only a new line that a boot would wait for fails the trial. Other lines get a warning, unless something reads them.
+# Tier: slow
 need systemctl blkid
 echo 'LABEL=gone /old ext4 defaults 0 2' | tee old >/etc/fstab
 for resource in 'line: [/etc/fstab: {line: /dev/sdz9 /data ext4}]' 'exec: [sed -i s/gone/typo/ /etc/fstab: {}]'; do

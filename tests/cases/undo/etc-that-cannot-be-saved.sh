@@ -1,5 +1,6 @@
 # A file is too large for the copy of /etc or for the journal, a name is not UTF-8, or the power fails during a command.
 # Right: a file that does not fit into the journal comes back at once. The other runs are undone in part, with the reason.
+# Tier: slow
 need systemctl unshare
 with() { manifest <<<"- exec: {name: edit, provider: shell, command: '$1', undo: 'true'}"; }
 truncate -s 65M /etc/large; seq 300000 | tee list >/etc/list

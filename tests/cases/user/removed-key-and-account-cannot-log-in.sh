@@ -1,5 +1,6 @@
 # Three people log in to the real sshd. One run replaces ann's key and removes bob, whose home stays. It also adds dan.
 # Right: the old key and bob are denied at once, also as dan, and all others log in.
+# Tier: slow
 . "$LIB/ssh.sh"
 need sshd ssh ssh-keygen
 for name in host old new bob cid dan; do ssh-keygen -q -t ed25519 -N '' -f $name; done
