@@ -231,7 +231,7 @@ impl Document {
                 | Slip::LoneText
                 | Slip::Comma
                 | Slip::LoneKey => error.into_warning(),
-                // The text is literal in a file with `template: false`, and nothing may read it.
+                // The value may be unused, or literal in a file with `template: false`.
                 Slip::Unsafe => error.into_plain(),
                 // A random password can end with any character.
                 Slip::Unpaired if self.source.is_private() => error.into_warning(),
