@@ -1,7 +1,6 @@
 # A cluster of three nats-servers n1 to n3 on the ports 4221 to 4223, and ways to break it.
 need nats-server nats jq curl
-# A request can get lost here, and is better repeated than waited for.
-NATS_TIMEOUT=5s
+. "$LIB/nats-admin.sh"
 contexts=~/.config/nats/context
 mkdir -p $contexts
 # context NAME SERVER...: a context with these servers, in this order.
@@ -21,8 +20,9 @@ start_member() {
 for n in 1 2 3; do start_member $n; done
 for n in 1 2 3; do within 30 curl -sfo /dev/null 127.0.0.1:822$n/healthz || fail "setup: no cluster"; done
 
-# admin ARGUMENT...: the nats command, until it succeeds.
-admin() { within 20 nats --context CCM "$@" >/dev/null 2>admin.txt || fail "setup: $(tail -1 admin.txt)"; }
+# finds_keeper STREAM: sets $keeper to the number of the server that leads the stream.
+finds_keeper() { within 30 has_keeper "$1" || fail "setup: $1 has no leader"; }
+has_keeper() { admin stream info "$1" -j; keeper=$(jq -er '.cluster.leader | ltrimstr("n")' answer.txt); }
 
 # leads_all STREAM: makes the leader of the cluster that of the stream too. It is $leader then.
 # The context NEAR begins with it, and FAR ends with it.

@@ -1,8 +1,8 @@
 # A cluster of nats-servers, of which some can be cut off from the others while clients still reach all.
 # Server N listens on 10.9.0.N:422N. `admin` may do everything, and `board` what the tutorial allows a machine.
 . "$LIB/signed-fleet.sh"
+. "$LIB/nats-admin.sh"
 need ip curl jq
-NATS_TIMEOUT=5s
 
 # context NAME USER URLS [MEMBERS]
 context() { echo "{\"url\": \"$3\", \"user\": \"$2\", \"password\": \"x\"${4:+, $4}}" >~/.config/nats/context/"$1".json; }

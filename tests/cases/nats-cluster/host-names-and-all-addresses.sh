@@ -5,7 +5,7 @@
 LISTEN=0.0.0.0 cluster 3 1
 for n in 1 2 3; do echo "10.9.0.$n n$n"; done >>/etc/hosts
 context CCM admin "$(urls 2 3)"; context BOARD board n1:4221,n2:4222,n3:4223
-quietly nats kv add CFG --replicas 3; quietly nats kv put CFG word old
+admin kv add CFG --replicas 3; admin kv put CFG word old
 is_replicated KV_CFG
 echo "- file: {name: /srv/word, ensure: present, content: \"{{ kvGet('CFG', 'word') }}\"}" | manifest
 reads() { applies m.yaml --context BOARD; has_text /srv/word "$1"; }
@@ -13,8 +13,9 @@ reads old
 exits 1 grep Violation n?.log || fail "a healthy cluster has refused a request"
 
 divide
-within 60 nats kv put CFG word new >/dev/null || fail "setup: the value is not stored"
+admin kv put CFG word new
+admin stream info KV_CFG -j; last=$(jq .state.last_seq answer.txt)
 for n in 2 3; do
-    within 30 reports "$n" 'jsz?streams=true' '.account_details[].stream_detail[].state.last_seq > 1' || fail "setup: n$n lacks the value"
+    within 30 reports "$n" 'jsz?streams=true' ".account_details[].stream_detail[].state.last_seq >= $last" || fail "setup: n$n lacks the value"
 done
 reads new

@@ -7,8 +7,8 @@ context CCM admin "$(urls 1 2 3)"; context BOARD board "$(urls 1 2 3)"
 context REST admin "$(urls 2 3)"; context ALONE admin "$(urls 1)"
 context MIDDLE admin "127.0.0.1:1,$(urls 1 2)"
 offer good; publishes --replicas 3
-quietly ccm registration init --replicas 3 --max-age 1h
-quietly nats kv add CFG --replicas 3; quietly nats kv put CFG data.yaml 'data: {word: old}'
+succeeds ccm registration init --replicas 3 --max-age 1h
+admin kv add CFG --replicas 3; admin kv put CFG data.yaml 'data: {word: old}'
 agent 'interval: 1h' 'nats_context: BOARD'
 is_replicated OBJ_FLEET KV_CFG REGISTRATION
 exits 1 grep Violation n?.log || fail "a healthy cluster has refused a request"
@@ -22,7 +22,7 @@ offer good; publishes --wait 1h; shows 'a.ccm published'
 has good || fail "the revert has not arrived"
 ends 0 ccm agent run; within 60 is_current || fail "$(cat status.txt)"
 
-quietly command nats kv put CFG data.yaml 'data: {word: new}' --context REST
+CONTEXT=REST admin kv put CFG data.yaml 'data: {word: new}'
 echo "- file: {name: /srv/word, ensure: present, content: \"{{ kvGet('CFG', 'data.yaml') }}\"}" | manifest
 reads() { applies m.yaml --context "$1"; has_text /srv/word "data: {word: $2}"; }
 is_new() { [ "$(command nats kv get CFG data.yaml --raw --context "$1")" = 'data: {word: new}' ]; }

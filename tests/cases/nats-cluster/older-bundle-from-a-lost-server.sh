@@ -10,7 +10,7 @@ within 60 is_refused || fail "setup: $(cat report run.txt)"
 has two || fail "the older bundle was applied"
 
 # In a cluster, a report is stored by the leader.
-quietly nats kv put FLEET_STATUS a "$(cat report)"
+admin kv put FLEET_STATUS a "$(cat report)"
 ends 1 ccm mesh publish FLEET --key fleet.key --wait 1s
 shows 'a refused when the wait timed out'; shows 'has lost the cluster: check the servers'
 exits 1 grep backup out.txt || fail "$(cat out.txt)"

@@ -3,7 +3,7 @@
 # Tier: system
 . "$LIB/nats-cluster.sh"
 mesh 1; says one; ends 0 ccm mesh publish FLEET
-keeper=$(nats --context CCM stream info OBJ_FLEET -j | jq -r .cluster.leader | tr -d n)
+finds_keeper OBJ_FLEET
 kill "${servers[keeper]}"
 is_offline() { nats --context CCM request '$JS.API.STREAM.INFO.OBJ_FLEET' '' 2>&1 | grep -q 'stream is offline'; }
 within 200 is_offline || fail "setup: the cluster does not miss the server"

@@ -3,7 +3,7 @@
 # Tier: system
 . "$LIB/nats-cluster.sh"
 mesh 2; says one; ends 0 ccm mesh publish FLEET
-keeper=$(nats --context CCM stream info OBJ_FLEET -j | jq -r .cluster.leader | tr -d n)
+finds_keeper OBJ_FLEET
 for n in 1 2 3; do [ "$n" = "$keeper" ] || kill "${servers[n]}"; done
 has_no_leader() { nats --context CCM request '$JS.API.STREAM.NAMES' '' 2>&1 | grep -q 'temporarily unavailable'; }
 within 100 has_no_leader || fail "setup: the cluster keeps its leader"

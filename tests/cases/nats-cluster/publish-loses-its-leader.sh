@@ -10,8 +10,8 @@ done
 publish() { (cd $1 || exit; says "call-$2"; echo "call-$2" >said; ccm mesh publish $1 --context $1); }
 survives KILL publish
 for name in NEAR FAR; do
-    admin stream info KV_${name}_STATUS
-    [ "$(nats --context $name stream info KV_${name}_STATUS -j | jq .config.num_replicas)" = 3 ] || fail "$name: reports have no replicas"
+    admin stream info KV_${name}_STATUS -j
+    [ "$(jq .config.num_replicas answer.txt)" = 3 ] || fail "$name: reports have no replicas"
     for n in $(seq 10); do
         ccm apply obj://$name/m$n --render | grep -qw "$(cat $name/said)" || fail "$name: m$n has an old manifest"
     done

@@ -9,7 +9,7 @@ publishes_with_replicas() {
     local count
     ccm mesh publish $1 >out.txt 2>&1 || fail "$(tail -1 out.txt)"
     ! grep -i warn out.txt || fail "$1: a warning"
-    count=$(nats --context CCM stream info KV_$1_STATUS -j | jq .config.num_replicas)
+    admin stream info KV_$1_STATUS -j; count=$(jq .config.num_replicas answer.txt)
     [ "$count" = $2 ] || fail "$1_STATUS has '$count' replicas, not $2"
 }
 publishes_with_replicas EARLY 3

@@ -10,7 +10,7 @@ context REST admin "$(urls 3 4 5)"; context FIRST admin n1:4221
 offer good; publishes --replicas 5
 is_far() { nats kv del ONE -f >/dev/null 2>&1; nats kv add ONE >/dev/null && nats stream info KV_ONE -j | jq -e '.cluster.leader == "n1"' >/dev/null; }
 within 60 is_far || fail "setup: the bucket is never on the first server"
-quietly nats kv put ONE word only
+admin kv put ONE word only
 ccm mesh publish FLEET --key fleet.key --context FIRST --wait 1h >roll-out.txt 2>&1 & publisher=$!
 within 60 grep -q unchanged roll-out.txt || fail "setup: $(cat roll-out.txt)"
 is_replicated OBJ_FLEET
