@@ -28,4 +28,6 @@ cp "$(command -v ccm)" /srv/disk/ccm; manifest /srv/disk/site.yaml <<<'- file: [
 commands=("$(quoted chroot | sed 's,DIR,/srv/disk,')")
 follow '/proc is not mounted'
 edited /srv/disk/etc/motd '-Old news' +New
-changed_only 'added /srv/disk/@(ccm|site.yaml)'
+# Without namespaces, /run is not a temporary mount.
+has_text /srv/disk/run/ccm.lock ''
+changed_only 'added /srv/disk/@(ccm|site.yaml|run/ccm.lock)'
