@@ -33,7 +33,7 @@ leads_all() {
 }
 moves_leader() {
     leader=$(curl -s 127.0.0.1:8221/jsz | jq -r .meta_cluster.leader | tr -d n)
-    [ "$(nats --context CCM stream info "$1" -j | jq -r .cluster.leader)" = "n$leader" ] && return
+    has_keeper "$1" && [ "$keeper" = "$leader" ] && return
     nats --context CCM stream cluster step-down "$1" --preferred "n$leader" >/dev/null 2>&1
     return 1
 }
