@@ -243,6 +243,15 @@ pub fn get(need: &str) -> bool {
         .or_insert_with(|| attempt(need))
 }
 
+/// Gets every package that a test may install on this machine, as far as that is possible.
+pub fn get_packages() {
+    for (need, source) in NEEDS {
+        if matches!(source, Package(_)) {
+            get(need);
+        }
+    }
+}
+
 fn attempt(need: &str) -> bool {
     let is_root = nix::unistd::geteuid().is_root();
     let outcome = match source(need) {

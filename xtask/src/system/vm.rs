@@ -8,6 +8,7 @@ use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
@@ -343,6 +344,9 @@ pub fn folder(machine: &Machine) -> Result<PathBuf> {
 
 /// Debian's kernel for a machine. It needs no module for an initramfs and a serial console.
 pub fn kernel(folder: &Path, machine: &Machine) -> Result<PathBuf> {
+    // Parts of `test --system` that run at the same time share the download.
+    static DOWNLOAD: Mutex<()> = Mutex::new(());
+    let _turn = DOWNLOAD.lock().unwrap_or_else(PoisonError::into_inner);
     let found = || {
         let entries = fs::read_dir(folder.join("out/boot"))
             .into_iter()

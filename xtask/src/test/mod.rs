@@ -6,6 +6,8 @@
 
 pub mod crates;
 
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -86,27 +88,39 @@ const SYSTEM: &[Part] = &[
 const REPLAY: &[&str] = &["root", "mounts", "overlay", "strace"];
 const ZIG: &str = "cargo-zigbuild";
 
-/// Runs the quick cases, after installing what the parts beside them need: the copies of the cases
+/// Runs the quick cases, after installing what the tests beside them need: the copies of the cases
 /// must not see this machine in the middle of an installation.
 fn quick_cases() -> Outcome {
-    for need in REPLAY {
-        needs::get(need);
-    }
     crates::get_needs()?;
     cases::run(read(&[])?)
 }
 
-/// Whether a part runs beside the later parts. The scenarios and the quick cases mostly wait. In the
-/// other tiers, `linear` suits best, since load does not change its counts.
-fn is_background(name: &str, flags: &Flags) -> bool {
-    if flags.slow || flags.system {
-        name == "linear"
-    } else {
-        ["scenarios", "cases"].contains(&name)
+/// Parts that run one after another. The lanes run at the same time, after the build.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Lane {
+    Main,
+    /// The scenarios of the quick tier, which mostly wait.
+    Scenarios,
+    /// The quick cases, which mostly wait too.
+    Cases,
+    /// Long parts whose results do not depend on the load: they count instructions, or only build.
+    Long,
+    /// The parts with static builds, which replace each other's binaries and mostly use one core.
+    Static,
+}
+
+fn lane((name, needs, _): &Part, flags: &Flags) -> Lane {
+    let is_quick = !flags.slow && !flags.system;
+    match *name {
+        "scenarios" if is_quick => Lane::Scenarios,
+        "cases" if is_quick => Lane::Cases,
+        "linear" | "packaging" | "lockouts" => Lane::Long,
+        _ if needs.contains(&ZIG) => Lane::Static,
+        _ => Lane::Main,
     }
 }
 
-/// The parts of the tiers that the flags name, in the order in which they start.
+/// The parts of the tiers that the flags name.
 fn parts(flags: &Flags) -> Vec<Part> {
     let mut parts = USUAL.to_vec();
     for (tier, is_wanted) in [(SLOW, flags.slow || flags.system), (SYSTEM, flags.system)] {
@@ -115,47 +129,85 @@ fn parts(flags: &Flags) -> Vec<Part> {
             parts.extend(tier);
         }
     }
-    parts.sort_by_key(|(name, ..)| (*name != "build", !is_background(name, flags)));
     parts
 }
 
+/// The name of a part, its verdict unless it has failed, and its time.
+type Row = (&'static str, Option<String>, Duration);
+
 pub fn run(flags: Flags) -> Outcome {
-    let began = Instant::now();
     let parts = parts(&flags);
     let parts = choose(&parts, |(name, ..)| name, &flags.only)?;
-    let (mut table, mut failed) = (String::new(), Vec::new());
-    let mut note = |name: &'static str, (verdict, time): (Result<String>, Duration)| {
-        let verdict = verdict.unwrap_or_else(|reason| {
-            eprintln!("{name}: {reason:#}");
-            failed.push(name);
-            "FAILED".to_owned()
-        });
-        table += &format!("\n{name:<14}{:>5} s  {verdict}", time.as_secs());
+    let progress = Progress {
+        began: Instant::now(),
+        started: AtomicUsize::new(0),
+        total: parts.len(),
     };
-    let mut beside = Vec::new();
-    for (number, &&(name, needs, run)) in (1..).zip(&parts) {
-        let (total, seconds) = (parts.len(), began.elapsed().as_secs());
-        println!("\n== {name} (part {number} of {total}, after {seconds} s)");
+    let (mut rows, mut lanes) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
+    for part @ &(name, needs, _) in parts {
+        // Before any lane starts: the copies of the cases must not see an installation under way.
         if !left_out::can_run(&format!("the whole part {name}"), needs) {
-            note(name, (Ok("left out".to_owned()), Duration::ZERO));
-        } else if is_background(name, &flags) {
-            beside.push((name, thread::spawn(move || timed(|| play(run)))));
+            progress.announce(name);
+            rows.push((name, Some("left out".to_owned()), Duration::ZERO));
+        } else if name == "build" {
+            rows.push(progress.row(part));
         } else {
-            note(name, timed(|| play(run)));
+            lanes.entry(lane(part, &flags)).or_default().push(part);
         }
     }
-    for (name, thread) in beside {
-        let result = thread.join();
-        note(name, result.map_err(|_| anyhow!("{name} has panicked"))?);
+    if flags.system && lanes.len() > 1 {
+        // Some tests of these parts have further needs.
+        needs::get_packages();
     }
-    println!("{table}\n{:<14}{:>5} s", "total", began.elapsed().as_secs());
-    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
-    Ok(())
+    thread::scope(|scope| -> Outcome {
+        let threads = Vec::from_iter(lanes.values().map(|parts| {
+            scope.spawn(|| Vec::from_iter(parts.iter().map(|part| progress.row(part))))
+        }));
+        for thread in threads {
+            rows.extend(thread.join().map_err(|_| anyhow!("a part has panicked"))?);
+        }
+        Ok(())
+    })?;
+    report(&rows, progress.began.elapsed())
 }
 
-fn timed<T>(task: impl FnOnce() -> T) -> (T, Duration) {
-    let began = Instant::now();
-    (task(), began.elapsed())
+/// What the lanes share.
+struct Progress {
+    began: Instant,
+    started: AtomicUsize,
+    total: usize,
+}
+
+impl Progress {
+    fn announce(&self, name: &str) {
+        let number = self.started.fetch_add(1, Relaxed) + 1;
+        let (total, seconds) = (self.total, self.began.elapsed().as_secs());
+        println!("\n== {name} (part {number} of {total}, after {seconds} s)");
+    }
+
+    /// Runs a part, and prints the reason of a failure at once.
+    fn row(&self, &(name, _, run): &Part) -> Row {
+        self.announce(name);
+        let began = Instant::now();
+        let verdict = play(run).inspect_err(|reason| eprintln!("{name} FAILED: {reason:#}"));
+        (name, verdict.ok(), began.elapsed())
+    }
+}
+
+/// Prints the table, and fails if a part has failed.
+fn report(rows: &[Row], total: Duration) -> Outcome {
+    let mut failed = Vec::new();
+    println!();
+    for (name, verdict, time) in rows {
+        let verdict = verdict.as_deref().unwrap_or_else(|| {
+            failed.push(*name);
+            "FAILED"
+        });
+        println!("{name:<14}{:>5} s  {verdict}", time.as_secs());
+    }
+    println!("{:<14}{:>5} s", "total", total.as_secs());
+    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
+    Ok(())
 }
 
 /// Runs a part, and says how much of it ran.
