@@ -122,10 +122,10 @@ const LATER: &[&str] = &[
     "== done",
 ];
 
-/// The memory of the MIPS boards, in MiB: one more than the least that boots. At that limit the
-/// kernel may run out of memory in one boot and not in the next.
-const ROUTER: &str = "37";
-const ROUTER_MINI: &str = "34";
+/// The memory of the MIPS boards, in MiB, with a margin of about 1 MiB. At the limit, the kernel
+/// runs out of memory before init in some boots.
+const ROUTER: &str = "38";
+const ROUTER_MINI: &str = "35";
 
 const CASES: &[Case] = &[
     Case {
