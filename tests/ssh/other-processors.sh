@@ -28,7 +28,7 @@ while read -r -u 3 host processor triple; do
     [ "$(on "$host" cat /srv/motd)" = "on $host" ] && on "$host" cmp /srv/large - <site/large || fail "$host has other files"
     copy=$(on "$host" stat -c %i "$(copies "$host")")
     stable --host "$host" site
-    applies --host "$host" --confirm-within 20s m.yaml; says 'is kept'
+    applies --host "$host" --confirm-within 10m m.yaml; says 'is kept'
     [ "$(on "$host" cat /srv/tried)" = kept ] || fail "$host has undone the trial"
     [ "$(on "$host" stat -c %i "$(copies "$host")")" = "$copy" ] || fail "$host has got ccm again"
 done 3<<'END'

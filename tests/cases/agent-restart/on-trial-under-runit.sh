@@ -2,6 +2,8 @@
 # Right: each is done once, the trial is not interrupted, and the new agent confirms it.
 # Tier: system
 . "$LIB/agent-service.sh"
+. "$LIB/timer.sh"
+hold_timers
 configure 'confirm_within: 15s'; under_runit
 restarts 'sv restart keeper'
 restarts 'sv t /etc/service/keeper'

@@ -2,6 +2,8 @@
 # Right: both runs are interrupted and undone.
 # Tier: system
 . "$LIB/agent-service.sh"
+. "$LIB/timer.sh"
+hold_timers
 configure 'confirm_within: 15s'; under_runit
 restarts 'sv restart keeper'
 stop_is_safe 'sv stop keeper' 'sv start keeper' 'sv restart keeper'

@@ -2,6 +2,8 @@
 # Right: both runs are interrupted and undone, and get another trial.
 # Tier: system
 . "$LIB/agent-service.sh"
+. "$LIB/timer.sh"
+hold_timers
 boot_systemd; configure 'confirm_within: 9s'; under_systemd process
 restarts 'systemctl restart keeper'
 stop_is_safe 'systemctl stop keeper' 'systemctl start keeper' 'systemctl restart keeper'

@@ -2,6 +2,7 @@
 # Right: passwords work until a good key replaces them, and sshd is reloaded only for a change.
 # Tier: system
 need sshd ssh ssh-keygen useradd chpasswd
+. "$LIB/timer.sh"
 . "$LIB/example-roles.sh"
 ssh-keygen -A >/dev/null; ssh-keygen -q -t ed25519 -N '' -f key
 for name in ops guest; do useradd -m $name; echo "$name:tulip" | chpasswd; done
@@ -40,6 +41,8 @@ is_denied by_key ops && login ops -i new -o BatchMode=yes || fail "the wrong key
 site ssh "{ssh_key: '$(cat key.pub)', ssh_root_login: false}"; applies
 within 5 by_key root || fail "the only account with the key is locked out: $(cat ssh.txt)"
 
+hold_timers
 site ssh "{ssh_key: '$(cat key.pub)', ssh_forwarding: true}"; applies --confirm-within 2s m.yaml
 has 'allowtcpforwarding yes'
+release_timers
 within 20 sh -c 'sshd -T | grep -qx "allowtcpforwarding no"' || fail "the trial is not undone"

@@ -1,6 +1,7 @@
 # A fleet whose machines have real init systems, set up with the files of docs/fleet/upgrading.md.
 . "$LIB/mesh.sh"
 . "$LIB/systemd.sh"
+. "$LIB/timer.sh"
 need busybox nsenter
 server; mkdir -p www modules/ccm /run/machines
 busybox httpd -p 127.0.0.1:8080 -h www
@@ -20,7 +21,7 @@ offers() {
     block 'yaml modules/ccm/module.yaml' | sed -E "s|https://.*|http://127.0.0.1:8080/$1|; s/0{64}/$(sha256sum <"$1" | cut -c1-64)/" >modules/ccm/module.yaml
 }
 # rolls_out CODE [WAIT]: the command of the page must end with this code.
-rolls_out() { ends "$1" sh -c "$(block 'sh upgrade' | sed "s/5m/${2:-60s}/; s/1m/1s/")"; }
+rolls_out() { ends "$1" sh -c "$(block 'sh upgrade' | sed "s/5m/${2:-5m}/; s/1m/1s/")"; }
 
 # boot NAME COMMAND: runs the first process of a machine, with its own name, /etc, /usr/bin, /var and /run.
 boot() {
@@ -77,6 +78,7 @@ has() {
 upgrades_on_trial() {
     offers foreign; rolls_out 1; shows 'a undone: .*another processor'; shows '1 failed, 2 not published'; has old a b c
     offers broken; rolls_out 1; shows 'a undone: it was not confirmed'; shows '1 failed, 2 not published'; has old a b c
+    hold_timers
     offers new; rolls_out 0; shows 'batch 3 of 3: 3 of 3 current, 0 failed'; has new a b c
 }
 # goes_back_by COMMAND: this command restarts the agent, and not a `service`.

@@ -1,5 +1,8 @@
 # Targets for --host, each with a real sshd.
 
+# The time of a trial that must run out. ccm gives each login a quarter of that time, and at most 10 seconds.
+SHORT_TRIAL=40s
+
 # target NAME PORT [LINE OF sshd_config...]: a machine that `ssh NAME` reaches. It has its own name, /srv, /tmp and /run,
 # no ccm, no sftp, and of all programs only a few of BusyBox in its PATH. $SETUP runs on it first.
 # /opt/log/NAME has a line for each login, and the commands that came with it.

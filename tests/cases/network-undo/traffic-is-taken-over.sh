@@ -4,7 +4,7 @@
 . "$LIB/trial.sh"
 operator && address
 returns_from() { on_trial "$1"; cut_off || fail "setup: '$1' locks nobody out"; ends 0 ccm undo; reachable || fail "locked out by '$1'"; }
-sleep 50 | nsenter --net=/run/netns/operator busybox nc 192.0.2.2 22 &
+sleep 9999 | nsenter --net=/run/netns/operator busybox nc 192.0.2.2 22 &
 within 5 sh -c 'ss -Htn state established | grep -q 203.0.113.5' || fail "setup: no connection"
 returns_from 'ip link add docker0 up type bridge; ip address add 203.0.113.1/24 dev docker0'
 ip route del default && ip route add default via 192.0.2.1 metric 9

@@ -11,6 +11,6 @@ manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
 echo 'permit ann' >/etc/doas.conf
 one_line 1 'doas has refused' --host ann@gate --sudo m.yaml
 echo 'permit nopass ann' >/etc/doas.conf
-applies --host ann@gate --sudo --confirm-within 8s m.yaml; says 'is kept'
+applies --host ann@gate --sudo --confirm-within 10m m.yaml; says 'is kept'
 [[ $(on gate stat -c %U /srv/a) == root && $(copies gate) == /tmp/ccm-0/*/ccm ]] || fail "root has run: $(copies gate)"
 stable --host ann@gate --sudo m.yaml

@@ -13,7 +13,7 @@ printf '[sshd]\nignoreself = false\nbackend = polling\n' >/etc/fail2ban/jail.loc
 ends 0 fail2ban-server start
 manifest <<<'- user: [root: {groups: [adm], only_groups: true}]'
 for ssh in ssh ./via; do
-    refuses 4 'was undone' --host guarded --ssh $ssh --confirm-within 18s m.yaml
+    refuses 4 'was undone' --host guarded --ssh $ssh --confirm-within $SHORT_TRIAL m.yaml
     ends 0 ssh guarded test 1
 done
 ends 0 fail2ban-client status sshd

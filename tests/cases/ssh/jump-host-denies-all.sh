@@ -13,11 +13,11 @@ manifest <<<'- exec: [wait: {command: "/bin/sh -c \"echo >>/opt/begun; until tes
 denials() { grep -c 'not allowed because' /opt/log/jump; }
 have_begun() { [ "$(wc -l </opt/begun)" = 6 ]; }
 touch /opt/begun
-ccm apply --host=ap{1..6} --confirm-within 16s m.yaml >out.txt 2>&1 &
+ccm apply --host=ap{1..6} --confirm-within $SHORT_TRIAL m.yaml >out.txt 2>&1 &
 within 40 have_begun || fail "no runs: $(tail -1 out.txt)"
 usermod -G adm root; touch /opt/go
 within 20 grep -q 'not allowed because' /opt/log/jump || fail "setup: no login was denied"
-sleep 10; usermod -aG operators root
+sleep 25; usermod -aG operators root
 exits 4 wait $! && [ "$(grep -c ' undone$' out.txt)" = 6 ] || fail "$(tail -7 out.txt)"
 [ "$(denials)" = 1 ] || fail "$(denials) denials during the trials"
 

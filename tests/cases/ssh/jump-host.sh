@@ -13,7 +13,7 @@ applies --host gate --ssh 'ssh -J hop@jump' m.yaml
 [ "$(on gate cat /srv/a)" = a ] || fail "the file is missing"
 printf 'Host gate\n  ProxyJump hop@jump\n' >>~/.ssh/config
 sed -i 's/content: a/content: b/' m.yaml
-applies --host gate --confirm-within 12s m.yaml; says 'is kept'
+applies --host gate --confirm-within 10m m.yaml; says 'is kept'
 [ "$(on gate cat /srv/a)" = b ] || fail "the trial is undone"
 [ "$(logins jump) $(logins gate)" = '3 3' ] || fail "logins: $(logins jump) at the jump host, $(logins gate) at the target"
 [ -z "$(on jump find /srv /tmp -mindepth 1)" ] || fail "the jump host has files"

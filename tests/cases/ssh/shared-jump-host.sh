@@ -20,6 +20,6 @@ END
 share_connections; ssh gate test 1; wrapper -F ~/.ssh/config
 manifest <<<"- file: [/root/.ssh/authorized_keys: {ensure: present, mode: '0600', content: 'from=\"127.0.0.1\" $(cat ~/.ssh/id_ed25519.pub)'}]"
 for way in jump.lan command.lan 'hops.lan --ssh ./via'; do
-    refuses 4 'was undone' --host $way --confirm-within 6s m.yaml; says 'Permission denied'
+    refuses 4 'was undone' --host $way --confirm-within $SHORT_TRIAL m.yaml; says 'Permission denied'
     ssh -S none -o BatchMode=yes gate test 1 || fail "locked out through $way"
 done

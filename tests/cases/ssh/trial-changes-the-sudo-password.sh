@@ -9,5 +9,5 @@ install -D -o ann ~/.ssh/id_ed25519.pub ~ann/.ssh/authorized_keys; ln -s /usr/bi
 printf 'Defaults secure_path=/opt/box\nann ALL=(ALL) ALL\n' >/etc/sudoers
 manifest <<<"- user: [ann: {password: '*'}]"
 typing() { { within 20 grep -qs 'Password for' tty.txt; echo 0pen-sesame; } | COLUMNS=300 script -qefc "$*" tty.txt; }
-ends 4 typing ccm apply --host ann@gate --sudo --confirm-within 15s m.yaml; says 'was undone'; says 'sudo has refused the password'
+ends 4 typing ccm apply --host ann@gate --sudo --confirm-within $SHORT_TRIAL m.yaml; says 'was undone'; says 'sudo has refused the password'
 [ "$(logins gate)" = 3 ] || fail "$(logins gate) logins"

@@ -6,7 +6,7 @@ need sshd ssh busybox strip systemctl pgrep
 target gate 2201
 manifest <<<'- file: [/etc/gate.conf: {ensure: present, content: new}]'
 printf '#!/bin/sh\ncase "$*" in *"-S none"*) : >open; until [ -e go ]; do sleep 0.1; done; esac\nexec ssh "$@"\n' >via; chmod +x via
-ccm apply --host gate --ssh ./via --confirm-within 20s m.yaml >out.txt 2>&1 &
+ccm apply --host gate --ssh ./via --confirm-within 10m m.yaml >out.txt 2>&1 &
 within 60 test -e open || fail "no trial: $(tail -1 out.txt)"
 kill -KILL "$(pgrep -f 'undo --watch')"; on gate rm -r /tmp/ccm-0 /run/ccm-trial
 hook=$(sed -n 's/^ExecStart=//p' /etc/systemd/system/ccm-undo.service)

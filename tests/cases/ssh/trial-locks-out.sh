@@ -7,5 +7,5 @@ need sshd ssh busybox strip
 need systemctl
 target gate 2201; share_connections; ssh gate test 1
 manifest <<<'- file: [/root/.ssh/authorized_keys: {ensure: present, mode: "0600", content: "# nobody\n"}]'
-refuses 4 undone --host gate --confirm-within 6s m.yaml
+refuses 4 undone --host gate --confirm-within $SHORT_TRIAL m.yaml
 within 10 ssh -S none -o BatchMode=yes gate test 1 2>/dev/null || fail "still locked out"

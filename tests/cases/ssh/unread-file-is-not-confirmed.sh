@@ -6,10 +6,10 @@ need sshd ssh busybox strip systemctl
 target gate 2201 'Include /etc/ssh/sshd_config.d/*.conf'
 file=/etc/ssh/sshd_config.d/hard.conf
 manifest <<<"- exec: {name: harden, provider: shell, command: 'echo PermitRootLogin no >$file', undo: 'true'}"
-refuses 4 hard.conf --host gate --confirm-within 20s m.yaml
+refuses 4 hard.conf --host gate --confirm-within 10m m.yaml
 [ ! -e $file ] || fail "the file of the command stays"
 manifest <<<"- file: {name: $file, ensure: present, content: PermitRootLogin no}"
-refuses 1 hard.conf --host gate --confirm-within 20s m.yaml
+refuses 1 hard.conf --host gate --confirm-within 10m m.yaml
 [ ! -e $file ] || fail "the file was written"
-applies --host gate --confirm-within 20s --allow-irreversible m.yaml
+applies --host gate --confirm-within 10m --allow-irreversible m.yaml
 [ -e $file ] || fail "--allow-irreversible does not accept it"

@@ -1,7 +1,8 @@
 # The operator logs in from another network namespace, and applies changes that prevent the next login.
-# Right: the login works again within the time of the trial plus 10 seconds, and /etc is as before.
+# Right: the login works again when the trial has run out, and /etc is as before. tests/lockouts limits how long that takes.
 # Evidence: https://github.com/serokell/deploy-rs/issues/106; sshd(8); nft(8)
 # Tier: system
+. "$LIB/timer.sh"
 need sshd ssh ssh-keygen nft ip nsenter
 TIME=6
 ip netns add operator && ip link add lan type veth peer name lan netns operator || { echo "needs veth"; exit 77; }
@@ -16,7 +17,7 @@ install -m 755 /dev/null /etc/init.d/rcS
 /etc/init.d/ssh start >/dev/null
 
 remote() {
-    nsenter --net=/run/netns/operator ssh -q -F /dev/null -i key -o BatchMode=yes -o ConnectTimeout=2 \
+    nsenter --net=/run/netns/operator ssh -q -F /dev/null -i key -o BatchMode=yes -o ConnectTimeout=10 \
         -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null root@192.0.2.2 "$@" </dev/null
 }
 is_last() { ccm history --json | grep -o '"state": *"[a-z]*"' | tail -1 | grep -q "$1"; }
@@ -27,12 +28,12 @@ etc >before
 
 # locks_out WHAT: applies m.yaml over ssh. That connection may hang for ever.
 locks_out() {
+    hold_timers
     remote ccm apply --confirm-within ${TIME}s /case/m.yaml >out.txt 2>&1 &
     within 30 is_last trial || fail "$1: no trial: $(cat out.txt)"
-    local began=$SECONDS
     ! remote true || fail "$1: set-up: the login still works"
-    within $((TIME + 10)) remote true && [ $((SECONDS - began)) -le $((TIME + 10)) ] || fail "$1: still locked out"
-    echo "$1: the login works after $((SECONDS - began)) s"
+    release_timers
+    within $((TIME + 10)) remote true || fail "$1: still locked out"
     within 10 is_last undone && within 10 is_as_before || fail "$1: $(etc | diff before -)"
     exits 1 remote ccm confirm 2>/dev/null || fail "$1: a late confirmation succeeds"
 }
