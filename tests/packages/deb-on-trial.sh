@@ -1,6 +1,7 @@
 # Revisions of an agent with `confirm_within` name versions of its own package: one for another processor, then a good one.
 # Right: the first is undone, and the next run installs the earlier version. The second is confirmed by the new agent.
 . "$DATA/lib.sh"
+. "$LIB/timer.sh"
 need busybox
 empty_apt
 boot_systemd
@@ -22,5 +23,6 @@ says 'State: undone' && says 'does not start' || fail "$(cat status.txt)"
 ./old agent run >/dev/null 2>&1
 within 30 is_current && installed ccm "$(version old)" || fail "the earlier version is not back: $(cat status.txt)"
 within 20 says 'State: undone' || fail "$(cat status.txt)"
+hold_timers
 wants "$(version new)"; ./old agent run >/dev/null 2>&1
 within 60 says 'State: good' && is_current && installed ccm "$(version new)" || fail "$(cat status.txt)"

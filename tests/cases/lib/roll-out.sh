@@ -91,5 +91,5 @@ goes_back_by() {
 upgrades_without_trial() {
     offers new; rolls_out 0; shows 'batch 3 of 3: 3 of 3 current, 0 failed'; has new a b c
     offers broken; rolls_out 1 15s; shows 'a pending when the wait timed out'; shows '1 failed, 2 not published'; has new b c
-    on a cmp -s /case/broken /usr/bin/ccm || fail "set-up: a has not got the file"
+    within 15 on a cmp -s /case/broken /usr/bin/ccm || fail "set-up: a has not got the file"
 }

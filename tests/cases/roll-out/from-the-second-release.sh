@@ -10,6 +10,7 @@ first_offer() { offers "$1"; sed -i '/validate:/,$d' modules/ccm/module.yaml; bl
 no_timer() { local units; units=$(on a systemctl list-units --no-legend --state=active,activating 'run-*') && [ -z "$units" ]; }
 restarted() { within 20 no_timer || fail "the restart of a does not end"; }
 first_offer broken; rolls_out 1; shows 'a undone: '; restarted; has old a b
+hold_timers
 first_offer new; ends 0 ccm mesh publish FLEET --key fleet.key --only a --wait 5m
 restarted; has new a; has old b
 ends 0 ccm mesh status FLEET; shows '^a +current .*[0-9]s$'; shows '^b +current .*\(ccm 0.2.0'

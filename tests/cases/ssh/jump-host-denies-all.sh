@@ -17,7 +17,8 @@ ccm apply --host=ap{1..6} --confirm-within $SHORT_TRIAL m.yaml >out.txt 2>&1 &
 within 40 have_begun || fail "no runs: $(tail -1 out.txt)"
 usermod -G adm root; touch /opt/go
 within 20 grep -q 'not allowed because' /opt/log/jump || fail "setup: no login was denied"
-sleep 25; usermod -aG operators root
+# No event shows that ccm holds its logins back. It tries again when the trials have run out.
+sleep $((${SHORT_TRIAL%s} * 5 / 8)); usermod -aG operators root
 exits 4 wait $! && [ "$(grep -c ' undone$' out.txt)" = 6 ] || fail "$(tail -7 out.txt)"
 [ "$(denials)" = 1 ] || fail "$(denials) denials during the trials"
 

@@ -5,8 +5,8 @@
 . "$LIB/ssh.sh"
 need systemctl strip
 strip -o sent /usr/local/bin/ccm
-imitate slow /var/lib/ccm $(($(stat -c %s sent) / 30))
+imitate slow /var/lib/ccm $(($(stat -c %s sent) / (${SHORT_TRIAL%s} + 10)))
 target gate 2201
 manifest <<<'- file: [/etc/gate.conf: {ensure: present, content: new}]'
-applies --host gate --confirm-within 20s m.yaml
+applies --host gate --confirm-within $SHORT_TRIAL m.yaml
 says 'is kept'; has_text /etc/gate.conf new

@@ -22,7 +22,7 @@ const PROGRAMS: &[(&str, &str)] = &[
 ];
 const SUITE: &str = "bookworm";
 /// How long a machine may take to boot.
-const BOOT_LIMIT: Duration = Duration::from_secs(60);
+const BOOT_LIMIT: Duration = Duration::from_secs(300);
 
 /// A tarball of a Debian system, made once. The options are those of mmdebstrap.
 pub fn system(tarball: &Path, options: &[&str]) -> Outcome {

@@ -2,7 +2,8 @@
 //!
 //! Every part runs, also after another has failed. What this machine cannot run is listed at the
 //! end. A part also fails if it changes the files of this machine's own ccm. To add a part, add a
-//! row to [`USUAL`], [`SLOW`] or [`SYSTEM`].
+//! row to [`USUAL`], [`SLOW`] or [`SYSTEM`]. A part with a static build must need [`ZIG`], which
+//! chooses its [`Lane`].
 
 pub mod crates;
 
@@ -103,7 +104,8 @@ enum Lane {
     Scenarios,
     /// The quick cases, which mostly wait too.
     Cases,
-    /// Long parts whose results do not depend on the load: they count instructions, or only build.
+    /// Long parts that count instructions or only build. `linear` has a low priority, so the other
+    /// parts start late, and use the cores that the main lane has left.
     Long,
     /// The parts with static builds, which replace each other's binaries and mostly use one core.
     Static,

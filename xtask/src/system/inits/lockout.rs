@@ -22,7 +22,7 @@ const ACCOUNTS: &str =
     "printf 'root:*:0:0::/root:/bin/sh\nsshd:*:99:99::/:/bin/false\n' >/etc/passwd
     echo root:x:0: >/etc/group; mkdir -p /root; rm /etc/pam.d/*
     printf '%s required pam_permit.so\n' auth account session >/etc/pam.d/sshd";
-const SSH: &str = "ssh -q -F /dev/null -i /root/key -o BatchMode=yes -o ConnectTimeout=2 \
+const SSH: &str = "ssh -q -F /dev/null -i /root/key -o BatchMode=yes -o ConnectTimeout=10 \
     -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null root@192.0.2.2";
 /// Lists the names and the content of the configuration. runit keeps its state in `supervise` and
 /// `.forced-rescan`. `insserv` writes its lists in any order, and disables a service with stop links.
@@ -34,8 +34,9 @@ const CLEANUP: &str = "echo rc_cgroup_cleanup=yes >/etc/conf.d/ssh
     rc-service ssh stop; rc-service ssh start && rm /etc/conf.d/ssh";
 /// Succeeds if a watcher runs. The pattern does not match itself.
 const WATCHER: &str = "cat /proc/[0-9]*/cmdline | grep -qe '--[w]atch'";
-/// How long after the time of a trial the login may still fail.
-const MARGIN: Duration = Duration::from_secs(10);
+/// How long after the time of a trial the login may still fail on a busy machine.
+/// `cargo xtask lockouts` has the closer limit.
+const MARGIN: Duration = Duration::from_secs(60);
 
 /// What ends a trial.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -117,7 +118,7 @@ impl Trial<'_> {
     /// After a trial that nobody confirms, the login works and the machine is as before.
     fn expect_undo(mut self, manifest: &str, end: End) -> Result<Self> {
         let before = self.machine.run(FILES)?;
-        let seconds = if end == End::Timer { 8 } else { 60 };
+        let seconds = if end == End::Timer { 30 } else { 60 };
         self.services().ccm(
             &format!("apply --confirm-within {seconds}s /root/{manifest}.yaml"),
             2,

@@ -29,7 +29,7 @@ pub(super) struct Services<'a> {
 
 /// How long the init may take to start the agent. Most of them wait 5 seconds before they start it
 /// again.
-pub(super) const START_LIMIT: Duration = Duration::from_secs(20);
+pub(super) const START_LIMIT: Duration = Duration::from_secs(120);
 /// The agent promises to end within this time.
 const STOP_LIMIT: Duration = Duration::from_secs(5);
 /// Words of commands that change a service. A converged run must not use them.

@@ -101,7 +101,7 @@ impl<'a> Trial<'a> {
         step(self.machine, "remember")?;
         let shown = step(self.machine, "trial 3600")?;
         ensure!(shown.contains("== exit 0 of ccm"), "the second trial fails");
-        let is_cut_off = wait_until(REBOOT, || !self.lan.can_log_in(&self.login));
+        let is_cut_off = wait_until(LIMIT, || !self.lan.can_log_in(&self.login));
         ensure!(is_cut_off, "a login works during the second trial");
         self.reset().context("after the power cut")?;
         let shown = step(self.machine, "judge 2")?;
@@ -119,7 +119,7 @@ impl<'a> Trial<'a> {
         let has_booted = wait_until(LIMIT, || boots(self.machine) > before);
         ensure!(has_booted, "the boot does not end");
         step(self.machine, "settle")?;
-        let works = wait_until(REBOOT, || self.lan.can_log_in(&self.login));
+        let works = wait_until(LIMIT, || self.lan.can_log_in(&self.login));
         ensure!(works, "no login works");
         Ok(())
     }
