@@ -21,4 +21,4 @@ starts "400 seconds later"; kill -9 $!
 
 hang /etc/rc.d/S95done boot
 echo '1.00 0.00' >uptime
-ends 0 timeout $((50 + PATIENCE)) ccm apply m.yaml
+ends 0 timeout 50 ccm apply m.yaml

@@ -10,7 +10,7 @@ start='/usr/sbin/sshd -o ListenAddress=127.0.0.1 -o SetEnv=PATH=/opt/box'
 mkdir -p /run/sshd; $start
 printf 'Host guarded\n  HostName 127.0.0.1\n  HostKeyAlias target\n' >>~/.ssh/config
 manifest <<<"- exec: [stop: {command: \"/bin/sh -c 'kill \$(cat /run/sshd.pid)'\", undo: $start}]"
-refuses 4 'was undone' --host guarded --confirm-within $SHORT_TRIAL m.yaml
+refuses 4 'was undone' --host guarded --confirm-within 30s m.yaml
 ends 0 ssh guarded test 1
 rejected() { iptables -nvxL ufw-user-limit | awk '/REJECT/ { print $1 }'; }
 [ "$(rejected)" = 0 ] || fail "ufw has rejected $(rejected) connections"
