@@ -122,7 +122,7 @@ const LATER: &[&str] = &[
     "== done",
 ];
 
-/// The memory of the MIPS boards, in MiB, with a margin of about 1 MiB. At the limit, the kernel
+/// The memory of the MIPS boards, in MiB, with a margin of 1 to 2 MiB. At the limit, the kernel
 /// runs out of memory before init in some boots.
 const ROUTER: &str = "38";
 const ROUTER_MINI: &str = "35";
