@@ -158,7 +158,7 @@ pub fn run(flags: Flags) -> Outcome {
         }
     }
     if flags.system && lanes.len() > 1 {
-        // Some tests of these parts have further needs.
+        // A single test may need a package that its part does not list.
         needs::get_packages();
     }
     thread::scope(|scope| -> Outcome {
