@@ -4,6 +4,7 @@ use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::next_boot;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents};
 
@@ -45,6 +46,9 @@ pub(super) fn make(
     let mut taken = resource.run_step(step, &mut *stage.host)?;
     let (tunnel, host) = (change.tunnel.take(), &mut *stage.host);
     for text in mesh::finish(resource, tunnel, run.mode.noop, &mut taken, deltas, host)? {
+        change.warn(&text);
+    }
+    if let Some(text) = next_boot::lost_write(resource, &known, host) {
         change.warn(&text);
     }
     if taken.would.is_none() {

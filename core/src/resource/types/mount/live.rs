@@ -9,6 +9,7 @@ use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Special};
 use crate::resource::Known;
 use crate::resource::system::fstab::MOUNTS;
+use crate::resource::system::next_boot::VOLATILE;
 use crate::resource::system::optional::{leads_somewhere, target_optional};
 use crate::resource::system::{command, real_path};
 use crate::text::lines;
@@ -26,8 +27,7 @@ pub(super) const FLAGS: [(&str, &str); 4] = [
 /// Whether the system is offline and `path` is under a directory, such as `/run`, whose contents
 /// are replaced at boot.
 pub(super) fn is_volatile(path: &str, host: &dyn Host) -> bool {
-    let tops = ["/dev/", "/proc/", "/run/", "/sys/"];
-    host.is_offline() && tops.iter().any(|top| path.starts_with(top))
+    host.is_offline() && VOLATILE.iter().any(|top| path.starts_with(top))
 }
 
 /// The last mount at `path`, which hides any earlier ones.

@@ -1,0 +1,37 @@
+# The resolv.conf of Buildroot is a link into /run, and the /var of OpenWrt is a link to /tmp.
+# Right: a resource that writes through such a link gets a plain warning, since nothing reaches the disk.
+# No warning is given for a path that names the temporary directory, for the link itself, or for a removal.
+# Evidence: system/skeleton of Buildroot, package/base-files of OpenWrt
+need busybox
+rm -f /etc/resolv.conf && echo 'nameserver 127.0.0.2' >/etc/resolv.conf
+busybox_system disk
+mkdir -p disk/{run,tmp,var} tree && echo a >tree/a && tar -czf tree.tar.gz tree
+ln -s ../run disk/var/run && ln -s ../tmp disk/var/log
+run() { echo "ccm: {strict: true, resources: [$1]}" >m.yaml; applies --root disk "${@:2}" m.yaml; }
+is_quiet() { run "$1"; ! grep 'a symlink leads' out.txt || fail "a warning for $1"; }
+warns() { run "${@:2}"; [ "$(grep -c "a symlink leads into $1," out.txt)" = 1 ] || fail "$2: $(cat out.txt)"; }
+
+is_quiet 'link: [/etc/resolv.conf: {target: ../run/resolv.conf}]'
+is_quiet 'file: [/run/note: {ensure: present, content: a}, /var/run/old: {ensure: absent}]'
+is_quiet 'file: [/var/log/note: {ensure: present, content: a}]'
+grep -qx a disk/tmp/note || fail "the file is not on the disk"
+
+warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.3}]'
+warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.3}]' --noop
+# The link leads to a copy of the running machine's file, which has this line already.
+warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.2}]'
+warns /run 'file: [/etc/resolv.conf: {ensure: present, content: a, follow: true}]'
+warns /run 'file: [/var/run/app: {ensure: directory, source: tree, recurse: true}]'
+warns /run 'link: [/var/run/users: {target: /etc/passwd}]'
+warns /run 'scaffold: [/var/run/app: {ensure: present, source: tree}]'
+is_quiet 'file: [/etc/resolv.conf: {ensure: present, content: a}]'
+[ ! -L disk/etc/resolv.conf ] && grep -qx a disk/etc/resolv.conf || fail "the link was not replaced"
+
+rm -r disk/var && ln -s tmp disk/var
+is_quiet 'archive: [/tmp/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /opt}]'
+warns /tmp 'archive: [/tmp/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /var}]'
+warns /tmp 'file: [/var/note: {ensure: present, content: a}]'
+
+manifest <<<'- file: [/var/run/note: {ensure: present, content: a}]'
+applies m.yaml
+! grep 'a symlink leads' out.txt || fail "a warning on a running machine"
