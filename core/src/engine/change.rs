@@ -4,8 +4,8 @@ use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::system::next_boot;
 use crate::resource::system::tunnel::Tunnel;
+use crate::resource::system::volatile;
 use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents};
 
 /// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
@@ -48,7 +48,10 @@ pub(super) fn make(
     for text in mesh::finish(resource, tunnel, run.mode.noop, &mut taken, deltas, host)? {
         change.warn(&text);
     }
-    if let Some(text) = next_boot::lost_write(resource, &known, host) {
+    // A dry run still sees a symlink that an earlier resource would remove.
+    if !run.mode.noop
+        && let Some(text) = volatile::lost_write(resource, &known, host)
+    {
         change.warn(&text);
     }
     if taken.would.is_none() {

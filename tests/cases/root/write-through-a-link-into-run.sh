@@ -8,18 +8,29 @@ busybox_system disk
 mkdir -p disk/{run,tmp,var} tree && echo a >tree/a && tar -czf tree.tar.gz tree
 ln -s ../run disk/var/run && ln -s ../tmp disk/var/log
 run() { echo "ccm: {strict: true, resources: [$1]}" >m.yaml; applies --root disk "${@:2}" m.yaml; }
-is_quiet() { run "$1"; ! grep 'a symlink leads' out.txt || fail "a warning for $1"; }
+is_quiet() { run "$@"; ! grep 'a symlink leads' out.txt || fail "a warning for $1"; }
 warns() { run "${@:2}"; [ "$(grep -c "a symlink leads into $1," out.txt)" = 1 ] || fail "$2: $(cat out.txt)"; }
 
 is_quiet 'link: [/etc/resolv.conf: {target: ../run/resolv.conf}]'
 is_quiet 'file: [/run/note: {ensure: present, content: a}, /var/run/old: {ensure: absent}]'
+is_quiet 'file: [/var/run: {ensure: directory}]'
+is_quiet 'user: [pump: {home: /var/run/pump}]'
+is_quiet 'mount: [/var/run/pump: {device: tmpfs, fstype: tmpfs}]'
+is_quiet 'archive: [/var/run/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /srv}]'
+is_quiet 'link: [/etc/resolv.conf: {ensure: absent}], line: [/etc/resolv.conf: {line: a, create: true}]' --noop
+echo '#tmpfs /tmp tmpfs mode=1777 0 0' >disk/etc/fstab
 is_quiet 'file: [/var/log/note: {ensure: present, content: a}]'
 grep -qx a disk/tmp/note || fail "the file is not on the disk"
 
+sed -i 's/^#//' disk/etc/fstab
+warns /tmp 'file: [/var/log/note: {ensure: present, content: b}]'
+rm disk/etc/fstab && ln -s /run/hostname disk/etc/hostname
+warns /run 'hostname: [cellar: {}]'
 warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.3}]'
-warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.3}]' --noop
 # The link leads to a copy of the running machine's file, which has this line already.
 warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.2}]'
+warns /run 'line: [/etc/resolv.conf: {line: nameserver 127.0.0.2, ensure: absent}]'
+warns /run 'file: [/etc/resolv.conf: {ensure: present, content: "nameserver 127.0.0.2\n"}]'
 warns /run 'file: [/etc/resolv.conf: {ensure: present, content: a, follow: true}]'
 warns /run 'file: [/var/run/app: {ensure: directory, source: tree, recurse: true}]'
 warns /run 'link: [/var/run/users: {target: /etc/passwd}]'
@@ -30,6 +41,8 @@ is_quiet 'file: [/etc/resolv.conf: {ensure: present, content: a}]'
 rm -r disk/var && ln -s tmp disk/var
 is_quiet 'archive: [/tmp/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /opt}]'
 warns /tmp 'archive: [/tmp/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /var}]'
+key='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ1mRQBBl2kCnT0cOwYVXbMwNsJv3w2b0Jc0K9uJp0aa'
+warns /tmp "user: [ann: {home: /var/ann, authorized_keys: [$key]}]"
 warns /tmp 'file: [/var/note: {ensure: present, content: a}]'
 
 manifest <<<'- file: [/var/run/note: {ensure: present, content: a}]'

@@ -28,7 +28,7 @@
 //!   files with one entry on each line
 //! - `accounts`, `crontabs`, `fstab`, `inittab`, `sysupgrade` and `uci` each know one kind of file
 //! - `layout` says where each kind of system reads its settings at boot; `next_boot` prepares an
-//!   offline system for that boot
+//!   offline system for that boot; `volatile` finds the writes that the boot discards
 //! - `settings` names the settings that several types can change, so that conflicts are found
 //!
 //! The running machine:
@@ -72,4 +72,5 @@ pub(crate) mod text_file;
 pub(crate) mod tunnel;
 pub(crate) mod uci;
 pub(crate) mod validate;
+pub(crate) mod volatile;
 pub mod words;
