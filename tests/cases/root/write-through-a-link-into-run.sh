@@ -14,7 +14,7 @@ warns() { run "${@:2}"; [ "$(grep -c "a symlink leads into $1," out.txt)" = 1 ] 
 is_quiet 'link: [/etc/resolv.conf: {target: ../run/resolv.conf}]'
 is_quiet 'file: [/run/note: {ensure: present, content: a}, /var/run/old: {ensure: absent}]'
 is_quiet 'file: [/var/run: {ensure: directory}]'
-is_quiet 'user: [pump: {home: /var/run/pump}]'
+is_quiet 'user: [pump: {home: /var/run/pump, only_keys: true, authorized_keys: []}]'
 is_quiet 'mount: [/var/run/pump: {device: tmpfs, fstype: tmpfs}]'
 is_quiet 'archive: [/var/run/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /srv}]'
 is_quiet 'link: [/etc/resolv.conf: {ensure: absent}], line: [/etc/resolv.conf: {line: a, create: true}]' --noop
@@ -42,7 +42,8 @@ rm -r disk/var && ln -s tmp disk/var
 is_quiet 'archive: [/tmp/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /opt}]'
 warns /tmp 'archive: [/tmp/tree.tar.gz: {ensure: present, url: tree.tar.gz, extract_parent: /var}]'
 key='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ1mRQBBl2kCnT0cOwYVXbMwNsJv3w2b0Jc0K9uJp0aa'
-warns /tmp "user: [ann: {home: /var/ann, authorized_keys: [$key]}]"
+warns /tmp "user: [ann: {home: /var/run/ann, authorized_keys: [$key]}]"
+warns /tmp 'user: [bob: {home: /var/bob}]'
 warns /tmp 'file: [/var/note: {ensure: present, content: a}]'
 
 manifest <<<'- file: [/var/run/note: {ensure: present, content: a}]'

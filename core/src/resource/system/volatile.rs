@@ -44,7 +44,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // An unpacked archive need not stay, and a daemon's home is often in `/var/run`.
         let may_vanish = match extent {
             Extent::File => unpacks,
-            Extent::Directory => kind == "user",
+            Extent::Directory => kind == "user" && path.starts_with("/var/run/"),
             _ => extent == Extent::Foreign,
         };
         if may_vanish || top_of(path).is_some() {
@@ -57,7 +57,9 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
             || listed.get(&target).is_some()
             || (kind == "file" && extent == Extent::File && path == &*common.name);
         let top = top_of(&target).filter(|_| is_followed);
-        top.or_else(|| top_of(&real(&path::parent(path), host)))
+        let top = top.or_else(|| top_of(&real(&path::parent(path), host)));
+        // A resource also lists paths that it has not needed to write.
+        top.filter(|_| matches!(host.stat(path), Ok(Some(_))))
     })?;
     Some(format!(
         "a symlink leads into {}, which is emptied at boot: what is written there is lost. Remove \
