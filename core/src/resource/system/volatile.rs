@@ -10,7 +10,7 @@ use crate::host::Host;
 use crate::resource::{Extent, Known, Ready};
 use crate::text::mount_table::Entry;
 use crate::text::{lines, path};
-use crate::value::NameMap;
+use crate::value::NameSet;
 
 /// The directories whose contents every system replaces at boot.
 pub(crate) const VOLATILE: [&str; 4] = ["/dev/", "/proc/", "/run/", "/sys/"];
@@ -33,11 +33,11 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         top.or_else(|| (path.starts_with("/tmp/") && *has_tmp).then_some("/tmp/"))
     };
     let writes = resource.writes(known, host);
-    let (mut listed, mut unpacks) = (NameMap::default(), false);
+    let (mut listed, mut unpacks) = (NameSet::default(), false);
     for (path, extent) in writes.iter() {
         unpacks |= extent == Extent::Unpacked;
         if top_of(path).is_some() {
-            listed.insert(path.into(), ());
+            listed.insert(path.into());
         }
     }
     let top = writes.iter().find_map(|(path, extent)| {
@@ -54,7 +54,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // A resource lists the target of a symlink that it follows. `file` also accepts a symlink
         // whose target has the wanted content.
         let is_followed = extent == Extent::Unpacked
-            || listed.get(&target).is_some()
+            || listed.contains(&target)
             || (kind == "file" && extent == Extent::File && path == &*common.name);
         let top = top_of(&target).filter(|_| is_followed);
         let top = top.or_else(|| top_of(&real(&path::parent(path), host)));
