@@ -1,6 +1,6 @@
 # The resolv.conf of Buildroot is a link into /run, and the /var of OpenWrt is a link to /tmp.
-# Right: a resource that writes through such a link gets a plain warning, since nothing reaches the disk.
-# No warning is given for a path that names the temporary directory, for the link itself, or for a removal.
+# Right: a resource that writes through such a link gets a plain warning, since the next boot discards the write.
+# No warning is given for a path that names the temporary directory, for the link itself, or for a removed file.
 # Evidence: system/skeleton of Buildroot, package/base-files of OpenWrt
 need busybox
 rm -f /etc/resolv.conf && echo 'nameserver 127.0.0.2' >/etc/resolv.conf
