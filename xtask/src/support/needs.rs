@@ -64,6 +64,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::SECOND.program, History(&tools::SECOND)),
     (tools::THIRD.program, History(&tools::THIRD)),
     (tools::FOURTH.program, History(&tools::FOURTH)),
+    (tools::FIFTH.program, History(&tools::FIFTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("i686-unknown-linux-gnu", RustTarget),
     ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),

@@ -84,11 +84,17 @@ pub struct Release {
 }
 
 /// All releases, the oldest first.
-pub const RELEASES: [Release; 5] = [FIRST, SECOND, THIRD, FOURTH, RELEASED];
+pub const RELEASES: [Release; 6] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, RELEASED];
 
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "b404bb96b11d15d6c008e5bd26c7afb3489e89ba",
+};
+
+/// The fifth release.
+pub const FIFTH: Release = Release {
+    program: "ccm-0.5.0",
     commit: "126b55b9406914cd91638d21e3bc04666be6021f",
 };
 
