@@ -11,6 +11,7 @@ mod dice;
 mod dist;
 mod docs;
 mod fuzz;
+mod judge;
 mod lint;
 mod powercut;
 mod regressions;
@@ -90,6 +91,9 @@ const USAGE: &str = "usage: cargo xtask TASK
   packaging                follows docs/project/packaging.md: a vendored release build without a network
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
                            damaged input, a million of each kind; 2,000 seeds of the target `combinations`
+  judge [--only SUBJECT]… [--inputs N] [--seed S] | --ask
+                           generated inputs for the parsers and languages of 0.6.0 and of this tree;
+                           or the answers of 0.6.0 to the lines of the standard input
   pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`
   reference                writes docs/reference and docs/schemas
   release VERSION [--target T]… [--edition E]…
@@ -136,6 +140,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "fuzz" => fuzz::run(flags::read(rest)?),
         "initramfs" => system::initramfs::run(flags::read(rest)?),
         "inits" => system::inits::run(flags::read(rest)?),
+        "judge" => judge::run(flags::read(rest)?),
         "lint" => flags::none(rest).and_then(|()| lint::run()),
         "lockouts" => system::lockouts::run(flags::read(rest)?),
         "tidy" => flags::none(rest).and_then(|()| tidy::run()),

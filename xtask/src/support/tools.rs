@@ -80,7 +80,7 @@ impl Tool {
 pub struct Release {
     /// The name under which cases call it.
     pub program: &'static str,
-    commit: &'static str,
+    pub commit: &'static str,
 }
 
 /// All releases, the oldest first.

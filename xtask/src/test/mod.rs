@@ -22,7 +22,7 @@ use crate::support::{left_out, needs, passed};
 use crate::system::{
     flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
 };
-use crate::{Outcome, cases, compat, powercut, regressions, scenarios, slips};
+use crate::{Outcome, cases, compat, judge, powercut, regressions, scenarios, slips};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -66,6 +66,7 @@ const SYSTEM: &[Part] = &[
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("cases-trixie", cases::NEEDS, || cases::run(read(&["--on", "trixie"])?)),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
+    ("judge", &[], || judge::run(read(&[])?)),
     ("compat", &[], compat::run),
     ("regressions", regressions::NEEDS, || regressions::run(read(&[])?)),
     ("nats-clients", &["nats-server"], crates::nats_clients),

@@ -1,0 +1,127 @@
+//! Builds `tests/judge/probe.rs` against a source tree, and runs it.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Result, bail};
+
+use super::inputs::Input;
+use crate::Outcome;
+use crate::support::shell;
+use crate::support::tools::Release;
+
+/// A built probe. Its folder also has its inputs and cached answers.
+pub struct Probe {
+    folder: PathBuf,
+}
+
+impl Probe {
+    /// The probe of 0.6.0. It is only built again when its own source or data has changed.
+    pub fn old() -> Result<Self> {
+        let mut checksum = crc32fast::Hasher::new();
+        checksum.update(BASELINE.commit.as_bytes());
+        for extension in ["rs", "json"] {
+            for path in shell::files(&shell::root().join("tests/judge"), extension)? {
+                checksum.update(&fs::read(path)?);
+            }
+        }
+        let probe = Self::in_folder(&format!("old-{:08x}", checksum.finalize()))?;
+        if !probe.program().exists() {
+            let source = BASELINE.source()?;
+            probe.build(&source, &source.join("target"))?;
+        }
+        Ok(probe)
+    }
+
+    /// The probe of this tree.
+    pub fn current() -> Result<Self> {
+        let probe = Self::in_folder("current")?;
+        probe.build(&shell::root(), &shell::target())?;
+        Ok(probe)
+    }
+
+    fn in_folder(name: &str) -> Result<Self> {
+        let folder = shell::target().join("judge").join(name);
+        fs::create_dir_all(&folder)?;
+        Ok(Self { folder })
+    }
+
+    fn program(&self) -> PathBuf {
+        self.folder.join("probe")
+    }
+
+    /// Calls rustc itself: the old tree has no such target, and cargo would also build the
+    /// dependencies of all tests.
+    fn build(&self, source: &Path, target: &Path) -> Outcome {
+        let mut cargo = shell::cargo();
+        cargo.args(["build", "--quiet", "--profile", "tasks"]);
+        cargo.args(["--package", "ccm-core", "--target-dir"]);
+        shell::run(cargo.arg(target).current_dir(source))?;
+        let mut rustc = Command::new("rustc");
+        rustc.args([
+            "--edition=2024",
+            "-Cstrip=debuginfo",
+            "tests/judge/probe.rs",
+        ]);
+        let target = target.display();
+        rustc.arg(format!("--extern=ccm_core={target}/tasks/libccm_core.rlib"));
+        rustc.arg(format!("-Ldependency={target}/tasks/deps"));
+        rustc.arg("-o").arg(self.program());
+        shell::output(rustc.current_dir(shell::root())).map(drop)
+    }
+
+    /// One answer for each input.
+    pub fn answers(&self, inputs: &[Input]) -> Result<Vec<String>> {
+        self.run(&json_lines(inputs)?)
+    }
+
+    /// As [`Probe::answers`], but reuses the last answers under this name if the inputs are the same.
+    pub fn cached_answers(&self, name: &str, inputs: &[Input]) -> Result<Vec<String>> {
+        let lines = json_lines(inputs)?;
+        let path = |extension| self.folder.join(name).with_extension(extension);
+        if fs::read_to_string(path("inputs")).is_ok_and(|cached| cached == lines) {
+            let cached = fs::read_to_string(path("answers")).unwrap_or_default();
+            let answers = Vec::from_iter(cached.lines().map(str::to_owned));
+            if answers.len() == inputs.len() {
+                return Ok(answers);
+            }
+        }
+        // An interrupted run must not leave new inputs beside old answers.
+        fs::write(path("answers"), "")?;
+        fs::write(path("inputs"), &lines)?;
+        let answers = self.run(&lines)?;
+        fs::write(path("answers"), answers.join("\n"))?;
+        Ok(answers)
+    }
+
+    fn run(&self, lines: &str) -> Result<Vec<String>> {
+        let path = self.folder.join(format!("{}.stdin", std::process::id()));
+        fs::write(&path, lines)?;
+        let file = File::open(&path)?;
+        fs::remove_file(path)?;
+        let program = self.program();
+        let output = Command::new(&program).stdin(file).output()?;
+        let answers = Vec::from_iter(String::from_utf8(output.stdout)?.lines().map(str::to_owned));
+        if let Some(input) = lines.lines().nth(answers.len()) {
+            let (program, errors) = (program.display(), String::from_utf8_lossy(&output.stderr));
+            bail!(
+                "{program} crashed or hung on {input}: {}\n{errors}",
+                output.status
+            );
+        }
+        Ok(answers)
+    }
+}
+
+fn json_lines(inputs: &[Input]) -> Result<String> {
+    let line = |input| Ok(serde_json::to_string(input)? + "\n");
+    inputs.iter().map(line).collect()
+}
+
+/// The release whose answers count. The allowed differences refer to it, so it does not move with
+/// each new release.
+const BASELINE: Release = Release {
+    program: "ccm-0.6.0",
+    commit: "b404bb96b11d15d6c008e5bd26c7afb3489e89ba",
+};
