@@ -15,9 +15,9 @@ jobs:
       image: rust:1-bookworm
       options: --privileged
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # Debian's Go is too old for nats-server.
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with: { go-version: stable, cache: false }
       # git distrusts a folder of another user.
       - run: chown -R root:root . "$HOME"
@@ -26,5 +26,5 @@ jobs:
     runs-on: ubuntu-latest
     container: rust:1-bookworm
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: .ci/audit

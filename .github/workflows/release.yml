@@ -15,7 +15,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # git distrusts a folder of another user.
       - run: chown -R root:root . "$HOME"
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends gh
