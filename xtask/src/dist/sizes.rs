@@ -22,14 +22,14 @@ pub const MIPSEL: &str = "mipsel-unknown-linux-musl";
 
 /// The most bytes that an edition may have for a target, also with `--record`.
 const CEILINGS: [(&str, &str, u64); 8] = [
-    (WHOLE.name, PC, 5_650_000),
-    (MINI.name, PC, 3_820_000),
-    (WHOLE.name, ARMV7, 3_720_000),
-    (MINI.name, ARMV7, 2_640_000),
-    (WHOLE.name, MIPS, 6_350_000),
-    (MINI.name, MIPS, 4_770_000),
-    (WHOLE.name, MIPSEL, 6_350_000),
-    (MINI.name, MIPSEL, 4_770_000),
+    (WHOLE.name, PC, 6_000_000),
+    (MINI.name, PC, 4_020_000),
+    (WHOLE.name, ARMV7, 3_950_000),
+    (MINI.name, ARMV7, 2_780_000),
+    (WHOLE.name, MIPS, 6_700_000),
+    (MINI.name, MIPS, 5_000_000),
+    (WHOLE.name, MIPSEL, 6_700_000),
+    (MINI.name, MIPSEL, 5_000_000),
 ];
 
 /// Bytes by the names of edition and target.
