@@ -51,10 +51,10 @@ has_modes '755 644 644' /etc/apt/{keyrings,keyrings/example.asc,sources.list.d/e
 REPOSITORY=('added /opt/example' 'added /etc/apt/keyrings?(/example.asc)' 'added /etc/apt/sources.list.d/example.list' "${APT_FILES[@]}")
 changed_only "${REPOSITORY[@]}"
 
-# The repository was added by hand before, without `signed-by`. The run says why it fails, and works once that entry is gone.
+# The repository was added by hand before, with its key in another place. The run says why it fails, and works once that entry is gone.
 recipe cookbook 'Add a repository for apt'
 cp "$key" .
-echo "deb http://127.0.0.1:8099/debian ${suite##*/} main" >/etc/apt/sources.list.d/old.list
+echo "deb [signed-by=/usr/share/keyrings/example.asc] http://127.0.0.1:8099/debian ${suite##*/} main" >/etc/apt/sources.list.d/old.list
 watch
 refuses 4 'Conflicting values set for option Signed-By' m.yaml
 rm /etc/apt/sources.list.d/old.list
