@@ -13,6 +13,7 @@ mod interface;
 mod since_0_3;
 mod since_0_4;
 mod since_0_5;
+mod since_0_6;
 mod states;
 mod stored;
 
@@ -24,7 +25,7 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 5] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"];
+const RELEASES: [&str; 6] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
 
 /// Those of some releases that need a machine each. The quick tier tries only the latest.
 fn tried<'a>(releases: &'a [&'a str]) -> &'a [&'a str] {

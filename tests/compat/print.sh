@@ -97,6 +97,7 @@ manifest run.yaml <<'M'
 M
 ends 4 ccm apply run.yaml --format json >/printed/apply.json
 ccm check run.yaml --json >/printed/check.json
+ccm check --since run.yaml outcomes.yaml --json >/printed/check-since.json
 echo '    - file: {name: /srv/g, ensure: present, content: "{{ uper(1) }}"}' >>run.yaml
 ends 1 ccm check run.yaml --json >/printed/check-with-a-mistake.json
 

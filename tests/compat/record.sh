@@ -19,8 +19,9 @@ on machine '. /compat/print.sh'
 cp -R "$top/machine/printed" "$to"
 for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,runit} agent-{undone,trial} archives job router fleet \
     network steps aborted refreshes-{all,last} answers runlevels roles-{all,last,skipped} etc-{undo,stays,cut} \
-    cron owed secrets-{kept,killed} accounts commands script-{systemd,procd,busybox} repository; do
-    on "$state" ". /compat/states.sh; . /compat/states_0_5.sh; ${state/-/ }"
+    cron owed secrets-{kept,killed} accounts commands script-{systemd,procd,busybox} repository \
+    redacted image-{plain,reproducible} fresh_start renamed wireguard submodule; do
+    on "$state" ". /compat/states.sh; . /compat/states_0_5.sh; . /compat/states_0_6.sh; ${state/-/ }"
     mkdir "$to/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"
 done
