@@ -3,10 +3,11 @@
 # Tier: system
 . "$LIB/ssh.sh"
 . "$LIB/board.sh"
-need ccm-released
+released=${released:-ccm-released}
+need $released
 board
-mkdir /opt/old; strip -o /opt/old/ccm "$(command -v ccm-released)"
-ln /opt/old/ccm "/opt/old/ccm-$(ccm-released --version)-$(uname -m)-unknown-linux-musl"
+mkdir /opt/old; strip -o /opt/old/ccm "$(command -v $released)"
+ln /opt/old/ccm "/opt/old/ccm-$($released --version)-$(uname -m)-unknown-linux-musl"
 old_trial() {
     PATH=/opt/old:$PATH CCM_BINARIES=/opt/old open_trial
     [ "$(head -c 2 $BOARD/var/lib/ccm/ccm-for-boot)" = '#!' ] || fail "setup: the trial has no script"
