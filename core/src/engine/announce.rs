@@ -134,6 +134,14 @@ pub(super) fn prepare(
     Ok(())
 }
 
+/// Reads the later child manifests, as far as that needs no download.
+///
+/// # Errors
+/// When they have too many resources.
+pub(super) fn read_later(run: &Run, stage: &mut Stage<'_>) -> Result<()> {
+    read_children(false, run, stage)
+}
+
 /// Returns the position of the current `apply` in the tree of manifests. It is empty until the
 /// outermost manifest starts.
 pub(super) fn current_place(stage: &Stage<'_>) -> Text {

@@ -6,7 +6,9 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::system::volatile;
-use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents};
+use crate::resource::{
+    Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents, sshd,
+};
 
 /// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
 pub(super) fn make(
@@ -66,7 +68,28 @@ pub(super) fn make(
     if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
         deltas.explain(causes);
     }
+    warn_of_sshd(resource, &taken, event, run, stage)?;
     Ok(taken)
+}
+
+/// Warns of the settings in the files of `resource` that sshd ignores.
+fn warn_of_sshd(
+    resource: &Ready,
+    taken: &Taken,
+    event: &Event,
+    run: &Run,
+    stage: &mut Stage<'_>,
+) -> Result<()> {
+    let is_pending = run.mode.noop && taken.would.is_some();
+    for setting in sshd::overridden(resource, is_pending, &stage.session.known, &*stage.host) {
+        // A later role may remove the line that sshd prefers.
+        announce::read_later(run, stage)?;
+        if let Some(text) = &setting.warning(&stage.session.known, &*stage.host) {
+            let title = &event.title();
+            stage.observer.note(&Note::Warning { title, text });
+        }
+    }
+    Ok(())
 }
 
 /// Prepares for a change: inspects the resource's files for the journal, and returns whether its

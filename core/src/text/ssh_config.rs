@@ -35,6 +35,7 @@ pub(crate) struct Blocks {
 }
 
 /// A line of sshd's configuration.
+#[derive(Clone)]
 pub(crate) struct Setting {
     /// The keyword in lower case and under its current name. For `Subsystem`, also the name of the
     /// subsystem.

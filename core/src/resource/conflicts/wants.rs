@@ -81,6 +81,20 @@ impl Wants {
         is_accepted
     }
 
+    /// Whether the resource enforces all or part of the content of `path`.
+    pub(crate) fn edits(&self, path: &str) -> bool {
+        let mut all = self.0.iter();
+        all.any(|want| matches!(want, Want::Content(own, _) if own == path))
+    }
+
+    /// Whether the resource enforces all content of `path`, or makes it a symlink.
+    pub(crate) fn is_whole(&self, path: &str) -> bool {
+        self.0.iter().any(|want| {
+            matches!(want, Want::Content(own, Edit::Whole | Edit::Followed) | Want::Link(own, _)
+                if own == path)
+        })
+    }
+
     /// Records the desired value of a machine-wide setting, such as `the host name`.
     pub(crate) fn value(&mut self, name: impl Into<String>, value: impl Into<String>) {
         self.value_in("", name, value);

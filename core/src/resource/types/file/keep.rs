@@ -47,6 +47,13 @@ impl Keep {
     }
 }
 
+impl super::File {
+    /// Whether `keep` protects `path` from the purge of `top`.
+    pub(crate) fn keeps(&self, top: &str, path: &str) -> bool {
+        Keep::new(&self.keep, top).has(&relative(path, top))
+    }
+}
+
 /// Whether a pattern uses unsupported shell syntax, such as brace expansion, and so would match
 /// nothing.
 pub(super) fn is_unsupported(pattern: &str) -> bool {

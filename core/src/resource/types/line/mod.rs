@@ -1,7 +1,7 @@
 //! `line`: manages one line and leaves the rest of the file unchanged.
 //!
 //! `search` finds lines with the help of `index`, `edit` decides which of them change, and
-//! `backrefs` fills in groups. `overridden` finds an earlier line that sshd prefers.
+//! `backrefs` fills in groups. `resource::sshd` finds an earlier line that sshd prefers.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -24,16 +24,15 @@ use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Resource, Wants, Writes,
-    member,
+    member, sshd,
 };
 use crate::text::path;
-use crate::text::ssh_config::{self, Reader};
+use crate::text::ssh_config::{self, Reader, Setting};
 use crate::value::Text;
 
 mod backrefs;
 mod edit;
 mod index;
-mod overridden;
 mod search;
 
 use edit::{Edit, Insertion, Patch};
@@ -407,20 +406,22 @@ impl Line {
         self.path.as_deref().unwrap_or(&cx.common.name)
     }
 
-    /// See [`overridden::rivals`].
-    fn preferred_lines(
-        &self,
-        common: &Common,
-        known: &Known,
-        host: &dyn Host,
-    ) -> Vec<overridden::Rival> {
+    /// The lines with another value that sshd reads before this one, in that order.
+    fn preferred_lines(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<sshd::Entry> {
         let path = self.path.as_deref().unwrap_or(&common.name);
         let edit = (self.reader(path) == Some(Reader::Server)).then(|| self.edit(path));
         let Some(Ok(mut edit)) = edit else {
             return Vec::new();
         };
         edit.follows_match = known.with_match.borrow().contains(path);
-        overridden::rivals(&edit, path, known, host)
+        let search = || {
+            let line = edit.line.filter(|_| edit.is_present && !edit.backrefs)?;
+            let wanted = Setting::of(line.as_bytes()).filter(Setting::first_wins)?;
+            let file = known.document::<Lines>(path, host).ok()?;
+            let earlier = sshd::before(path, &|at| file.get(at), edit.position(&file)?, host);
+            Some(sshd::rivals(&wanted, &earlier))
+        };
+        search().unwrap_or_default()
     }
 
     fn reader(&self, path: &str) -> Option<Reader> {

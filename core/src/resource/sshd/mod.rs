@@ -1,0 +1,163 @@
+//! Finds the settings that sshd ignores, because it takes the first value of most keywords.
+//!
+//! `search` finds the earlier lines, and `others` says what the rest of the run does to them. `line`
+//! calls both itself, since it knows its position. This module serves all other types.
+//!
+//! Errors are ignored: an unreadable file only means that a warning is missed.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::types::file::File;
+use super::{Known, Ready, Wants};
+use crate::collect::CollectSmall;
+use crate::host::{FileKind, Host};
+use crate::text::ssh_config::{self, Reader};
+use crate::text::{lines, path};
+
+mod others;
+mod search;
+
+pub(super) use search::{Entry, before, rivals};
+
+/// A setting of a resource, with the earlier lines that have another value.
+pub(crate) struct Overridden {
+    own: Entry,
+    rivals: Vec<Entry>,
+}
+
+/// Examines the files of a resource that has run. `is_pending` says that a dry run has left out its
+/// change.
+pub(crate) fn overridden(
+    resource: &Ready,
+    is_pending: bool,
+    known: &Known,
+    host: &dyn Host,
+) -> Vec<Overridden> {
+    let mut found = Vec::new();
+    let paths = files_of(resource, known, host);
+    if paths.is_empty() {
+        return found;
+    }
+    let wants = wants_of(resource, host);
+    for path in &paths {
+        let edited = |old: &[u8]| resource.edited(path, old, Some(host)).unwrap_or_default();
+        let Some(old) = read(path, host) else {
+            continue;
+        };
+        let file = if is_pending { edited(&old) } else { old };
+        // In an empty file, a resource leaves just its own lines.
+        let part = (!wants.is_whole(path)).then(|| edited(b""));
+        let is_own = |line: &[u8]| part.as_ref().is_none_or(|part| has_line(part, line));
+        examine(path, &file, &is_own, host, &mut found);
+    }
+    found
+}
+
+impl Overridden {
+    /// The warning, unless the run removes the earlier lines, or the site has meant the exception.
+    pub(crate) fn warning(&self, known: &Known, host: &dyn Host) -> Option<String> {
+        let mut rivals = self.rivals.iter();
+        let winner = rivals.find(|rival| !rival.is_removed(known, host))?;
+        let is_elsewhere = winner.path != self.own.path;
+        if is_elsewhere && winner.is_decided_by_site(known, host) {
+            return None;
+        }
+        let line = lines::text(&self.own.line);
+        let keyword = line.trim_start().split([' ', '\t', '=']).next()?;
+        let remedy = if is_elsewhere && winner.path.contains(DROP_INS) {
+            "into a drop-in whose name sorts before that file"
+        } else {
+            "above it"
+        };
+        Some(format!(
+            "sshd ignores {keyword} at {}, because it takes the first value, from {}: remove that \
+             line, or put the setting {remedy}",
+            self.own.place(),
+            winner.place()
+        ))
+    }
+}
+
+/// The files of sshd that a resource writes.
+fn files_of(resource: &Ready, known: &Known, host: &dyn Host) -> Vec<String> {
+    let (kind, name) = (resource.kind, &*resource.common.name);
+    if !kind.is_path || kind.behaviour.is_part || &*resource.common.ensure == "absent" {
+        return Vec::new();
+    }
+    let validate = resource
+        .own::<File>()
+        .and_then(|file| file.validate.as_ref());
+    if validate.is_some_and(|command| Reader::of("", command.words()) == Some(Reader::Server))
+        && path::name(name).starts_with("sshd_config")
+        && &*resource.common.ensure == "present"
+    {
+        return [name.into()].into();
+    }
+    // The name alone rules out most resources, which saves listing their paths.
+    if !name.starts_with(MAIN) && !MAIN.starts_with(name) {
+        return Vec::new();
+    }
+    let is_read = |path: &&str| {
+        let rest = path.strip_prefix(MAIN);
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(".d/"))
+    };
+    let writes = resource.writes(known, host);
+    writes
+        .files()
+        .filter(is_read)
+        .map(String::from)
+        .collect_small()
+}
+
+/// Adds the overridden settings of one file to `found`.
+fn examine(
+    path: &str,
+    file: &[u8],
+    is_own: &dyn Fn(&[u8]) -> bool,
+    host: &dyn Host,
+    found: &mut Vec<Overridden>,
+) {
+    let all: Vec<&[u8]> = lines::split(file).take(search::MOST_LINES).collect_small();
+    let mut end = 0;
+    for block in all.chunk_by(|_, next| !ssh_config::is_match(next)) {
+        end += block.len();
+        let entries = before(path, &|at| all[at], end, host);
+        for (index, entry) in entries.iter().enumerate() {
+            if &*entry.path != path || !is_own(&entry.line) || found.len() == MOST_SETTINGS {
+                continue;
+            }
+            let (own, rivals) = (entry.clone(), rivals(&entry.setting, &entries[..index]));
+            if !rivals.is_empty() {
+                found.push(Overridden { own, rivals });
+            }
+        }
+    }
+}
+
+/// The content of a file, which is empty if the file is missing. `None` if it is too large.
+fn read(path: &str, host: &dyn Host) -> Option<Vec<u8>> {
+    match host.stat_target(path).ok()? {
+        Some(found) if found.size > LARGEST || found.kind != FileKind::Regular => None,
+        Some(_) => host.read(path, LARGEST).ok(),
+        None => Some(Vec::new()),
+    }
+}
+
+fn wants_of(resource: &Ready, host: &dyn Host) -> Wants {
+    let mut wants = Wants::default();
+    resource.wants(Some(host), &mut wants);
+    wants
+}
+
+fn has_line(file: &[u8], line: &[u8]) -> bool {
+    lines::split(file).any(|own| lines::content(own) == line)
+}
+
+const MAIN: &str = "/etc/ssh/sshd_config";
+const DROP_INS: &str = "/sshd_config.d/";
+/// The largest file that is examined, so that many blocks in one file do not take quadratic time.
+const LARGEST: u64 = 128 << 10;
+/// The maximum number of findings for one resource. sshd has about as many keywords.
+const MOST_SETTINGS: usize = 100;

@@ -1,0 +1,99 @@
+//! What the resources of a run do to a line that sshd prefers.
+//!
+//! Earlier resources count like later ones, since a dry run has not made their changes.
+
+use super::{DROP_INS, Entry, has_line, wants_of};
+use crate::host::Host;
+use crate::resource::system::managed::with_parents;
+use crate::resource::system::sweep::Sweep;
+use crate::resource::system::text_file;
+use crate::resource::types::file::File;
+use crate::resource::{Known, Ready};
+use crate::text::ssh_config::Setting;
+use crate::text::{lines, path};
+
+impl Entry {
+    /// Whether a resource of the run removes or replaces the line.
+    pub(crate) fn is_removed(&self, known: &Known, host: &dyn Host) -> bool {
+        let path = &*self.path;
+        let old = text_file::read(path, host).unwrap_or_default();
+        let any = |test: &dyn Fn(&Ready) -> bool| {
+            any_resource(&|target| is_within(path, target), test, known, host)
+        };
+        let removes = |resource: &Ready| {
+            let wants = wants_of(resource, host);
+            let new = wants
+                .edits(path)
+                .then(|| resource.edited(path, &old, Some(host)));
+            let writes = resource.writes(known, host);
+            match new {
+                Some(new) => new.is_some_and(|new| !has_line(&new, &self.line)),
+                None => {
+                    &*resource.common.ensure == "absent"
+                        && writes.files().any(|file| is_within(path, file))
+                }
+            }
+        };
+        let spares = |resource: &Ready| resource.writes(known, host).covers(path);
+        has_line(&old, &self.line)
+            && (any(&removes) || (any(&|resource| purges(resource, path)) && !any(&spares)))
+    }
+
+    /// Whether the run writes the whole file of the line, or a drop-in that sets the keyword even
+    /// earlier.
+    pub(super) fn is_decided_by_site(&self, known: &Known, host: &dyn Host) -> bool {
+        let (path, directory) = (&*self.path, path::parent(&self.path));
+        let is_earlier = |file: &str| {
+            let is_drop_in = file.contains(DROP_INS) && file.ends_with(".conf");
+            is_drop_in && file < path && path::parent(file) == directory
+        };
+        let has_keyword = |file: &[u8]| {
+            let settings = lines::split(file).filter_map(Setting::of);
+            let mut global = settings.take_while(|setting| setting.keyword != "match");
+            global.any(|setting| setting.keyword == self.setting.keyword)
+        };
+        let decides = |resource: &Ready| {
+            let (wants, writes) = (wants_of(resource, host), resource.writes(known, host));
+            let earlier = writes
+                .files()
+                .filter(|file| is_earlier(file) && wants.is_whole(file));
+            let mut contents = earlier.filter_map(|file| resource.edited(file, b"", Some(host)));
+            wants.is_whole(path) || contents.any(|content| has_keyword(&content))
+        };
+        let is_near = |target: &str| is_within(path, target) || is_earlier(target);
+        any_resource(&is_near, &decides, known, host)
+    }
+}
+
+/// Whether a resource that gets its turn passes `test`. Only those whose path `is_near` are
+/// evaluated.
+fn any_resource(
+    is_near: &dyn Fn(&str) -> bool,
+    test: &dyn Fn(&Ready) -> bool,
+    known: &Known,
+    host: &dyn Host,
+) -> bool {
+    let manifests = known.run.manifests.borrow();
+    manifests.all().any(|manifest| {
+        manifest.resources.iter().any(|resource| {
+            let entry_file = resource.entry_file(known, host);
+            let preview = || resource.preview(&manifest.world.for_content(), host);
+            is_near(entry_file.as_deref().unwrap_or(&resource.common.name))
+                && manifest.will_run(resource)
+                && preview().is_ok_and(|ready| test(&ready))
+        })
+    })
+}
+
+/// Whether a resource above `path` removes that file if no resource names it.
+fn purges(resource: &Ready, path: &str) -> bool {
+    let keeps = |file: &File| file.keeps(&resource.common.name, path);
+    matches!(
+        (resource.kind.behaviour.sweep)(resource),
+        Some(Sweep::Files)
+    ) && !resource.own().is_some_and(keeps)
+}
+
+fn is_within(path: &str, top: &str) -> bool {
+    top == "/" || with_parents(path).any(|above| above == top)
+}

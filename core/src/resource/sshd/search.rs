@@ -1,0 +1,139 @@
+//! Lists settings in the order in which sshd reads them, also through `Include`.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::collect::CollectSmall;
+use crate::host::Host;
+use crate::resource::system::text_file;
+use crate::text::ssh_config::{self, Setting};
+use crate::text::{lines, path, wildcard};
+use crate::value::{NameSet, Text};
+
+/// A line with a setting.
+#[derive(Clone)]
+pub(crate) struct Entry {
+    pub(super) path: Text,
+    at: usize,
+    /// The line without its line ending.
+    pub(super) line: Vec<u8>,
+    pub(super) setting: Setting,
+}
+
+/// Returns the line of a file with this index.
+type LineAt<'a, 'f> = &'a dyn Fn(usize) -> &'f [u8];
+
+struct Search<'a> {
+    /// The file at which the search ends.
+    path: &'a str,
+    host: &'a dyn Host,
+    visited: NameSet,
+    entries: Vec<Entry>,
+}
+
+/// The settings that sshd reads before line `end` of a file. Inside a `Match` block, only those of
+/// that block count.
+pub(crate) fn before(path: &str, line: LineAt<'_, '_>, end: usize, host: &dyn Host) -> Vec<Entry> {
+    let mut search = Search {
+        path,
+        host,
+        visited: NameSet::default(),
+        entries: Vec::new(),
+    };
+    let limit = end.saturating_sub(MOST_LINES);
+    let header = (limit..end).rfind(|at| ssh_config::is_match(line(*at)));
+    if header.is_none()
+        && let Some((directory, _)) = path.split_once("/sshd_config.d/")
+        && !search.file(&format!("{directory}/sshd_config"))
+    {
+        // Without an `Include`, the main file says nothing about the order.
+        search.entries.clear();
+    }
+    let above = header.map_or(limit, |at| at + 1)..end;
+    search.lines(path, &mut above.map(|at| (at, line(at))));
+    search.entries
+}
+
+/// Those of the `earlier` settings that sshd prefers to `wanted`, the strongest first.
+pub(crate) fn rivals(wanted: &Setting, earlier: &[Entry]) -> Vec<Entry> {
+    earlier
+        .iter()
+        .filter(|entry| entry.setting.keyword == wanted.keyword)
+        .take_while(|entry| wanted.first_wins() && !entry.setting.is_same(wanted))
+        .cloned()
+        .collect_small()
+}
+
+impl Entry {
+    /// The `PATH:LINE` of the line.
+    pub(crate) fn place(&self) -> String {
+        format!("{}:{}", self.path, self.at + 1)
+    }
+}
+
+impl Search<'_> {
+    /// Adds the global settings of another file. Returns whether the search has ended.
+    fn file(&mut self, path: &str) -> bool {
+        if path == self.path {
+            return true;
+        }
+        if self.visited.len() == MOST_FILES || !self.visited.insert(path.into()) {
+            return false;
+        }
+        let file = text_file::read(path, self.host).unwrap_or_default();
+        self.lines(path, &mut lines::split(&file).take(MOST_LINES).enumerate())
+    }
+
+    /// As [`Search::file`], for numbered lines.
+    fn lines(&mut self, path: &str, numbered: &mut dyn Iterator<Item = (usize, &[u8])>) -> bool {
+        let path = Text::from(path);
+        for (at, line) in numbered {
+            let Some(setting) = Setting::of(line) else {
+                continue;
+            };
+            match &*setting.keyword {
+                "match" => break,
+                "include" => {
+                    for pattern in &setting.values {
+                        if self.included(pattern).iter().any(|path| self.file(path)) {
+                            return true;
+                        }
+                    }
+                }
+                _ => self.entries.push(Entry {
+                    path: path.clone(),
+                    at,
+                    line: lines::content(line).into(),
+                    setting,
+                }),
+            }
+        }
+        false
+    }
+
+    /// The files that an argument of `Include` names, in the order in which sshd reads them. The
+    /// file at which the search ends counts even if it is yet to be created.
+    fn included(&self, pattern: &str) -> Vec<String> {
+        let pattern = path::resolve("/etc/ssh", pattern);
+        let directory = path::parent(&pattern);
+        let mut names = NameSet::default();
+        for name in self.host.list(&directory).unwrap_or_default() {
+            names.insert(name.into());
+        }
+        if path::parent(self.path) == directory {
+            names.insert(path::name(self.path).into());
+        }
+        let visible = names.iter().filter(|name| !name.starts_with('.'));
+        visible
+            .map(|name| path::join(&[&directory, name]))
+            .filter(|file| wildcard::matches(&pattern, file))
+            .collect_small()
+    }
+}
+
+/// The maximum number of lines that are searched in each file, so that many lines for one file do
+/// not take quadratic time.
+pub(super) const MOST_LINES: usize = 1_000;
+/// The maximum number of included files that are searched. It also bounds the recursion.
+const MOST_FILES: usize = 64;

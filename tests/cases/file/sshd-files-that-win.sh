@@ -1,0 +1,21 @@
+# A site's settings come before those of cloud-init, or the site removes those, or it overrides its own on purpose.
+# Right: no warning, also in a dry run.
+# Tier: slow
+. "$LIB/sshd-files.sh"
+wins() { site "$@"; warnings 0 ''; uses "$no"; }
+early=$(writes $main.d/10-site.conf "$no\nPort 22") late=$(writes $main.d/90-more.conf "$no\nPort 2200\nMatch User scanner\n$yes")
+mkdir tree; echo "$no" >tree/99-copy.conf
+
+wins "$early" "$late"
+wins "$late" "$early"
+wins "$late" "file: [$cloud: {ensure: absent}]"
+wins "$late" "line: [$cloud: {pattern: ^Password, line: $no}]"
+wins "$late" "file: [$main.d: {ensure: directory, recurse: true, purge: true, source: tree}]"
+wins "$(writes $main "$no" 'into: block, position: start')"
+
+printf -- '- %s\n' "$(writes $main.d/10-jump.conf 'AllowTcpForwarding yes')" "$(writes $cloud '# emptied')" | manifest jump.yaml
+wins "$(writes $main "Include $main.d/*.conf\nAllowTcpForwarding no\n$no")" 'apply: [jump.yaml: {}]'; uses 'AllowTcpForwarding yes'
+
+# The ignored line is not the site's, and sshd does not read a backup.
+site "$(writes $main 'MaxAuthTries 3' 'into: block')" "file: [$main: {ensure: present, mode: '0600'}]" "file: [$main.orig: {ensure: present, source: $main}]"
+echo "$no" >>$main; warnings 0 ''

@@ -1,0 +1,25 @@
+# Passwords are switched off in a drop-in or block, but sshd reads the drop-in of cloud-init first.
+# Right: each run warns and names the line that wins, whichever type has written the setting.
+# Tier: slow
+. "$LIB/sshd-files.sh"
+loses() { site "$@"; warnings 1 "from $cloud:1:"; uses "$yes"; }
+own=$main.d/99-hardening.conf
+mkdir -p tree/ssh/sshd_config.d; echo "$no" >"tree${own#/etc}"
+
+loses "$(writes $own "$no" "validate: sshd -t -h $PWD/key -f %")"; has "PasswordAuthentication at $own:1"
+loses "$(writes $own "$no" 'replace: false')"
+loses "$(writes $main "$no" 'into: block')"
+loses "$(writes $main "Include sshd_config.d/*.conf\n$no")"
+loses "file: [$own: {ensure: present, source: tree${own#/etc}}]"
+loses "file: [$own: {ensure: present, into: ini, values: {PasswordAuthentication: 'no'}}]"
+loses 'file: [/etc: {ensure: directory, recurse: true, source: tree}]'
+loses "scaffold: [$main.d: {ensure: present, source: tree/ssh/sshd_config.d}]"
+
+# These resources leave the winning line in place.
+loses "file: [$main.d: {ensure: directory, recurse: true, purge: true, keep: ['50-*'], source: tree/ssh/sshd_config.d}]"
+loses "$(writes $own "$no")" "file: [$cloud: {ensure: present, mode: '0600'}]"
+loses "$(writes $own "$no")" "$(writes $cloud '# seed' 'replace: false')"
+loses "$(writes $own "$no")" "file: [$cloud: {ensure: absent, control: {if: 'false'}}]"
+
+site "link: [$own: {ensure: present, target: $PWD/tree${own#/etc}}]"; warns "from $cloud:1:"; uses "$yes"
+site "$(writes $main "$yes\n$no")"; warnings 1 "from $main:1:"; uses "$yes"
