@@ -112,7 +112,7 @@ fn ignored_setting(settings: &str, socket: &str) -> Option<String> {
     })?;
     Some(format!(
         "{result}, because ssh.socket ignores sshd_config: set ListenStream in a drop-in of \
-         ssh.socket, or stop and disable the socket"
+         ssh.socket, or stop and disable the socket and restart ssh"
     ))
 }
 
