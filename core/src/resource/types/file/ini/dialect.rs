@@ -12,6 +12,8 @@ pub(super) struct Dialect {
     /// Whether a comment can follow a value.
     pub(super) has_inline_comments: bool,
     ignores_case: bool,
+    /// Whether new lines must be valid TOML.
+    pub(super) is_toml: bool,
     pub(super) program: Program,
 }
 
@@ -44,6 +46,7 @@ impl Dialect {
         );
         Self {
             program,
+            is_toml: file.ends_with(".toml"),
             has_inline_comments: !is_whole_line && !file.ends_with(".desktop"),
             ignores_case: matches!(program, Program::Samba | Program::Git | Program::Sshd),
         }
@@ -91,6 +94,7 @@ impl Program {
         let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
         let is_in = |folders: &str| folders.split(' ').any(|folder| file.contains(folder));
         match ending {
+            "toml" => Self::Other,
             _ if name.ends_with("gitconfig") || file.ends_with("git/config") => Self::Git,
             _ if name == "smb.conf" => Self::Samba,
             _ if is_in("/systemd/") || is_one_of(ending, UNITS) => Self::Systemd,

@@ -104,7 +104,7 @@ impl<'a> Editor<'a> {
         editor.find(&mut sections);
         for section in sections.values_mut() {
             for key in &mut section.keys {
-                key.syntax = Syntax::of(dialect.program, section.name, &key.name, &editor.evidence);
+                key.syntax = Syntax::of(dialect, section.name, &key.name, &editor.evidence);
             }
             editor.require_clear(section)?;
             editor.change_section(section);

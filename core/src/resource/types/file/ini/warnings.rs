@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::Editor;
 use super::dialect::{Dialect, Program};
+use super::quoting::toml;
 use super::read::{Kind, Parts, doubtful_length, exported, header, separator, uncommented};
 use super::wanted::{Key, Section, sections, subject};
 use crate::collect::CollectSmall;
@@ -49,6 +50,9 @@ impl Editor<'_> {
     pub(super) fn require_clear(&mut self, section: &Section<'_>) -> Result<()> {
         let path = self.path;
         self.require_ini(section)?;
+        if self.dialect.is_toml {
+            self.require_toml(section)?;
+        }
         self.require_one_record(section)?;
         if let Some(key) = section.keys.iter().find(|key| self.is_ambiguous(key)) {
             let problem = format!(
@@ -159,6 +163,30 @@ impl Editor<'_> {
             let advice = format!("use the type `line`, with the pattern \"^#?{} \"", key.name);
             let problem = format!("{problem} {path}, which is not an INI file: {advice}");
             return Err(fault(&key.name, &problem));
+        }
+        Ok(())
+    }
+
+    /// Refuses the names and lists that would give lines which TOML forbids.
+    fn require_toml(&mut self, section: &Section<'_>) -> Result<()> {
+        if section.is_new(self.removes) && !toml::is_key(section.name) {
+            return Err(fault(section.name, TOML_NAME));
+        }
+        for key in &section.keys {
+            let problem = match key.values[..] {
+                [] => continue,
+                _ if key.found.is_empty() && !toml::is_key(&key.name) => TOML_NAME,
+                [None] => "needs a value in TOML: write an empty table as the text '{}'",
+                [Some(_)] if !key.is_whole => continue,
+                [Some(item)] if toml::is_single_value(item, self.example(key)) => {
+                    if key.found.is_empty() && !item.starts_with('[') {
+                        self.warnings.push(format!("{} {TOML_LIST}", key.name));
+                    }
+                    continue;
+                }
+                _ => TOML_LIST,
+            };
+            return Err(fault(&key.name, problem));
         }
         Ok(())
     }
@@ -284,6 +312,10 @@ pub(super) fn is_php_special(name: &[u8]) -> bool {
     let name = name.to_ascii_uppercase();
     name.starts_with(b"PATH=") || name.starts_with(b"HOST=")
 }
+
+const TOML_NAME: &str = "is not a valid name in TOML: include quotes in it, as in '\"a b\"'";
+const TOML_LIST: &str = "is a list, which gives a line for each item and not a TOML array: write \
+     the array as text, as in '[\"a\", \"b\"]'";
 
 /// The end of a warning that starts with "the value of KEY".
 pub(super) const COMMENT: &str = "has a # or ; that starts a comment in this file format: if it \

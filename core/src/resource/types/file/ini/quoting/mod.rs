@@ -15,7 +15,7 @@ use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 
-use super::dialect::{Program, is_one_of};
+use super::dialect::{Dialect, Program, is_one_of};
 use super::read::{Item, Kind, Parts, closing, exported, is_name, separator};
 use crate::text::escaping::Escaping;
 
@@ -23,6 +23,7 @@ mod php;
 mod postgres;
 mod shell;
 mod systemd;
+pub(super) mod toml;
 
 pub(super) use systemd::has_several_variables;
 
@@ -32,6 +33,7 @@ pub(super) enum Syntax {
     Shell,
     Php,
     Postgres,
+    Toml,
     /// `Environment` of systemd.
     Environment,
     /// A key file of GLib.
@@ -100,11 +102,12 @@ impl Evidence {
 }
 
 impl Syntax {
-    pub(super) fn of(program: Program, section: &str, key: &str, file: &Evidence) -> Self {
+    pub(super) fn of(dialect: Dialect, section: &str, key: &str, file: &Evidence) -> Self {
         let name = key.as_bytes();
         let is_variable = section.is_empty() && is_name(exported(name).unwrap_or(name));
         let is_environment = is_one_of(key, "Environment DefaultEnvironment");
-        match program {
+        match dialect.program {
+            _ if dialect.is_toml => Self::Toml,
             Program::Systemd if is_environment => Self::Environment,
             Program::Other if is_environment && section == "Service" => Self::Environment,
             Program::Shell if is_variable => Self::Shell,
@@ -148,6 +151,7 @@ pub(super) fn spell<'v>(
         Syntax::Environment => systemd::read(value),
         Syntax::Keyfile => read_keyfile(value),
         Syntax::Literal => Bare::Typed,
+        Syntax::Toml => return toml::spell(value, example),
         Syntax::Git => return imitate(value, quote.filter(|it| *it == '"'), false),
         Syntax::Variable => {
             let is_likely = file.has_quotes || !key.contains(char::is_lowercase);
@@ -183,6 +187,7 @@ fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
         Syntax::Keyfile => return Escaping::KEYFILE.apply(value),
         Syntax::Postgres => return format!("'{}'", Escaping::POSTGRES.apply(value)),
         Syntax::Environment => return format!("\"{}\"", Escaping::SYSTEMD.apply(value)),
+        Syntax::Toml => return toml::quoted(value),
         Syntax::Php => Escaping::PHP.apply(value),
         Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Git | Syntax::Unknown => {
             Escaping::SHELL.apply(value)
@@ -219,10 +224,15 @@ fn imitate(value: &str, quote: Option<char>, may_need_quotes: bool) -> Spelled<'
         ),
         None => (value.into(), may_need_quotes),
     };
+    let advice = if quote.is_none() && value.contains('$') {
+        DOLLAR
+    } else {
+        UNKNOWN
+    };
     Spelled {
         text,
         accepts_bare: true,
-        doubt: is_doubtful.then_some(UNKNOWN),
+        doubt: is_doubtful.then_some(advice),
     }
 }
 
@@ -263,5 +273,7 @@ const ESCAPES: &str = "has backslashes that are read as escapes: write two for e
 const AS_TEXT: &str = "is written as plain text, with quotes or escapes: to use a command, \
      variable, escape or comment in it, quote the value yourself as it should appear in the file";
 const PERCENT: &str = "has a % before a digit, so systemd ignores it: write %%";
+const DOLLAR: &str = "may need quotes, since a shell or Compose expands its $: to keep the $, \
+     include single quotes in the value, as in \"'a$b'\"";
 const UNKNOWN: &str = "may need quotes or escapes, but ccm does not know this file's syntax: \
      include any that are needed in the value, as in '\"a b\"'";
