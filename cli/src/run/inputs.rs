@@ -17,6 +17,7 @@ use ccm_platform::source::{self, dotenv};
 use ccm_platform::{Linux, environment, facts};
 
 use super::load::read;
+use super::misleading;
 use super::options::{Data, Options};
 use crate::console::logger::{Console, Level, shown};
 use crate::console::problem;
@@ -298,26 +299,28 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
         .filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| (name.into(), value.into()))
         .collect_small();
-    if read_env {
-        let dotenv = dotenv::read_here()?;
-        for warning in &dotenv.warnings {
-            console.diagnose(Level::Warn, warning, &[]);
-        }
-        if !dotenv.variables.is_empty() {
-            let names: Vec<&str> = dotenv.variables.iter().map(|(name, _)| &**name).collect();
-            let pairs = [("variables", names.join(", "))];
-            console.diagnose(Level::Info, ".env read", &pairs);
-        }
-        let given = dotenv.variables.into_iter();
-        let given: Map = given
-            .map(|(name, value)| (name.into(), value.into()))
-            .collect();
-        if !given.is_empty() && source::is_private(".env") {
-            console.private.add(&given);
-        }
-        variables.extend(given.into_entries());
+    if !read_env {
+        return Ok(Map::from_entries(variables));
     }
-    Ok(Map::from_entries(variables))
+    let (dotenv, with_references) = dotenv::read_with_references()?;
+    for warning in &dotenv.warnings {
+        console.diagnose(Level::Warn, warning, &[]);
+    }
+    if !dotenv.variables.is_empty() {
+        let names: Vec<&str> = dotenv.variables.iter().map(|(name, _)| &**name).collect();
+        let pairs = [("variables", names.join(", "))];
+        console.diagnose(Level::Info, ".env read", &pairs);
+    }
+    let given = dotenv.variables.into_iter();
+    let given: Map = given
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect();
+    if !given.is_empty() && source::is_private(".env") {
+        console.private.add(&given);
+    }
+    variables.extend(given.into_entries());
+    let environ = Map::from_entries(variables);
+    Ok(misleading::track_environ(environ, &with_references))
 }
 
 #[cfg(test)]

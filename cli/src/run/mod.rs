@@ -8,6 +8,7 @@ pub(crate) mod guard;
 pub(crate) mod inputs;
 pub(crate) mod load;
 pub(crate) mod lock;
+pub(crate) mod misleading;
 pub(crate) mod options;
 pub(crate) mod parts;
 pub(crate) mod register;
@@ -151,7 +152,7 @@ impl<'a> Setup<'a> {
     fn run(&self, loaded: &Loaded) -> Result<Run> {
         parts::require_for_manifest(loaded, &self.host)?;
         let options = &self.options;
-        let facts = inputs::facts(options, &self.host, self.console)?;
+        let facts = misleading::track_facts(inputs::facts(options, &self.host, self.console)?);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
@@ -421,6 +422,8 @@ impl<'a> Setup<'a> {
         observer: &mut dyn Observer,
     ) -> Summary {
         self.run_steps(plan, run, loader, &mut session, observer);
+        misleading::warn_of_references(&run.environ, self.console);
+        misleading::warn_of_old_name(&run.facts, &session, self.console);
         self.find_unread(&session);
         let summary = session.finish(&self.host);
         if run.mode.changes() {

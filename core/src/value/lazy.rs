@@ -5,6 +5,7 @@
 
 use alloc::string::String;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 use core::fmt::{self, Debug};
 use core::panic::RefUnwindSafe;
 
@@ -27,6 +28,11 @@ pub trait LazyMap: Send + Sync + RefUnwindSafe {
     /// The shape of the map, which is that of [`LazyMap::all`].
     fn shape(&self) -> Shape {
         Shape::Plain
+    }
+
+    /// Of the keys whose reads the source tracks, those that were read so far.
+    fn keys_read(&self) -> Vec<&str> {
+        Vec::new()
     }
 
     /// The name of a source of entries that could not be read.
@@ -67,10 +73,22 @@ impl Map {
     }
 
     /// See [`LazyMap::outline`]. Any other map is its own outline.
-    pub(crate) fn outline(&self) -> &Self {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn outline(&self) -> &Self {
         match &*self.0 {
             Content::Stored(_) => self,
             Content::Lazy(source) => source.outline(),
+        }
+    }
+
+    /// See [`LazyMap::keys_read`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn keys_read(&self) -> Vec<&str> {
+        match &*self.0 {
+            Content::Stored(_) => Vec::new(),
+            Content::Lazy(source) => source.keys_read(),
         }
     }
 
@@ -83,7 +101,9 @@ impl Map {
     }
 
     /// See [`LazyMap::skipped_family`].
-    pub(crate) fn skipped_family(&self, key: &str) -> Option<&'static str> {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn skipped_family(&self, key: &str) -> Option<&'static str> {
         match &*self.0 {
             Content::Stored(_) => None,
             Content::Lazy(source) => source.skipped_family(key),
@@ -139,6 +159,6 @@ impl Content {
 
 impl Default for Content {
     fn default() -> Self {
-        Self::Stored(Entries::new(alloc::vec::Vec::new()))
+        Self::Stored(Entries::new(Vec::new()))
     }
 }

@@ -383,6 +383,10 @@ impl Map {
     /// The same map with another shape.
     #[must_use]
     pub fn shaped(mut self, shape: Shape) -> Self {
+        // Each `World` shapes the environment again, which must not detach it from a lazy source.
+        if matches!((self.shape(), shape), (Shape::Texts, Shape::Texts)) {
+            return self;
+        }
         let entries = Arc::make_mut(&mut self.0).entries_mut();
         entries.shape = shape;
         entries.extent.altered |= matches!(shape, Shape::Record(_));

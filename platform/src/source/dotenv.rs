@@ -5,6 +5,7 @@
 //! warning.
 
 use ccm_core::collect::ExtendSmall;
+use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 
 use crate::remote::received;
@@ -28,12 +29,22 @@ const LARGEST: u64 = 1 << 20;
 /// # Errors
 /// If the file cannot be read, is not a regular file, or is larger than 1 MiB.
 pub fn read_here() -> Result<Dotenv> {
+    read_with_references().map(|(found, _)| found)
+}
+
+/// As [`read_here`], with the names of the values in which a shell would expand an earlier variable.
+///
+/// # Errors
+/// As [`read_here`].
+#[doc(hidden)]
+pub fn read_with_references() -> Result<(Dotenv, NameSet)> {
     let mut ignored = Vec::new();
-    let mut found = parse(".env", &text_here(&mut ignored)?.unwrap_or_default());
+    let text = text_here(&mut ignored)?.unwrap_or_default();
+    let mut found = parse(".env", &text);
     found
         .warnings
         .extend_small(ignored.iter().map(Error::to_string));
-    Ok(found)
+    Ok((found, with_references(&text)))
 }
 
 /// The text of the file that [`read_here`] reads. With `--host`, this is the file from the sending
@@ -52,9 +63,8 @@ pub fn text_here(warnings: &mut Vec<Error>) -> Result<Option<String>> {
 
 fn parse(path: &str, text: &str) -> Dotenv {
     let mut found = Dotenv::default();
-    let lines = text.trim_start_matches('\u{feff}').lines();
-    for (number, line) in lines.flat_map(|line| line.split('\r')).enumerate() {
-        match entry(line.trim()) {
+    for (number, line) in lines(text).enumerate() {
+        match entry(line) {
             Ok(variable) => found.variables.extend(variable),
             Err(complaint) => found
                 .warnings
@@ -62,6 +72,40 @@ fn parse(path: &str, text: &str) -> Dotenv {
         }
     }
     found
+}
+
+fn lines(text: &str) -> impl Iterator<Item = &str> {
+    let lines = text.trim_start_matches('\u{feff}').lines();
+    lines.flat_map(|line| line.split('\r')).map(str::trim)
+}
+
+/// The variables whose final value has `$NAME` or `${NAME}` of an earlier line.
+fn with_references(text: &str) -> NameSet {
+    let mut refers = NameMap::<bool>::default();
+    for line in lines(text).filter(|line| !line.starts_with('#')) {
+        // An escaped dollar starts no reference.
+        let line = line
+            .replace("\\\\", "-")
+            .replace("\\$", "-")
+            .replace("$$", "-");
+        let (Some((start, written)), Ok(variable)) = (line.split_once('='), entry(&line)) else {
+            continue;
+        };
+        let Some((name, value)) = variable else {
+            refers.or_default(start.split_whitespace().next_back().unwrap_or_default());
+            continue;
+        };
+        let is_earlier = |rest: &str| {
+            let is_end = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
+            let name = rest.trim_start_matches('{').split(is_end).next();
+            name.is_some_and(|name| refers.get(name).is_some())
+        };
+        let is_literal = written.trim_start().starts_with('\'');
+        let has_reference = !is_literal && value.split('$').skip(1).any(is_earlier);
+        refers.insert(name.into(), has_reference);
+    }
+    let found = refers.iter().filter(|(_, has_reference)| **has_reference);
+    found.map(|(name, _)| name.clone()).collect()
 }
 
 /// The variable that a line sets. Empty lines and comments set none, and an empty value counts as

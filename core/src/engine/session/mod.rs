@@ -352,6 +352,18 @@ impl Session {
         }
     }
 
+    /// The name of the latest resource of this type that has changed, or would have in a dry run.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn changed_name(&self, kind: &str) -> Option<&str> {
+        let changes = self.history.notable.iter().filter_map(|id| {
+            let name = id.strip_prefix(kind)?.strip_prefix('#')?;
+            let past = self.history.named(id).filter(|past| past.is_name)?;
+            Some((past.change_since(None)?, name))
+        });
+        changes.max().map(|(_, name)| name)
+    }
+
     /// The summary of all events of the session.
     #[must_use]
     pub fn summary(&self) -> &Summary {

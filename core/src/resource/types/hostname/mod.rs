@@ -20,9 +20,11 @@ use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::system::{entries, next_boot, settings};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes,
+    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
 };
 use crate::value::Text;
+
+mod hosts;
 
 properties! {
     /// Sets the name of this machine.
@@ -36,6 +38,16 @@ properties! {
     ///
     /// The name goes to `/etc/hostname`, or on OpenWrt to `/etc/config/system`. With `--root`,
     /// in a chroot or without /proc, it takes effect at the next boot.
+    ///
+    /// ## What keeps the old name
+    ///
+    /// Facts show the machine before the run. So keep the new name in `Data`, and use that in
+    /// other resources. The run that changes the name warns if it has read the fact
+    /// `host.info.hostname` or `host.info.fqdn`.
+    ///
+    /// `/etc/hosts` is not changed. That run also warns if the file has only the old name, and no
+    /// resource writes it. On Debian, add a `line` for `/etc/hosts` with
+    /// `pattern: '^127\.0\.1\.1\s'` and `line: "127.0.1.1 {{ Data.name }}"`.
     pub struct Hostname {
         /// the only possible state
         ensure: Ensure = Ensure::Present,
@@ -70,12 +82,16 @@ pub struct State {
 #[must_use]
 pub fn at_boot(host: &dyn Host) -> Option<String> {
     let in_file = host.read(STORED, 4096).ok().map(|bytes| name_in(&bytes));
-    let in_uci =
-        || uci::system_option("hostname", &crate::resource::Known::default(), host).ok()?;
+    let in_uci = || uci::system_option("hostname", &Known::default(), host).ok()?;
     in_file.filter(|name| !name.is_empty()).or_else(in_uci)
 }
 
-impl Behaviour for Hostname {}
+impl Behaviour for Hostname {
+    // A later role may write /etc/hosts.
+    fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
+        hosts::outdated_name(self, &common.name, host).is_some()
+    }
+}
 
 impl Resource for Hostname {
     const NAME: &'static str = "hostname";
@@ -176,8 +192,14 @@ impl Resource for Hostname {
         self.edits(cx, host).map(drop)
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
-        next_boot::unless_persistent(self.persist, &cx.common.name, host)
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        let mut warnings = next_boot::unless_persistent(self.persist, &cx.common.name, host);
+        if self.decide(cx, seen).is_some()
+            && let Some(old) = hosts::outdated_name(self, &cx.common.name, host)
+        {
+            warnings.extend(hosts::warning(&old, cx.known, host));
+        }
+        warnings
     }
 
     fn difference(

@@ -1,0 +1,38 @@
+# Renames a machine, while /etc/hosts or the facts still have the old name.
+# Right: only the run that renames warns, and only if the old name stays in /etc/hosts or was read.
+# Tier: slow
+. "$LIB/slips.sh"
+# site RESOURCE...: a strict manifest for a machine that Debian's installer has named.
+site() {
+    hostname debian; echo debian >/etc/hostname; printf '127.0.0.1\tlocalhost\n127.0.1.1\tdebian # not shed\n' >/etc/hosts
+    printf -- '- %s\n' "$@" | manifest; echo "  strict: true" >>m.yaml
+}
+rename='hostname: [shed: {}]' hosts="line: [/etc/hosts: {pattern: '^127\.0\.1\.1\s', line: 127.0.1.1 shed}]"
+prints() { echo "file: [/srv/out: {ensure: present, content: \"{{ $1 }}\"}]"; }
+
+site "$rename"; cp /etc/hosts before
+warns /etc/hosts --noop m.yaml; warns /etc/hosts; silent
+[ "$(hostname)" = shed ] && cmp -s before /etc/hosts || fail "wrong name or hosts"
+site "$rename"; echo '127.0.1.1 shed.example.org Shed' >>/etc/hosts; silent
+site "$rename"; hostname localhost; echo localhost >/etc/hostname; silent
+
+manifest role.yaml <<<"- $hosts"
+for later in "$hosts" 'apply: [role.yaml: {}]'; do
+    site "$rename" "$later" "$(prints "Facts.host.info.os + lookup('facts.host.info.os')")"
+    applies --noop m.yaml; lacks level=WARN; silent
+    [ "$(hostname -f)" = shed ] || fail "the name does not resolve"
+done
+
+echo '[[ Facts.host.info.hostname ]]' >name.jet
+for code in Facts.host.info.hostname Facts.host.info.fqdn "lookup('facts.host.info.hostname')" "jet('name.jet')"; do
+    site "$rename" "$hosts" "$(prints "$code")"
+    warns Facts.host.info.; has_text /srv/out debian; silent; has_text /srv/out shed
+done
+mkdir go; echo '{{ .facts.host.info.hostname }}' >go/name
+site "$rename" "$hosts" 'scaffold: [/srv/go: {ensure: present, engine: go, source: go}]'; warns host.info.hostname
+manifest role.yaml <<<"- $rename"
+site "$(prints Data.name)" 'apply: [role.yaml: {}]' "$hosts"; echo 'data: {name: "{{ Facts.host.info.hostname }}"}' >>m.yaml; warns host.info.hostname
+site "$rename" "$hosts" "$(prints Facts.host.info.hostname)"; silent --fact host.info.hostname=shed m.yaml
+
+mkdir -p /srv/image/etc; echo board >/srv/image/etc/hostname; echo '127.0.1.1 board' >/srv/image/etc/hosts; mkdir /srv/image/srv
+site "$rename" "$(prints Facts.host.info.hostname)"; warns 'old name board' --root /srv/image m.yaml; has host.info.hostname
