@@ -2,6 +2,7 @@
 # Right: with 64 MiB the run ends with 4 and all files are there. Older journals stay, and the next run works.
 # Tier: system
 need size
+mkdir -p /etc/choria/ccm; echo 'max_size: 16M' >/etc/choria/ccm/undo.yaml
 mount -t tmpfs -o nr_inodes=200k none /srv
 for at in $(seq 1000); do
     folder=/srv/cache/node_modules/package-$at/lib

@@ -25,6 +25,7 @@ impl Config {
     /// Reads all `undo.yaml` files. The user's settings override the system's.
     pub(super) fn read(console: &Console) -> Result<Self> {
         let mut config = Self::default();
+        config.limits.exempts_current_run = true;
         for directory in trusted::directories() {
             let path = format!("{directory}/undo.yaml");
             if let Some(text) = trusted::misnamed(&path) {
@@ -64,6 +65,7 @@ impl Config {
                     )
                 }
                 "max_size" => {
+                    self.limits.exempts_current_run = false;
                     let bytes = size(text).filter(|bytes| *bytes > 0);
                     (
                         bytes.map(|it| self.limits.size = it).is_some(),

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | `trial` | the number of the run, what identifies its boot, and the mount point of the state |
 //! | a number | a *task*: a line that describes a record of the journal, then the path and a `/` |
-//! | `left` | the SHA-256 of each file at the end of the run. The script backs up any other content |
+//! | `left` | a size that no file exceeds, then the SHA-256 of each file, at the end of the run. The script backs up any other content |
 //! | `unused` | nothing. The script removes it before its first task |
 //! | `first` | nothing. The script removes it once it has tried all tasks |
 //!
@@ -26,6 +26,7 @@ use ccm_core::{Error, Result};
 
 use super::format::{Fingerprint, Record};
 use super::runs::Run;
+use super::seal::{Seal, UNREAD};
 use crate::files::remove;
 use crate::remote::boot_copy::{self, in_folder};
 use crate::state::place::{is_lost_at_boot, nearest_existing};
@@ -71,20 +72,24 @@ pub fn write(number: u64, boot: &str, judge: Box<Judge>) -> Result<()> {
 }
 
 /// Stores the digest of each file at the end of the run, so that the script can detect later edits.
-pub(super) fn note_left(contents: &super::Contents) {
+pub(super) fn note_left(contents: &super::Contents, seal: &Seal) {
     if JUDGE.with_borrow(Option::is_none) {
         return;
     }
     let (mut digests, machine) = (String::new(), Linux::new());
-    for saved in (0..contents.entries().len()).filter_map(|at| contents.saved(at)) {
-        if !matches!(saved.kind, "attributes" | "kernel" | "trigger")
+    let mut largest = LARGEST_JOURNAL;
+    for at in 0..contents.entries().len() {
+        if let Some(saved) = contents.saved(at)
+            && !matches!(saved.kind, "attributes" | "kernel" | "trigger")
+            && let Some(length) = seal.length(at).filter(|length| *length != UNREAD)
             && let Ok(digest) = machine.digest(saved.path)
         {
+            largest = largest.max(length);
             digests += &(digest + "  -\n");
         }
     }
     // Without the list, as on a full flash, the script goes by the times of the files.
-    let _ = put("left", &digests);
+    let _ = put("left", &format!("{largest}\n{digests}"));
 }
 
 /// Removes the script's directory.
@@ -151,6 +156,8 @@ impl Task {
         let Some(kind) = kind_of(entry) else {
             return Ok(None);
         };
+        let fits = offset.saturating_add(record.size()) <= LARGEST_JOURNAL;
+        let kind = if fits { kind } else { OTHER };
         if kind == OTHER && !IS_ACCEPTED.get() {
             let Err(error) = progress.without_timer(&mut boot_copy::write) else {
                 return Ok(None);
@@ -221,6 +228,8 @@ fn put(name: &str, text: &str) -> Result<()> {
         .map(drop)
 }
 
+/// The script needs as much memory as the part of the journal that it reads or skips.
+const LARGEST_JOURNAL: u64 = 16 << 20;
 const TRIAL: &str = "trial";
 /// The kind of a task that only ccm can do.
 const OTHER: &str = "other";

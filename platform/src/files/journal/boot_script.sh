@@ -27,11 +27,21 @@ clean() { rm -rf "$1"/.*.[0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f
 remove() { if is_directory; then clean "$name" && rmdir "$name"; else rm -f "$name"; fi; }
 replace() { sync && { [ ! -d "$name" ] || remove; } && mv -f $new "$name"; }
 
+is_longer() { [ "$(dd bs=1 skip="$1" count=1 <"$name" 2>/dev/null | sha256sum)" != "$(: | sha256sum)" ]; }
+
+is_edited() {
+	if [ -e "$tasks/left" ]; then
+		# Do not read a file that has become huge.
+		read -r largest <"$tasks/left" && is_longer "$largest" && return
+		! grep -q "^$(sha256sum <"$name")" "$tasks/left"
+	else
+		[ "$name" -nt "$journal" ]
+	fi && { is_longer "$length" || ! is_saved <"$name"; }
+}
+
 # Keeps a file that was edited after the run.
 back_up() {
-	is_file && [ "${journal##*.}" != running ] || return 0
-	if [ -e "$tasks/left" ]; then ! grep -q "^$(sha256sum <"$name")" "$tasks/left"; else [ "$name" -nt "$journal" ]; fi || return 0
-	is_saved <"$name" && return
+	is_file && [ "${journal##*.}" != running ] && is_edited || return 0
 	set -- "$state/displaced-$number$path"
 	mkdir -p "${1%/*}" && rm -f "$1" && { ln "$name" "$1" || cp -p "$name" "$1"; }
 }

@@ -6,12 +6,13 @@ use std::io::Read;
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Stored, is_for_login};
-use ccm_core::value::{Map, NameMap, Value};
+use ccm_core::value::{NameMap, Value};
 
 use super::boot_script;
 use super::etc::in_use::InUse;
-use super::format::{Fingerprint, Place, Record, Records};
+use super::format::{Place, Records};
 use super::owners;
+use super::seal::Seal;
 use super::version::{self, Detail};
 use crate::os::errno::io_fault;
 use crate::read_up_to;
@@ -25,9 +26,7 @@ pub struct Contents {
     records: Records,
     /// The index of the first entry for each path.
     pub(super) first: NameMap<usize>,
-    /// For each entry, the fingerprint of its path at the end of the run. Empty if the run was
-    /// killed.
-    left: Vec<u8>,
+    pub(super) seal: Seal,
     /// Whether a saved path has been written by commands alone.
     of_commands: NameMap<bool>,
     in_use: InUse,
@@ -45,21 +44,16 @@ pub(super) struct Saved<'a> {
 }
 
 impl Saved<'_> {
-    /// The fingerprint of what is at the path now.
-    pub(super) fn now(self) -> Fingerprint {
+    /// Whether the path is as it was saved.
+    pub(super) fn is_as_before(self) -> bool {
         let has_content = self.kind != "attributes";
         let detail = if has_content {
             Detail::All
         } else {
             Detail::Attributes
         };
-        version::fingerprint(self.path, detail)
-    }
-
-    /// Like `now`, but always includes the content, because restoring an old mode could expose
-    /// content that was added under a stricter mode.
-    fn now_with_content(self) -> Fingerprint {
-        version::fingerprint(self.path, Detail::All)
+        let place = self.place;
+        version::matches(self.path, detail, Some(place.length), &place.fingerprint)
     }
 }
 
@@ -70,7 +64,7 @@ impl Contents {
             file,
             records,
             first: NameMap::default(),
-            left: Vec::new(),
+            seal: Seal::default(),
             of_commands: NameMap::default(),
             in_use: InUse::default(),
             has_script_run: false,
@@ -93,7 +87,8 @@ impl Contents {
                     contents.first.insert(path.into(), at);
                 }
                 None if entry.flag("left").is_some() => {
-                    contents.left = contents.bytes(contents.records.places[at], path)?;
+                    let bytes = contents.bytes(contents.records.places[at], path)?;
+                    contents.seal = Seal::read(entry, bytes);
                 }
                 _ => {}
             }
@@ -139,31 +134,10 @@ impl Contents {
         })
     }
 
-    /// Builds a record with the current fingerprint of every saved path.
-    pub(super) fn fingerprints(&self) -> Record {
-        let mut all = Vec::new();
-        for at in 0..self.entries().len() {
-            all.extend(
-                self.saved(at)
-                    .map(Saved::now_with_content)
-                    .unwrap_or_default(),
-            );
-        }
-        let mut entry = Map::new();
-        entry.insert("left", true);
-        Record::with_bytes(&entry.into(), all)
-    }
-
-    /// The fingerprint that an entry's path had at the end of the run.
-    pub(super) fn left(&self, at: usize) -> Option<&[u8]> {
-        self.left.chunks(size_of::<Fingerprint>()).nth(at)
-    }
-
     /// Whether the path of an entry is as it was before the run.
     #[must_use]
     pub fn is_as_before(&self, at: usize) -> bool {
-        self.saved(at)
-            .is_none_or(|saved| saved.now() == saved.place.fingerprint)
+        self.saved(at).is_none_or(Saved::is_as_before)
     }
 
     /// Lists the paths that match neither their state before the run nor their state after it.
@@ -172,8 +146,7 @@ impl Contents {
     #[must_use]
     pub fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
         let differs = |(at, saved): (usize, Saved<'_>)| {
-            let is_left = |left| left == saved.now_with_content();
-            !self.left(at).map_or(!if_unknown, is_left) && saved.now() != saved.place.fingerprint
+            !self.seal.matches(at, saved.path).unwrap_or(!if_unknown) && !saved.is_as_before()
         };
         let all = (0..self.entries().len()).filter_map(|at| Some((at, self.saved(at)?)));
         let all =

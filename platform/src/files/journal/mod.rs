@@ -10,7 +10,7 @@
 //! `format` has the records, and `version` describes what is at a path. `owners` saves and
 //! restores the owners of a whole tree. `memory` limits the number of paths. `etc` saves what the
 //! commands of a trial change. `reserve` keeps space for an undo on flash.
-//! `boot_script` restores files without ccm.
+//! `boot_script` restores files without ccm. `seal` notices the edits after a run.
 //!
 //! [`Linux`]: crate::Linux
 
@@ -20,16 +20,19 @@ mod contents;
 #[doc(hidden)]
 pub mod etc;
 mod format;
+mod limits;
 mod memory;
 mod owners;
 #[doc(hidden)]
 pub mod reserve;
 mod restore;
 mod runs;
+mod seal;
 mod version;
 mod writer;
 
 pub use contents::Contents;
+pub use limits::Limits;
 pub(crate) use runs::directory;
 pub use runs::{Claim, Run, State, remove_leftovers};
-pub use writer::{Limits, Writer};
+pub use writer::Writer;

@@ -44,9 +44,8 @@ impl Contents {
             return Ok(None);
         };
         if matches!(saved.kind, "kernel" | "trigger") {
-            let now = saved.now();
-            let is_from_run = !has_rebooted || self.left(at) == Some(&now);
-            if saved.kind == "kernel" && is_from_run && now != saved.place.fingerprint {
+            let is_from_run = !has_rebooted || self.seal.matches(at, saved.path) == Some(true);
+            if saved.kind == "kernel" && is_from_run && !saved.is_as_before() {
                 self.set_in_kernel(saved, machine)?;
             }
             return Ok(None);
@@ -123,7 +122,7 @@ impl Contents {
         }
         // Opening the target also removes temporary files that a killed run left in its directory.
         let target = machine.target(path)?;
-        if saved.now() == saved.place.fingerprint {
+        if saved.is_as_before() {
             return target.flush().map(|()| None);
         }
         if self.is_in_use(path) {

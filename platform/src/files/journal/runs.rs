@@ -13,6 +13,7 @@ use super::boot_script;
 use super::contents::Contents;
 use super::format::{self, Record, Records};
 use super::reserve;
+use super::seal::Seal;
 use crate::files::target::Target;
 use crate::files::{remove, temporary};
 use crate::open::{Found, Links, open_directory};
@@ -252,8 +253,9 @@ impl Run {
     /// # Errors
     /// As [`Run::note`].
     pub fn seal(self, contents: &Contents) -> Result<()> {
-        boot_script::note_left(contents);
-        self.append(contents.end(), contents.fingerprints())
+        let seal = Seal::of(contents);
+        boot_script::note_left(contents, &seal);
+        self.append(contents.end(), seal.into_record())
     }
 
     fn append(self, end: u64, record: Record) -> Result<()> {

@@ -23,11 +23,13 @@ use crate::os::errno::{fault, io_fault, is_missing};
 use crate::os::wide::FileStat;
 use crate::read_up_to;
 
-/// How much of a regular file a change can affect.
+/// How much of a regular file a record describes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Detail {
     /// Owner, mode and extended attributes.
     Attributes,
+    /// The attributes, with size and modification time in place of the content.
+    SizeAndTime,
     /// The content too.
     All,
 }
@@ -100,6 +102,10 @@ pub(super) fn describe(path: &str, detail: Detail) -> Result<(Record, &'static s
                 entry.insert("extended", extended(&Holder::Open(file.as_fd()), path)?);
             }
             let is_file = found == FileKind::Regular;
+            if is_file && detail == Detail::SizeAndTime {
+                entry.insert("size", status.st_size);
+                entry.insert("modified", status.modified.rfc3339());
+            }
             finish(
                 entry,
                 if is_file { "attributes" } else { "directory" },
@@ -137,13 +143,22 @@ pub(super) fn is_node(entry: Stored<'_>, status: &FileStat) -> bool {
     numbers.all(|(key, number)| entry.number(key) == Some(number))
 }
 
-/// The fingerprint of what is at a real path; zeros if it cannot be read.
-pub(super) fn fingerprint(path: &str, detail: Detail) -> Fingerprint {
-    let digest = |(record, _): (Record, _)| record.write(&mut std::io::sink()).ok();
-    describe(path, detail)
-        .ok()
-        .and_then(digest)
-        .unwrap_or_default()
+/// The length of the content at a real path, and its fingerprint; zeros if it cannot be read.
+pub(super) fn fingerprint(path: &str, detail: Detail) -> (u64, Fingerprint) {
+    let found = describe(path, detail).map(|(record, _)| (record.length, digest(record)));
+    found.unwrap_or_default()
+}
+
+/// Whether a real path has this fingerprint. Content of another `length` is not read.
+pub(super) fn matches(path: &str, detail: Detail, length: Option<u64>, expected: &[u8]) -> bool {
+    let Ok((record, _)) = describe(path, detail) else {
+        return expected == Fingerprint::default();
+    };
+    length.is_none_or(|length| length == record.length) && expected == digest(record)
+}
+
+fn digest(record: Record) -> Fingerprint {
+    record.write(&mut std::io::sink()).unwrap_or_default()
 }
 
 /// The extended attributes. Each character of a name or value stands for one byte.

@@ -17,6 +17,7 @@ use super::boot_script::{self, Task};
 use super::contents::REWRITTEN;
 use super::etc::{Commands, Records};
 use super::format::{self, Record};
+use super::limits::{Limits, Quota};
 use super::memory::Memory;
 use super::runs::{Run, State, directory};
 use super::version::{self, Detail, not_text};
@@ -29,26 +30,6 @@ use crate::os::errno::io_fault;
 use crate::watcher::Progress;
 use crate::writable::remount;
 use crate::{Linux, state, trusted};
-
-/// The limits on the stored journals.
-#[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
-pub struct Limits {
-    /// The maximum number of runs whose journals are kept.
-    pub runs: usize,
-    /// The maximum total size of all journals in bytes. They never take more than a quarter of the
-    /// free space.
-    pub size: u64,
-}
-
-impl Default for Limits {
-    fn default() -> Self {
-        Self {
-            runs: 10,
-            size: 16 << 20,
-        }
-    }
-}
 
 /// A callback that gets the number of the run before its first change.
 type Prepare = dyn Fn(u64) -> Result<Option<Progress>>;
@@ -80,8 +61,7 @@ struct Open {
     run: Run,
     file: File,
     length: u64,
-    /// The maximum total size of all journals in bytes.
-    limit: u64,
+    quota: Quota,
     /// The other runs, the newest first, and their size together.
     others: (Vec<Run>, u64),
     /// The saved paths, each prefixed by its mount point, and whether their content was saved too.
@@ -122,6 +102,16 @@ impl Linux {
     /// Prepares a change to `path`: remounts its file system as writable if needed, and calls
     /// `save` with the resolved path if the change must be journaled.
     fn saving(&self, path: &str, save: &dyn Fn(&mut Open, &str) -> Result<()>) -> Result<()> {
+        self.saving_as(path, path, save)
+    }
+
+    /// As [`Linux::saving`], but an error names the path `shown`.
+    fn saving_as(
+        &self,
+        path: &str,
+        shown: &str,
+        save: &dyn Fn(&mut Open, &str) -> Result<()>,
+    ) -> Result<()> {
         remount::before_write(path)?;
         let Some(writer) = &self.journal else {
             return Ok(());
@@ -138,7 +128,7 @@ impl Linux {
                 save(open, &version::real(path)?)?;
                 open.flush(writer.sync)
             })
-            .map_err(|error| error.doing(format!("saving {path} for an undo")))
+            .map_err(|error| error.doing(format!("saving {shown} for an undo")))
     }
 
     pub(crate) fn save(&self, path: &str) -> Result<()> {
@@ -175,7 +165,7 @@ impl Linux {
     pub(in crate::files) fn save_merge(&self, staged: &str, path: &str) -> Result<()> {
         // Append a dummy name, so that the directory is resolved if it is a symlink.
         let inside = format!("{}/any", path.trim_end_matches('/'));
-        self.saving(&inside, &|open, inside| {
+        self.saving_as(&inside, path, &|open, inside| {
             open.save_if_all_fit(&|open| open.save_merge(staged, split(inside).0))
         })
     }
@@ -309,7 +299,7 @@ impl Writer {
                 run,
                 file,
                 length: start.len() as u64,
-                limit: self.limits.size.min(free.saturating_add(used) / 4),
+                quota: Quota::new(self.limits, &directory()?, free.saturating_add(used)),
                 others: (others, used),
                 saved: NameMap::default(),
                 of_commands: NameMap::default(),
@@ -438,13 +428,7 @@ impl Open {
     /// Adds a record. The oldest journals are removed if it needs their space.
     fn append(&mut self, record: Record) -> Result<()> {
         let (length, content) = (self.length.saturating_add(record.size()), record.length);
-        if length > self.limit {
-            return Err(Error::limit(format!(
-                "the journal would be larger than {} bytes, the limit set by `max_size` in \
-                 undo.yaml or by a quarter of the free space",
-                self.limit
-            )));
-        }
+        let remainder = self.quota.remainder(length)?;
         if self.is_measuring {
             self.length = length;
             return Ok(());
@@ -454,7 +438,7 @@ impl Open {
             None => None,
         };
         let (others, used) = &mut self.others;
-        while length.saturating_add(*used) > self.limit
+        while *used > remainder
             && let Some(oldest) = others.pop()
         {
             *used = used.saturating_sub(oldest.size());
