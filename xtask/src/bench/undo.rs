@@ -67,11 +67,18 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     Ok(())
 }
 
-/// Measures a trial with ten commands, with and without an `/etc` to save.
+/// Measures a trial with ten commands, with and without an `/etc` to save, and the memory of a
+/// trial that replaces a large program.
 pub fn trial(ccm: &Path) -> Outcome {
-    if !left_out::can_run("a trial with commands", &["root"]) {
+    if !left_out::can_run("trials", &["root"]) {
         return Ok(());
     }
+    isolated("trial", ccm)?;
+    isolated("program", ccm)
+}
+
+/// Runs a script of this folder in namespaces of its own.
+fn isolated(name: &str, ccm: &Path) -> Outcome {
     let mut script = Command::new("unshare");
     script.args([
         "--mount",
@@ -81,6 +88,10 @@ pub fn trial(ccm: &Path) -> Outcome {
         "--mount-proc",
         "bash",
     ]);
-    script.arg(shell::root().join("xtask/src/bench/trial.sh"));
-    shell::run(script.arg(ccm).arg(shell::target().join("bench-trial")))
+    script.arg(shell::root().join(format!("xtask/src/bench/{name}.sh")));
+    shell::run(
+        script
+            .arg(ccm)
+            .arg(shell::target().join(format!("bench-{name}"))),
+    )
 }
