@@ -28,6 +28,9 @@ file /d/a present, parents: true ! file /d absent, force: true
 file /d directory, source: other, recurse: true ! file /d/a present, content: b, parents: true
 file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true
 file /d directory, source: other, recurse: true ! file /d/a absent
+file /d directory, source: tree, recurse: true = file /d/spool directory, mode: '1777'
+file /d directory, source: tree, recurse: true ! file /d/spool directory, mode: '0777'
+file /d directory, source: tree, recurse: true, mode: '0755' ! file /d/spool directory, mode: '1777'
 scaffold /d present, source: other ! line /d/a absent, line: a
 file /d/a present, content: b, parents: true ! scaffold /d absent, source: other
 link /l present, target: a ! link /l present, target: b
@@ -121,6 +124,7 @@ fn system() -> Memory {
             "[Install]\nWantedBy=a.target\n",
         )
         .with_file("/other/a", "a")
+        .with_directory("/tree/spool")
         .with_file("/a.tar", "x: y\n")
         .with_directory("/root")
         .with_directory("/etc/cron.d")

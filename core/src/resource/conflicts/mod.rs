@@ -24,7 +24,7 @@ use paths::NeededPaths;
 pub(crate) use run::RunConflicts;
 pub use wants::Wants;
 use wants::{ACCOUNTS, Detail, Setting, Want};
-pub(crate) use wants::{BLOCK, Edit};
+pub(crate) use wants::{BLOCK, Edit, STICKY};
 
 /// An index of the desired state of all resources added so far. Resources are identified by their
 /// position.
@@ -32,8 +32,8 @@ pub(crate) use wants::{BLOCK, Edit};
 pub(crate) struct Conflicts {
     /// Each resource, and whether its sources can be read.
     resources: Vec<(Ready, bool)>,
-    /// The latest desired value of each setting, with the index of the resource that set it.
-    values: NameMap<(String, usize)>,
+    /// The latest desired value of each setting.
+    values: NameMap<Desired>,
     lists: NameMap<List>,
     present: NeededPaths,
     /// The whole files of which only the path is recorded so far: see [`Wants::postpones`].
@@ -57,6 +57,24 @@ pub(crate) struct Conflict {
     pub(crate) earlier: usize,
     /// The part of the warning that follows the name of the earlier resource.
     text: String,
+}
+
+/// The value that a resource gives to a setting.
+#[derive(Debug)]
+struct Desired {
+    value: String,
+    resource: usize,
+    /// See [`Setting::spares_sticky`].
+    spares_sticky: bool,
+}
+
+impl Desired {
+    /// Whether the resource changes nothing if it finds the value of `other`.
+    fn accepts(&self, other: &Self) -> bool {
+        let is_sticky = |mode: u32| mode & STICKY != 0;
+        self.value == other.value
+            || (self.spares_sticky && other.value.parse().is_ok_and(is_sticky))
+    }
 }
 
 #[derive(Debug, Default)]
@@ -282,8 +300,19 @@ impl Conflicts {
     fn value(&mut self, setting: &Setting, value: String, own: usize) -> Option<Conflict> {
         let path = self.resolve(&setting.path, false);
         let key = format!("{path}\n{}", setting.name);
-        let (old, earlier) = self.values.insert(key.into(), (value.clone(), own))?;
-        (old != value).then(|| disagreement(setting, earlier))
+        let new = Desired {
+            value,
+            resource: own,
+            spares_sticky: setting.spares_sticky,
+        };
+        let conflict = match self.values.get(&key) {
+            // Keep the earlier value, which may be the stricter of the two.
+            Some(old) if new.spares_sticky && new.accepts(old) => return None,
+            Some(old) if !old.accepts(&new) => Some(disagreement(setting, old.resource)),
+            _ => None,
+        };
+        self.values.insert(key.into(), new);
+        conflict
     }
 
     fn member(
@@ -296,6 +325,7 @@ impl Conflicts {
         let setting = Setting {
             path: String::new(),
             name: format!("{}\n{item}", list.name),
+            spares_sticky: false,
         };
         let found = self.value(&setting, format!("{is_member}"), own);
         if !is_member {

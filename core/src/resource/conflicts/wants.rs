@@ -54,6 +54,8 @@ pub(super) struct Setting {
     pub(super) path: String,
     /// The setting's name. Messages show only its first line, so later lines may contain secrets.
     pub(super) name: String,
+    /// Whether the value is a mode that is not given to a sticky directory.
+    pub(super) spares_sticky: bool,
 }
 
 /// How a resource changes the content of a file.
@@ -204,8 +206,18 @@ impl Wants {
                 .for_each(|it| self.account(path, name, it));
         }
         if let Some(mode) = mode {
-            self.value_in(path, MODE, format!("{mode}"));
+            self.mode(path, mode, false);
         }
+    }
+
+    /// Records the desired mode of `path`. With `spares_sticky`, only a sticky mode replaces another
+    /// sticky mode.
+    pub(crate) fn mode(&mut self, path: &str, mode: u32, spares_sticky: bool) {
+        let setting = Setting {
+            spares_sticky: spares_sticky && mode & STICKY == 0,
+            ..setting(path, MODE)
+        };
+        self.0.push(Want::Value(setting, format!("{mode}")));
     }
 
     /// Records a desired user or group. Names and numeric ids are compared separately, since only
@@ -226,12 +238,15 @@ fn setting(path: &str, name: impl Into<String>) -> Setting {
     Setting {
         path: path.into(),
         name: name.into(),
+        spares_sticky: false,
     }
 }
 
 pub(super) const ACCOUNTS: [&str; 2] = ["the owner", "the group"];
 /// The name of the setting for a file's mode. Its value is decimal.
 pub(super) const MODE: &str = "the mode";
+/// The sticky bit of a mode.
+pub(crate) const STICKY: u32 = 0o1000;
 const KIND: &str = "the type of the file";
 /// The prefix for the name of a setting that represents a managed block of lines in a file. The
 /// setting's value is the block's content.

@@ -80,7 +80,9 @@ fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut Wants) -> Resul
             return to.link(&path, &target.unwrap_or_default());
         }
         to.exists(&path, true);
-        to.attributes(&path, owners(file), Some(tree::mode_of_copy(file, found)));
+        to.attributes(&path, owners(file), None);
+        let spares_sticky = file.mode.is_none() && found.kind == FileKind::Directory;
+        to.mode(&path, tree::mode_of_copy(file, found), spares_sticky);
         if found.kind == FileKind::Regular {
             to.content(&path, conflicts::Edit::Whole);
         }
