@@ -134,7 +134,7 @@ fn secret_values<'a>(
     below: &'a str,
 ) -> impl Iterator<Item = usize> + 'a {
     let is_secret = move |(key, end): &(&str, usize)| match *key {
-        "content" | "values" => !is_world_readable(line, above, below),
+        "content" | "values" => !is_world_readable(line, above, below) || is_for_uci(line, above),
         // `line` is both a resource type and its secret property. Hide only the property, whose
         // value is a string.
         "line" => !is_collection(line.get(*end..).unwrap_or(""), next),
@@ -247,6 +247,15 @@ fn is_world_readable(line: &str, above: &str, below: &str) -> bool {
     own.extend_small(defaults(above).chain(defaults(below)));
     let is_whole = above.len() + below.len() < NEAR - size_of::<char>();
     is_whole && !own.into_iter().any(is_doubtful)
+}
+
+/// Whether the resource that has this line names a file of OpenWrt's configuration.
+fn is_for_uci(line: &str, above: &str) -> bool {
+    let names_file = |line: &str| line.contains(&uci::path(""));
+    let mut upwards = [line].into_iter().chain(above.lines().rev());
+    upwards
+        .find(|line| names_file(line) || line.trim_start().starts_with("- "))
+        .is_some_and(names_file)
 }
 
 /// The lines of all `defaults` in a text.

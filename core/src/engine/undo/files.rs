@@ -38,10 +38,8 @@ pub(super) fn compare(
     let path = entry.text("path").unwrap_or_default();
     let is_private = entry.number("mode").is_some_and(|mode| mode & 0o004 == 0);
     let is_file = matches!(host.stat(path), Ok(Some(it)) if it.kind == FileKind::Regular);
-    let change = |old| {
-        FileChange::new(path, Side::of(path, host), old, is_private, host)
-            .redacted(host)
-            .into()
+    let change = |old: Side| {
+        FileChange::new(path, Side::before(&old, path, host), old, is_private, host).into()
     };
     match (entry.text("kind"), content(LARGEST)) {
         (_, Some(old)) => change(Side::Bytes(old)),

@@ -41,7 +41,7 @@ impl Changes {
             let mut bytes = Vec::from(path.as_bytes());
             if is_private_file(path, host) {
                 private.push(path.clone());
-            } else if let Side::Bytes(new) = Side::of(path, host) {
+            } else if let Side::Bytes(new) = Side::without_digest(path, host) {
                 bytes.extend(new);
             }
             bytes.extend(saved(at, LARGEST).unwrap_or_default());

@@ -1,16 +1,16 @@
 //! How a file or a directory changes, as `--diff` shows it.
 
-use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::managed::with_parents;
-use super::{fstab, real_path, uci};
+use super::real_path;
+use super::secret_files::SecretFile;
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Host};
 use crate::text::secret::hide_credentials;
-use crate::text::{diff, path, sha256};
+use crate::text::{diff, sha256};
 
 /// The largest file that is compared line by line.
 pub(crate) const LARGEST: u64 = 1 << 20;
@@ -19,6 +19,8 @@ pub(crate) const LARGEST: u64 = 1 << 20;
 const LISTED: usize = 20;
 
 const HIDDEN: &str = "(the content is not shown: some users may not read this file)\n";
+const UNPARSED: &str =
+    "(the content is not shown: a quote is not closed, so secrets cannot be found)\n";
 
 /// A file before or after a change.
 #[derive(Debug, PartialEq)]
@@ -31,7 +33,7 @@ pub enum Side {
     Large {
         /// The file's size in bytes.
         size: u64,
-        /// The file's SHA-256 digest.
+        /// The file's SHA-256 digest. Empty if the size alone shows the change.
         digest: String,
     },
     /// The file is on a server, at this address.
@@ -59,22 +61,61 @@ pub struct FileChange {
     old: Side,
     new: Side,
     is_private: bool,
+    format: Option<SecretFile>,
 }
 
 impl Side {
     /// Reads the content at a path.
     #[must_use]
     pub fn of(path: &str, host: &dyn Host) -> Self {
+        Self::without_digest(path, host).with_digest(path, host)
+    }
+
+    /// Reads the content that `new` replaces. A large file is read only if the sizes are equal.
+    pub(crate) fn before(new: &Self, path: &str, host: &dyn Host) -> Self {
+        match Self::without_digest(path, host) {
+            old if old.size() == new.size() => old.with_digest(path, host),
+            old => old,
+        }
+    }
+
+    /// Reads the source of a copy to `path`. A large file is read only if the sizes are equal.
+    pub(crate) fn of_source(source: &str, path: &str, host: &dyn Host) -> Self {
+        let old = host.stat_target(path).ok().flatten();
+        match Self::without_digest(source, host) {
+            new if new.size() == old.map(|old| old.size) => new.with_digest(source, host),
+            new => new,
+        }
+    }
+
+    /// Reads the content at a path, unless it is large.
+    pub(crate) fn without_digest(path: &str, host: &dyn Host) -> Self {
         match host.stat_target(path) {
             Ok(None) => Self::Missing,
-            Ok(Some(found)) if found.kind == FileKind::Regular => {
-                let read = || match found.size {
-                    0..=LARGEST => host.read(path, LARGEST).map(Self::Bytes),
-                    size => host.digest(path).map(|digest| Self::Large { size, digest }),
-                };
-                read().unwrap_or(Self::Other)
-            }
+            Ok(Some(found)) if found.kind == FileKind::Regular => match found.size {
+                0..=LARGEST => host.read(path, LARGEST).map_or(Self::Other, Self::Bytes),
+                size => Self::Large {
+                    size,
+                    digest: String::new(),
+                },
+            },
             _ => Self::Other,
+        }
+    }
+
+    fn with_digest(self, path: &str, host: &dyn Host) -> Self {
+        let Self::Large { size, .. } = self else {
+            return self;
+        };
+        host.digest(path)
+            .map_or(Self::Other, |digest| Self::Large { size, digest })
+    }
+
+    fn size(&self) -> Option<u64> {
+        match self {
+            Self::Bytes(bytes) => Some(bytes.len() as u64),
+            Self::Large { size, .. } => Some(*size),
+            Self::Missing | Self::Remote(_) | Self::Other => None,
         }
     }
 
@@ -106,6 +147,7 @@ impl Side {
             Self::Bytes(bytes) => {
                 format!("{} bytes, sha256 {}", bytes.len(), sha256(bytes))
             }
+            Self::Large { size, digest } if digest.is_empty() => format!("{size} bytes"),
             Self::Large { size, digest } => format!("{size} bytes, sha256 {digest}"),
             Self::Remote(address) => format!("the file at {}", hide_credentials(address)),
             Self::Other => "not a readable file".to_string(),
@@ -139,16 +181,17 @@ impl Difference {
         is_private: bool,
         host: &dyn Host,
     ) -> Self {
-        match (Side::of(path, host), new.map_or(Side::Missing, Side::Bytes)) {
-            (old, new) if old == new => Self(Vec::new()),
-            (old, new) => FileChange::new(path, old, new, is_private, host).into(),
+        let new = new.map_or(Side::Missing, Side::Bytes);
+        match Side::before(&new, path, host) {
+            old if old == new => Self(Vec::new()),
+            old => FileChange::new(path, old, new, is_private, host).into(),
         }
     }
 
     /// A one-line description of an action that does not change file content.
     #[must_use]
     pub fn of_path(verb: &str, path: &str) -> Self {
-        let head = format!("{verb} {path}\n");
+        let head = format!("{verb} {}\n", in_one_line(path));
         Self(
             [Part {
                 head,
@@ -226,34 +269,13 @@ impl FileChange {
             old,
             new,
             is_private: is_private || is_private_file(path, host),
+            format: SecretFile::at(path, host),
         }
-    }
-
-    /// If the file is one that `uci` or `mount` manages, redacts it as those types would. For
-    /// callers that know only the path.
-    pub(crate) fn redacted(mut self, host: &dyn Host) -> Self {
-        let is_this = |path: &str| real_path::of(path, host).is_ok_and(|it| it == self.path);
-        let mut names = host.list(&uci::path("")).unwrap_or_default();
-        names.push(path::name(&self.path).into());
-        let redact = if names.iter().any(|name| is_this(&uci::path(name))) {
-            uci::redact_file
-        } else if is_this(fstab::FSTAB) || is_this(fstab::SCRIPT) {
-            fstab::redact_file
-        } else {
-            return self;
-        };
-        let old = String::from(self.old.text().unwrap_or_default());
-        for side in [&mut self.old, &mut self.new] {
-            if let Side::Bytes(bytes) = side {
-                *bytes = redact(bytes, old.as_bytes());
-            }
-        }
-        self
     }
 
     /// The start of a unified diff, in which a file that does not exist is `/dev/null`.
     fn head(&self) -> String {
-        let path = &self.path;
+        let path = in_one_line(&self.path);
         match (&self.old, &self.new) {
             (Side::Missing, _) => format!("--- /dev/null\n+++ {path} (new)\n"),
             (_, Side::Missing) => format!("--- {path}\n+++ /dev/null\n"),
@@ -261,18 +283,24 @@ impl FileChange {
         }
     }
 
-    /// The body of the diff. World-readable content is shown, except for URL credentials and mount
-    /// passwords.
+    /// The body of the diff. World-readable content is shown, except for URL credentials and the
+    /// secrets of a [`SecretFile`].
     fn lines(&self) -> String {
-        let Self { path, old, new, .. } = self;
+        let Self { old, new, .. } = self;
         if self.is_private {
             return HIDDEN.into();
         }
         match (old.text(), new.text()) {
             (Some(old), Some(new)) if old == new => String::new(),
             (Some(old), Some(new)) => {
-                let (old, new) = (without_secrets(path, old), without_secrets(path, new));
-                match diff::unified(&old, &new) {
+                let redact = |text: &str| match self.format {
+                    Some(format) => format.redact(text, old),
+                    None => Some(text.into()),
+                };
+                let (Some(old), Some(new)) = (redact(old), redact(new)) else {
+                    return UNPARSED.into();
+                };
+                match diff::unified(&hide_credentials(&old), &hide_credentials(&new)) {
                     changes if changes.is_empty() => "(only secrets differ)\n".into(),
                     changes => changes,
                 }
@@ -282,11 +310,7 @@ impl FileChange {
     }
 }
 
-fn without_secrets<'a>(path: &str, text: &'a str) -> Cow<'a, str> {
-    let text = hide_credentials(text);
-    if path.ends_with("/fstab") {
-        fstab::redacted(&text).into()
-    } else {
-        text
-    }
+/// Keeps a name with a line break from looking like further lines of the diff.
+fn in_one_line(path: &str) -> String {
+    path.replace(['\n', '\r'], "?")
 }

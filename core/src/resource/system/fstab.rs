@@ -27,19 +27,6 @@ pub(crate) fn is_running(host: &dyn Host) -> Result<bool> {
     Ok(host.stat_target(MOUNTS)?.is_some() && !host.is_in_chroot())
 }
 
-/// Opens a file that contains mount options, with passwords redacted in its diffs.
-pub(crate) fn file(path: &str, host: &dyn Host) -> Result<TextFile> {
-    Ok(TextFile {
-        redact: Some(redact_file),
-        ..TextFile::at(path, host)?
-    })
-}
-
-/// Redacts the mount passwords in a file's content. Used as [`TextFile::redact`].
-pub(super) fn redact_file(text: &[u8], _old: &[u8]) -> Vec<u8> {
-    redacted(&String::from_utf8_lossy(text)).into_bytes()
-}
-
 /// Lists the files to which a mount or swap entry may be written.
 pub(crate) fn list(known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()> {
     if known.layout(host)?.settings == Settings::Uci {
@@ -117,7 +104,7 @@ pub(crate) fn edit_script<'a>(
     edits: &mut Edits<'a>,
     host: &dyn Host,
 ) -> Result<()> {
-    edits.add_if_needed(file(SCRIPT, host)?, edit, host)
+    edits.add_if_needed(TextFile::at(SCRIPT, host)?, edit, host)
 }
 
 /// On OpenWrt, waits until a boot in progress has finished `/etc/rc.local`, so that the script and

@@ -63,6 +63,7 @@ pub(crate) mod paths;
 pub(crate) mod processes;
 pub(crate) mod purge;
 pub(crate) mod real_path;
+pub(crate) mod secret_files;
 pub(crate) mod settings;
 pub(crate) mod sources;
 pub mod submodule;

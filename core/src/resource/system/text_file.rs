@@ -31,9 +31,6 @@ pub(crate) struct TextFile {
     pub(crate) attributes: Attributes,
     /// Whether an existing file gets the attributes too. Otherwise it keeps its own.
     pub(crate) sets_attributes: bool,
-    /// A function that redacts file content for a diff. Its arguments are the content to redact and
-    /// the file's old content.
-    pub(crate) redact: Option<Redact>,
     /// Whether other programs wait for the file's lock and then replace the file, as `uci commit`
     /// does. As with that command, a batch applies either all its changes to such a file or none.
     pub(crate) is_shared: bool,
@@ -45,9 +42,6 @@ pub(crate) struct TextFile {
 
 /// Makes the new content of a file from the old one. A missing file is empty.
 pub(crate) type Edit<'a> = dyn Fn(&[u8]) -> Result<Vec<u8>> + 'a;
-
-/// See [`TextFile::redact`].
-pub(crate) type Redact = fn(&[u8], &[u8]) -> Vec<u8>;
 
 /// The edits that one resource needs, in one or more files.
 #[derive(Default)]
@@ -67,7 +61,6 @@ impl TextFile {
             exists: found.is_some(),
             attributes: Attributes::of_mode(0o644),
             sets_attributes: false,
-            redact: None,
             is_shared: false,
             needs_lf: true,
             takes_lock: true,
@@ -82,7 +75,6 @@ impl TextFile {
             exists,
             attributes,
             sets_attributes: true,
-            redact: None,
             is_shared: false,
             needs_lf: false,
             takes_lock: false,
@@ -137,19 +129,13 @@ impl TextFile {
     pub(crate) fn difference(&self, edit: &Edit<'_>, host: &dyn Host) -> Option<Difference> {
         let old = self.read(host).ok()?;
         let new = edit(&old).ok().filter(|new| *new != old)?;
-        let shown = |text: &[u8]| {
-            let text = self
-                .redact
-                .map_or_else(|| text.into(), |redact| redact(text, &old));
-            Side::of_text(&text)
-        };
         let before = if self.exists {
-            shown(&old)
+            Side::of_text(&old)
         } else {
             Side::Missing
         };
         let is_private = !self.exists && self.attributes.mode.is_none_or(|mode| mode & 0o004 == 0);
-        Some(FileChange::new(&self.path, before, shown(&new), is_private, host).into())
+        Some(FileChange::new(&self.path, before, Side::of_text(&new), is_private, host).into())
     }
 
     /// Applies `edit` and writes the file immediately, without a draft. Returns any warnings.

@@ -11,6 +11,8 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::command::{environment, said};
+use super::diff::LARGEST;
+use super::secret_files::SecretFile;
 use super::words;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Cause, Error, Kind, Result, System};
@@ -20,7 +22,7 @@ use crate::resource::property::{PropertyType, Purpose, Schema, ready};
 use crate::text::operators;
 use crate::text::path;
 use crate::text::secret::Secrets;
-use crate::value::{Text, Value};
+use crate::value::{NameSet, Text, Value};
 
 /// Maximum time for a validation.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -124,6 +126,8 @@ impl Validate {
     ) -> Result<()> {
         let secrets = if is_private {
             lines(new, host)
+        } else if let Some(format) = SecretFile::at(path, host) {
+            redacted_lines(new, format, host)
         } else {
             Some(Secrets::default())
         };
@@ -194,6 +198,18 @@ fn lines(path: &str, host: &dyn Host) -> Option<Secrets> {
     let content = host.read_unfollowed(path, 64 * 1024).ok()?;
     let mut secrets = Secrets::default();
     secrets.add(&String::from_utf8_lossy(&content));
+    Some(secrets)
+}
+
+/// As [`lines`], but only the lines that a diff would redact.
+fn redacted_lines(path: &str, format: SecretFile, host: &dyn Host) -> Option<Secrets> {
+    let content = host.read_unfollowed(path, LARGEST).ok()?;
+    let content = String::from_utf8_lossy(&content);
+    let shown = format.redact(&content, &content).unwrap_or_default();
+    let shown: NameSet = shown.lines().map(Text::from).collect();
+    let hidden = content.lines().filter(|line| !shown.contains(line));
+    let mut secrets = Secrets::default();
+    secrets.add(&hidden.collect_small::<Vec<_>>().join("\n"));
     Some(secrets)
 }
 

@@ -45,6 +45,9 @@ pub(crate) struct UciFile {
 /// A function that selects sections of a file and returns their indexes.
 pub(crate) type Choose<'a> = dyn Fn(&Config) -> Result<Vec<usize>> + 'a;
 
+/// The directory of the configuration.
+pub(crate) const DIRECTORY: &str = "/etc/config";
+
 /// The section of the file `system` that has host name and time zone.
 const SYSTEM: Selector<'_> = Selector::Numbered("system", 0);
 
@@ -53,7 +56,6 @@ impl UciFile {
     /// empty.
     pub(crate) fn read(name: &str, known: &Known, host: &dyn Host) -> Result<Self> {
         let file = TextFile {
-            redact: Some(redact::file),
             is_shared: true,
             ..TextFile::at(&path(name), host)?
         };
@@ -136,7 +138,7 @@ pub(crate) fn parse(file: &[u8]) -> Result<Config> {
 
 /// The path of the UCI configuration `name`, such as `/etc/config/network` for `network`.
 pub(crate) fn path(name: &str) -> String {
-    format!("/etc/config/{name}")
+    format!("{DIRECTORY}/{name}")
 }
 
 /// Reads the option `name` of the `system` section. If the first boot has yet to generate the file,

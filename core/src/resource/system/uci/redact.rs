@@ -4,10 +4,11 @@
 //! for them. So a value is hidden unless it is known to be harmless.
 
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use super::statement;
+use super::statement::{self, Statement};
 use crate::text::lines;
 use crate::text::secret::REDACTED;
 use crate::value::NameSet;
@@ -23,31 +24,66 @@ pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
     if is_harmless { value } else { REDACTED }
 }
 
-/// Redacts the secrets in a file. Secrets that are not in `old` are marked as new.
-pub(crate) fn file(text: &[u8], old: &[u8]) -> Vec<u8> {
-    let statements = |text| statement::split(text).unwrap_or_default();
+/// Redacts the secrets in a file. Secrets that are not in `old` are marked as new. A file of another
+/// format stays as it is. `None` if the file has options, but cannot be parsed.
+pub(crate) fn file(text: &str, old: &str) -> Option<String> {
+    let has_settings = text.split(['\n', ';']).any(looks_like_setting);
+    let is_section =
+        |statement: &Statement| statement.keyword() == "config" && statement.word(1) != "=";
+    let statements = match statement::split(text.as_bytes()) {
+        Ok(all) if has_settings || all.iter().any(|(statement, _)| is_section(statement)) => all,
+        _ => return (!has_settings).then(|| text.into()),
+    };
     let mut known = NameSet::default();
-    for (statement, _) in statements(old) {
+    for (statement, _) in statement::split(old.as_bytes()).unwrap_or_default() {
         known.insert(statement.words.join(" ").into());
     }
     let mut redacted = Vec::new();
-    for (statement, text) in statements(text) {
+    for (statement, text) in statements {
         let (keyword, option, value) = (statement.keyword(), statement.word(1), statement.word(2));
-        if statement.is_setting() && shown(option, value) != value {
+        if is_malformed(&statement) {
+            lines::push(&mut redacted, &format!("\t{REDACTED}"));
+        } else if statement.is_setting() && shown(option, value) != value {
             let is_known = known.contains(&statement.words.join(" "));
             let mark = if is_known { "" } else { " (new)" };
             lines::push(
                 &mut redacted,
                 &format!("\t{keyword} {option} {REDACTED}{mark}"),
             );
-        } else if keyword.is_empty() && lines::text(text).contains("option") {
+        } else if keyword.is_empty()
+            && (lines::text(text).contains("option") || looks_like_setting(&lines::text(text)))
+        {
             // Redact commented-out options too, since they may hold secrets.
             lines::push(&mut redacted, &format!("# {REDACTED}"));
         } else {
             redacted.extend(text);
         }
     }
-    redacted
+    Some(String::from_utf8_lossy(&redacted).into_owned())
+}
+
+/// Whether a line starts with `option` or `list`. In a comment, a quoted value must follow.
+fn looks_like_setting(line: &str) -> bool {
+    let is_comment = line.trim_start().starts_with('#');
+    let mut words = line.trim_start().trim_start_matches('#').split_whitespace();
+    matches!(words.next(), Some("option" | "list" | "o" | "l"))
+        && words.next().is_some_and(|name| name != "=")
+        && (!is_comment
+            || words
+                .next()
+                .is_some_and(|value| value.starts_with(['\'', '"'])))
+}
+
+/// Whether a typing error may have put a secret into a word that is shown. Two stray apostrophes,
+/// for example, join all lines between them.
+fn is_malformed(statement: &Statement) -> bool {
+    let (name, value) = (statement.word(1), statement.word(2));
+    let is_hidden = statement.is_setting() && shown(name, value) != value;
+    !matches!(
+        statement.keyword(),
+        "" | "package" | "p" | "config" | "option" | "list"
+    ) || name.contains(['\n', '='])
+        || (!is_hidden && (value.contains('\n') || statement.words.len() > 3))
 }
 
 /// Options, or the parts of their names after the last `_`, that hold no secret.
@@ -67,7 +103,7 @@ mod tests {
         let old = "config a\n\toption proto 'ppp'\n\toption pincode '1234'\n#option x 'y'\n";
         let new = format!("{old}\tlist peer '10.0.0.0/8'\n\toption any 'thing'\n");
         assert_eq!(
-            lines::text(&file(new.as_bytes(), old.as_bytes())),
+            file(&new, old).unwrap().trim_end(),
             "config a\n\toption proto 'ppp'\n\toption pincode REDACTED\n# REDACTED\n\
              \tlist peer '10.0.0.0/8'\n\toption any REDACTED (new)"
         );

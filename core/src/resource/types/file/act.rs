@@ -118,7 +118,6 @@ pub(super) fn difference(
     if wanted.is_tree() {
         return tree::difference(wanted, path, managed, host).ok();
     }
-    let old = Side::of(path, host);
     let new = match action {
         Action::RemoveFile => Side::Missing,
         Action::Write { .. } if wanted.part.is_some() => {
@@ -133,12 +132,13 @@ pub(super) fn difference(
             (Some(RawText(content)), _) => Side::Bytes(content.as_bytes().to_vec()),
             (None, Some(source)) => match source.address() {
                 Some(address) => Side::Remote(address.into()),
-                None => Side::of(&source.0, host),
+                None => Side::of_source(&source.0, path, host),
             },
             (None, None) => Side::Bytes(Vec::new()),
         },
         _ => return None,
     };
+    let old = Side::before(&new, path, host);
     // Always diff a settings file as text, since its comments may not be UTF-8.
     let [old, new] = [old, new].map(|side| match side {
         Side::Bytes(bytes) if wanted.values.is_some() => Side::of_text(&bytes),

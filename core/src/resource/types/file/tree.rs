@@ -16,6 +16,7 @@ use super::{File, Source};
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
+use crate::resource::conflicts::STICKY;
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::{ignored, purge, real_path, submodule};
@@ -26,8 +27,6 @@ use crate::value::NameSet;
 
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
-
-const STICKY: u32 = 0o1000;
 
 /// The number of paths to write and to remove in a directory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -84,6 +83,12 @@ pub(super) fn compare(
     for (path, step, attributes) in &written {
         if let Step::Copy(source) = step {
             warnings.extend(wanted.stand_in_warning(source, host));
+            if matches!(host.stat(path), Ok(Some(found)) if found.kind == FileKind::Symlink) {
+                warnings.push(format!(
+                    "a file replaces the symlink {path}: if it must be a symlink, make its source \
+                     a symlink too"
+                ));
+            }
         }
         if wanted.mode.is_none()
             && let Some((found, mode)) = mode_change(path, step, attributes, host)
@@ -151,7 +156,8 @@ pub(super) fn difference(
             let is_private = attributes.mode.is_some_and(|mode| mode & 0o004 == 0)
                 || is_top_closed
                 || with_parents(path).skip(1).any(will_be_closed);
-            let (old, new) = (Side::of(path, host), Side::of(source, host));
+            let new = Side::of_source(source, path, host);
+            let old = Side::before(&new, path, host);
             FileChange::new(path, old, new, is_private, host).into()
         }
         Step::MakeDirectory => Difference::of_path("create", path),

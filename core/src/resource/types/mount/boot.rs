@@ -11,9 +11,9 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::document::Revision;
-use crate::resource::system::fstab::{FSTAB, file, redacted};
+use crate::resource::system::fstab::{FSTAB, redacted};
 use crate::resource::system::layout::Settings;
-use crate::resource::system::text_file::Edits;
+use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::{Common, Context};
 use crate::text::mount_table::Entry;
 
@@ -77,7 +77,7 @@ impl Mount {
         if cx.known.layout(host)?.settings == Settings::Uci {
             openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
         }
-        let (file, names) = (file(FSTAB, host)?, names(cx, host)?);
+        let (file, names) = (TextFile::at(FSTAB, host)?, names(cx, host)?);
         let table: Rc<Fstab> = file.document(cx.known, host)?;
         let is_right = table.is_right(&names, wanted.as_ref());
         let old = table.at(&names).pop();
@@ -93,7 +93,7 @@ impl Mount {
     }
 
     fn partial_boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
-        let (path, file) = (&*cx.common.name, file(FSTAB, host)?);
+        let (path, file) = (&*cx.common.name, TextFile::at(FSTAB, host)?);
         let table: Rc<Fstab> = file.document(cx.known, host)?;
         let names = names(cx, host)?;
         let line = match &table.at(&names)[..] {

@@ -275,7 +275,7 @@ impl Resource for Scaffold {
             .collect_small();
         let show = |name: &String| {
             let path = path::join(&[target, name]);
-            let old = Side::of(&path, host);
+            let old = Side::without_digest(&path, host);
             if post::applies(&self.post, name) {
                 // Show only the path, since the output of the `post` commands is not known yet.
                 let is_new = matches!(old, Side::Missing);

@@ -19,7 +19,7 @@ use crate::resource::Known;
 use crate::resource::system::fstab::{self, BLOCK, FSTAB, block_device, block_option};
 use crate::resource::system::layout::Settings;
 use crate::resource::system::optional::{any, exists, leads_somewhere, list_optional};
-use crate::resource::system::text_file::{self, Edits};
+use crate::resource::system::text_file::{self, Edits, TextFile};
 use crate::resource::system::uci::{self, Change, Config, Section, Selector, Setting, UciFile};
 use crate::resource::system::{command, disk, entries, real_path};
 use crate::text::mount_table::{Entry, escaped};
@@ -93,7 +93,7 @@ pub(super) fn plan<'a>(
     known: &Known,
     host: &dyn Host,
 ) -> Result<Boot<'a>> {
-    let file = fstab::file(FSTAB, host)?;
+    let file = TextFile::at(FSTAB, host)?;
     let table = file.parsed(known, host, &Table::parse)?;
     let is_uci = known.layout(host)?.settings == Settings::Uci;
     let config = is_uci.then(|| UciFile::read("fstab", known, host));

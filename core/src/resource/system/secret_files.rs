@@ -1,0 +1,52 @@
+//! The system files that hold secrets although everybody can read them.
+//!
+//! The path decides what is hidden, whichever type writes or removes the file.
+
+use alloc::string::String;
+
+use super::{fstab, real_path, uci};
+use crate::host::Host;
+use crate::text::path;
+
+/// The format of a readable file with secrets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SecretFile {
+    /// OpenWrt's configuration.
+    Uci,
+    /// A file with mount options.
+    Mounts,
+}
+
+impl SecretFile {
+    /// Recognises a file by its path alone, also in the tree of another system.
+    pub(crate) fn named(file: &str) -> Option<Self> {
+        if path::parent(file).ends_with(uci::DIRECTORY) {
+            return Some(Self::Uci);
+        }
+        (file.ends_with("/fstab") || file == fstab::SCRIPT).then_some(Self::Mounts)
+    }
+
+    /// As [`SecretFile::named`], but also recognises both ends of a symlink.
+    pub(crate) fn at(file: &str, host: &dyn Host) -> Option<Self> {
+        Self::named(file).or_else(|| {
+            let real = real_path::of(file, host).ok()?;
+            let is_this = |other: &str| real_path::of(other, host).is_ok_and(|other| other == real);
+            let directory = real_path::of(uci::DIRECTORY, host);
+            let names = directory.and_then(|directory| host.list(&directory));
+            let mut names = names.unwrap_or_default();
+            names.push(path::name(&real).into());
+            if names.iter().any(|name| is_this(&uci::path(name))) {
+                return Some(Self::Uci);
+            }
+            (is_this(fstab::FSTAB) || is_this(fstab::SCRIPT)).then_some(Self::Mounts)
+        })
+    }
+
+    /// Redacts `text`, which replaces `old`. `None` if the secrets cannot be told from the rest.
+    pub(crate) fn redact(self, text: &str, old: &str) -> Option<String> {
+        match self {
+            Self::Uci => uci::redact_file(text, old),
+            Self::Mounts => Some(fstab::redacted(text)),
+        }
+    }
+}
