@@ -43,7 +43,10 @@ impl ForeignLink {
         } else {
             format!("that user {owner} could replace")
         };
-        let text = format!("{name} in the path is a symlink {reason}, so it is not followed");
+        let text = format!(
+            "{name} in the path is a symlink {reason}, so it is not followed: use the path that \
+             it leads to"
+        );
         refusal("open", path, Cause::Symlink, text)
     }
 }

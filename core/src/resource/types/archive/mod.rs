@@ -68,6 +68,7 @@ properties! {
     /// - Nothing is unpacked if a member is a device, has setuid or setgid, or links out of the
     ///   directory. Links to installed programs are accepted.
     /// - The content may have 256 MiB or 100 times the archive's size, whichever is more.
+    ///   `max_size` does not raise that limit. Unpack a nearly empty disk image with `exec`.
     /// - xz and zstd usually need 8 MiB of memory, and 64 MiB after `xz -9`. More than 128 MiB
     ///   is refused.
     /// - ccm remembers the last 500 archives that it has unpacked. For any other, a new `url`

@@ -33,6 +33,7 @@ pub(super) fn of(wanted: &File, cx: &Context<'_, File>, seen: &State, host: &dyn
             }
             _ => host.digest(path).ok(),
         });
+    let target = seen.is_link().then(|| host.read_link(path).ok());
     let fields = [
         member("name", Some(&**path)),
         member("checksum", checksum),
@@ -51,6 +52,7 @@ pub(super) fn of(wanted: &File, cx: &Context<'_, File>, seen: &State, host: &dyn
         member("provider", Some("posix")),
         member("mtime", met.map(|met| met.modified.rfc3339())),
         member("size", met.map(|met| met.size).filter(|size| *size > 0)),
+        member("symlink", target.flatten()),
     ];
     Details::of(&fields)
 }

@@ -94,7 +94,9 @@ properties! {
     /// docs/reference/editing.md.
     ///
     /// If the path is a symlink to a file that differs, a new file replaces the symlink, and
-    /// that run warns. With `follow: true`, the symlink stays.
+    /// that run warns. With `follow: true`, the symlink stays. A copy with `recurse` replaces a
+    /// symlink even if the content is equal, and warns too. `ccm status file` describes what a
+    /// symlink leads to, and names that path as `symlink`.
     ///
     /// A run warns before it writes a file that git-crypt has locked, or a pointer of Git LFS, and
     /// `strict` refuses. To copy such a file on purpose, give its `checksum`.
@@ -103,6 +105,9 @@ properties! {
     ///
     /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
     /// group clears setuid or setgid. A new file belongs to the caller and has the mode 0644.
+    ///
+    /// New parent directories get the `owner` and `group` too. Those of a file get the mode 0755,
+    /// and those of a directory get its `mode` within 0755. Existing parents do not change.
     ///
     /// In a copied directory, programs get x where `mode` has r. Without `mode`, the copy keeps
     /// the modes of the source, and warns if that opens a private path. An existing sticky
