@@ -81,28 +81,13 @@ fn apk_address(line: &str) -> Option<&str> {
         .filter(|_| is_plain)
 }
 
-/// dnf names the sources that it skips, but not those whose lists are recent.
+/// dnf stops at the first source that it may not skip, and dnf 5 marks a skipped source only with
+/// `>>>`. So after any sign of trouble, all sources are asked for their packages.
 pub(super) fn by_dnf(output: &Output, scope: Scope<'_>, host: &dyn Host) -> bool {
-    const FAILED: &str = "Failed to download metadata";
-    let ask = |line| scope.database(host).ask_once(line, &[], host).ok();
-    let failures = |output: &Output| {
-        String::from_utf8_lossy(&output.stderr)
-            .matches(FAILED)
-            .count()
-    };
-    let mut failed = failures(output);
-    if failed > 0 && output.code != 0 {
-        // dnf has stopped at the first source that it may not skip.
-        let all =
-            ask("dnf makecache --setopt=*.metadata_expire=0 --setopt=*.skip_if_unavailable=1");
-        failed = all.as_ref().map_or(0, failures);
+    const QUERY: &str = "dnf -q --refresh --setopt=*.skip_if_unavailable=1 repoquery";
+    if output.code == 0 && !call::says(output, &["Failed to download metadata", ">>>"]) {
+        return false;
     }
-    let are_all = |table: Output| {
-        String::from_utf8_lossy(&table.stdout)
-            .lines()
-            .skip(1)
-            .count()
-            == failed
-    };
-    failed > 0 && ask("dnf repolist -q").is_some_and(are_all)
+    let offered = scope.database(host).ask_once(QUERY, &[], host);
+    offered.is_ok_and(|list| list.code == 0 && list.stdout.trim_ascii().is_empty())
 }
