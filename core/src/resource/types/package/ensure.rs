@@ -75,8 +75,13 @@ impl PropertyType for Ensure {
 fn check_version(word: &str) -> Result<(), String> {
     let plain = |letter: u8| letter.is_ascii_alphanumeric() || b"._+:~^-".contains(&letter);
     if !word.bytes().all(plain) {
+        let hint = if word.contains('*') {
+            ": patterns are not supported, so name one version"
+        } else {
+            ""
+        };
         return Err(format!(
-            "ensure: version {word:?} can only have letters, digits and ._+:~^-"
+            "ensure: version {word:?} can only have letters, digits and ._+:~^-{hint}"
         ));
     }
     // Every version contains a digit. Anything else is probably another tool's keyword, such as

@@ -183,7 +183,11 @@ fn reasons(output: &Output) -> String {
     let mut output = output.clone();
     // Show only standard error, which has the reasons; apt's standard output just lists each
     // attempt.
-    if String::from_utf8_lossy(&output.stderr).contains("Failed to fetch") {
+    let is_reason = |line: &str| line.starts_with("E: ") || line.contains("Failed to fetch");
+    if String::from_utf8_lossy(&output.stderr)
+        .lines()
+        .any(is_reason)
+    {
         output.stdout.clear();
     }
     command::said(&output)
