@@ -117,6 +117,10 @@ const FILES: &[(&str, &str)] = &[
     ("/lib/upgrade/keep.d/ccm-files", KEPT),
     ("/lib/upgrade/keep.d/ccm-state", KEPT),
     (
+        "/var/cache/apt/archives/ccm-private/",
+        "apt's cache while it installs a file whose version a mirror has too",
+    ),
+    (
         "/etc/ccm-undo/",
         "while a trial is open: the old `/etc/fstab` for the next boot, and the old ccm if the trial \
          replaces it",

@@ -141,9 +141,10 @@ impl Known {
         self.services.is_ahead.take()
     }
 
-    /// Makes the init system load new units. Called after the last resource and before any
-    /// [`FollowUp`].
+    /// Makes the init system load new units, and cleans apt's cache. Called after the last resource
+    /// and before any [`FollowUp`].
     pub(crate) fn end_run(&self, host: &mut dyn Host) -> Result<()> {
+        self.packages.end_run(host);
         later::of(self).load_new_units(host)
     }
 

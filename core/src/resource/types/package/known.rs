@@ -5,7 +5,7 @@ use alloc::rc::Rc;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
 use core::panic::AssertUnwindSafe;
 
 use super::action::Verb;
@@ -13,7 +13,7 @@ use super::answers::Found;
 use super::database::Snapshot;
 use super::lists::Fetch;
 use super::steps::Step;
-use super::{ALL, Manager, Package};
+use super::{ALL, Manager, Package, archives};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Error;
 use crate::host::Host;
@@ -40,6 +40,8 @@ pub struct Known {
     pub(super) made: RefCell<Vec<Step>>,
     /// The packages whose answers were set for their installation.
     pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    /// Whether a resource has used apt, other than in a dry run.
+    pub(super) uses_apt: Cell<bool>,
     /// Warnings for the next package that reports a change.
     pub(super) warnings: RefCell<Vec<String>>,
 }
@@ -128,6 +130,15 @@ impl Known {
                 declared.is_finished |= Arc::ptr_eq(&declared.common, common);
             }
         });
+    }
+
+    /// Removes what killed runs have left in apt's cache, even if no package has changed.
+    pub(crate) fn end_run(&self, host: &mut dyn Host) {
+        if const { crate::parts::has("package") } && self.uses_apt.take() {
+            // Ignore errors, as on a read-only root: the next transaction reports them. Asking apt
+            // for the folder would cost each stable run a process.
+            let _ = archives::remove_leftovers(archives::USUAL_FOLDER, host);
+        }
     }
 
     fn update(&self, name: &Text, change: &mut dyn FnMut(&mut Entry)) {

@@ -7,6 +7,7 @@
 //! - `state` observes a package with `database`, `names` and `source`; `action` decides.
 //! - `transaction` makes a `change`, `together` joins those of several resources.
 //! - `archives` (apt), `feeds` (opkg) and `world` (apk) make a manager install the given files.
+//!   `recommended` tells whether dnf needs a mirror for them.
 //! - `guard` protects the other packages of the manifest, which are listed in `known`.
 //! - `replacement` downloads a package before the one that it replaces is removed.
 //! - `lists` fetches the lists of available packages. `marks` and `hold` tell the manager what to
@@ -55,6 +56,7 @@ mod metadata;
 mod names;
 mod preseed;
 mod questions;
+mod recommended;
 mod record;
 mod replacement;
 mod source;
@@ -280,6 +282,9 @@ impl Resource for Package {
             },
             _ => self.observe_one(cx, host)?,
         };
+        if !cx.occasion.noop && archives::is_used(cx.into(), host) {
+            cx.known.packages.uses_apt.set(true);
+        }
         let Some(upgrade) = self.upgrade(cx, host)? else {
             return Ok(seen);
         };

@@ -26,7 +26,7 @@ pub(super) struct Files {
 /// How to make a manager install the given files, with and without a network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Method {
-    /// Put them into apt's cache; see `archives`.
+    /// Link them in a private cache of apt; see `archives`.
     Archives,
     /// Hide opkg's feeds; see `feeds`.
     Feeds,

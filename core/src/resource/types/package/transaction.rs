@@ -9,9 +9,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::action::Verb;
-use super::archives::Links;
+use super::archives::{self, PrivateCache};
 use super::change::Change;
 use super::known::{Declared, Scope};
+use super::recommended::is_any_missing;
 use super::source::Method;
 use super::{Package, State, call, debconf, feeds, guard, hold, lists, marks, replacement, world};
 use crate::collect::CollectSmall;
@@ -32,6 +33,8 @@ struct Transaction<'a> {
     skips_recommended: bool,
     /// The entries that were taken out of apk's `world` file for the time of the transaction.
     set_aside: Option<Vec<String>>,
+    /// The cache of the current attempt, if apt must not use that of the machine.
+    cache: Option<PrivateCache>,
 }
 
 /// Makes changes that [`Change::fits`] has accepted. Returns the end of the manager's output.
@@ -50,11 +53,13 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
         others: scope.declared(),
         skips_recommended: false,
         set_aside: None,
+        cache: None,
     };
     transaction.add(changes);
     if !first.verb.installs() {
         replacement::download(changes, &transaction.others, scope, host)?;
     }
+    archives::prepare(scope, host);
     let answers = debconf::prepare(changes, &transaction.others, scope, host)?;
     let mut reached = transaction.others.clone();
     let is_cheap = scope.database(host).is_cheap();
@@ -224,15 +229,17 @@ impl Transaction<'_> {
         (!is_implied && word(&change) == word(self.first)).then_some(change)
     }
 
-    fn install(&self, host: &mut dyn Host) -> Result<Output> {
+    fn install(&mut self, host: &mut dyn Host) -> Result<Output> {
         if self.changes.iter().all(|it| it.wanted.file().is_none()) {
             return self.install_guarded(host);
         }
         match self.scope.manager.files.method {
             Method::Archives => {
-                let links = Links::make(&self.changes, self.scope, host);
+                self.cache = PrivateCache::make(&self.changes, self.scope, host);
                 let output = self.install_guarded(host);
-                links.remove(host);
+                if let Some(cache) = self.cache.take() {
+                    cache.finish(host);
+                }
                 output
             }
             Method::Feeds => self.install_beside_feeds(host),
@@ -254,19 +261,18 @@ impl Transaction<'_> {
     }
 
     /// Installs files with the `options` that need no network, unless they lack a dependency, or
-    /// the query `recommended` lists any package.
+    /// the query `recommended` lists a missing package.
     fn install_offline(
         &self,
         options: &str,
         recommended: Option<&str>,
         host: &mut dyn Host,
     ) -> Result<Output> {
-        let files = self.arguments();
-        let files: Vec<&str> = files.iter().map(String::as_str).collect_small();
         let recommended = recommended.filter(|_| self.first.wanted.recommends != Some(false));
         let mut online = None;
-        let lists_any = |line: &&str| Ok(!call::ask(line, &files, host)?.stdout.is_empty());
-        if any(recommended, lists_any)? {
+        if any(recommended, |query| {
+            is_any_missing(query, &self.changes, host)
+        })? {
             let output = self.install_guarded(host)?;
             // A second attempt would hide the failure of a script.
             if output.code == 0 || call::says(&output, &["Running transaction\n"]) {
@@ -373,6 +379,7 @@ impl Transaction<'_> {
                 .recommends
                 .zip(skipped.or(self.first.wanted.recommends));
             words.extend(recommends.map(|(option, value)| format!("{option}{value}")));
+            words.extend(self.cache.as_ref().map(PrivateCache::option));
             words.extend(guard::pins(&self.others, self.scope, host));
             words.extend(replacement::options(&self.changes, self.scope, host));
         }

@@ -21,7 +21,7 @@ use super::known::Scope;
 use super::limits::Limits;
 use super::marks::Marks;
 use super::steps::{self, Step};
-use super::{Ensure, Manager, Package, answers, call, debconf, lists, marks, unreached};
+use super::{Ensure, Manager, Package, answers, archives, call, debconf, lists, marks, unreached};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -311,6 +311,7 @@ impl<'a> Upgrade<'a> {
             } else {
                 Vec::new()
             };
+            archives::prepare(scope, host);
             let answers = debconf::prepare(&[], &others, scope, host)?;
             let line = [scope.manager.program(), &plan.line, scope.manager.options].join(" ");
             let mut output = call::run_after_repair(&call::words(&line, &[], ""), host)?;
