@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Command, Host, Output};
+use crate::host::{Command, FileKind, Host, Output};
 use crate::text::printed::condensed;
 
 /// How many bytes of each stream an error shows.
@@ -37,6 +37,18 @@ pub(crate) fn environment_of(uid: u32, host: &dyn Host) -> Vec<String> {
             .map(|time| format!("SOURCE_DATE_EPOCH={time}")),
     );
     variables
+}
+
+/// `XDG_RUNTIME_DIR` for a user who has that directory, as `systemctl --user` needs it. Root gets
+/// none: its daemons must not depend on a directory that goes with the next logout.
+pub(crate) fn runtime_variable(uid: u32, host: &dyn Host) -> Option<String> {
+    if uid == 0 || host.is_offline() {
+        return None;
+    }
+    let path = format!("/run/user/{uid}");
+    let found = host.stat(&path).ok()??;
+    (found.kind == FileKind::Directory && found.uid == uid)
+        .then(|| format!("XDG_RUNTIME_DIR={path}"))
 }
 
 /// The end of the output of a command, for [`Error::with_output`].

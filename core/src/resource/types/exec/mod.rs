@@ -18,7 +18,7 @@ use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{
     self, Path, PropertyType, Purpose, Schema, Time, properties, ready,
 };
-use crate::resource::system::command::{TAIL, environment_of, said};
+use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Occasion, Offer, Provider, Resource, Undo,
     member,
@@ -59,6 +59,10 @@ properties! {
     /// It does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a standard
     /// `PATH` and the locale `C`. Without a shell or `path`, the program itself is searched in
     /// ccm's own `PATH`, and then in the [usual directories](environment.md).
+    ///
+    /// A `user` other than root also gets `XDG_RUNTIME_DIR` if /run/user/UID exists. So
+    /// `systemctl --user` works while that user is logged in, or after
+    /// `loginctl enable-linger NAME` and `systemctl start user@UID`.
     ///
     /// ## Where commands run
     ///
@@ -599,7 +603,9 @@ fn command(
             Error::invalid(format!("unknown {missing}")).with_missing(&missing)
         })?),
     };
-    let mut environment = environment_of(user.unwrap_or(host.current().0), host);
+    let uid = user.unwrap_or(host.current().0);
+    let mut environment = environment_of(uid, host);
+    environment.extend(runtime_variable(uid, host));
     if let Some(path) = wanted.path.as_deref() {
         environment.push(format!("PATH={path}"));
     }
