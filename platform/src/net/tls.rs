@@ -16,6 +16,7 @@ use rustls::{CertificateError, RootCertStore};
 use super::time::Clock;
 use super::verifier::{Trusted, Verifier, is_of_authority};
 use crate::environment;
+use crate::os::clock;
 
 /// The certificate and key files for a connection. Defaults come from the environment and the
 /// system.
@@ -55,8 +56,13 @@ impl Files {
     /// The configuration of a client.
     ///
     /// # Errors
-    /// If a file cannot be read, or holds no certificate or key.
+    /// If a file cannot be read, or holds no certificate or key. If the kernel has no random
+    /// numbers.
     pub fn config(&self) -> Result<Arc<ClientConfig>> {
+        // The hash map of rustls would panic. Do not wait, since plain HTTP comes here too.
+        if !clock::try_random(&mut [0]) {
+            return Err(Error::invalid("TLS needs random numbers: mount /dev"));
+        }
         let roots = self.roots()?;
         let trusted = match &self.authorities {
             _ if self.unverified => None,

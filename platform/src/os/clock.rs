@@ -1,9 +1,9 @@
 //! Time and randomness.
 
-use std::collections::hash_map::RandomState;
 use std::fs::File;
-use std::hash::{BuildHasher, Hasher};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::Read;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use ccm_core::host::{Clock, Timestamp};
@@ -87,21 +87,31 @@ pub(crate) fn secret(bytes: &mut [u8]) -> Result<(), Errno> {
     }
 }
 
-/// Fills a buffer with random bytes, which only have to be unlikely to repeat. If the kernel is
-/// older than 3.17, or would block early in the boot, its random device is used. The last fallback
-/// is the seed of the standard library's hasher.
+/// Fills a buffer from the kernel without waiting, and returns whether that has worked. If the
+/// kernel is older than 3.17, or would block early in the boot, its random device is used.
+pub(crate) fn try_random(bytes: &mut [u8]) -> bool {
+    getrandom(&mut *bytes, GetRandomFlags::NONBLOCK).is_ok_and(|got| got == bytes.len())
+        || File::open("/dev/urandom").is_ok_and(|mut device| device.read_exact(bytes).is_ok())
+}
+
+/// Fills a buffer with bytes that only have to be unlikely to repeat. They may be predictable, so
+/// keys must come from [`secret`].
 pub(crate) fn random(bytes: &mut [u8]) {
-    if getrandom(&mut *bytes, GetRandomFlags::NONBLOCK).is_ok_and(|got| got == bytes.len()) {
-        return;
-    }
-    let device = File::open("/dev/urandom").and_then(|mut device| device.read_exact(bytes));
-    if device.is_err() {
+    if !try_random(bytes) {
         for piece in bytes.chunks_mut(8) {
-            let mut hasher = RandomState::new().build_hasher();
-            hasher.write_u32(std::process::id());
-            piece.copy_from_slice(&hasher.finish().to_le_bytes()[..piece.len()]);
+            piece.copy_from_slice(&unique_number().to_le_bytes()[..piece.len()]);
         }
     }
+}
+
+/// A hash of the clocks, the process and a counter. `RandomState` would panic here, since it needs
+/// the kernel's random numbers too.
+fn unique_number() -> u64 {
+    static CALLS: AtomicU32 = AtomicU32::new(0);
+    let call = CALLS.fetch_add(1, Ordering::Relaxed);
+    let mut hasher = DefaultHasher::new();
+    (now().seconds, Instant::now(), std::process::id(), call).hash(&mut hasher);
+    hasher.finish()
 }
 
 /// A non-cryptographic random number, unlikely to match one drawn on another machine.
