@@ -18,7 +18,8 @@ is_pinned() { has_digits 40 || has_digits 64; }
 # A fetch that was killed can leave a commit without its files.
 is_here() { git rev-list --quiet --objects "$1^{commit}" --not --all 2>/dev/null; }
 is_local() { [ -n "$1" ] && [ "$(git rev-list --count "$1" --not --remotes --glob=refs/ccm)" != 0 ]; }
-fetch() { git -c gc.autoDetach=false fetch --quiet --prune --no-prune-tags --no-recurse-submodules -- "$url" "$@"; }
+fetch() { git -c gc.autoDetach=false fetch --quiet --update-shallow --prune --no-prune-tags --no-recurse-submodules -- "$url" "$@"; }
+add_origin() { git config remote.origin.url >/dev/null || git remote add -- origin "$url"; }
 # among_changed [OPTION] FROM TO: prints those paths of its input that differ between two commits.
 among_changed() { { sort -u; git diff-tree -r --name-only "$@"; } | sort | uniq -d; }
 
@@ -52,7 +53,17 @@ look_up() {
     case $commit in *[!0-9a-f]*) fail "$revision is the start of several commits: give more digits" ;; esac
 }
 
+# The owner of a link could otherwise choose the folder that root fills.
+refuse_foreign_links() {
+    part=$(dirname "$path/.")
+    while [ -n "$part" ]; do
+        [ -z "$(find "$part" -prune -type l ! -user 0)" ] || fail "$part is a link of another user: name its target, or set git_user"
+        part=${part%/*}
+    done
+}
+
 create() {
+    [ "$(id -u)" != 0 ] || refuse_foreign_links
     # A first clone that fails leaves the folder empty.
     trap '[ "$(ls -A | grep -vx lost+found)" != .git ] || commit_of HEAD >/dev/null || rm -rf .git' EXIT
     if [ ${#wanted} = 64 ]; then export GIT_DEFAULT_HASH=sha256; fi
@@ -77,6 +88,8 @@ switch() {
         deleted=$(git ls-files --deleted | among_changed --diff-filter=d "$head" "$commit")
         [ -z "$deleted" ] || fail "$revision changes files that were deleted in $path: $deleted"
     fi
+    # Git LFS finds its server by this remote.
+    add_origin
     git update-ref refs/ccm/from "$from"
     git switch --quiet --detach --no-overwrite-ignore --no-recurse-submodules "$commit" && return
     [ "$(commit_of HEAD)" != "$from" ] || git update-ref -d refs/ccm/from
@@ -116,7 +129,8 @@ tag=tags/${revision#refs/tags/}
 if git show-ref --quiet --verify "refs/ccm/remote/$tag" && ! is_local "$(commit_of "refs/$tag")"; then
     git update-ref "refs/$tag" "refs/ccm/remote/$tag"
 fi
-if git config remote.origin.url >/dev/null; then git remote set-url -- origin "$url"; else git remote add -- origin "$url"; fi
+add_origin
+git remote set-url -- origin "$url"
 
 # After a change, the last step of the manifest removes this ref.
 [ "$commit" != "$from" ] || { git update-ref -d refs/ccm/from; exit 100; }

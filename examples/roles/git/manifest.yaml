@@ -2,9 +2,10 @@
 # `subscribe: ["exec#git PATH"]` refreshes a resource when the commit at PATH has changed.
 # It fetches no submodules, and has no undo: to go back, name the old commit.
 data:
-  # The repository: an address, or an absolute path. All users could read a password here, so give
-  # git_user a key for ssh or a credential helper instead. Nothing is asked on the terminal.
-  # A path must belong to git_user, or be a `safe.directory` in that user's configuration of git.
+  # The repository: an address, or an absolute path. All users could read a password or token here, so
+  # give git_user a key for ssh or a credential helper instead. Nothing is asked on the terminal.
+  # A path must belong to git_user, or be a `safe.directory` in that user's configuration of git:
+  # PATH/.git, or PATH if the repository is bare.
   # @require
   # @validate value matches "^(/|[^-].*:)" && !(value matches "^[a-z+]+://[^/@]*:[^/]*@")
   git_url:
